@@ -165,7 +165,7 @@ class Teller {
     if (!is_unseen(end)) {
       line(*end.invoked, "let it go");
     } else if (one.length() > 0ns) {
-      line(*end.invoked, "wrote its last line, and never said that it let go");
+      line(*end.invoked, "is last known to hold it, and never said that it let go");
     }
   }
 

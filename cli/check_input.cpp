@@ -54,6 +54,23 @@ Checked<GapTerms> gaps_of(const CheckRequest& request) {
   return terms;
 }
 
+Checked<std::vector<OwnField>> own_fields_of(const CheckRequest& request) {
+  std::vector<OwnField> fields;
+  for (const std::string& text : request.fields) {
+    std::optional<OwnField> field = own_field(text);
+    if (!field) {
+      return wrong_usage("a field tells the lock, the owner or the host", "--field " + text,
+                         "as in --field account_id=lock");
+    }
+    if (!request.lines.empty()) {
+      return wrong_usage("with --line, the pattern says where all stands", "--field " + text,
+                         "leave one of the two out");
+    }
+    fields.push_back(std::move(*field));
+  }
+  return fields;
+}
+
 bool is_of_locks(const Op& op) {
   return op.process == nemesis_process || op.f == "acquire" || op.f == "release";
 }
@@ -87,8 +104,9 @@ Checked<const Model*> model_for(HistoryFile& file) {
 /// Is nothing asked of the files but whether two held a lock at once?
 bool can_be_brief(const CheckRequest& request, const Model* model) {
   return request.exports.empty() && request.output.empty() && request.lines.empty() &&
-         request.words.empty() && request.encoding.empty() && !request.initial && !request.key &&
-         !request.witness && (model == nullptr || model->name == "owner-mutex");
+         request.words.empty() && request.fields.empty() && request.encoding.empty() &&
+         !request.initial && !request.key && !request.witness &&
+         (model == nullptr || model->name == "owner-mutex");
 }
 
 bool has_times(const History& history) {
@@ -194,10 +212,13 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
   if (!unit) return complain(unit.error());
   const Checked<GapTerms> gaps = gaps_of(request);
   if (!gaps) return complain(gaps.error());
+  const Checked<std::vector<OwnField>> fields = own_fields_of(request);
+  if (!fields) return complain(fields.error());
   const ReadingTerms terms{.recording = {.keyed = request.keyed, .unit = *unit, .gaps = *gaps},
                            .lines = std::move(*lines),
                            .code_page = request.encoding,
-                           .in_brief = !all && can_be_brief(request, model)};
+                           .in_brief = !all && can_be_brief(request, model),
+                           .fields = *fields};
   auto recorded = read_recorded_files(request.files, terms);
   if (!recorded) {
     const UnreadableFile& why = recorded.error();

@@ -44,6 +44,12 @@ inline void add_check_options(CLI::App& sub, CheckRequest& check) {
       ->type_name("OWN=KNOWN")
       ->allow_extra_args(false)
       ->take_all();
+  sub.add_option("--field", check.fields,
+                 "a field or column of the logs, and what it tells: account_id=lock, "
+                 "task=owner, vm=host; may be given again")
+      ->type_name("NAME=MEANING")
+      ->allow_extra_args(false)
+      ->take_all();
   sub.add_flag("--keyed", check.keyed, "values are [key value], as jepsen.independent has it");
   sub.add_option("--key", check.key, "judge only this lock or register of the history");
   sub.add_option("--permits", check.permits,

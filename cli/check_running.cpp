@@ -177,8 +177,9 @@ std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uint
   const std::string& path = request.files.front();
   const bool plain = request.files.size() == 1 && request.exports.empty() &&
                      request.output.empty() && request.lines.empty() && request.words.empty() &&
-                     request.encoding.empty() && !request.clock_skew && !request.initial &&
-                     !request.key && !request.keyed && !request.witness && !request.dates;
+                     request.fields.empty() && request.encoding.empty() && !request.clock_skew &&
+                     !request.initial && !request.key && !request.keyed && !request.witness &&
+                     !request.dates;
   if (!plain || !std::filesystem::is_regular_file(path, problem)) return std::nullopt;
   if (std::filesystem::file_size(path, problem) < least) return std::nullopt;
   std::string beginning(65536, '\0');

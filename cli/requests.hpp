@@ -185,6 +185,7 @@ struct CheckRequest {
   std::optional<std::string> dates;       // of 5/12/26: day-first or month-first
   std::string encoding;                   // of files that are not in UTF-8; empty: found out
   std::vector<std::string> words;         // the files' own: "Aufruf=invoke"
+  std::vector<std::string> fields;        // the logs' own: "account_id=lock"
   OutputFolder output;                    // for the page; empty: none is drawn
   bool witness = false;                   // show a linearization
   bool follow = false;                    // read on while the file is being written

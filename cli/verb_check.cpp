@@ -281,7 +281,7 @@ bool meets_in_one_instant(const Incident& incident) {
       return one.ended && one.length() == Duration::zero();
     });
   }
-  return incident.checked.recorded.sources.size() > 1 && all.closest &&
+  return incident.checked.recorded.writers > 1 && all.closest &&
          all.closest->gap == Duration::zero();
 }
 

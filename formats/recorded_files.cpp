@@ -13,8 +13,10 @@
 #include "formats/json_operation.hpp"
 #include "formats/logs/holds_apart.hpp"
 #include "formats/logs/lock_log.hpp"
+#include "formats/logs/nested_holds.hpp"
 #include "formats/logs/one_calendar.hpp"
 #include "formats/logs/other_lines.hpp"
+#include "formats/logs/rotated_logs.hpp"
 #include "formats/logs/told_together.hpp"
 #include "formats/readable_text.hpp"
 #include "formats/time_order.hpp"
@@ -23,8 +25,6 @@ namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t most_files = 10'000;
 
 /// "app-1" of logs/app-1.log and logs/app-1.log.gz.
 std::string stem_of(const std::string& path) {
@@ -77,6 +77,11 @@ class FilesReader {
 
   tl::expected<RecordedFiles, UnreadableFile> read(const std::vector<std::string>& paths) {
     for (const std::string& path : paths) {
+      for (const fs::path& file : files_of(path).value_or(std::vector<fs::path>())) {
+        ++namesakes_[name_before_rotation(file.string())];
+      }
+    }
+    for (const std::string& path : paths) {
       const FileResult<std::vector<fs::path>> files = files_of(path);
       if (!files) return unreadable({path}, files.error());
       const bool chosen = files->size() == 1;
@@ -85,6 +90,7 @@ class FilesReader {
         if (auto added = add({file.string()}, chosen); !added) return tl::unexpected(added.error());
       }
     }
+    add_rotated();
     const bool none = histories_.empty() && log_.events.empty();
     if (none && !empty_.empty()) {
       SourceFile& first = empty_.front().first;
@@ -118,7 +124,7 @@ class FilesReader {
     std::optional<LongLog> read = read_long_log(path);
     if (!read) return false;
     left_out_ = read->left_out;
-    add(std::move(read->log));
+    add(std::move(read->log), sources_.size());
     sources_.push_back({.path = path.string(), .format = "a log"});
     return true;
   }
@@ -146,11 +152,16 @@ class FilesReader {
     const bool history =
         terms_.lines.empty() && format && begins_with_operation(*format, source.content);
     if (!history) {
-      LockLog log = read_lock_log(source.content, terms_.lines, terms_.recording.gaps.words);
-      if (!log.events.empty()) {
-        const LogKind* kind = terms_.lines.empty() ? log_kind_of(source.content) : nullptr;
+      const LogKind* kind = terms_.lines.empty() ? log_kind_of(source.content) : nullptr;
+      const std::string name = name_before_rotation(source.path);
+      const bool later = kind != nullptr && namesakes_[name] > 1;  // with the files before it
+      LockLog log = later ? LockLog()
+                          : read_lock_log(source.content, terms_.lines, terms_.recording.gaps.words,
+                                          terms_.fields);
+      if (later || !log.events.empty()) {
         source.format = kind == nullptr ? std::string("a log") : std::string(kind->name);
-        add(std::move(log));
+        if (namesakes_[name] > 1) rotated_[{name, source.format}].push_back(sources_.size());
+        add(std::move(log), sources_.size());
         sources_.push_back(std::move(source));
         return {};
       }
@@ -228,16 +239,40 @@ class FilesReader {
     notes_.push_back(fmt::format("{} was passed over: nothing in it tells of a lock", source.path));
   }
 
+  /// Files of one name that follow each other in time have one writer. If that is a server, what
+  /// it did with a request depends on the files before.
+  void add_rotated() {
+    for (const auto& [name, files] : rotated_) {
+      std::vector<LogPart> parts;
+      for (const std::size_t file : files) parts.push_back({file, sources_[file].content});
+      const LogKind* kind = terms_.lines.empty() ? log_kind_of(parts.front().text) : nullptr;
+      if (parts.size() > 1 && put_in_sequence(parts)) {
+        for (const std::size_t file : files)
+          hosts_[file] = fs::path(name.first).filename().string();
+        notes_.push_back(fmt::format(
+            "{} files from {} to {} are taken for one log that was rotated", parts.size(),
+            sources_[parts.front().file].path, sources_[parts.back().file].path));
+        continued_ += parts.size() - 1;
+        if (kind != nullptr) add(read_in_sequence(*kind, parts));
+      } else if (kind != nullptr) {
+        for (const LogPart& part : parts) add(kind->read(part.text), part.file);
+      }
+    }
+  }
+
+  void add(LockLog log, std::size_t file) {
+    for (LockEvent& event : log.events) event.at.file = file;
+    hosts_.emplace(file, std::string());
+    add(std::move(log));
+  }
+
   void add(LockLog log) {
     for (auto& [act, example] : log.examples) {
       LineExample& all = log_.examples[act];
       if (all.count == 0) all = {0, example.event + log_.events.size(), std::move(example.text)};
       all.count += example.count;
     }
-    for (LockEvent& event : log.events) {
-      translate(event);
-      event.at.file = sources_.size();
-    }
+    for (LockEvent& event : log.events) translate(event);
     if (log_.events.empty()) {
       log_.events = std::move(log.events);
     } else {
@@ -248,7 +283,6 @@ class FilesReader {
     for (std::string& doubt : log.doubts) log_.doubts.push_back(std::move(doubt));
     for (Unsettled& one : log.unsettled) log_.unsettled.push_back(std::move(one));
     if (!log_.east) log_.east = log.east;
-    hosts_.emplace(sources_.size(), std::string());
   }
 
   void translate(LockEvent& event) const {
@@ -256,6 +290,10 @@ class FilesReader {
     if (words.empty()) return;
     for (std::string* name : {&event.key, &event.who, &event.host}) {
       if (const auto word = words.find(*name); word != words.end()) *name = word->second;
+    }
+    for (const auto& [own, known] : words) {  // "/locks/a/*" is all that begins so
+      if (own.ends_with('*') && event.key.starts_with(own.substr(0, own.size() - 1)))
+        event.key = known;
     }
   }
 
@@ -306,7 +344,10 @@ class FilesReader {
   /// Where lines don't name their host, and there are several files, each is a host's.
   void name_hosts(const std::vector<SourceFile>& sources) {
     std::set<std::string> names;
-    for (auto& [file, name] : hosts_) names.insert(name = stem_of(sources[file].path));
+    for (auto& [file, name] : hosts_) {
+      if (name.empty()) name = stem_of(sources[file].path);
+      names.insert(name);
+    }
     if (name_folders(sources)) names = {"", "of folders"};
     if (names.size() < 2) return;
     for (LockEvent& event : log_.events) {
@@ -317,6 +358,7 @@ class FilesReader {
   tl::expected<RecordedFiles, UnreadableFile> joined() {
     RecordedFiles all{.file = {}, .sources = std::move(sources_), .of_locks = histories_.empty()};
     all.left_out = left_out_;
+    all.writers = all.sources.size() - continued_;
     const auto refused = [&](const FileError& error) {
       const std::size_t file = error.at == whole_file ? 0 : error.at.file;
       return unreadable(all.sources[file], error);
@@ -338,11 +380,12 @@ class FilesReader {
                         std::chrono::ceil<std::chrono::milliseconds>(all.clocks->most).count(),
                         all.clocks->message));
       }
+      tell_nested_holds(log_);
       if (terms_.lines.empty()) settle_names(log_);
       if (hosts_.size() > 1) tell_what_cannot_meet(log_, names);
       FileResult<HistoryFile> file = lock_history(std::move(log_));
       if (!file) return refused(file.error());
-      if (all.sources.size() > 1) loosen_ties(*file);  // what two files tell of one instant
+      if (all.writers > 1) loosen_ties(*file);  // what two files tell of one instant
       histories_.push_back({std::move(*file), all.sources.size()});
     }
     if (histories_.size() == 1) {
@@ -363,6 +406,10 @@ class FilesReader {
     if (FileResult<void> calls = check_calls(all.file); !calls) return refused(calls.error());
     all.file.notes.insert(all.file.notes.end(), notes_.begin(), notes_.end());
     tell_empty(all);
+    const auto is_other = [](const SourceFile& source) { return source.format != "a log"; };
+    if (!terms_.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
+      all.file.notes.emplace_back("--field was not used: it is for the logs of applications");
+    }
     return all;
   }
 
@@ -407,66 +454,16 @@ class FilesReader {
   std::vector<Read> histories_;
   LockLog log_;
   LeftOut left_out_;
+  std::size_t continued_ = 0;                 // files that go on where another ends
   std::map<std::size_t, std::string> hosts_;  // of each log, by its file
+  std::map<std::string, std::size_t> namesakes_;  // how many files have a name before rotation
+  /// The files of such a name and of one format.
+  std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> rotated_;
   std::vector<std::string> notes_;
   std::vector<std::pair<SourceFile, bool>> empty_;  // was it named?
 };
 
-/// The files of a folder and those in it. A run stands there in several forms: one of them counts.
-struct FolderFiles {
-  std::vector<fs::path> runs{};
-  std::vector<fs::path> others{};
-};
-
-/// The history of the run that this folder is of; of several, that of the latest.
-std::optional<fs::path> run_in(const fs::path& folder) {
-  std::error_code error;
-  for (const char* name :
-       {"history.jsonl", "history.pb", "history.edn", "history.edn.gz", "history.txt", "jepsen.log",
-        "latest/history.edn", "latest/history.txt"}) {
-    if (fs::is_regular_file(folder / name, error)) return folder / name;
-  }
-  return std::nullopt;
-}
-
-/// False where there are too many.
-bool look_into(const fs::path& folder, FolderFiles& found, int depth = 0) {
-  if (const std::optional<fs::path> run = run_in(folder)) {
-    found.runs.push_back(*run);
-    return true;
-  }
-  std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    const bool hidden = at->path().filename().string().starts_with('.');
-    if (hidden || found.others.size() > most_files) continue;
-    std::error_code unknown;
-    if (at->is_regular_file(unknown)) {
-      found.others.push_back(at->path());
-    } else if (at->is_directory(unknown) && !at->is_symlink(unknown) && depth < 8) {
-      if (!look_into(at->path(), found, depth + 1)) return false;
-    }
-  }
-  return found.others.size() <= most_files;
-}
-
 }  // namespace
-
-FileResult<std::vector<fs::path>> files_of(const fs::path& path) {
-  std::error_code error;
-  if (!fs::is_directory(path, error)) return std::vector<fs::path>{path};
-  FolderFiles found;
-  if (!look_into(path, found)) {
-    return misread(whole_file, fmt::format("the folder has more than {} files", most_files));
-  }
-  if (found.runs.size() > 1) {
-    return misread(whole_file, "there are several runs in this folder",
-                   "name one of them: " + found.runs.front().parent_path().string());
-  }
-  if (!found.runs.empty()) return found.runs;
-  std::sort(found.others.begin(), found.others.end());
-  if (found.others.empty()) return misread(whole_file, "the folder has no file");
-  return found.others;
-}
 
 tl::expected<RecordedFiles, UnreadableFile> read_recorded_files(
     const std::vector<std::string>& paths, const ReadingTerms& terms) {

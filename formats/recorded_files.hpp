@@ -11,6 +11,7 @@
 #include "formats/history_file.hpp"
 #include "formats/logs/line_pattern.hpp"
 #include "formats/logs/message_bounds.hpp"
+#include "formats/logs/own_fields.hpp"
 #include "formats/logs/regular_holds.hpp"
 #include "formats/recording.hpp"
 
@@ -29,6 +30,7 @@ struct RecordedFiles {
   bool of_locks = false;               // logs that tell of locks, and of nothing else
   std::optional<ClockBound> clocks{};  // of the hosts, by the messages between them
   LeftOut left_out{};                  // see ReadingTerms::in_brief
+  std::size_t writers = 1;             // of the sources: those of a rotated log have one
 };
 
 struct ReadingTerms {
@@ -36,6 +38,7 @@ struct ReadingTerms {
   std::vector<LinePattern> lines{};  // what the lines of logs look like; empty: to be found out
   std::string code_page{};           // of text that is not in UTF-8; empty: to be found out
   bool in_brief = false;             // holds that are nothing new may be left out, and counted
+  std::vector<OwnField> fields{};    // of logs, whose names don't tell what they mean
 };
 
 /// Why the files can't be read: which of them, and where.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "formats/letters.hpp"
 #include "formats/logs/lock_words.hpp"
 #include "formats/logs/log_line.hpp"
 
@@ -83,6 +84,7 @@ std::optional<ExportColumns> ExportColumns::below(std::string_view text, Place a
   RecordFields known;
   for (const Cell& cell : *header) {
     found.names_.emplace_back(cell.text);
+    found.headings_.push_back(plain_word(cell.text));
     known.take(cell.text, "10:15:02");
   }
   std::vector<Column> columns(found.names_.size());
@@ -116,6 +118,15 @@ std::optional<ExportColumns> ExportColumns::below(std::string_view text, Place a
     }
   }
   return found;
+}
+
+std::optional<std::string_view> ExportColumns::cell(std::span<const Cell> row,
+                                                    std::string_view heading) const {
+  const std::string wanted = plain_word(heading);
+  for (std::size_t i = 0; i < std::min(headings_.size(), row.size()); ++i) {
+    if (headings_[i] == wanted && !row[i].text.empty()) return row[i].text;
+  }
+  return std::nullopt;
 }
 
 RecordFields ExportColumns::read(std::span<const Cell> row) const {

@@ -24,6 +24,8 @@ class ExportColumns {
   Place header() const { return header_; }
 
   RecordFields read(std::span<const Cell> row) const;
+  /// What stands below that heading, in any case; nothing where there is none, or it is empty.
+  std::optional<std::string_view> cell(std::span<const Cell> row, std::string_view heading) const;
 
  private:
   /// Columns of the date and of the time of day, where each has its own.
@@ -37,6 +39,7 @@ class ExportColumns {
   char separator_ = ',';
   Place header_{};
   std::vector<std::string> names_;  // as RecordFields knows them
+  std::vector<std::string> headings_;  // as they stand there, in small letters
   std::optional<Apart> apart_{};
 };
 

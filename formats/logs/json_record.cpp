@@ -113,6 +113,7 @@ void add_json_fields(std::string_view object, LogRecord& record) {
   record.failed = record.failed || told.failed;
   if (!told.name.empty()) record.name = told.name;
   if (!told.thing.empty()) record.thing = told.thing;
+  if (!told.thing.empty()) record.kind_of_thing = told.kind_of_thing;
   if (told.token != 0) record.token = told.token;
   if (!told.text.empty()) record.text += " ; " + told.text;
 }

@@ -212,7 +212,7 @@ class Builder {
     if (holder.depth > 0) {
       if (owner_of(event).empty()) {
         return misread(event.at, "two lines say that a lock was taken, and neither says by whom",
-                       "say where the name stands: --line '{time} {host} .* locked {key}'");
+                       "say where that is: --line '{time} {host} .* locked {key}', or --field");
       }
       if (holder.takes == holder.lets_go) {  // a hold within a hold
         ++holder.depth;

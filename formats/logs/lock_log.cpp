@@ -1,5 +1,7 @@
 #include "formats/logs/lock_log.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <fstream>
@@ -13,6 +15,8 @@
 #include "formats/logs/lock_words.hpp"
 #include "formats/logs/log_line.hpp"
 #include "formats/logs/record_fields.hpp"
+#include "formats/logs/store_answers.hpp"
+#include "formats/logs/whole_names.hpp"
 #include "formats/logs/xml_events.hpp"
 #include "formats/readable_text.hpp"
 #include "formats/text_lines.hpp"
@@ -33,17 +37,15 @@ bool continues_an_entry(std::string_view line) {
 
 class LogReader {
  public:
-  LogReader(std::span<const LinePattern> patterns, const OwnWords& words)
-      : patterns_(patterns), words_(words) {}
+  LogReader(std::span<const LinePattern> patterns, const OwnWords& words,
+            std::span<const OwnField> fields = {})
+      : patterns_(patterns), words_(words), fields_(fields) {}
 
   void line(const PlacedText& line) {
     if (line.text.size() > longest_line) return;
     if (line.text.starts_with("    ") && add_field(line.text)) return;
     may_go_on_ = false;
-    if (last_ != nullptr) {
-      last_->hear(read_log_line(line.text, line.at));
-      return;
-    }
+    if (last_ != nullptr) return entry(read_log_line(line.text, line.at), line.text);
     if (!patterns_.empty()) {
       for (const LinePattern& pattern : patterns_) {
         if (const std::optional<LinePattern::Told> told = pattern.read(line)) {
@@ -55,7 +57,7 @@ class LogReader {
     }
     const bool below = continues_an_entry(line.text);
     if (!below) head_ = line.text.substr(0, head_bytes);
-    if (!words_.empty() || (below && may_tell_of_locks(line.text))) {
+    if (!words_.empty() || !fields_.empty() || (below && may_tell_of_locks(line.text))) {
       LogRecord record = read_log_line(line.text, line.at);
       if (below && !record.time) take_head(record);
       entry(record, line.text);
@@ -75,7 +77,23 @@ class LogReader {
     shapes_.learn(line, event);
   }
 
-  void entry(const LogRecord& record, std::string_view text) {
+  /// `cells`: of a row, whose fields don't stand in a text.
+  void entry(const LogRecord& record, std::string_view text, const FieldValues& cells = {}) {
+    if (fields_.empty()) return hear(record, text);
+    LogRecord own = record;
+    const OwnField* lacking = take_own_fields(own, fields_, [&](std::string_view name) {
+      const std::optional<std::string_view> cell = cells ? cells(name) : std::nullopt;
+      return cell ? cell : value_in(text.empty() ? record.text : text, name);
+    });
+    const std::size_t before = log_.events.size();
+    hear(own, text);
+    const bool takes = log_.events.size() > before && log_.events.back().act == LockAct::takes;
+    if (lacking == nullptr || !takes || !log_.doubts.empty()) return;
+    log_.doubts.push_back(fmt::format("\"{:.80}\" in line {} has no field {}, which --field names",
+                                      record.text, record.at.line, lacking->name));
+  }
+
+  void hear(const LogRecord& record, std::string_view text) {
     if (last_ != nullptr) {
       last_->hear(record);
       return;
@@ -126,7 +144,7 @@ class LogReader {
     if (holds_ == nullptr) {
       log_.events.push_back(std::move(event));
     } else {
-      left_ = left_ && holds_->add(std::move(event));
+      left_ = left_ && !may_end_in_a_lease(event.key) && holds_->add(std::move(event));
     }
   }
 
@@ -181,6 +199,7 @@ class LogReader {
 
   std::span<const LinePattern> patterns_;
   const OwnWords& words_;
+  std::span<const OwnField> fields_;
   LineShapes shapes_;
   std::string head_;  // of the last line that began an entry
   LockLog log_;
@@ -196,11 +215,17 @@ void read_export(std::string_view text, const ExportColumns& columns, LogReader&
   for (bool header = true;; header = false) {
     const FileResult<std::span<const Cell>> row = rows.next();
     if (!row || row->empty()) return;
-    if (!header) reader.entry(read_message(std::move(columns.read(*row).record())), {});
+    if (header) continue;
+    reader.entry(read_message(std::move(columns.read(*row).record())), {},
+                 [&](std::string_view name) { return columns.cell(*row, name); });
   }
 }
 
 void read_all(std::string_view text, bool by_patterns, LogReader& reader) {
+  const auto hear = [&](const LogRecord& entry, std::string_view fields) {
+    reader.entry(entry, fields);
+  };
+  if (!by_patterns && read_store_answer(text, hear)) return;
   if (!by_patterns && is_json_document(text)) {
     JsonObjects objects(text);
     objects.enter_list();
@@ -280,10 +305,10 @@ const LogKind* log_kind_of(std::string_view text) {
 }
 
 LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patterns,
-                      const OwnWords& words) {
+                      const OwnWords& words, std::span<const OwnField> fields) {
   const LogKind* kind = patterns.empty() ? log_kind_of(text) : nullptr;
   if (kind != nullptr) return kind->read(text);
-  LogReader reader(patterns, words);
+  LogReader reader(patterns, words, fields);
   read_all(text, !patterns.empty(), reader);
   LockLog log = std::move(reader.log());
   LastLines last(log.events);

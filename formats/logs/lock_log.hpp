@@ -11,6 +11,7 @@
 
 #include "formats/logs/line_pattern.hpp"
 #include "formats/logs/lock_event.hpp"
+#include "formats/logs/own_fields.hpp"
 #include "formats/logs/regular_holds.hpp"
 
 namespace lockstep {
@@ -48,7 +49,7 @@ using OwnWords = std::map<std::string, std::string>;
 /// Reads a log of any kind: lines, rows of an export, JSON objects. Patterns, where there are some,
 /// are all that counts. Empty where nothing tells of a lock.
 LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patterns = {},
-                      const OwnWords& words = {});
+                      const OwnWords& words = {}, std::span<const OwnField> fields = {});
 
 /// What a large file of an application's lines says, without what is nothing new.
 struct LongLog {

@@ -16,6 +16,7 @@
 #include "formats/logs/log_tokens.hpp"
 #include "formats/logs/record_fields.hpp"
 #include "formats/logs/vocabulary.hpp"
+#include "formats/logs/whole_names.hpp"
 
 namespace lockstep {
 namespace {
@@ -136,7 +137,8 @@ class Names {
   bool plain_name(std::size_t i) const {
     const LogToken& token = tokens_[i];
     if (token.part != LockWord::name) return false;
-    return token.quoted || (!labelled(token.text) && !is_length_of_time(token.text));
+    return token.quoted || (!labelled(token.text) && !is_length_of_time(token.text) &&
+                            !tells_of_the_call(token.text));
   }
 
   /// "lock leader acquired", "acquired lock session": behind "lock" stands its name, whatever else
@@ -305,7 +307,7 @@ class Names {
            !is_number(tokens_[last].text)) {
       const bool amount = is_number(tokens_[last + 1].text) && last + 2 < tokens_.size() &&
                           is_unit(tokens_[last + 2].text);
-      if (amount) break;
+      if (amount || is_another_field(tokens_[last].text, tokens_[last + 1].text)) break;
       ++last;
     }
     return last;
@@ -466,11 +468,18 @@ std::optional<LockEvent> lock_event_in(const LogRecord& record, bool of_locks) {
   names.find();
   if (event.who.empty() && event.host.empty()) event.who = last_in_brackets(record.text);
   if (event.who == event.key) event.who.clear();
+  event.key = whole_name(event.key, record.key.empty() ? record.text : std::string_view());
   event.shared = is_shared(tokens);
   const std::size_t blank = event.who.find(' ');
   if (event.key.empty() && blank != std::string::npos && is_number(event.who.substr(blank + 1)) &&
       is_thing(event.who.substr(0, blank))) {
     event.key = std::exchange(event.who, {});  // "[order 17] lock acquired" has no thread
+  }
+  // "account lock acquired" with account_id=701: each account has its own.
+  const std::string& called = event.key.empty() ? event.topic : event.key;
+  if (record.key.empty() && !record.thing.empty() &&
+      record.kind_of_thing == plain_word(called) + "id") {
+    event.key = plain_word(called) + " " + record.thing;
   }
   if (event.key.empty()) event.key = record.name;
   if (!event.key.empty()) event.key += permit;

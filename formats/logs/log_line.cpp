@@ -6,6 +6,7 @@
 
 #include "formats/logs/json_record.hpp"
 #include "formats/logs/lock_words.hpp"
+#include "formats/logs/own_fields.hpp"
 #include "formats/logs/record_fields.hpp"
 
 namespace lockstep {
@@ -40,9 +41,22 @@ class Head {
     }
     record_.text = line_.substr(std::min(at_, line_.size()));
     while (record_.text.ends_with('|')) record_.text.pop_back();  // no exception behind it
+    logger_behind();
   }
 
  private:
+  /// structlog pads the message, and has the logger behind it: "lock_acquired    [app.locks] a=1".
+  void logger_behind() {
+    const std::size_t open = record_.text.find("  [");
+    if (open == std::string::npos) return;
+    const std::size_t close =
+        record_.text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.", open + 3);
+    if (close == std::string::npos || record_.text[close] != ']') return;
+    if (record_.text.find('=', close) >= record_.text.find(' ', close + 2)) return;
+    record_.logger = record_.text.substr(open + 3, close - open - 3);
+    record_.text.erase(open, close + 1 - open);
+  }
+
   void blanks() {
     while (at_ < line_.size() && (line_[at_] == ' ' || line_[at_] == '\t')) ++at_;
   }
@@ -125,7 +139,7 @@ class Head {
   /// "api-1:" and ":worker-2:" name who wrote, "billing.Locks:" the logger.
   void named_before_colon(std::string_view name) {
     const bool one_of_many = name.find_first_of("0123456789-") != std::string_view::npos &&
-                             name.find('.') == std::string_view::npos;
+                             name.find('.') >= name.find('[');  // Heroku's app[worker.2]
     if (!one_of_many) {
       record_.logger = name;
     } else if (record_.who.empty()) {
@@ -287,11 +301,27 @@ LogRecord joined(LogRecord outer, LogRecord inner) {
   if (outer.key.empty()) outer.more_keys = std::move(inner.more_keys);
   if (outer.key.empty()) outer.key = std::move(inner.key);
   if (outer.name.empty()) outer.name = std::move(inner.name);
+  if (outer.thing.empty()) outer.kind_of_thing = std::move(inner.kind_of_thing);
   if (outer.thing.empty()) outer.thing = std::move(inner.thing);
   if (outer.logger.empty()) outer.logger = std::move(inner.logger);
   if (outer.token == 0) outer.token = inner.token;
   outer.text = std::move(inner.text);
   return outer;
+}
+
+/// Loki's logcli puts the labels of a stream before each line: {app="pay", pod="pay-2"} ...
+LogRecord behind_labels(LogRecord record) {
+  const std::size_t close = record.text.find("} ");
+  const bool labels = close != std::string::npos && (close == 1 || record.text[close - 1] == '"');
+  if (!labels || !record.time || record.text.starts_with("{\"")) return record;
+  for (const std::string_view name : {"container", "host", "hostname", "instance", "pod"}) {
+    const auto value = value_in(std::string_view(record.text).substr(0, close), name);
+    if (value) record.host = *value;
+  }
+  record.text.erase(0, close + 2);
+  // Labels come once; line within line without end would use up the stack.
+  const bool again = record.text.find("} ") != std::string::npos;
+  return again ? record : read_message(std::move(record));
 }
 
 }  // namespace
@@ -317,7 +347,7 @@ LogRecord read_log_line(std::string_view line, Place at) {
     return record;
   }
   std::optional<LogRecord> inside = read_json_record({record.text, at});
-  if (!inside) return record;
+  if (!inside) return behind_labels(std::move(record));
   if (!inside->time) inside->time = record.time;
   if (inside->host.empty()) inside->host = record.host;
   if (inside->who.empty()) inside->who = record.who;

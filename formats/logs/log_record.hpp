@@ -25,6 +25,7 @@ struct LogRecord {
   Place at{};
   bool failed = false;                   // a field says that what the message names did not succeed
   std::vector<std::string> more_keys{};  // where a field lists several locks
+  std::string kind_of_thing{};           // the name of that field, in small letters: "accountid"
 };
 
 }  // namespace lockstep

@@ -8,6 +8,7 @@
 #include "formats/bare_name.hpp"
 #include "formats/letters.hpp"
 #include "formats/logs/log_tokens.hpp"
+#include "formats/logs/own_fields.hpp"
 #include "formats/logs/vocabulary.hpp"
 #include "formats/op_field.hpp"
 
@@ -40,7 +41,7 @@ constexpr auto field_names = std::to_array<FieldName>({
     {"hostname", Says::host, 1},
     {"host", Says::host, 1},
     {"hostid", Says::host, 5},
-    {"podname", Says::host, 1},
+    {"podname", Says::host, -1},  // several run on one host
     {"pod", Says::host, 1},
     {"instance", Says::host, 2},
     {"instanceid", Says::host, 2},
@@ -67,6 +68,7 @@ constexpr auto field_names = std::to_array<FieldName>({
     {"호스트", Says::host, 3},
     {"서버", Says::host, 3},
     {"containername", Says::host, 3},
+    {"containerid", Says::host, 5},
     {"container", Says::host, 3},
     {"replica", Says::host, 3},
     {"computer", Says::host, 1},
@@ -198,6 +200,11 @@ bool is_level(std::string_view name, std::string_view value) {
          (name.ends_with("attributes.status") && (plain == "error" || plain == "ok"));
 }
 
+/// Datadog tells where a line came from as "env:prod,pod_name:web-1".
+bool names_tags(std::string_view name) {
+  return is_one_of(name.substr(name.rfind('.') + 1), {"tags", "Tags", "ddtags"});
+}
+
 /// The loggers of Node.js and Python have a name of their own, and one of these beside it.
 bool has_named_logger(std::string_view name) {
   return name == "pid" || name == "v" || name == "levelname" || name == "hostname";
@@ -216,7 +223,17 @@ bool denies_success(std::string_view name, std::string_view value) {
                                       "locked", "acquired", "obtained", "granted"});
 }
 
+void RecordFields::take_tags(std::string_view tags) {
+  for (const std::string_view name : {"pod_name", "container_id", "container_name", "host"}) {
+    if (const std::optional<std::string_view> value = value_in(tags, name)) take(name, *value);
+  }
+}
+
 void RecordFields::take_list(std::string_view name, std::span<const std::string> values) {
+  if (names_tags(name)) {
+    for (const std::string& tag : values) take_tags(tag);
+    return;
+  }
   const FieldName* field = meaning(name);
   if (values.empty() || field == nullptr) return;
   if (values.size() > 1 && field->says != Says::key) return;
@@ -233,7 +250,11 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   if (logger_is_named_) record_.name.clear();
   const FieldName* field = meaning(name);
   if (value.empty()) return;
-  if (names_a_thing(name.substr(name.rfind('.') + 1))) record_.thing = value;
+  if (field == nullptr && names_tags(name)) return take_tags(value);
+  if (const std::string_view last = name.substr(name.rfind('.') + 1); names_a_thing(last)) {
+    record_.thing = value;
+    record_.kind_of_thing = plain_word(last);
+  }
   if (denies_success(name.substr(name.rfind('.') + 1), value)) record_.failed = true;
   if (field == nullptr || field->says == Says::nothing) return;
   if (!lists_ && is_one_of(field->name, {"resources", "keys", "locks"})) return;  // how many
@@ -253,7 +274,16 @@ void RecordFields::take(std::string_view name, std::string_view value) {
     return;
   }
   if (field->name == "lease" && is_length_of_time(value)) return;
+  // Beside a host, these tell apart who runs on it, until a thread or a worker does.
+  if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
+    record_.who = bare_name(value, copy_);
+  }
   int& rank = ranks_[static_cast<std::size_t>(field->says)];
+  if (field->name == "resource" || field->name == "resourceid") {  // account, and 7: both tell it
+    (field->name == "resource" ? resource_ : resource_id_) = bare_name(value, copy_);
+    const bool both = rank == field->rank && !resource_.empty() && !resource_id_.empty();
+    if (both) record_.key = resource_ + " " + resource_id_;
+  }
   if (rank != 0 && rank <= field->rank) return;
   switch (field->says) {
     case Says::time: {

@@ -27,11 +27,15 @@ class RecordFields {
   LogRecord& record() { return record_; }
 
  private:
+  void take_tags(std::string_view tags);
+
   bool lists_ = false;  // the value at hand is one of a list
   LogRecord record_;
   bool logger_is_named_ = false;
   std::array<int, 5> ranks_{};  // of what was taken so far; 0: nothing
   std::string copy_{};          // of a name
+  std::string resource_{};
+  std::string resource_id_{};
 };
 
 /// success=false, and the like.

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "formats/logs/whole_names.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -98,7 +100,8 @@ void settle_labels(LockLog& log, const Events& unnamed) {
   if (one == nullptr) return;
   log.doubts.push_back(fmt::format(
       "no line names the lock: {0} and {1} may be two locks or one; if they are one, add --word "
-      "'{1}={0}', else say where the name stands: --line '{{time}} [{{key}}] lock acquired'",
+      "'{1}={0}', else say where the name stands: --line '{{time}} [{{key}}] lock acquired', or "
+      "--field NAME=lock",
       label_of(*one), label_of(*other)));
   for (LockEvent* event : events) event->key = label_of(*event);
 }
@@ -174,7 +177,9 @@ void settle_lengths(LockLog& log) {
     for (std::size_t words = alike.longest - 1; words > 0; --words) {
       const bool cuts_number =
           std::any_of(alike.taken.begin(), alike.taken.end(), [&](const std::string_view name) {
-            return has_digit(name.substr(first_words(name, words).size()));
+            const std::string_view cut = name.substr(first_words(name, words).size());
+            const bool beside = has_digit(first_words(name, words));  // "order:42 fair=1"
+            return has_digit(beside ? cut.substr(0, cut.find('=')) : cut);
           });
       if (cuts_number) break;
       if (unmatched(words) > 0) continue;
@@ -353,6 +358,7 @@ void settle_names(LockLog& log) {
   };
   settle_topics(log);
   settle_databases(log);
+  settle_lease_keys(log);
   if (any([](const LockEvent& event) { return event.key.find(' ') != std::string::npos; })) {
     settle_lengths(log);
   }

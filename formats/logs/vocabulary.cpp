@@ -182,11 +182,26 @@ std::optional<LockWord> lock_word(std::string_view word) {
 
 bool names_a_thing(std::string_view word) {
   constexpr auto things = std::to_array<std::string_view>(
-      {"job",     "jobname",  "task",     "taskname",  "tenant",   "tenantid", "queue",
-       "topic",   "table",    "shard",    "partition", "customer", "order",    "orderid",
-       "invoice", "schedule", "workflow", "migration", "bucket",   "project"});
+      {"job",       "jobname",    "task",      "taskname",  "tenant",    "tenantid", "queue",
+       "topic",     "table",      "shard",     "partition", "customer",  "order",    "orderid",
+       "invoice",   "schedule",   "workflow",  "migration", "bucket",    "project",  "accountid",
+       "invoiceid", "customerid", "productid", "itemid",    "paymentid", "cartid",   "documentid",
+       "walletid",  "bookingid",  "ticketid",  "sku"});
   const std::string plain = plain_word(word);
   return std::find(things.begin(), things.end(), plain) != things.end();
+}
+
+bool tells_of_the_call(std::string_view field) {
+  const std::size_t sign = field.find('=');
+  if (sign == std::string_view::npos) return false;
+  constexpr auto parts = std::to_array<std::string_view>(
+      {"time", "ttl", "wait", "took", "held", "duration", "elapsed", "expir", "attempt", "retr",
+       "leasems", "trace", "span", "request", "reqid", "correlation"});
+  const std::string name = plain_word(field.substr(0, sign));
+  return is_length_of_time(field.substr(sign + 1)) ||
+         std::ranges::any_of(parts, [&](std::string_view part) {
+           return name.starts_with(part) || name.ends_with(part);
+         });
 }
 
 bool is_length_of_time(std::string_view word) {

@@ -34,6 +34,9 @@ std::optional<LockWord> lock_word(std::string_view word);
 /// What programs work on, and lock for that: of {"job":"mail"} the job may be the lock.
 bool names_a_thing(std::string_view word);
 
+/// "leaseTime=10s", "attempt=2" and "traceId=4bf9" differ from call to call, and name no lock.
+bool tells_of_the_call(std::string_view field);
+
 /// "10s", "1500ms", "PT10M": how long, and no name.
 bool is_length_of_time(std::string_view word);
 

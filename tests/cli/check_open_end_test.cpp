@@ -27,7 +27,7 @@ TEST_F(CheckOpenEnd, AHoldLastsUntilItsOwnersLastLineOfAnyKind) {
   EXPECT_THAT(ran.out,
               StartsWith("hung and next both held orders from 10:15:40.000 to 10:15:50.000 "
                          "(10 s at least)\n"));
-  EXPECT_THAT(ran.out, HasSubstr("hung wrote its last line, and never said that it let go"));
+  EXPECT_THAT(ran.out, HasSubstr("hung is last known to hold it, and never said that it let go"));
 }
 
 TEST_F(CheckOpenEnd, AnotherThatTakesTheLockBehindThatIsADoubt) {

@@ -26,6 +26,9 @@
   X(postgres_log)                \
   X(hold_table)                  \
   X(mysql_log)                   \
+  X(rotated_logs)                \
+  X(own_fields)                  \
+  X(store_answers)               \
   X(text)                        \
   X(mended_json)                 \
   X(clock)                       \

@@ -1,0 +1,40 @@
+#include "formats/logs/nested_holds.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "formats/logs/event_names.hpp"
+
+namespace lockstep {
+
+void tell_nested_holds(LockLog& log) {
+  std::vector<const LockEvent*> events;
+  for (const LockEvent& event : log.events) {
+    const bool of_a_hold = event.act == LockAct::takes || event.act == LockAct::lets_go;
+    if (of_a_hold && event.who.empty() && !event.host.empty()) events.push_back(&event);
+  }
+  std::ranges::stable_sort(events, {}, &LockEvent::time);
+  struct Depth {
+    std::size_t now = 0;
+    bool nested = false;
+  };
+  std::map<std::pair<std::string_view, std::string_view>, Depth> depths;  // by host and lock
+  for (const LockEvent* event : events) {
+    Depth& depth = depths[{event->host, event->key}];
+    if (event->act == LockAct::takes) {
+      depth.nested = ++depth.now > 1;
+    } else if (depth.now > 0 && --depth.now == 0 && depth.nested) {
+      log.notes.push_back(fmt::format(
+          "{0} took {1} while it held it, which is taken for one holder that entered twice; if "
+          "several write as {0}, two held it: tell them apart with --field NAME=owner or --line",
+          event->host, lock_told(*event)));
+      return;
+    }
+  }
+}
+
+}  // namespace lockstep

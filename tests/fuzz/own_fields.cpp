@@ -1,0 +1,20 @@
+// What --field says, in the first line, and an entry: a value that is found stands in the entry.
+#include "formats/logs/own_fields.hpp"
+
+#include <algorithm>
+
+#include "tests/fuzz/targets.hpp"
+
+namespace lockstep::fuzz {
+
+void own_fields(std::string_view bytes) {
+  const std::size_t end = std::min(bytes.find('\n'), bytes.size());
+  const std::optional<OwnField> field = own_field(bytes.substr(0, end));
+  if (!field) return;
+  const std::string_view entry = bytes.substr(end);
+  const std::optional<std::string_view> value = value_in(entry, field->name);
+  ensure(!value || (!value->empty() && entry.find(*value) < entry.size()),
+         "a value is a part of it");
+}
+
+}  // namespace lockstep::fuzz
