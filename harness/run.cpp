@@ -219,7 +219,10 @@ class Run {
 
   /// Calm and faults, then heal, then liveness: somebody must get the lock within the bound.
   void let_it_happen() {
-    world_.run_until(WorldTime{} + scenario_.duration);
+    const WorldTime heal = WorldTime{} + scenario_.duration;
+    const WorldTime horizon = std::min(heal, options_.horizon.value_or(heal));
+    world_.run_until(horizon);
+    if (horizon < heal && clients_done_ < scenario_.clients) throw sim::GaveUp(world_.events());
     nemesis_->heal();
     for (const NodeId server : servers_) world_.node(server).start();
     outcome_.record.healed_at = world_.now();

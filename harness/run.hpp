@@ -26,6 +26,8 @@ struct RunOptions {
   /// Gives up after so many events: what was not violated by then is unknown. 0: never.
   std::uint64_t event_limit = 0;
   std::optional<Reseed> reseed{};  // another future of the same past
+  /// Gives up at this instant, as with `event_limit`, if that lies within Scenario::duration.
+  std::optional<WorldTime> horizon{};
 };
 
 /// Runs a Scenario and judges it. The same Scenario gives the same Outcome, byte for byte, traced

@@ -15,6 +15,7 @@
 #include "reports/html.hpp"
 #include "reports/picture/moments.hpp"
 #include "reports/picture/picture.hpp"
+#include "reports/picture/sentence.hpp"
 #include "reports/upshot.hpp"
 #include "workloads/workload.hpp"
 
@@ -149,6 +150,18 @@ void write_grips(JsonWriter& json, const Outcome& outcome) {
   json.end();
 }
 
+/// A run gives up here only at the end of a glance.
+reports::Upshot upshot_so_far(const Outcome& outcome) {
+  reports::Upshot upshot = reports::upshot(outcome);
+  if (outcome.gave_up.empty()) return upshot;
+  if (upshot.undecided) {
+    upshot.title = "Nothing so far";
+    upshot.text = fmt::format("The first {} went well.", reports::spoken(outcome.stats.simulated));
+  }
+  if (upshot.gravity != reports::Gravity::harm) upshot.text += " Hold still for the rest.";
+  return upshot;
+}
+
 }  // namespace
 
 std::string choices_as_json() {
@@ -164,7 +177,7 @@ std::string choices_as_json() {
 }
 
 std::string told_as_json(const Outcome& outcome) {
-  const reports::Upshot upshot = reports::upshot(outcome);
+  const reports::Upshot upshot = upshot_so_far(outcome);
   const reports::Picture picture(outcome);
   JsonWriter json(0);
   json.object().field("digest", fmt::format("{:016x}", outcome.digest));

@@ -227,7 +227,7 @@ export function makeHands(choices, hand) {
       const fields = fieldsOf(choices, told).filter((field) => free(field.place === "tokens" ? "resource" : field.place))
         .filter((field) => all || field.place !== "resource")
         .filter((field, index, every) => every.findIndex((one) => one.place === field.place) === index);
-      const now = JSON.stringify([all, fields.map((field) => [field.place, field.options])]);
+      const now = JSON.stringify([all, fields.map((field) => [field.place, field.options?.map(([value]) => value)])]);
       if (now !== shape) build(fields, all, () => current);
       shape = now;
       for (const field of fields) {
@@ -240,7 +240,7 @@ export function makeHands(choices, hand) {
           if (made.input.value !== String(field.value)) made.input.value = String(field.value);
         }
         const output = made.label.querySelector("output");
-        if (output) output.textContent = spoken(field);
+        if (output && output.textContent !== spoken(field)) output.textContent = spoken(field);
       }
     },
   };

@@ -16,8 +16,11 @@ function makePlayground(simulator) {
   /** @type {Told} */
   let told;
   let waiting = 0;
-  /** @type {(() => Told) | null} */
-  let wanted = null;
+  /** @type {Map<string, () => Told>} by the place that each changes */
+  const wanted = new Map();
+  let glanced = false;  // what is shown may be the beginning of a run (playground/glance.hpp)
+  let stillness = 0;
+  let resting = 0;
 
   /** @param {string} place */
   const free = (place) => challenge === null || challenge.free.some((one) => one.place === place);
@@ -30,28 +33,45 @@ function makePlayground(simulator) {
     told = answer;
     byId("lead").innerHTML = told.lead;
     byId("digest").textContent = told.digest;
-    stage.show(told, free, anew);
     hands.show(told, free, challenge === null);
-    tasks.show(challenge, false);
+    if (anew || !byId("praise").hidden) tasks.show(challenge, false);
+    stage.show(told, free, anew);  // last: it measures, and so the page is laid out once
   };
 
-  /** Runs it; the newest wish counts when a hand is faster than the screen. @param {() => Told} run */
-  const soon = (run) => {
-    wanted = run;
-    waiting ||= requestAnimationFrame(() => {
-      waiting = 0;
-      const start = performance.now();
-      if (wanted) show(wanted(), false);
-      const took = performance.now() - start;
-      byId("took").textContent = `judged and drawn in ${took.toFixed(0)} ms`;
-      document.documentElement.dataset.took = took.toFixed(1);
-    });
+  const runWanted = () => {
+    cancelAnimationFrame(waiting);
+    waiting = 0;
+    if (wanted.size === 0) return;
+    const start = performance.now();
+    for (const run of wanted.values()) show(run(), false);
+    wanted.clear();
+    const took = performance.now() - start;
+    byId("took").textContent = `judged and drawn in ${took.toFixed(0)} ms`;
+    document.documentElement.dataset.took = took.toFixed(1);
+  };
+
+  /**
+   * Runs it; the newest wish for a place counts when a hand is faster than the screen.
+   * @param {string} place
+   * @param {() => Told} run
+   */
+  const soon = (place, run) => {
+    clearTimeout(resting);
+    wanted.set(place, run);
+    waiting ||= requestAnimationFrame(runWanted);
+  };
+
+  const seeToTheEnd = () => {
+    runWanted();
+    if (glanced) show(simulator.change(), false);
+    glanced = false;
   };
 
   /** What has come to rest is told to those who do not see it, and stands in the address. */
   const letGo = () => {
     clearTimeout(resting);
     resting = window.setTimeout(async () => {
+      seeToTheEnd();
       const judgement = simulator.judge();
       if (judgement.solved) tasks.show(challenge, true);
       byId("why").textContent = judgement.why;
@@ -59,15 +79,18 @@ function makePlayground(simulator) {
       if (challenge === null) location.replace(`#scenario=${await packedScenario(simulator.save())}`);
     }, 120);
   };
-  let resting = 0;
 
   const hand = {
     /** @param {...string} changes */
-    change: (...changes) => soon(() => simulator.change(...changes)),
+    change: (...changes) => soon(changes[0].split("=")[0], () => simulator.change(...changes)),
     /** @param {string} place @param {number} to */
-    pull: (place, to) => soon(() => {
+    pull: (place, to) => soon(place, () => {
       const number = told.grips.findIndex((grip) => grip.place === place);
-      return number < 0 ? told : simulator.pull(number, to);
+      const answer = number < 0 ? told : simulator.pull(number, to);
+      glanced = true;
+      clearTimeout(stillness);
+      stillness = window.setTimeout(seeToTheEnd, 250);
+      return answer;
     }),
     letGo,
   };
@@ -77,6 +100,8 @@ function makePlayground(simulator) {
   /** @param {Challenge | null} next @param {() => Told} run */
   const begin = (next, run) => {
     challenge = next;
+    wanted.clear();
+    glanced = false;
     byId("heard").textContent = "";
     show(run(), true);
     document.documentElement.dataset.ready = "";

@@ -35,8 +35,9 @@ type Simulator = {
   openFile(text: string): Told;
   openSaved(name: string): Told;
   openChallenge(name: string): Told;
-  /** Each change is "PLACE=VALUE". */
+  /** Each change is "PLACE=VALUE". The run is seen to its end, also without any. */
   change(...changes: string[]): Told;
+  /** A long run is followed only as far as its picture goes. */
   pull(grip: number, milliseconds: number): Told;
   /** Whether the challenge is solved; why not, if there is more to say. */
   judge(): { solved: boolean; why: string };

@@ -55,7 +55,8 @@ export async function simulatorOf(program) {
   /** @param {string} name @param {string} given @param {...number} numbers */
   const ask = (name, given, ...numbers) => {
     const bytes = new TextEncoder().encode(given);
-    new Uint8Array(has.memory.buffer, has.room(bytes.length), bytes.length).set(bytes);
+    const room = has.room(bytes.length);  // first: when memory grows, its buffer is another one
+    new Uint8Array(has.memory.buffer, room, bytes.length).set(bytes);
     has[name](...numbers);
     return new TextDecoder().decode(new Uint8Array(has.memory.buffer, has.answer_at(), has.answer_bytes()));
   };

@@ -14,6 +14,17 @@ function remPerSecond(told) {
   return Math.max(0.02, Math.min(1.2, 6 / seconds));
 }
 
+/** @param {Element} shown @param {Element} wanted */
+function takeAttributes(shown, wanted) {
+  for (const name of shown.getAttributeNames()) {
+    if (!wanted.hasAttribute(name)) shown.removeAttribute(name);
+  }
+  for (const name of wanted.getAttributeNames()) {
+    const value = wanted.getAttribute(name) ?? "";
+    if (shown.getAttribute(name) !== value) shown.setAttribute(name, value);
+  }
+}
+
 /**
  * Gives `shown` the children of `wanted`, and keeps those that it has already: a pull changes few,
  * and laying out all of them again takes most of a frame.
@@ -26,8 +37,11 @@ function bringUpToDate(shown, wanted) {
   children.forEach((child, i) => {
     if (i >= had.length) shown.appendChild(child);
     else if (had[i].isEqualNode(child)) return;
-    else if (had[i].cloneNode().isEqualNode(child.cloneNode())) bringUpToDate(had[i], child);
-    else had[i].replaceWith(child);
+    else if (had[i].nodeName !== child.nodeName) had[i].replaceWith(child);
+    else if (child instanceof Element) {
+      takeAttributes(/** @type {Element} */ (had[i]), child);
+      bringUpToDate(had[i], child);
+    } else had[i].nodeValue = child.nodeValue;
   });
   for (const left of had.slice(children.length)) left.remove();
 }
@@ -161,14 +175,17 @@ export function makeStage(hand) {
     element.classList.toggle("fixed", fixed);
   };
 
-  /** @param {Grip} grip @param {boolean} fixed @param {number[][]} taken */
-  const place = (grip, fixed, taken) => {
+  /**
+   * @param {Grip} grip
+   * @param {boolean} fixed
+   * @param {{ lane: ReturnType<typeof laneOf>, above: number, taken: number[][] }} around
+   */
+  const place = (grip, fixed, { lane, above, taken }) => {
     const element = grips.get(grip.place) ?? made(grip.place);
     grips.set(grip.place, element);
     describe(element, grip, fixed);
-    const pulled = held?.place === grip.place ? held.now - held.ends - stage.getBoundingClientRect().top : null;
+    const pulled = held?.place === grip.place ? held.now - held.ends - above : null;
     const top = pulled ?? scale.topOf(grip.to);
-    const lane = laneOf(stage, grip.lane);
     let left = lane.middle;
     while (taken.some(([x, y]) => Math.abs(x - left) < 60 && Math.abs(y - top) < 28)) left += 64;
     taken.push([left, top]);
@@ -193,9 +210,13 @@ export function makeStage(hand) {
       scale = drawPicture(stage, told, rem);
       /** @type {number[][]} */
       const taken = [];
-      const lowest = Math.max(0, ...told.grips.map((grip) => place(grip, !free(grip.place), taken)));
+      // All is measured before anything is moved: each measure after a move lays the page out again.
+      const lanes = told.grips.map((grip) => laneOf(stage, grip.lane));
+      const [above, height] = [stage.getBoundingClientRect().top, byId("picture").offsetHeight];
+      const lowest = Math.max(0, ...told.grips.map(
+        (grip, i) => place(grip, !free(grip.place), { lane: lanes[i], above, taken })));
       byId("grips").style.height = "0";
-      stage.style.paddingBottom = `${Math.max(0, lowest + 24 - byId("picture").offsetHeight)}px`;
+      stage.style.paddingBottom = `${Math.max(0, lowest + 24 - height)}px`;
       for (const [name, element] of grips) {
         if (told.grips.some((grip) => grip.place === name)) continue;
         element.previousElementSibling?.remove();

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <optional>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "harness/run.hpp"
 #include "playground/challenge.hpp"
 #include "playground/change.hpp"
+#include "playground/glance.hpp"
 #include "playground/grips.hpp"
 #include "playground/saved.hpp"
 #include "playground/told.hpp"
@@ -34,6 +36,9 @@ struct Table {
   Scenario scenario;
   const Challenge* challenge = nullptr;
   std::vector<Grip> grips;
+  std::vector<Grip> resting;         // those of the last run that was seen to its end
+  std::optional<WorldTime> horizon;  // of that run
+  std::uint64_t most_events = 0;
 };
 
 Table& table() {
@@ -53,19 +58,37 @@ void answer_wrong(const std::string& what) {
 
 void play() {
   const Outcome outcome = run(table().scenario);
+  table().resting = table().grips = grips_of(outcome);
+  table().horizon = horizon_of(outcome);
+  table().most_events = most_events_after(outcome);
+  answer(told_as_json(outcome));
+}
+
+/// As far as it takes to see what came of a pull.
+void glance(const std::string& place, WorldTime end) {
+  std::optional<WorldTime> horizon = table().horizon;
+  const auto grip = std::ranges::find(table().resting, place, &Grip::place);
+  // What begins beyond the horizon would vanish under the hand.
+  if (grip == table().resting.end() || grip->from >= horizon) horizon.reset();
+  if (horizon) horizon = moved_along(*horizon, *grip, end);
+  const Outcome outcome =
+      run(table().scenario, {.event_limit = table().most_events, .horizon = horizon});
   table().grips = grips_of(outcome);
   answer(told_as_json(outcome));
 }
 
-/// Does all of them, or none.
-void change_all(const std::vector<Change>& changes) {
+/// Does all of them, or none and says why.
+bool change_all(const std::vector<Change>& changes) {
   Scenario changed = table().scenario;
   for (const auto& [place, value] : changes) {
-    if (auto wrong = change(changed, place, value)) return answer_wrong(*wrong);
+    if (auto wrong = change(changed, place, value)) {
+      answer_wrong(*wrong);
+      return false;
+    }
   }
   const Challenge* challenge = table().challenge;
   table().scenario = challenge != nullptr ? within_the_rules(*challenge, changed) : changed;
-  play();
+  return true;
 }
 
 void play(const FileResult<Scenario>& scenario) {
@@ -131,7 +154,7 @@ LOCKSTEP_FOR_THE_PAGE("open_challenge") void open_challenge() {
   });
 }
 
-/// The text has a line "PLACE=VALUE" for each change.
+/// The text has a line "PLACE=VALUE" for each change; without any, the run is seen to its end.
 LOCKSTEP_FOR_THE_PAGE("change") void change_some() {
   guarded([] {
     std::vector<Change> changes;
@@ -140,7 +163,7 @@ LOCKSTEP_FOR_THE_PAGE("change") void change_some() {
       const std::size_t equals = std::min(line.find('='), line.size());
       changes.emplace_back(line.substr(0, equals), line.substr(std::min(equals + 1, line.size())));
     }
-    change_all(changes);
+    if (change_all(changes)) play();
   });
 }
 
@@ -161,7 +184,7 @@ LOCKSTEP_FOR_THE_PAGE("pull") void pull(std::uint32_t number, double millisecond
     if (number >= table().grips.size()) return answer_wrong("there is nothing to pull");
     const Grip grip = table().grips[number];
     const auto end = WorldTime(std::chrono::milliseconds(static_cast<std::int64_t>(milliseconds)));
-    change_all({{grip.place, pulled_to(grip, end)}});
+    if (change_all({{grip.place, pulled_to(grip, end)}})) glance(grip.place, end);
   });
 }
 
