@@ -143,6 +143,8 @@ struct Record {
   std::vector<std::string> processes;         // name of the client node of each process, by number
   WorldTime healed_at{};                      // after this instant no fault was in force
   WorldTime ended_at{};
+  bool grants_expire =
+      true;  // Claims::expires: else a lease among the settings is only a time scale
 };
 
 }  // namespace lockstep

@@ -51,6 +51,7 @@ class Run {
         recorder_(world_, backend_, outcome_.record,
                   claims_of(backend_, scenario.lock_settings).permits) {
     outcome_.scenario = scenario;
+    outcome_.record.grants_expire = claims_of(backend_, scenario.lock_settings).expires;
   }
 
   Outcome finish() {

@@ -187,7 +187,9 @@ const std::vector<Challenge>& all_challenges() {
 Scenario within_the_rules(const Challenge& challenge, const Scenario& answer) {
   Scenario scenario = challenge.start;
   for (const Challenge::Free& free : challenge.free) {
-    const std::string value = value_at(answer, free.place);
+    std::string value = value_at(answer, free.place);
+    if (!within(value, {.place = {}, .least = free.least})) value = free.least;
+    if (!within(value, {.place = {}, .most = free.most})) value = free.most;
     // What the lock of the start can't have is put there with the next one.
     if (value != value_at(scenario, free.place)) change(scenario, free.place, value);
   }

@@ -47,7 +47,7 @@ FileResult<Challenge> read_challenge(std::string_view name, std::string_view tex
 const std::vector<Challenge>& all_challenges();
 
 /// The start with the answer's values wherever it may differ: how a challenge is played, so that no
-/// way there leaves traces.
+/// way there leaves traces. A length stops at its limits.
 Scenario within_the_rules(const Challenge& challenge, const Scenario& answer);
 
 struct Judgement {

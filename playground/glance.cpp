@@ -14,6 +14,13 @@ constexpr std::uint64_t cheap_events = 1500;
 
 }  // namespace
 
+Outcome run_at_rest(const Scenario& scenario) {
+  constexpr std::uint64_t most_traced = 100'000;
+  Outcome outcome = run(scenario, {.trace = true, .event_limit = most_traced});
+  if (!outcome.gave_up.empty()) outcome = run(scenario);
+  return outcome;
+}
+
 std::optional<WorldTime> horizon_of(const Outcome& whole) {
   if (whole.stats.events <= cheap_events) return std::nullopt;
   Duration shown{};

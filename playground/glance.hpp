@@ -11,6 +11,9 @@
 
 namespace lockstep::playground {
 
+/// The whole run. There is time for a trace, from which some causes are told, unless it is vast.
+Outcome run_at_rest(const Scenario& scenario);
+
 /// How far this run must be followed to tell what it tells as a whole. Nothing where that takes all
 /// of it, as when nobody gets the lock any more, or where all of it is cheap.
 std::optional<WorldTime> horizon_of(const Outcome& whole);

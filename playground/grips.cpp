@@ -61,6 +61,14 @@ std::optional<Grip> grip_of(const Scenario& scenario, const FaultSpan& span, Dur
     grip.to = span.from + told_by_drift(lease, fault.amount);
     return grip;
   }
+  if (fault.kind == "delay" && Duration(fault.amount) > fault.lasts) {  // a few, and very late
+    grip.place = place + "amount";
+    grip.kind = Grip::Kind::lateness;
+    grip.name = "a message is late";
+    grip.text = "up to " + length_text(Duration(fault.amount));
+    grip.to = span.from + Duration(fault.amount);
+    return grip;
+  }
   if (fault.lasts <= Duration::zero()) return {};
   grip.place = place + "lasts";
   grip.name = what_lasts(fault, span);
@@ -79,7 +87,7 @@ std::optional<Grip> lease_grip(const Outcome& outcome, std::string_view setting,
   }
   if (begins == nullptr) return {};
   return Grip{.place = fmt::format("lock_settings.{}", setting),
-              .name = "the lease",
+              .name = fmt::format("the {}", setting),
               .text = length_text(lease),
               .lane = {},
               .from = begins->at,
@@ -102,7 +110,7 @@ std::vector<Grip> grips_of(const Outcome& outcome) {
     seen.push_back(span.fault);
     if (auto grip = grip_of(outcome.scenario, span, lease)) grips.push_back(std::move(*grip));
   }
-  if (lease > Duration::zero()) {
+  if (lease > Duration::zero() && outcome.record.grants_expire) {
     if (auto grip = lease_grip(outcome, backend->lease, lease)) grips.push_back(std::move(*grip));
   }
   return grips;
@@ -115,6 +123,7 @@ std::string pulled_to(const Grip& grip, WorldTime end) {
     return std::to_string(Duration(step * (tenths == 0 ? 1 : tenths)).count());
   }
   const Duration length = step * std::max<std::int64_t>(tenths, 1);
+  if (grip.kind == Grip::Kind::lateness) return std::to_string(length.count());
   if (grip.kind == Grip::Kind::length) {
     return fmt::format("{}ms", length / std::chrono::milliseconds(1));
   }

@@ -12,7 +12,7 @@
 namespace lockstep::playground {
 
 struct Grip {
-  enum class Kind : std::uint8_t { length, jump, drift };
+  enum class Kind : std::uint8_t { length, jump, drift, lateness };
 
   std::string place;  // what it changes, as change() takes it: "faults[0].lasts"
   std::string name;   // "client-1 sleeps"

@@ -59,7 +59,7 @@ void write_locks(JsonWriter& json) {
     const Claims& claims = backend.claims;
     json.object().field("name", backend.name).field("summary", backend.summary);
     json.field("tokens", claims.ordered_token).field("store", claims.guarded_store);
-    json.field("readers", claims.readers).field("lease", backend.lease);
+    json.field("readers", claims.readers).field("lease", claims.expires ? backend.lease : "");
     write_parameters(json, backend.parameters);
     json.end();
   }

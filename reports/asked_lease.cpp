@@ -113,7 +113,7 @@ Duration length_in(const std::string& sent, const std::string& lock) {
 }  // namespace
 
 Duration lease_of(const Outcome& outcome, const Belief& hold) {
-  const Duration known = lease_of(outcome.scenario);
+  const Duration known = lease_of(outcome);
   if (known > Duration::zero() || !is_of_real_programs(outcome.scenario)) return known;
   const std::string client = client_name(outcome.record, hold.process);
   Duration asked{};

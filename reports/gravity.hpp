@@ -18,7 +18,7 @@ enum class Gravity : std::uint8_t {
 };
 std::string_view name_of(Gravity gravity);
 
-/// "two believe", with how bad that is.
+/// "two holders", with how bad that is.
 struct Remark {
   Gravity gravity{};
   std::string text;

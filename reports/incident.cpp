@@ -197,6 +197,10 @@ bool is_of_real_programs(const Scenario& scenario) {
   return scenario.lock == "program";
 }
 
+Duration lease_of(const Outcome& outcome) {
+  return outcome.record.grants_expire ? lease_of(outcome.scenario) : Duration::zero();
+}
+
 Duration lease_of(const Scenario& scenario) {
   // What workers/worker_lock.cpp assumes where nobody has said it, so that faults can be aimed.
   constexpr Duration assumed = 10s;

@@ -26,8 +26,7 @@ bool is_of_network(const FaultSpan& fault) {
 
 bool needs_network(const Outcome& outcome) {
   const Record& record = outcome.record;
-  const bool leased =
-      lease_of(outcome.scenario) > Duration::zero() || is_of_real_programs(outcome.scenario);
+  const bool leased = lease_of(outcome) > Duration::zero() || is_of_real_programs(outcome.scenario);
   const auto renews = [](const ServiceEvent& event) {
     return event.change == GrantChange::renewed;
   };

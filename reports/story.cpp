@@ -104,7 +104,7 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
 /// The scenario has no lease of a real program's lock: what its commands said of it is added.
 void tell_asked_lease(const Outcome& outcome, const Belief& first, std::vector<StoryStep>& steps) {
   const Duration asked = lease_of(outcome, first);
-  if (asked == Duration::zero() || lease_of(outcome.scenario) > Duration::zero()) return;
+  if (asked == Duration::zero() || lease_of(outcome) > Duration::zero()) return;
   const auto began =
       std::ranges::find(steps, source_of(outcome.record.beliefs, first), &StoryStep::source);
   if (began != steps.end()) began->text += fmt::format(", for a lease of {}", brief(asked));

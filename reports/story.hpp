@@ -116,6 +116,8 @@ bool is_semaphore(const Scenario& scenario);
 
 /// The lease that the lock's settings name, zero where there is none.
 Duration lease_of(const Scenario& scenario);
+/// The same; zero for a lock whose grants never end by themselves.
+Duration lease_of(const Outcome& outcome);
 
 /// The length of the sessions that its grants live by, zero where there are none.
 Duration session_of(const Scenario& scenario);

@@ -112,7 +112,7 @@ class Teller {
     std::string text =
         fmt::format("{} {}", overlaps ? "is told that it holds" : "acquires", belief.lock);
     if (belief.token != 0) text += fmt::format(" with token {}", belief.token);
-    const Duration lease = lease_of(outcome_.scenario);
+    const Duration lease = lease_of(outcome_);
     if (&belief == &first_ && lease > Duration::zero()) {
       text += fmt::format(", for a lease of {}", brief(lease));
     }
@@ -146,7 +146,7 @@ class Teller {
       return;
     }
     const std::string command = traced_.command_of(event);
-    const bool shortened = facts_.left_at(event, lease_of(outcome_.scenario)).has_value();
+    const bool shortened = facts_.left_at(event, lease_of(outcome_)).has_value();
     add(event.at, StepKind::granted, traced_.doer(event),
         fmt::format("changes when the lease of {} ends, on the word of {}{}", first_client_,
                     client_name(record_, event.by), command.empty() ? "" : ": " + command),

@@ -32,7 +32,7 @@ std::string origin_line(const Outcome& outcome, const Background& background) {
   };
   if (!background.bug.empty()) add("Bug " + background.bug);
   if (!background.source.empty()) add("After " + background.source);
-  const Duration lease = lease_of(outcome.scenario);
+  const Duration lease = lease_of(outcome);
   add(outcome.scenario.lock +
       (lease > Duration::zero() ? ", lease of " + spoken(lease) : std::string()));
   if (background.title.empty()) add(fmt::format("seed {}", outcome.scenario.seed));

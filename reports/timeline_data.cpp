@@ -79,7 +79,7 @@ class Page {
     if (!story && worst == Status::unknown) headline = "some properties could not be decided";
     json_.field("worst", name_of(worst)).field("headline", headline);
     json_.field("name", fmt::format("{}, seed {}", scenario.lock, scenario.seed));
-    const Duration lease = lease_of(scenario);
+    const Duration lease = lease_of(outcome_);
     const std::string terms = lease > Duration::zero() ? " with a lease of " + brief(lease) : "";
     json_.field(
         "about",

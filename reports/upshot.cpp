@@ -9,6 +9,7 @@
 #include "reports/html.hpp"
 #include "reports/picture/blockade.hpp"
 #include "reports/picture/fault_words.hpp"
+#include "reports/picture/money.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/plain.hpp"
 #include "reports/timeline_lanes.hpp"
@@ -51,6 +52,11 @@ class Judge {
       return {Gravity::doubt, false, capitalised(violation_in_words(verdict.property)),
               joined(why.cause, why.effect)};
     }
+    if (!story->harm.empty() && is_finished_from_the_journal()) {
+      return {Gravity::fine, false, "Saved by the journal",
+              joined(why.cause, "its write was refused") +
+                  " The next holder had finished its transfer from the journal."};
+    }
     if (!story->harm.empty()) {
       return {
           Gravity::fine, false, "Saved by the token",
@@ -61,6 +67,18 @@ class Judge {
   }
 
  private:
+  /// Somebody cleared an entry that another had made.
+  bool is_finished_from_the_journal() const {
+    const ResourceEvent* entry = nullptr;
+    for (const ResourceEvent& event : record_.resource) {
+      const ResourceAccess& access = event.access;
+      if (!access.write || !access.accepted || !is_of_the_journal(outcome_, access)) continue;
+      if (access.value == 0 && entry != nullptr && entry->process != event.process) return true;
+      entry = access.value == 0 ? nullptr : &event;
+    }
+    return false;
+  }
+
   Upshot stuck(const Story& story, const std::string& worst) const {
     const Verdict& verdict = outcome_.verdicts[story.verdict];
     const std::string besides =
@@ -69,7 +87,9 @@ class Judge {
     if (why.empty()) why = story.why.substr(0, story.why.find(". "));
     if (why.ends_with('.')) why.pop_back();
     const std::string text = violation_in_words(verdict.property);
-    return {Gravity::stuck, false, capitalised(text), joined(why, text) + besides};
+    const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
+    return {Gravity::stuck, false, capitalised(text),
+            joined(why, circle ? "they are in a deadlock" : text) + besides};
   }
 
   std::string harm(const std::string& worst) const {

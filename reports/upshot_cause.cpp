@@ -8,6 +8,7 @@
 #include "reports/html.hpp"
 #include "reports/incident_facts.hpp"
 #include "reports/picture/fault_words.hpp"
+#include "reports/picture/late_release.hpp"
 #include "reports/picture/lease_left.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/plain.hpp"
@@ -126,7 +127,7 @@ class Explainer {
 
   /// " of 10 s"; empty: nobody knows.
   std::string of_its_length() const {
-    const Duration lease = std::max(lease_of(outcome_.scenario), session_of(outcome_.scenario));
+    const Duration lease = std::max(lease_of(outcome_), session_of(outcome_.scenario));
     return lease > Duration::zero() ? " of " + spoken(lease) : "";
   }
   /// "lease of 10 s", or "session of 10 s" where grants live by that.
@@ -176,6 +177,17 @@ class Explainer {
     if (decisive_.of != Source::Of::fault) return "";
     const FaultSpan& fault = record_.faults[decisive_.index];
     if (const std::string left = left_with(fault); !left.empty()) {
+      std::vector<std::string> leaders;
+      for (const LedSpan& span : record_.leaders) {
+        const WorldTime then = incident_.second->from;
+        if (span.from <= then && then < span.to) leaders.push_back(span.server);
+      }
+      if (leaders.size() == 2) {
+        return fmt::format(
+            "A cut left two leaders, {}, and {}, which reached only {}, did not hear that its lock "
+            "was gone",
+            listed(leaders), first_, left);
+      }
       return fmt::format(
           "{} could reach only {}, which did not lead any more, and did not hear "
           "that its lock was gone",
@@ -265,8 +277,7 @@ class Explainer {
     const auto left = left_of_lease(outcome_, *end);
     if (!left) return "";
     return fmt::format("the lease of {} ended after {}, not after {}", first_,
-                       spoken(lease_of(outcome_.scenario) - *left),
-                       spoken(lease_of(outcome_.scenario)));
+                       spoken(lease_of(outcome_) - *left), spoken(lease_of(outcome_)));
   }
 
   /// The pause from which that client had just woken up; null: there was none.
@@ -291,8 +302,8 @@ class Explainer {
       return pause == nullptr
                  ? fmt::format("{} ranked before {}, which had the permit", taker, first_)
                  : fmt::format(
-                       "{} was paused{} while it asked, then ranked before {} and got its "
-                       "permit",
+                       "{} was paused{} while it asked, joined the line with its old rank, and "
+                       "pushed out {}, which had the permit",
                        taker, for_how_long(*pause), first_);
     }
     if (pause != nullptr) {
@@ -301,7 +312,7 @@ class Explainer {
           "{}",
           taker, for_how_long(*pause), first_);
     }
-    if (lease_of(outcome_.scenario) - *left < at_once) {
+    if (lease_of(outcome_) - *left < at_once) {
       return fmt::format("{} and {} both found the lock free before either had taken it", first_,
                          taker);
     }
@@ -338,15 +349,18 @@ class Explainer {
                        first_);
   }
 
-  /// Its own command had ended the grant before it was told of it.
+  /// Its own command ended the grant: one of an earlier hold, or one before it was told of this.
   std::string given_up_before() const {
+    if (incident_.ended != nullptr && late_release(outcome_, *incident_.ended) != nullptr) {
+      return fmt::format("an old unlock of {} arrived late and released its new lock", first_);
+    }
     const Belief& hold = mistaken_hold();
     const ServiceEvent* end = facts_.end_before(hold);
     if (end == nullptr || end->by != hold.process) return "";
-    return fmt::format(
-        "{} had ended its own grant by another command when it was told that it "
-        "has the lock",
-        client_name(record_, hold.process));
+    const std::string command = Traced(outcome_).command_of(*end);
+    return fmt::format("{} was told “acquired” by a call that had deleted the lock{}",
+                       client_name(record_, hold.process),
+                       command.empty() ? "" : " by “" + command + "”");
   }
 
   /// What it waited for may have gone while it did not look.

@@ -48,7 +48,7 @@ std::string lost_update(const Outcome& outcome, const Incident* incident, std::s
   if (write->process == incident->second->process && !told) {
     return fmt::format("{} got the lock too and wiped out {}", writer, lost);
   }
-  return fmt::format("two had it at once, and {} wiped out {}", writer, lost);
+  return fmt::format("two were inside at once, and {} wiped out {}", writer, lost);
 }
 
 }  // namespace

@@ -84,7 +84,7 @@ function fieldsOf(choices, told) {
       options: choices.locks.map((one) => [one.name, `${one.name}: ${one.summary}`]) },
     { place: "tokens", label: "The data refuses old tokens", kind: "flag", value: scenario.resource === "RP2" }];
   if (typeof scenario.lock_settings[lock.lease] === "number") {
-    fields.push({ place: `lock_settings.${lock.lease}`, label: "The lease", kind: "length",
+    fields.push({ place: `lock_settings.${lock.lease}`, label: `The ${lock.lease}`, kind: "length",
                   value: scenario.lock_settings[lock.lease] });
   }
   const others = choices.workloads.filter((one) => lock.readers || !one.readers);
@@ -221,12 +221,19 @@ export function makeHands(choices, hand) {
 
   let current = "";
   return {
-    /** @param {Told} told @param {(place: string) => boolean} free @param {boolean} all  nothing is fixed */
-    show(told, free, all) {
+    /** @param {Told} told @param {Free[] | null} allowed  null: nothing is fixed */
+    show(told, allowed) {
+      const all = allowed === null;
+      const rule = (/** @type {string} */ place) => allowed?.find((one) => one.place === place);
       current = told.scenario.lock;
-      const fields = fieldsOf(choices, told).filter((field) => free(field.place === "tokens" ? "resource" : field.place))
+      const fields = fieldsOf(choices, told).filter((field) => all || rule(field.place === "tokens" ? "resource" : field.place))
         .filter((field) => all || field.place !== "resource")
         .filter((field, index, every) => every.findIndex((one) => one.place === field.place) === index);
+      for (const field of fields) {
+        const words = rule(field.place)?.words ?? [];
+        if (words.length > 0) field.options = field.options?.filter(([value]) => words.includes(value));
+        if (!all && field.group?.startsWith("All settings")) delete field.group;  // it is the point
+      }
       const now = JSON.stringify([all, fields.map((field) => [field.place, field.options?.map(([value]) => value)])]);
       if (now !== shape) build(fields, all, () => current);
       shape = now;

@@ -33,7 +33,7 @@ function makePlayground(simulator) {
     told = answer;
     byId("lead").innerHTML = told.lead;
     byId("digest").textContent = told.digest;
-    hands.show(told, free, challenge === null);
+    hands.show(told, challenge?.free ?? null);
     if (anew || !byId("praise").hidden) tasks.show(challenge, false);
     stage.show(told, free, anew);  // last: it measures, and so the page is laid out once
   };
@@ -74,7 +74,7 @@ function makePlayground(simulator) {
       seeToTheEnd();
       const judgement = simulator.judge();
       if (judgement.solved) tasks.show(challenge, true);
-      byId("why").textContent = judgement.why;
+      byId("why").textContent = challenge === null || judgement.solved ? "" : judgement.why || "Not solved yet.";
       byId("heard").textContent = byId("lead").textContent;
       if (challenge === null) location.replace(`#scenario=${await packedScenario(simulator.save())}`);
     }, 120);
@@ -82,7 +82,11 @@ function makePlayground(simulator) {
 
   const hand = {
     /** @param {...string} changes */
-    change: (...changes) => soon(changes[0].split("=")[0], () => simulator.change(...changes)),
+    change: (...changes) => soon(changes[0].split("=")[0], () => {
+      const answer = simulator.change(...changes);
+      glanced = answer.wrong === undefined;
+      return answer;
+    }),
     /** @param {string} place @param {number} to */
     pull: (place, to) => soon(place, () => {
       const number = told.grips.findIndex((grip) => grip.place === place);
@@ -102,6 +106,7 @@ function makePlayground(simulator) {
     challenge = next;
     wanted.clear();
     glanced = false;
+    clearTimeout(resting);
     byId("heard").textContent = "";
     show(run(), true);
     document.documentElement.dataset.ready = "";

@@ -142,6 +142,7 @@ export function makeStage(hand) {
         held = null;
         grip.classList.remove("held");
         settle();
+        grip.scrollIntoView({ block: "nearest" });  // new rows may have pushed its place down
         hand.letGo();
       });
     }
@@ -185,7 +186,7 @@ export function makeStage(hand) {
     grips.set(grip.place, element);
     describe(element, grip, fixed);
     const pulled = held?.place === grip.place ? held.now - held.ends - above : null;
-    const top = pulled ?? scale.topOf(grip.to);
+    const top = pulled === null ? scale.topOf(grip.to) : Math.max(pulled, 24);
     let left = lane.middle;
     while (taken.some(([x, y]) => Math.abs(x - left) < 60 && Math.abs(y - top) < 28)) left += 64;
     taken.push([left, top]);

@@ -57,10 +57,16 @@ void answer_wrong(const std::string& what) {
 }
 
 void play() {
-  const Outcome outcome = run(table().scenario);
+  const Outcome outcome = run_at_rest(table().scenario);
   table().resting = table().grips = grips_of(outcome);
   table().horizon = horizon_of(outcome);
   table().most_events = most_events_after(outcome);
+  answer(told_as_json(outcome));
+}
+
+void play_quickly(const RunOptions& options = {}) {
+  const Outcome outcome = run(table().scenario, options);
+  table().grips = grips_of(outcome);
   answer(told_as_json(outcome));
 }
 
@@ -71,10 +77,7 @@ void glance(const std::string& place, WorldTime end) {
   // What begins beyond the horizon would vanish under the hand.
   if (grip == table().resting.end() || grip->from >= horizon) horizon.reset();
   if (horizon) horizon = moved_along(*horizon, *grip, end);
-  const Outcome outcome =
-      run(table().scenario, {.event_limit = table().most_events, .horizon = horizon});
-  table().grips = grips_of(outcome);
-  answer(told_as_json(outcome));
+  play_quickly({.event_limit = table().most_events, .horizon = horizon});
 }
 
 /// Does all of them, or none and says why.
@@ -154,7 +157,7 @@ LOCKSTEP_FOR_THE_PAGE("open_challenge") void open_challenge() {
   });
 }
 
-/// The text has a line "PLACE=VALUE" for each change; without any, the run is seen to its end.
+/// The text has a line "PLACE=VALUE" for each change; without any, the hand is at rest.
 LOCKSTEP_FOR_THE_PAGE("change") void change_some() {
   guarded([] {
     std::vector<Change> changes;
@@ -163,7 +166,8 @@ LOCKSTEP_FOR_THE_PAGE("change") void change_some() {
       const std::size_t equals = std::min(line.find('='), line.size());
       changes.emplace_back(line.substr(0, equals), line.substr(std::min(equals + 1, line.size())));
     }
-    if (change_all(changes)) play();
+    if (changes.empty()) return play();
+    if (change_all(changes)) play_quickly();
   });
 }
 

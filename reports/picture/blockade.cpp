@@ -155,7 +155,21 @@ class Investigation {
                                     fmt::format("fails to give the lock back: “{}”", end.error)));
   }
 
-  std::string never_heard() const {
+  /// The call that was open when the lock was granted ended without it. Tells that as a step.
+  bool gave_up() {
+    const auto end = std::ranges::find_if(record_.history, [&](const Op& op) {
+      return op.process == grant_->holder && op.f == "acquire" && op.key == grant_->lock &&
+             op.time >= grant_->at;
+    });
+    if (end == record_.history.end() || end->type == OpType::invoke || end->type == OpType::ok)
+      return false;
+    found_.steps.push_back(in_words(end->time, holder_,
+                                    "gives up waiting. What it was granted stays at the service, "
+                                    "and it will never give that back"));
+    return true;
+  }
+
+  std::string never_heard() {
     const NodeSpan* away = out_of_action(record_, holder_, grant_->at);
     const bool cut = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
       const bool network =
@@ -166,6 +180,12 @@ class Investigation {
     const std::string_view why = away != nullptr && away->state == "paused" ? " while it was paused"
                                  : cut ? " while it was cut off"
                                        : "";
+    if (gave_up()) {
+      return fmt::format(
+          "{} was granted the lock{}, gave up waiting without hearing of it, and never gives it "
+          "back",
+          holder_, why);
+    }
     return fmt::format("{} was granted the lock{}, does not know, and waits for it itself", holder_,
                        why);
   }
@@ -179,9 +199,10 @@ class Investigation {
     } else if (down != nullptr) {
       found_.cause = holder_ + " crashed while it had the lock" + outlived();
     } else if (const std::size_t renewals = renewals_by_holder(); renewals > 0) {
-      found_.cause = fmt::format(
-          "{} does not know that it has the lock, and yet renews its lease again and again",
-          holder_);
+      found_.cause =
+          fmt::format("{} {}, and yet renews its lease again and again", holder_,
+                      gave_up() ? "gave up waiting for a lock that it had just been granted"
+                                : "does not know that it has the lock");
     }
   }
 
@@ -233,7 +254,7 @@ class Investigation {
 
   /// That it should have ended without its holder, and what was in the way.
   std::string outlived() {
-    const Duration lease = lease_of(outcome_.scenario);
+    const Duration lease = lease_of(outcome_);
     const Duration lasts = lease > Duration::zero() ? lease : session_of(outcome_.scenario);
     if (lasts == Duration::zero()) {
       return is_of_real_programs(outcome_.scenario) ? "" : ", which nothing else ends";
@@ -278,7 +299,7 @@ class Investigation {
           fault.kind.starts_with("clock") && fault.targets.size() == 1 && fault.to >= grant_->at;
       const auto& clients = record_.processes;
       if (clock && std::ranges::find(clients, fault.targets[0]) == clients.end()) {
-        return in_plain_words(outcome_, fault) + ", which puts off the end of its lease";
+        return in_plain_words(outcome_, fault) + ", which puts off the end of the lease";
       }
     }
     return "";

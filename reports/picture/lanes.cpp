@@ -7,6 +7,7 @@
 
 #include "reports/html.hpp"
 #include "reports/picture/lease_left.hpp"
+#include "reports/picture/money.hpp"
 #include "reports/picture/names.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/plain.hpp"
@@ -40,6 +41,15 @@ const Belief* hold_within(const Moment& moment, const Record& record) {
     if (within && hold->end == BeliefEnd::released) return hold;
   }
   return nullptr;
+}
+
+/// A fault in a word that fits a lane.
+std::string_view word_of_fault(std::string_view kind) {
+  if (kind.starts_with("clock")) return "clock";
+  if (kind == "partition") return "cut";
+  if (kind == "gc-pause") return "pause";
+  if (kind == "power-loss" || kind == "state-loss") return "crash";
+  return kind == "crash" || kind == "delay" || kind == "loss" ? kind : "fault";
 }
 
 }  // namespace
@@ -117,7 +127,7 @@ std::string Lanes::beside(std::size_t index) const {
     const ResourceEvent* write = write_of(moment);
     if (write != nullptr || first) html += value(moment, write);
   }
-  return html + arrows(index);
+  return html + arrows(index) + blow(moment);
 }
 
 Lanes::Half Lanes::of_client(std::int64_t client, Instant when) const {
@@ -146,6 +156,9 @@ Lanes::Half Lanes::of_client(std::int64_t client, Instant before, Instant after)
   }
   const bool begins_to_wait = is.awaited != was.awaited && is.awaited && is.held.empty();
   if (begins_to_wait && waits_matter_) label = "waits";
+  const bool wants_more = is.awaited && is.awaited != was.awaited && !is.held.empty();
+  if (wants_more && waits_matter_)
+    label += (label.empty() ? "wants " : ", wants ") + name_in_lane(*is.awaited);
   if (is.state == ClientState::sleeps) label = "paused";
   if (is.state != was.state && is.state == ClientState::is_down) label = "down";
   if (label.empty() && is.mistaken && another_begins(client, before, after)) label = "“mine”";
@@ -273,12 +286,32 @@ std::string Lanes::arrows(std::size_t index) const {
   return html + arrow(client, data_at_, does_harm(*write) ? " late harm" : kind);
 }
 
+/// A fault, on the lane of the client that it strikes, else on that of the service. Who sleeps or
+/// is down shows that by itself.
+std::string Lanes::blow(const Moment& moment) const {
+  const FaultSpan* fault = told_by(moment.steps.front(), record_.faults);
+  if (fault == nullptr || fault->targets.empty()) return "";
+  const std::string& target = fault->targets.front();  // of a cut, who is cut off
+  const auto& clients = witnesses_.clients();
+  const auto struck = std::ranges::find_if(
+      clients, [&](std::int64_t client) { return client_name(record_, client) == target; });
+  const bool of_a_client =
+      std::ranges::count(record_.processes, target) > 0 || target == "resource";
+  const bool drawn = struck != clients.end();
+  if (drawn ? witnesses_.client_at(*struck, just_after(scene_, moment)).state != ClientState::runs
+            : of_a_client || witnesses_.locks().empty()) {
+    return "";
+  }
+  return fmt::format("<b class=\"value blow\" style=\"grid-column:{}\">{}</b>",
+                     drawn ? lane_of(*struck) : locks_from_, word_of_fault(fault->kind));
+}
+
 /// What the data holds after the moment.
 std::string Lanes::value(const Moment& moment, const ResourceEvent* write) const {
   const auto now = witnesses_.value_at(just_after(scene_, moment));
   if (!now) return "";
   const bool harm = write != nullptr && does_harm(*write);
-  std::string text = std::to_string(*now);
+  std::string text = std::to_string(value_meant(outcome_, *now));
   const auto before = witnesses_.value_at(moment.from - 1ns);
   if (harm && before && outcome_.scenario.workload == "counter") {
     text += fmt::format("<span>, not {}</span>", *before + 1);

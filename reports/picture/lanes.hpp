@@ -39,6 +39,7 @@ class Lanes {
   bool another_begins(std::int64_t client, Instant before, Instant after) const;
   static std::string lane(std::size_t column, const Half& was, const Half& is, const Half& next);
 
+  std::string blow(const Moment& moment) const;
   std::string arrows(std::size_t index) const;
   bool is_granted(std::size_t index) const;
   std::string value(const Moment& moment, const ResourceEvent* write) const;

@@ -7,7 +7,7 @@
 namespace lockstep::reports {
 
 std::optional<Duration> left_of_lease(const Outcome& outcome, const ServiceEvent& change) {
-  const Duration lease = lease_of(outcome.scenario);
+  const Duration lease = lease_of(outcome);
   const ServiceEvent* last = nullptr;
   for (const ServiceEvent& event : outcome.record.service) {
     if (&event == &change) break;

@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "reports/picture/money.hpp"
+
 namespace lockstep::reports {
 namespace {
 
@@ -201,11 +203,13 @@ class Director {
           add_once(locks, record_.history[step.source.index].key, most_locks);
         }
         const ResourceEvent* access = told_by(step, record_.resource);
-        if (access != nullptr && (data.empty() || loses_update(*access))) {
+        if (access == nullptr || is_of_the_journal(outcome_, access->access)) continue;
+        if (data.empty() || loses_update(*access)) {
           data = access->access.resource;
         }
       }
     }
+    std::ranges::sort(locks);
     return {outcome_, std::move(clients), std::move(locks), std::move(data)};
   }
 

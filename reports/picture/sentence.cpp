@@ -7,8 +7,11 @@
 
 #include "reports/asked_lease.hpp"
 #include "reports/picture/fault_words.hpp"
+#include "reports/picture/late_release.hpp"
 #include "reports/picture/lease_left.hpp"
+#include "reports/picture/money.hpp"
 #include "reports/plain.hpp"
+#include "reports/traced.hpp"
 #include "reports/violation_words.hpp"
 
 namespace lockstep::reports {
@@ -223,9 +226,15 @@ class Speaker {
       return belief.process == end.holder && belief.lock == end.lock && belief.from <= end.at &&
              belief.to > end.at + soon;
     });
+    if (const Op* old = late_release(outcome_, end); old != nullptr && believes) {
+      return fmt::format(
+          "loses the lock unawares: the unlock of its hold before, sent {} ago, arrives now",
+          spoken(end.at - old->time));
+    }
     if (believes) return "ends its own lock by a late command, and does not notice";
     if (record_.history.empty() || releases(granted)) return "gives " + called(end.lock) + " back";
-    return "ends its own lock by another command";
+    const std::string command = Traced(outcome_).command_of(end);
+    return command.empty() ? "drops its own lock" : "drops its own lock by “" + command + "”";
   }
 
   void add_hold(std::vector<std::string>& does, std::string& after) const {
@@ -239,16 +248,15 @@ class Speaker {
       return;
     }
     if (hold != nullptr && !is_granted(*hold)) {
-      does.push_back(fmt::format("takes {} for its own", called(hold->lock)));
+      does.push_back(fmt::format("believes that it has {}", called(hold->lock)));
       after = why_mistaken(*hold);
       return;
     }
     std::string text =
-        hold != nullptr ? "gets " + called(hold->lock) : "is granted " + called(grant->lock);
+        hold != nullptr ? "gets " + locks_got() : "is granted " + called(grant->lock);
     if (moment_.again) text += " again";
     const bool first = &moment_ == &scene_.moments.front();
-    const Duration lease =
-        hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_.scenario);
+    const Duration lease = hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_);
     if (first && lease > Duration::zero()) text += " for " + spoken(lease);
     if (hold != nullptr && hold->token != 0) text += fmt::format(" with token {}", hold->token);
     does.push_back(std::move(text));
@@ -315,7 +323,8 @@ class Speaker {
     };
     const ResourceEvent* read = last_of(moment_, record_.resource, is(false));
     if (read != nullptr && read->access.accepted) {
-      does.push_back(fmt::format("reads {}", read->access.value));
+      does.push_back(moves_money(outcome_) ? "reads the books"
+                                           : fmt::format("reads {}", read->access.value));
     } else if (read != nullptr) {
       does.push_back("tries to read");
       after += refusal(*read);
@@ -324,13 +333,38 @@ class Speaker {
     if (write == nullptr) return;
     const std::uint64_t lost = updates_lost_by(*write);
     const bool old = read == nullptr && (lost > 0 || !write->access.accepted);
-    does.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
-                       : "writes " + listed(written()));
+    if (moves_money(outcome_)) {
+      add_bookings(does);
+    } else {
+      does.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
+                         : "writes " + listed(written()));
+    }
     if (!write->access.accepted) after += refusal(*write);
     if (lost > 0) {
       after += fmt::format(" It never saw the {} in between.",
                            lost == 1 ? "update" : counted(lost, "update"));
     }
+  }
+
+  /// Up to the end of the first transfer of this moment.
+  void add_bookings(std::vector<std::string>& does) const {
+    for (const StoryStep& step : moment_.steps) {
+      const ResourceEvent* event = told_by(step, record_.resource);
+      if (event == nullptr || !event->access.write) continue;
+      does.push_back(booking_in_words(outcome_, event->access));
+      if (is_of_the_journal(outcome_, event->access) && event->access.value == 0) return;
+    }
+  }
+
+  /// "lock-1 and lock-2", where it gets several in this moment.
+  std::string locks_got() const {
+    std::vector<std::string> locks;
+    for (const StoryStep& step : moment_.steps) {
+      const Belief* hold = told_by(step, record_.beliefs);
+      if (hold != nullptr && std::ranges::count(locks, called(hold->lock)) == 0)
+        locks.push_back(called(hold->lock));
+    }
+    return listed(locks);
   }
 
   /// All that it writes in this moment.
@@ -431,7 +465,10 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
     const bool one_lock = scene.witnesses.locks().size() < 2;
     if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
         believers(scene, hold->from) > permits) {
-      list.push_back({Gravity::doubt, permits == 1 ? "two believe" : "one too many"});
+      const bool one_more = believers(scene, hold->from) == permits + 1;
+      list.push_back({Gravity::doubt, !one_more      ? "too many"
+                                      : permits == 1 ? "two holders"
+                                                     : "one too many"});
     }
     if (access == nullptr) continue;
     if (!access->access.accepted) list.push_back({Gravity::fine, "refused"});

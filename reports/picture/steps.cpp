@@ -360,10 +360,14 @@ class Steps {
     for (StoryStep& step : blockade_of(outcome_, verdict).steps) {
       if (has_own_words(step) || !is_told(step.source)) steps_.push_back(std::move(step));
     }
+    std::string text = capitalised(violation_in_words(verdict.property));
+    if (!record_.beliefs.empty() && record_.ended_at - record_.beliefs.back().from > 10s) {
+      text += ", for " + spoken(record_.ended_at - record_.beliefs.back().from) + " by now";
+    }
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},
-                      .text = capitalised(violation_in_words(verdict.property)),
+                      .text = std::move(text),
                       .mark = std::string(mark_of_standstill)});
   }
 

@@ -11,7 +11,51 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-class Pages : public ScratchFolder {};
+class Pages : public ScratchFolder {
+ protected:
+  std::string page_of(const std::string& saved) {
+    lockstep_with({"run", saved, "-q", "-o", path(saved)});
+    return content(path(saved + "/timeline.html"));
+  }
+};
+
+TEST_F(Pages, MoneyIsToldAsBookingsAndSavedByWhatSavedIt) {
+  const std::string page = page_of("money-vanishes-politely");
+  for (const char* told :
+       {"takes 45 out of account-1", "notes a transfer in the journal", "Saved by the journal"}) {
+    EXPECT_THAT(page, HasSubstr(told));
+  }
+}
+
+TEST_F(Pages, ALockWithoutALeaseIsNotSaidToHaveOne) {
+  EXPECT_THAT(page_of("failed-release"), HasSubstr("client-2</span> gets the lock.</p>"));
+}
+
+TEST_F(Pages, WhoGivesUpWaitingForWhatItWasGrantedIsToldSo) {
+  EXPECT_THAT(page_of("cleanup-swallowed"),
+              HasSubstr("gives up waiting. What it was granted stays"));
+  EXPECT_THAT(page_of("immortal-lock"),
+              HasSubstr("gave up waiting for a lock that it had just been"));
+}
+
+TEST_F(Pages, TheCommandByWhichAHolderEndedItsOwnLockIsNamed) {
+  EXPECT_THAT(page_of("unlock-of-the-next-incarnation"),
+              HasSubstr("arrived late and released its new lock"));
+  EXPECT_THAT(page_of("one-getlock-at-a-time"), HasSubstr("had deleted the lock by “GET_LOCK"));
+}
+
+TEST_F(Pages, TwoLeadersAreCalledTwoLeaders) {
+  EXPECT_THAT(page_of("cleanup-eats-the-quorum"), HasSubstr("two leaders, raft-1 and raft-2"));
+}
+
+TEST_F(Pages, AFaultOfAServerIsDrawnOnTheLaneOfTheService) {
+  EXPECT_THAT(page_of("lease-by-wall-clock"),
+              HasSubstr("blow\" style=\"grid-column:2\">clock</b>"));
+}
+
+TEST_F(Pages, AHolderThatWaitsShowsWhatItWants) {
+  EXPECT_THAT(page_of("deadly-embrace"), HasSubstr("wants lock-2</span>"));
+}
 
 TEST_F(Pages, AnEnvelopeSaysWhereTheLockIsSafe) {
   const Ran ran =

@@ -7,6 +7,7 @@
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
 #include "harness/run.hpp"
+#include "playground/glance.hpp"
 #include "playground/told.hpp"
 #include "tests/digests/random_scenario.hpp"
 
@@ -21,7 +22,7 @@ int main(int argc, char** argv) {
     const Scenario scenario = random_scenario(seed);
     JsonWriter json(0);
     json.object().field("file", write_scenario(scenario));
-    json.field("told", playground::told_as_json(run(scenario))).end();
+    json.field("told", playground::told_as_json(playground::run_at_rest(scenario))).end();
     fmt::print("{}\n", json.text());
   }
 }

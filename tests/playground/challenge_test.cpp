@@ -83,5 +83,12 @@ free = [{place = "lock"}]
   EXPECT_EQ(read.error().text, "there is no goal");
 }
 
+TEST(Challenges, ALengthThatIsPulledTooFarStopsAtItsLimit) {
+  const Challenge& challenge = all_challenges().at(2);
+  const Scenario far = with(challenge, {{"lock_settings.lease", "50s"}});
+  EXPECT_FALSE(judge(challenge, far).solved);
+  EXPECT_EQ(within_the_rules(challenge, far).lock_settings.duration("lease"), 30s);
+}
+
 }  // namespace
 }  // namespace lockstep::playground

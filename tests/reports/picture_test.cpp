@@ -60,8 +60,8 @@ TEST(Picture, TellsThePauseTheExpiryAndTheLateWriteInTheirOrder) {
 }
 
 TEST(Picture, OnlyHarmIsCalledHarm) {
-  EXPECT_THAT(remarks_of(story_outcome()), ElementsAre("doubt: two believe", "harm: update lost"));
-  EXPECT_THAT(remarks_of(fenced_outcome()), ElementsAre("doubt: two believe", "fine: refused"));
+  EXPECT_THAT(remarks_of(story_outcome()), ElementsAre("doubt: two holders", "harm: update lost"));
+  EXPECT_THAT(remarks_of(fenced_outcome()), ElementsAre("doubt: two holders", "fine: refused"));
   EXPECT_THAT(remarks_of(quiet_outcome()), testing::IsEmpty());
 }
 
@@ -179,7 +179,7 @@ TEST(Picture, NobodyGettingOnIsToldInTheEnd) {
     if (stuck) verdict.at = ms(50000);
   }
   EXPECT_THAT(remarks_of(outcome), testing::Contains("stuck: stuck"));
-  EXPECT_THAT(sentences(outcome).back(), "Nobody gets the lock any more.");
+  EXPECT_THAT(sentences(outcome).back(), "Nobody gets the lock any more, for 40.6 s by now.");
 }
 
 TEST(Picture, AVastNameIsCut) {
@@ -248,10 +248,11 @@ TEST(Picture, ARenewalThatMakesALostLockAnewIsAStep) {
 TEST(Picture, WhoTakesALockForItsOwnThatItNeverGotIsNotSaidToGetIt) {
   Outcome outcome = story_outcome();
   outcome.record.service.erase(outcome.record.service.begin() + 1, outcome.record.service.end());
-  EXPECT_THAT(sentences(outcome),
-              testing::Contains(HasSubstr(
-                  "client-2 takes the lock for its own and reads 41. The service has not granted "
-                  "it.")));
+  EXPECT_THAT(
+      sentences(outcome),
+      testing::Contains(HasSubstr(
+          "client-2 believes that it has the lock and reads 41. The service has not granted "
+          "it.")));
 }
 
 TEST(Picture, WhoHearsOfItsGrantTooLateWasGrantedItBefore) {
