@@ -98,7 +98,7 @@ add_executable(lockstep_browser_pages ${CMAKE_CURRENT_SOURCE_DIR}/browser/pages.
 target_link_libraries(lockstep_browser_pages PRIVATE lockstep::reports lockstep_compiler)
 add_test(NAME browser COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/browser/run.sh
   $<TARGET_FILE:lockstep> $<TARGET_FILE:lockstep_browser_pages> ${CMAKE_BINARY_DIR}/browser)
-set_tests_properties(browser PROPERTIES LABELS browser SKIP_RETURN_CODE 77 TIMEOUT 900)
+set_tests_properties(browser PROPERTIES LABELS browser SKIP_RETURN_CODE 77 TIMEOUT 3000)
 
 # What other tools are given, given to such tools: ./dev test --browser.
 add_test(NAME consumers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/consumers/run.sh

@@ -176,7 +176,7 @@ export function makeHands(choices, hand) {
         drop.type = "button";
         drop.className = "drop";
         drop.textContent = "Leave it out";
-        drop.setAttribute("aria-label", `Leave out ${fault[1]}`);
+        drop.setAttribute("aria-label", `Leave it out: ${fault[1]}`);
         drop.addEventListener("click", () => {
           hand.change(`faults-=${Number(fault[2]) - 1}`);
           hand.letGo();

@@ -15,10 +15,13 @@ export const browser = await chromium.launch({
   args: ["--no-sandbox", "--disable-gpu"],
 });
 
+// Where pages are opened, and their pictures kept, unless a test says otherwise: see screens.js.
+export const screen = { name: "", context: {} };
+
 export async function open(file, options = {}) {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 900 }, acceptDownloads: true,
-    permissions: ["clipboard-read", "clipboard-write"], ...options.context,
+    permissions: ["clipboard-read", "clipboard-write"], ...screen.context, ...options.context,
   });
   const page = await context.newPage();
   const seen = { errors: [], fetched: [] };
@@ -49,7 +52,17 @@ export function clean(seen) {
   assert.deepEqual(seen.fetched, [], "nothing is fetched");
 }
 
-export const shot = (page, name) => page.screenshot({ path: path.join(shots, `${name}.png`) });
+export const shot = (page, name) => page.screenshot({ path: path.join(shots, screen.name, `${name}.png`) });
+
+// The chart, brought onto the screen; at(0) is where its time begins, at(1) where it ends.
+export async function chartOf(page) {
+  const chart = page.locator("#chart");
+  await chart.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  const box = await chart.boundingBox();
+  const names = box.width < 600 ? 84 : 148;
+  return { ...box, at: (share) => box.x + names + share * (box.width - names) };
+}
+
 export const windowOf = (page) => page.textContent("#window");
 export const said = (page) => page.textContent("#live");
 // The picture as the reader sees it: equal pictures, equal texts.

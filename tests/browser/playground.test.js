@@ -2,18 +2,15 @@
 // a finger and keys, and scenarios come and go as links and files.
 import assert from "node:assert/strict";
 import fs from "node:fs";
-import { createRequire } from "node:module";
 import path from "node:path";
 import { after, test } from "node:test";
-import { browser, clean, open, shot, shots } from "./driver.js";
+import { browser, clean, open, shots } from "./driver.js";
+import { everywhere, faultsOf } from "./screens.js";
 
 after(() => browser.close());
 const folder = path.dirname(shots);
 const file = "playground.html";
 const skip = fs.existsSync(path.join(folder, file)) ? false : "./dev playground was not run";
-const axe = fs.readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
-const sizes = { desk: { width: 1440, height: 900 }, projector: { width: 1024, height: 768 },
-                phone: { width: 390, height: 844 } };
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -30,7 +27,7 @@ const lead = async (page) => (await page.textContent("#lead")) ?? "";
 /** Pulls a grip down by so many pixels. @param {Page} page @param {string} name @param {number} by */
 async function drag(page, name, by) {
   const grip = page.getByRole("slider", { name, exact: true }).first();
-  await grip.scrollIntoViewIfNeeded();
+  await grip.evaluate((element) => element.scrollIntoView({ block: "center" }));
   const box = await grip.boundingBox();
   assert.ok(box, `${name} can be pulled`);
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
@@ -43,27 +40,15 @@ async function drag(page, name, by) {
   await page.mouse.up();
 }
 
-for (const [size, viewport] of Object.entries(sizes)) {
-  for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
-    test(`it can be read and used at ${size}, ${colorScheme}`, { skip }, async () => {
-      for (const hash of ["#challenge=1-make-it-fail", "#saved=deadly-embrace"]) {
-        const { page, seen } = await play(hash, { viewport, colorScheme, bypassCSP: true });
-        assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth),
-                  "nothing is wider than the screen");
-        const faults = await page.evaluate(async (source) => {
-          (0, eval)(source);
-          const found = await /** @type {any} */ (window).axe.run(document, { resultTypes: ["violations"] });
-          return found.violations.map((/** @type {any} */ one) => `${one.id}: ${one.nodes[0].html.slice(0, 160)}`);
-        }, axe);
-        assert.deepEqual(faults, []);
-        await shot(page, `playground-${hash.split("=")[1]}-${size}-${colorScheme}`);
-        clean(seen);
-      }
-    });
-  }
+for (const hash of ["#challenge=1-make-it-fail", "#saved=deadly-embrace"]) {
+  everywhere(`the playground can be read at ${hash}`, { skip }, async () => {
+    const { page, seen } = await play(hash);
+    assert.deepEqual(await faultsOf(page), []);
+    clean(seen);
+  });
 }
 
-test("a sleep that is pulled beyond the lease loses an update, and solves the first challenge", { skip }, async () => {
+everywhere("a sleep that is pulled beyond the lease loses an update, and solves the first challenge", { skip }, async () => {
   const { page, seen } = await play();
   assert.doesNotMatch(await lead(page), /lost/);
   assert.ok(await page.locator("#praise").isHidden());
@@ -75,7 +60,7 @@ test("a sleep that is pulled beyond the lease loses an update, and solves the fi
   clean(seen);
 });
 
-test("keys do what the mouse does, and what came of it is said", { skip }, async () => {
+everywhere("keys do what the mouse does, and what came of it is said", { skip }, async () => {
   const { page, seen } = await play();
   const grip = page.getByRole("slider", { name: "client-1 sleeps" }).first();
   await grip.focus();
@@ -89,10 +74,10 @@ test("keys do what the mouse does, and what came of it is said", { skip }, async
   clean(seen);
 });
 
-test("a finger pulls, too", { skip }, async () => {
-  const { page, seen } = await play("", { viewport: sizes.phone, hasTouch: true, isMobile: true });
+everywhere("a finger pulls, too", { skip }, async () => {
+  const { page, seen } = await play("", { hasTouch: true });
   const grip = page.getByRole("slider", { name: "client-1 sleeps" }).first();
-  await grip.scrollIntoViewIfNeeded();
+  await grip.evaluate((element) => element.scrollIntoView({ block: "center" }));
   const box = await grip.boundingBox();
   assert.ok(box);
   const session = await page.context().newCDPSession(page);
@@ -107,20 +92,24 @@ test("a finger pulls, too", { skip }, async () => {
   clean(seen);
 });
 
-test("tokens save the data, and the lock that gives them is chosen along", { skip }, async () => {
+everywhere("tokens save the data, and the lock that gives them is chosen along", { skip }, async () => {
   const { page, seen } = await play("#challenge=4-the-lease-stays");
   assert.match(await lead(page), /lost/);
+  assert.equal(await page.locator("[data-place=lock] option").count(), 3, "only what is allowed is offered");
+  await page.locator("[data-place=lock]").selectOption("redis-watchdog");
+  await page.getByText("Not solved yet.").waitFor();
   await page.getByLabel("The data refuses old tokens").check();
   await page.waitForSelector("#praise:not([hidden])");
   assert.match(await lead(page), /Saved by the token/);
   clean(seen);
 });
 
-test("every challenge can be solved with the fields beside the picture", { skip }, async () => {
+everywhere("every challenge can be solved with the fields beside the picture", { skip }, async () => {
   const challenges = /** @type {string} */ (process.env.LOCKSTEP_CHALLENGES);
+  const { page, seen } = await play();
   for (const name of fs.readdirSync(challenges)) {
     const text = fs.readFileSync(path.join(challenges, name), "utf8");
-    const { page, seen } = await play(`#challenge=${name.replace(".toml", "")}`);
+    await page.getByRole("button", { name: `Challenge ${parseInt(name)}:` }).click();
     assert.ok(await page.locator("#praise").isHidden(), name);
     for (const [, place, value] of text.split("[solution]")[1].matchAll(/"(.*)" = "(.*)"/g)) {
       // The data's check of tokens is one box with the lock that gives them.
@@ -136,12 +125,11 @@ test("every challenge can be solved with the fields beside the picture", { skip 
       await page.waitForTimeout(100);
     }
     await page.waitForSelector("#praise:not([hidden])", { timeout: 10000 });
-    clean(seen);
-    await page.context().close();
   }
+  clean(seen);
 });
 
-test("a link and a file hold the scenario, and the file is what lockstep run takes", { skip }, async () => {
+everywhere("a link and a file hold the scenario, and the file is what lockstep run takes", { skip }, async () => {
   const { page, seen } = await play("#saved=write-after-pause");
   await drag(page, "the lease", 100);
   await page.waitForFunction(() => location.hash.startsWith("#scenario="));
@@ -150,15 +138,18 @@ test("a link and a file hold the scenario, and the file is what lockstep run tak
   const saved = path.join(folder, "from-the-playground.toml");
   await download.saveAs(saved);
   assert.match(fs.readFileSync(saved, "utf8"), /^lock = "redis-setpx"$/m);
-  const again = await play(new URL(page.url()).hash);
+  await page.click("#link");
+  await page.getByText("Copied").waitFor();
+  const again = await play(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
   assert.equal(await again.page.textContent("#digest"), digest);
   const third = await play();
-  await third.page.setInputFiles("#file", saved);
+  const [chooser] = await Promise.all([third.page.waitForEvent("filechooser"), third.page.click("#open")]);
+  await chooser.setFiles(saved);
   await third.page.waitForFunction((wanted) => document.getElementById("digest")?.textContent === wanted, digest);
   clean(seen);
 });
 
-test("a file of a run opens, and one that is no scenario is refused with the place", { skip }, async () => {
+everywhere("a file of a run opens, and one that is no scenario is refused with the place", { skip }, async () => {
   const { page, seen } = await play();
   await page.setInputFiles("#file", path.join(folder, "write-after-pause/scenario.toml"));
   await page.waitForFunction(() => document.getElementById("lead")?.textContent?.includes("lost"));
@@ -170,33 +161,76 @@ test("a file of a run opens, and one that is no scenario is refused with the pla
   clean(seen);
 });
 
-test("a picture that was pulled away and back is the one that it was", { skip }, async () => {
+everywhere("a picture that was pulled away and back is the one that it was", { skip }, async () => {
   const { page, seen } = await play("#saved=write-after-pause");
-  const first = await page.innerHTML("#picture");
+  const first = await page.locator("#picture").evaluateHandle((picture) => picture.cloneNode(true));
   /** @param {string} key */
   const pulled = async (key) => {
     for (let i = 0; i < 3; i++) {
       await page.getByRole("slider", { name: "client-1 sleeps" }).first().press(key);
       await page.evaluate(() => new Promise(requestAnimationFrame));
     }
-    return page.innerHTML("#picture");
+    return page.locator("#picture").evaluate((picture, was) => picture.isEqualNode(was), first);
   };
-  assert.notEqual(await pulled("PageUp"), first);
-  assert.equal(await pulled("PageDown"), first);
+  assert.equal(await pulled("PageUp"), false);
+  assert.equal(await pulled("PageDown"), true);
   clean(seen);
 });
 
-test("each pull is judged at once, and how fast is told", { skip }, async () => {
-  const { page, seen } = await play("#saved=write-after-pause");
-  const opening = await page.evaluate(() => performance.now());
-  const took = [];
-  for (let i = 0; i < 30; i++) {
-    await page.getByRole("slider", { name: "client-1 sleeps" }).first().press(i % 2 ? "ArrowDown" : "ArrowUp");
-    await page.waitForTimeout(30);
-    took.push(await page.evaluate(() => Number(document.documentElement.dataset.took)));
+everywhere("in free play each field and button changes the run", { skip }, async () => {
+  const { page, seen } = await play();
+  await page.getByText("A hint").click();
+  assert.ok(await page.locator("#hint p").isVisible());
+  /** @param {string} place */
+  const field = (place) => page.locator(`[data-place="${place}"]`);
+  const acts = [
+    () => page.getByLabel("Play freely").selectOption("write-after-pause"),
+    () => page.getByRole("button", { name: "other luck" }).click(),
+    () => field("clients").press("ArrowRight"),
+    () => field("faults[0].lasts").click(),
+    () => field("faults[0].targets").selectOption("client-2"),
+    () => page.getByRole("button", { name: "Leave it out: gc-pause" }).click(),
+    () => field("faults+").selectOption("gc-pause"),
+    async () => {
+      await page.getByText("All settings of the work").click();
+      await field("workload_settings.operations").fill("7");
+      await page.keyboard.press("Enter");
+    },
+    () => field("lock").selectOption("zk-seq"),
+    () => field("workload").selectOption("transfer"),
+  ];
+  for (const act of acts) {
+    const before = await page.textContent("#digest");
+    await act();
+    await page.locator("#digest", { hasNotText: String(before) }).waitFor({ timeout: 10000 })
+      .catch(() => assert.fail(`nothing came of ${act}`));
   }
-  took.sort((a, b) => a - b);
-  console.log(`opened after ${opening.toFixed(0)} ms; a pull took ${took[15]} ms in the median, ${took[28]} at most`);
-  assert.ok(took.every(Number.isFinite));
+  assert.deepEqual(await faultsOf(page), []);
+  clean(seen);
+});
+
+everywhere("a scenario that is dropped on the page opens, also a long one", { skip }, async () => {
+  const { page, seen } = await play();
+  const text = fs.readFileSync(path.join(folder, "write-after-pause/scenario.toml"), "utf8");
+  const dataTransfer = await page.evaluateHandle((content) => {
+    const dropped = new DataTransfer();
+    dropped.items.add(new File([content, "# a remark\n".repeat(50_000)], "scenario.toml"));
+    return dropped;
+  }, text);
+  await page.dispatchEvent("main", "drop", { dataTransfer });
+  await page.locator("#lead", { hasText: "lost" }).waitFor();
+  clean(seen);
+});
+
+test("a long run is told so far while it is pulled, and to its end when the hand rests", { skip }, async () => {
+  const { page, seen } = await play("#saved=key-by-build-fixed");
+  const moving = await page.getByRole("slider").first().evaluate(async (grip) => {
+    grip.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
+    const said = /** @type {HTMLElement} */ (document.getElementById("lead"));
+    const changes = await new Promise((told) => new MutationObserver(told).observe(said, { childList: true }));
+    return [...changes[0].addedNodes].map((node) => node.textContent).join("");
+  });
+  assert.match(moving, /Nothing so far The first .* went well/);
+  await page.locator("#lead", { hasText: "Nothing went wrong" }).waitFor();
   clean(seen);
 });

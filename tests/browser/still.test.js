@@ -1,32 +1,24 @@
 // Pages without scripts: a campaign, its point of no return and its envelope, reached by their links.
 import assert from "node:assert/strict";
 import fs from "node:fs";
-import { createRequire } from "node:module";
 import path from "node:path";
 import { after, test } from "node:test";
 import { browser, clean, folder, open, shot } from "./driver.js";
+import { everywhere, faultsOf } from "./screens.js";
 
 after(() => browser.close());
-const axe = fs.readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const pages = { matrix: "matrix/index.html", campaign: "campaign/index.html", made: "campaign/failure.1.odds/odds.html",
                 odds: "odds.html", envelope: "campaign/failure.1.envelope/envelope.html" };
 
-for (const scheme of ["light", "dark"]) {
-  for (const [name, file] of Object.entries(pages)) {
-    test(`axe finds nothing in the page ${name}, ${scheme}`, async () => {
-      const { page, seen } = await open(file, { still: true, context: { colorScheme: scheme, bypassCSP: true } });
-      const result = await page.evaluate(async (source) => {
-        (0, eval)(source);
-        return window.axe.run(document, { resultTypes: ["violations"] });
-      }, axe);
-      assert.deepEqual(result.violations.map((one) => `${one.id}: ${one.nodes[0].html.slice(0, 160)}`), []);
-      await shot(page, `${name}-${scheme}`);
-      clean(seen);
-    });
-  }
+for (const [name, file] of Object.entries(pages)) {
+  everywhere(`axe finds nothing in the page ${name}`, async () => {
+    const { page, seen } = await open(file, { still: true });
+    assert.deepEqual(await faultsOf(page), []);
+    clean(seen);
+  });
 }
 
-test("the campaign's commands make the pages that it names", async () => {
+everywhere("the campaign's commands make the pages that it names", async () => {
   const { page, seen } = await open(pages.campaign, { still: true });
   await page.locator(".ways summary").first().click();
   const made = await page.locator(".ways li").first().locator("code:not(.copy)").allTextContents();

@@ -1,18 +1,14 @@
 // What a page shows before anybody asks for more: the sentence, the picture, and what would have
 // prevented it; at the sizes of a desk, a projector and a phone, light and dark, and on paper.
 import assert from "node:assert/strict";
-import fs from "node:fs";
-import { createRequire } from "node:module";
 import path from "node:path";
 import { after, test } from "node:test";
 import { browser, clean, open, shot, shots } from "./driver.js";
+import { everywhere, faultsOf, sizes } from "./screens.js";
 
 after(() => browser.close());
-const axe = fs.readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const pause = "write-after-pause.html";
 const pages = [pause, "deadly-embrace.html", "the-deposed-leaders-axe.html", "hostile.html", "lesson/index.html"];
-const sizes = { desk: { width: 1440, height: 900 }, projector: { width: 1024, height: 768 },
-                phone: { width: 390, height: 844 } };
 
 /**
  * What a reader finds there.
@@ -20,25 +16,27 @@ const sizes = { desk: { width: 1440, height: 900 }, projector: { width: 1024, he
  */
 const wordsOf = async (place) => (await place.first().textContent()) ?? "";
 
-for (const [size, viewport] of Object.entries(sizes)) {
-  for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
-    test(`every page can be read at ${size}, ${colorScheme}`, async () => {
-      for (const file of pages) {
-        const { page, seen } = await open(file, { still: true, context: { viewport, colorScheme, bypassCSP: true } });
-        assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth),
-                  `${file}: nothing is wider than the screen`);
-        const faults = await page.evaluate(async (source) => {
-          (0, eval)(source);
-          const found = await /** @type {any} */ (window).axe.run(document, { resultTypes: ["violations"] });
-          return found.violations.map((/** @type {any} */ one) => `${one.id}: ${one.nodes[0].html.slice(0, 160)}`);
-        }, axe);
-        assert.deepEqual(faults, [], file);
-        await shot(page, `${path.basename(file.replace("/", "-"), ".html")}-${size}-${colorScheme}`);
-        clean(seen);
-      }
-    });
-  }
+for (const file of pages) {
+  everywhere(`${file} can be read`, async () => {
+    const { page, seen } = await open(file, { still: true });
+    assert.deepEqual(await faultsOf(page), []);
+    clean(seen);
+  });
 }
+
+everywhere("a lesson keeps its answer until it is asked for, and leads to the details", async () => {
+  const { page, seen } = await open("lesson/index.html", { still: true });
+  const mended = page.locator('a[href="fixed.html"]');
+  const answer = page.locator("details > p").first();
+  assert.ok(await answer.isHidden());
+  await page.getByText("The answer", { exact: true }).click();
+  assert.ok(await answer.isVisible());
+  await mended.click();
+  await page.click("#everything > summary");
+  await page.waitForSelector("html[data-ready]");
+  assert.ok(await page.locator("#chart").isVisible());
+  clean(seen);
+});
 
 test("the sentence says who did what, and the picture stands above the fold of a projector", async () => {
   const { page, seen } = await open(pause, { still: true, context: { viewport: sizes.projector } });
@@ -51,7 +49,7 @@ test("the sentence says who did what, and the picture stands above the fold of a
   clean(seen);
 });
 
-test("steps light up, by buttons and by keys, and are told to those who do not see them", async () => {
+everywhere("steps light up, by buttons and by keys, and are told to those who do not see them", async () => {
   const { page, seen } = await open(pause, { still: true });
   const pale = page.locator(".row.later");
   assert.equal(await pale.count(), 0, "the whole picture is there first");
@@ -64,6 +62,9 @@ test("steps light up, by buttons and by keys, and are told to those who do not s
   assert.match(await wordsOf(page.locator("#told")), /client-1 is paused for 12 s/);
   await page.keyboard.press("ArrowLeft");
   assert.equal(await pale.count(), rest);
+  await page.click("#later");
+  await page.click("#earlier");
+  assert.equal(await pale.count(), rest);
   await page.keyboard.press("Escape");
   assert.equal(await pale.count(), 0);
   await page.click("#tell");
@@ -73,7 +74,7 @@ test("steps light up, by buttons and by keys, and are told to those who do not s
   clean(seen);
 });
 
-test("the run with its fix can be looked at in the same place", async () => {
+everywhere("the run with its fix can be looked at in the same place", async () => {
   const { page, seen } = await open(pause, { still: true });
   assert.equal(await page.locator(".tag.harm:visible").count() > 0, true);
   await page.getByText("With a fencing token", { exact: true }).click();
@@ -86,7 +87,7 @@ test("the run with its fix can be looked at in the same place", async () => {
   clean(seen);
 });
 
-test("a link to an event opens the details", async () => {
+everywhere("a link to an event opens the details", async () => {
   const { page, seen } = await open(pause, { still: true, hash: "#e=5" });
   await page.waitForSelector("html[data-ready]");
   assert.match(await wordsOf(page.locator("#details")), /Event 5/);

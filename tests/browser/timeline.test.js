@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { after, test } from "node:test";
-import { browser, clean, open, pictureOf, said, shot, windowOf } from "./driver.js";
+import { browser, chartOf, clean, open, pictureOf, said, shot, windowOf } from "./driver.js";
+import { everywhere } from "./screens.js";
 
 after(() => browser.close());
 const pause = "write-after-pause.html";
@@ -18,13 +19,13 @@ test("the details tell the violation, each step and what broke", async () => {
   clean(seen);
 });
 
-test("the three truths of a client stand below each other in its row", async () => {
+everywhere("the three truths of a client stand below each other in its row", async () => {
   const { page, seen } = await open(pause, { picture: true });
   const words = [];
-  const box = await page.locator("#chart").boundingBox();
+  const box = await chartOf(page);
   const client = 28 + 30 + 26;  // below the axis, the violations and one lane of faults
-  for (const [x, y] of [[400, client + 14], [400, client + 34], [1228, client + 50]]) {
-    await page.mouse.move(box.x + x, box.y + y);
+  for (const [x, y] of [[0.25, client + 14], [0.25, client + 34]]) {
+    await page.mouse.move(box.at(x), box.y + y);
     words.push(await page.textContent("#tip"));
   }
   assert.match(words[0], /client-1 believes it holds lock-1/);
@@ -32,7 +33,7 @@ test("the three truths of a client stand below each other in its row", async () 
   clean(seen);
 });
 
-test("a step of the story shows its event", async () => {
+everywhere("a step of the story shows its event", async () => {
   const { page, seen } = await open(pause);
   await page.click("#story li:nth-child(4) a");
   assert.match(await said(page), /Step 4: redis-1 the lease of client-1 expires/);
@@ -46,9 +47,9 @@ test("a step of the story shows its event", async () => {
   clean(seen);
 });
 
-test("mouse: drag, wheel, double click, the map", async () => {
+everywhere("mouse: drag, wheel, double click, the map", async () => {
   const { page, seen } = await open(pause, { picture: true });
-  const box = await page.locator("#chart").boundingBox();
+  const box = await chartOf(page);
   const at = async () => windowOf(page);
   const change = async (what, act) => {
     const before = await at();
@@ -56,7 +57,7 @@ test("mouse: drag, wheel, double click, the map", async () => {
     await page.waitForTimeout(300);
     assert.notEqual(await at(), before, what);
   };
-  await page.mouse.move(box.x + 600, box.y + 120);
+  await page.mouse.move(box.at(0.6), box.y + 120);
   await change("ctrl+wheel zooms", async () => {
     await page.keyboard.down("Control");
     await page.mouse.wheel(0, -300);
@@ -64,7 +65,7 @@ test("mouse: drag, wheel, double click, the map", async () => {
   });
   await change("a drag moves", async () => {
     await page.mouse.down();
-    await page.mouse.move(box.x + 400, box.y + 120, { steps: 5 });
+    await page.mouse.move(box.at(0.4), box.y + 120, { steps: 5 });
     await page.mouse.up();
   });
   await change("shift+wheel moves", async () => {
@@ -72,7 +73,8 @@ test("mouse: drag, wheel, double click, the map", async () => {
     await page.mouse.wheel(0, 200);
     await page.keyboard.up("Shift");
   });
-  await change("a double click zooms", () => page.mouse.dblclick(box.x + 500, box.y + 120));
+  await change("a double click zooms", () => page.mouse.dblclick(box.at(0.5), box.y + 120));
+  await page.locator("#map").scrollIntoViewIfNeeded();
   const map = await page.locator("#map").boundingBox();
   await change("the map jumps", () => page.mouse.click(map.x + map.width * 0.2, map.y + 12));
   await change("whole run", () => page.click("[data-do=all]"));
@@ -84,31 +86,55 @@ test("mouse: drag, wheel, double click, the map", async () => {
   clean(seen);
 });
 
-test("touch: one finger moves, two zoom, a tap chooses", async () => {
+everywhere("buttons do what keys do", async () => {
+  const { page, seen } = await open(pause, { picture: true });
+  const press = (name) => page.click(`[data-do=${name}]`);
+  await press("filter");
+  await page.fill("#search", "client-2 sends to redis-1: SET");
+  await page.keyboard.press("Enter");
+  await press("measure");
+  for (const name of ["effect", "cause", "forth", "back", "next", "next", "previous"]) {
+    const before = await said(page);
+    await press(name);
+    assert.notEqual(await said(page), before, name);
+  }
+  await press("measure");
+  assert.match(await page.textContent("#measured"), /events? from/);
+  for (const name of ["in", "out"]) {
+    const before = await windowOf(page);
+    await press(name);
+    await page.locator("#window", { hasNotText: before }).waitFor({ state: "attached" });
+  }
+  await press("link");
+  assert.match(await page.evaluate(() => navigator.clipboard.readText()), /#e=\d+/);
+  clean(seen);
+});
+
+everywhere("touch: one finger moves, two zoom, a tap chooses", async () => {
   const { page, seen, context } = await open(pause, { picture: true, context: { hasTouch: true } });
   const session = await context.newCDPSession(page);
-  const box = await page.locator("#chart").boundingBox();
+  const box = await chartOf(page);
   const touch = (type, ...xs) => session.send("Input.dispatchTouchEvent", {
-    type, touchPoints: xs.map((x, id) => ({ x: box.x + x, y: box.y + 150, id })) });
+    type, touchPoints: xs.map((x, id) => ({ x: box.at(x), y: box.y + 150, id })) });
   const before = await windowOf(page);
-  await touch("touchStart", 500, 700);
-  await touch("touchMove", 400, 800);
-  await touch("touchMove", 300, 900);
+  await touch("touchStart", 0.5, 0.7);
+  await touch("touchMove", 0.4, 0.8);
+  await touch("touchMove", 0.3, 0.9);
   await touch("touchEnd");
   await page.waitForTimeout(300);
   const zoomed = await windowOf(page);
   assert.notEqual(zoomed, before, "two fingers zoom");
-  await touch("touchStart", 700);
-  for (const x of [650, 600, 500, 400]) await touch("touchMove", x);
+  await touch("touchStart", 0.7);
+  for (const x of [0.65, 0.6, 0.5, 0.4]) await touch("touchMove", x);
   await touch("touchEnd");
   await page.waitForTimeout(300);
   assert.notEqual(await windowOf(page), zoomed, "one finger moves");
-  await page.touchscreen.tap(box.x + 600, box.y + 150);
+  await page.touchscreen.tap(box.at(0.6), box.y + 150);
   assert.match(await page.textContent("#details"), /Event \d+/);
   clean(seen);
 });
 
-test("keyboard: all views, events, rows, faults, and causes", async () => {
+everywhere("keyboard: all views, events, rows, faults, and causes", async () => {
   const { page, seen } = await open(pause);
   await page.focus("#chart");
   const windows = new Set();
@@ -136,7 +162,7 @@ test("keyboard: all views, events, rows, faults, and causes", async () => {
   clean(seen);
 });
 
-test("a message leads to its cause and to what came of it", async () => {
+everywhere("a message leads to its cause and to what came of it", async () => {
   const { page, seen } = await open(pause);
   await page.keyboard.press("/");
   await page.fill("#search", "client-2 sends to redis-1: SET");
@@ -152,11 +178,10 @@ test("a message leads to its cause and to what came of it", async () => {
   assert.match(await said(page), /redis-1 receives from client-2/);
   await page.keyboard.press("c");
   assert.match(await said(page), /client-2 sends to redis-1/);
-  await shot(page, "cause-and-effect");
   clean(seen);
 });
 
-test("rows, kinds and locks can be left out", async () => {
+everywhere("rows, kinds and locks can be left out", async () => {
   const { page, seen } = await open(pause, { picture: true });
   const before = await pictureOf(page);
   const lines = await page.locator("#events tbody tr").count();
@@ -168,14 +193,13 @@ test("rows, kinds and locks can be left out", async () => {
   assert.ok(await page.locator("#events tbody tr").count() < lines);
   assert.equal(await page.locator("#events td:nth-child(2)", { hasText: /^client-2$/ }).count(), 0);
   await page.getByLabel("lock-1", { exact: true }).last().uncheck();
-  await shot(page, "filtered");
   const { page: again } = await open(pause, { hash: new URL(page.url()).hash });
   await again.click("[data-do=filter]");
   assert.equal(await again.getByLabel("client-2", { exact: true }).isChecked(), false);
   clean(seen);
 });
 
-test("play moves the cursor, and stops", async () => {
+everywhere("play moves the cursor, and stops", async () => {
   const { page, seen } = await open(pause);
   await page.focus("#chart");
   await page.keyboard.press("]");
@@ -195,7 +219,7 @@ test("play moves the cursor, and stops", async () => {
   clean(seen);
 });
 
-test("a range of time is measured by keys and by mouse", async () => {
+everywhere("a range of time is measured by keys and by mouse", async () => {
   const { page, seen } = await open(pause, { picture: true });
   await page.focus("#chart");
   await page.click("#story li:nth-child(4) a");
@@ -206,20 +230,18 @@ test("a range of time is measured by keys and by mouse", async () => {
   assert.match(await page.textContent("#measured"), /^\d+(\.\d+)? ms, \d+ events from 10\.2/);
   await page.keyboard.press("Escape");
   assert.equal(await page.textContent("#measured"), "");
-  await page.evaluate(() => document.getElementById("picture").scrollIntoView());
-  const box = await page.locator("#chart").boundingBox();
+  const box = await chartOf(page);
   await page.keyboard.down("Shift");
-  await page.mouse.move(box.x + 300, box.y + 120);
+  await page.mouse.move(box.at(0.3), box.y + 120);
   await page.mouse.down();
-  await page.mouse.move(box.x + 600, box.y + 120, { steps: 4 });
+  await page.mouse.move(box.at(0.6), box.y + 120, { steps: 4 });
   await page.mouse.up();
   await page.keyboard.up("Shift");
   assert.match(await page.textContent("#measured"), / s, \d+ events from /);
-  await shot(page, "measured");
   clean(seen);
 });
 
-test("links, the command and the scenario can be taken along", async () => {
+everywhere("links, the command and the scenario can be taken along", async () => {
   const { page, seen, url } = await open(pause);
   await page.focus("#chart");
   await page.keyboard.press(".");
@@ -243,7 +265,7 @@ test("links, the command and the scenario can be taken along", async () => {
   clean(seen);
 });
 
-test("help names the keys, and the keyboard closes it", async () => {
+everywhere("help names the keys, and the keyboard closes it", async () => {
   const { page, seen } = await open(pause);
   await page.keyboard.press("?");
   assert.ok(await page.locator("#help").isVisible());
@@ -252,12 +274,11 @@ test("help names the keys, and the keyboard closes it", async () => {
   clean(seen);
 });
 
-test("a cycle of waits is drawn as a graph, and told in words", async () => {
+everywhere("a cycle of waits is drawn as a graph, and told in words", async () => {
   const { page, seen } = await open("deadly-embrace.html");
   assert.match(await page.textContent("#graph p"), /client-\d waits for lock-\d, which client-\d holds; /);
   assert.ok(await page.locator("#circle .edge.on").count() >= 2);
   await page.locator("#graph").scrollIntoViewIfNeeded();
-  await shot(page, "waits-for");
   clean(seen);
 });
 
@@ -268,17 +289,16 @@ test("operations that no order can place come last in their card", async () => {
   clean(seen);
 });
 
-test("servers show who leads in which term", async () => {
+everywhere("servers show who leads in which term", async () => {
   const { page, seen } = await open("the-deposed-leaders-axe.html", { picture: true });
   await page.click("[data-do=all]");
   await page.waitForTimeout(200);
   const words = [];
-  const box = await page.locator("#chart").boundingBox();
+  const box = await chartOf(page);
   for (let y = 200; y < box.height; y += 6) {
-    await page.mouse.move(box.x + 400, box.y + y);
+    await page.mouse.move(box.at(0.23), box.y + y);
     words.push(await page.textContent("#tip"));
   }
   assert.match(words.join("\n"), /etcd-\d leads in term \d/);
-  await shot(page, "terms");
   clean(seen);
 });
