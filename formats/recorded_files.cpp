@@ -454,8 +454,8 @@ class FilesReader {
   std::vector<Read> histories_;
   LockLog log_;
   LeftOut left_out_;
-  std::size_t continued_ = 0;                 // files that go on where another ends
-  std::map<std::size_t, std::string> hosts_;  // of each log, by its file
+  std::size_t continued_ = 0;                     // files that go on where another ends
+  std::map<std::size_t, std::string> hosts_;      // of each log, by its file
   std::map<std::string, std::size_t> namesakes_;  // how many files have a name before rotation
   /// The files of such a name and of one format.
   std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> rotated_;

@@ -38,7 +38,7 @@ class ExportColumns {
 
   char separator_ = ',';
   Place header_{};
-  std::vector<std::string> names_;  // as RecordFields knows them
+  std::vector<std::string> names_;     // as RecordFields knows them
   std::vector<std::string> headings_;  // as they stand there, in small letters
   std::optional<Apart> apart_{};
 };

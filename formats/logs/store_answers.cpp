@@ -50,14 +50,14 @@ void read_results(JsonObjects& cells, const HearEntry& hear) {
   for (std::optional<PlacedText> cell = next_of(cells); cell;) {
     const Place at = cell->at;
     nlohmann::json entry = nlohmann::json::object();
-    for (bool same_row = true; same_row;) {
+    for (bool same_row = true; cell && same_row;) {
       nlohmann::json one = nlohmann::json::parse(cell->text, nullptr, false);
       const bool whole = one.is_object() && one["field"].is_string() && one["value"].is_string();
       // "@log" is the group of logs, and no message.
       if (whole && one["field"] != "@log") entry[one["field"].get<std::string>()] = one["value"];
-      const char* end = cell->text.data() + cell->text.size();
+      const char* end = &cell->text.back();
       cell = next_of(cells);
-      same_row = cell && std::find(end, cell->text.data(), ']') == cell->text.data();
+      same_row = cell && std::count(end, &cell->text.front(), ']') == 0;
     }
     hear_object({entry.dump(), at}, hear);
   }

@@ -13,13 +13,17 @@ void stream(std::string_view bytes) {
   const std::size_t size = 1 + static_cast<unsigned char>(bytes.front());
   const std::string_view text = bytes.substr(1);
   const std::string plain = readable_text(text).value_or(std::string(text));  // where places are
+  // The whole may tell a code page that no piece tells: then letters, and so columns, are others.
+  const std::string_view page = likely_code_page(text);
+  const bool alike = page.empty() || page == "CP1252";
+  const auto goes_on = [&](const FileResult<void>& read) {
+    return alike ? read_or_told(read, plain) : read.has_value();
+  };
   HistoryStream stream;
   for (std::size_t at = 0; at < text.size(); at += size) {
-    if (!read_or_told(stream.add(text.substr(at, size)), plain)) return;
+    if (!goes_on(stream.add(text.substr(at, size)))) return;
   }
-  if (!read_or_told(stream.end(), plain) || stream.file().history.empty()) return;
-  const std::string_view page = likely_code_page(text);  // which the whole tells, and no piece
-  if (!page.empty() && page != "CP1252") return;
+  if (!goes_on(stream.end()) || stream.file().history.empty() || !alike) return;
   // Lines of a log above the heading of a table: a stream has to choose before it sees that.
   const FileResult<HistoryFormat> format = detect_history(plain);
   if (format == HistoryFormat::csv && stream.format() != HistoryFormat::csv) return;
