@@ -218,7 +218,8 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
                            .lines = std::move(*lines),
                            .code_page = request.encoding,
                            .in_brief = !all && can_be_brief(request, model),
-                           .fields = *fields};
+                           .fields = *fields,
+                           .reentrant = model != nullptr && model->name.starts_with("reentrant")};
   auto recorded = read_recorded_files(request.files, terms);
   if (!recorded) {
     const UnreadableFile& why = recorded.error();

@@ -14,6 +14,12 @@ std::string composed(std::string_view text);
 /// The letters and digits of a word alone, small and without accents: "libere" of "Libéré".
 std::string plain_word(std::string_view text);
 
+/// Of the words of a protocol: letters beyond ASCII stay as they are.
+inline std::string in_capitals(std::string text) {
+  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return text;
+}
+
 /// The next character of UTF-8, taken off the front. A byte that is none stands for itself.
 char32_t take_character(std::string_view& text);
 void append_character(std::string& text, char32_t character);

@@ -380,7 +380,7 @@ class FilesReader {
                         std::chrono::ceil<std::chrono::milliseconds>(all.clocks->most).count(),
                         all.clocks->message));
       }
-      tell_nested_holds(log_);
+      if (!terms_.reentrant) doubt_nested_holds(log_);
       if (terms_.lines.empty()) settle_names(log_);
       if (hosts_.size() > 1) tell_what_cannot_meet(log_, names);
       FileResult<HistoryFile> file = lock_history(std::move(log_));

@@ -39,6 +39,7 @@ struct ReadingTerms {
   std::string code_page{};           // of text that is not in UTF-8; empty: to be found out
   bool in_brief = false;             // holds that are nothing new may be left out, and counted
   std::vector<OwnField> fields{};    // of logs, whose names don't tell what they mean
+  bool reentrant = false;            // a host that takes what it holds is one holder
 };
 
 /// Why the files can't be read: which of them, and where.

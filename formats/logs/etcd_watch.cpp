@@ -146,6 +146,8 @@ LockLog read_etcd_watch(std::string_view text) {
     const std::string value(rest(lines.next()));
     put ? reader.put(key, value, event) : reader.removed(key, event);
   }
+  log.notes.emplace_back(
+      "a watch shows what etcd granted: who worked on after its lease had ended is not seen in it");
   return log;
 }
 

@@ -1,16 +1,12 @@
 #include "formats/logs/handle_ids.hpp"
 
 namespace lockstep {
-namespace {
 
-/// An address, a UUID or a hash.
 bool is_an_id(std::string_view text) {
   constexpr std::size_t shortest = 8;
   return text.size() >= shortest && text.find_first_of("0123456789") != std::string_view::npos &&
          text.find_first_not_of("0123456789abcdefABCDEFx-") == std::string_view::npos;
 }
-
-}  // namespace
 
 std::string_view locked_behind_an_id(std::span<const LogToken> tokens) {
   bool behind = false;

@@ -169,6 +169,13 @@ std::optional<LockAct> act_in_clause(std::span<const LogToken> tokens) {
 
 }  // namespace
 
+void drop_what_is_held_meanwhile(std::vector<LogToken>& tokens) {
+  for (std::size_t i = 1; i + 1 < tokens.size(); ++i) {
+    if (!is_one_of(tokens[i].text, {"while", "still"}) || tokens[i + 1].text != "holding") continue;
+    tokens.resize(i);
+  }
+}
+
 std::optional<LockAct> act_of(std::span<const LogToken> tokens) {
   bool skips = false;  // "skipping orders, locked by api-1"
   for (std::size_t begin = 0; begin < tokens.size();) {

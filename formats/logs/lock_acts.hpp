@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <span>
+#include <vector>
 
 #include "formats/logs/lock_event.hpp"
 #include "formats/logs/log_tokens.hpp"
@@ -14,5 +15,8 @@ std::optional<LockAct> act_of(std::span<const LogToken> tokens);
 
 /// "given to: worker-3": who hands it out says who takes it.
 bool is_handed_to(std::span<const LogToken> tokens, std::size_t i);
+
+/// Of "released a connection while holding lock orders" the lock is not what was released.
+void drop_what_is_held_meanwhile(std::vector<LogToken>& tokens);
 
 }  // namespace lockstep

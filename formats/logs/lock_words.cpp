@@ -438,6 +438,7 @@ bool may_tell_an_end(std::string_view words) {
 
 std::optional<LockEvent> lock_event_in(const LogRecord& record, bool of_locks) {
   std::vector<LogToken> tokens = tokens_of(record.text);
+  drop_what_is_held_meanwhile(tokens);
   const std::string permit = take_permit(tokens);
   const bool about_locks = of_locks || !record.key.empty() || is_about_locks(record.logger) ||
                            std::any_of(tokens.begin(), tokens.end(), speaks_of_locks);

@@ -11,7 +11,7 @@
 
 namespace lockstep {
 
-void tell_nested_holds(LockLog& log) {
+void doubt_nested_holds(LockLog& log) {
   std::vector<const LockEvent*> events;
   for (const LockEvent& event : log.events) {
     const bool of_a_hold = event.act == LockAct::takes || event.act == LockAct::lets_go;
@@ -28,9 +28,9 @@ void tell_nested_holds(LockLog& log) {
     if (event->act == LockAct::takes) {
       depth.nested = ++depth.now > 1;
     } else if (depth.now > 0 && --depth.now == 0 && depth.nested) {
-      log.notes.push_back(fmt::format(
-          "{0} took {1} while it held it, which is taken for one holder that entered twice; if "
-          "several write as {0}, two held it: tell them apart with --field NAME=owner or --line",
+      log.doubts.push_back(fmt::format(
+          "{0} took {1} while it held it. If several write as {0}, two held it: tell them apart "
+          "with --field NAME=owner or --line. If one entered twice, add --model reentrant-mutex",
           event->host, lock_told(*event)));
       return;
     }

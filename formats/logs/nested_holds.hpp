@@ -5,7 +5,7 @@
 
 namespace lockstep {
 
-/// Notes the first such hold whose lines name no thread or worker that would settle it.
-void tell_nested_holds(LockLog& log);
+/// Doubts the first such hold whose lines name no thread or worker that would settle it.
+void doubt_nested_holds(LockLog& log);
 
 }  // namespace lockstep

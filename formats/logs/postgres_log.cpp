@@ -1,185 +1,131 @@
 // PostgreSQL's log of statements, for advisory locks: who asked is in it, and who held follows, for
 // the server grants a lock to one session at a time, in the order in which they asked
-// (postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS).
+// (postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS). So one server's log never
+// shows two holders. Where its lines can't all be true of that queue, the answer is undecided.
+#include <fmt/core.h>
+
 #include <algorithm>
-#include <charconv>
 #include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/lock_queue.hpp"
-#include "formats/logs/log_line.hpp"
-#include "formats/text_lines.hpp"
+#include "formats/logs/postgres_calls.hpp"
 
 namespace lockstep {
 namespace {
 
-/// What stands in the parentheses behind this name; nothing where it is not called here.
-std::optional<std::string> argument_of(std::string_view line, std::string_view function) {
-  const std::size_t at = line.find(function);
-  if (at == std::string_view::npos) return std::nullopt;
-  std::string inside;
-  int depth = 1;
-  for (const char c : line.substr(at + function.size())) {
-    if (c == '(') ++depth;
-    if (c == ')' && --depth == 0) break;
-    if (c != ' ' && c != '\'') inside += c;
-  }
-  const std::size_t cast = inside.find("::");
-  return cast == std::string::npos ? inside : inside.substr(0, cast);
-}
+using Does = PostgresCall::Kind;
+using EndsWith = PostgresCall::Scope;
 
-/// "advisory lock [16384,0,42,1]" is 42: database, high half, low half, and 1 of one number or 2.
-std::string tagged_lock(std::string_view line) {
-  const std::size_t at = line.find("advisory lock [");
-  if (at == std::string_view::npos) return {};
-  std::uint64_t parts[4] = {};
-  const char* from = line.data() + at + 15;
-  const char* end = line.data() + line.size();
-  for (std::uint64_t& part : parts) {
-    const auto read = std::from_chars(from, end, part);
-    if (read.ec != std::errc()) return {};
-    from = std::min(read.ptr + 1, end);
-  }
-  if (parts[3] == 2) return std::to_string(parts[1]) + "," + std::to_string(parts[2]);
-  return std::to_string(static_cast<std::int64_t>(parts[1] << 32 | parts[2]));
-}
-
-/// Of "job@erp LOG:" and "db=erp,user=job LOG:", as log_line_prefix writes them: " in database
-/// erp". Each database has advisory locks of its own.
-std::string database_of(std::string_view line) {
-  const std::string_view head = line.substr(0, line.find(":  "));
-  for (const std::string_view sign : {"db=", "database=", "@"}) {
-    const std::size_t at = head.find(sign);
-    if (at == std::string_view::npos) continue;
-    const std::string_view name = head.substr(at + sign.size());
-    const std::string_view whole = name.substr(0, name.find_first_of(" ,;:]"));
-    if (!whole.empty() && whole[0] != '[') return " in database " + std::string(whole);
-  }
-  return {};
-}
-
-class PostgresReader {
+/// What each session has asked for and not given back, held or not.
+class Requests {
  public:
-  explicit PostgresReader(LockLog& log) : log_(log), queue_(log) {}
-
-  void read(const PlacedText& line) {
-    const LogRecord record = read_log_line(line.text, line.at);
-    if (!record.time || line.text.find("STATEMENT:  ") != std::string_view::npos) return;  // again
-    log_.east = record.time->east.value_or(0);
-    LockEvent event{.time = WorldTime(Duration(record.time->ns)), .at = line.at};
-    event.who = "session " + (record.who.empty() ? std::string("?") : record.who);
-    const std::string_view text = line.text;
-    database_ = database_of(text);
-    if (text.find("parameters: ") != std::string_view::npos) {
-      bind(event, text);
-    } else if (text.find("disconnection: ") != std::string_view::npos) {
-      queue_.leaves_all(event);
-    } else if (text.find("ERROR:") != std::string_view::npos) {
-      gives_up(event);
-    } else if (text.find(" acquired ") == std::string_view::npos) {
-      statement(event, text);
-    } else if (event.key = tagged_lock(text); !event.key.empty()) {
-      event.key += database_;
-      if (queue_.holds(event)) return;
-      // The log began later than the wait.
-      event.act = LockAct::takes;
-      log_.events.push_back(event);
-    }
-    if (text.find("COMMIT") != std::string_view::npos ||
-        text.find("ROLLBACK") != std::string_view::npos) {
-      ends_transaction(event);
-    }
-  }
-
- private:
-  void statement(LockEvent& event, std::string_view text) {
-    for (const std::string_view call :
-         {"pg_try_advisory_lock(", "pg_try_advisory_xact_lock(", "pg_advisory_lock(",
-          "pg_advisory_xact_lock(", "pg_advisory_unlock(", "pg_advisory_unlock_all(",
-          "pg_advisory_lock_shared(", "pg_try_advisory_lock_shared(",
-          "pg_advisory_unlock_shared("}) {
-      const std::optional<std::string> key = argument_of(text, call);
-      if (!key) continue;
-      event.key = *key;
-      if (key->find('$') != std::string::npos) {
-        open_[event.who] = {std::string(call), event};  // its parameters stand in the next line
-      } else {
-        does(call, event);
-      }
-      return;
-    }
-  }
-
-  void does(std::string_view call, LockEvent event) {
-    event.key += database_;
-    if (call.find("_shared(") != std::string_view::npos) {
-      event.shared = true;
-      event.act = call.find("unlock") == std::string_view::npos ? LockAct::takes : LockAct::lets_go;
-      log_.events.push_back(std::move(event));
-    } else if (call == "pg_advisory_unlock_all(") {
-      queue_.leaves_all(event);
-    } else if (call == "pg_advisory_unlock(") {
-      queue_.leaves(event);
-    } else {
-      if (call.find("xact") != std::string_view::npos)
-        of_transaction_.emplace(event.who, event.key);
-      call.starts_with("pg_try") ? queue_.tries(event) : queue_.joins(event);
-      waiting_[event.who] = event.key;
-    }
-  }
-
-  /// DETAIL:  parameters: $1 = '42', $2 = '7'
-  void bind(const LockEvent& event, std::string_view text) {
-    const auto open = open_.find(event.who);
-    if (open == open_.end()) return;
-    auto [call, asked] = std::move(open->second);
-    open_.erase(open);
-    for (int i = 9; i > 0; --i) {
-      const std::string name = "$" + std::to_string(i);
-      const std::size_t value = text.find(name + " = '");
-      const std::size_t used = asked.key.find(name);
-      if (value == std::string_view::npos || used == std::string::npos) continue;
-      const std::size_t from = value + name.size() + 4;
-      asked.key.replace(used, name.size(), text.substr(from, text.find('\'', from) - from));
-    }
-    does(call, asked);
-  }
-
-  /// A statement that failed waits no more: a timeout, a deadlock.
-  void gives_up(LockEvent& event) {
-    const auto waits = waiting_.find(event.who);
-    if (waits == waiting_.end()) return;
-    event.key = waits->second;
-    if (!queue_.holds(event)) queue_.leaves(event);
-  }
-
-  void ends_transaction(LockEvent& event) {
-    for (auto one = of_transaction_.begin(); one != of_transaction_.end();) {
-      if (one->first == event.who) {
-        event.key = one->second;
-        queue_.leaves(event);
-        one = of_transaction_.erase(one);
-      } else {
-        ++one;
-      }
-    }
-  }
-
-  struct Call {
-    std::string name;
-    LockEvent event;
+  /// From the line that shows it granted until its session begins to let go.
+  struct CertainHold {
+    LockEvent from;
+    WorldTime until = WorldTime::max();
   };
 
+  explicit Requests(LockLog& log) : log_(log), queue_(log) {}
+
+  void hear(const PostgresCall& call) {
+    if (call.event.shared) return share(call);
+    switch (call.kind) {
+      case Does::waits:
+      case Does::tries: return ask(call);
+      case Does::unlocks: return give_back({call.event.key, EndsWith::session}, call.event, 1);
+      case Does::unlocks_all: return give_back_all(EndsWith::session, call.event);
+      case Does::ends_transaction: return give_back_all(EndsWith::transaction, call.event);
+      case Does::ends: return end(call.event);
+    }
+  }
+
+  /// A statement that failed waits no more.
+  void give_up(const PostgresCall& call, const LockEvent& when) {
+    if (!call.event.shared) give_back({call.event.key, call.scope}, when, 1);
+  }
+
+  const std::vector<CertainHold>& certain() const { return certain_; }
+
+ private:
+  using Wanted = std::pair<std::string, EndsWith>;
+  /// One for each time that it asked: which of certain_ that became.
+  using Asked = std::vector<std::optional<std::size_t>>;
+
+  void share(const PostgresCall& call) {
+    if (call.failed) return;
+    log_.events.push_back(call.event);
+    log_.events.back().act = call.kind == Does::unlocks ? LockAct::lets_go : LockAct::takes;
+  }
+
+  void ask(const PostgresCall& call) {
+    call.kind == Does::tries ? queue_.tries(call.event) : queue_.joins(call.event);
+    if (call.kind == Does::tries && !queue_.holds(call.event)) return;
+    if (call.scope == EndsWith::statement) return queue_.leaves(call.event);
+    std::optional<std::size_t> hold;
+    if (call.kind == Does::waits && call.over && !call.failed) {  // no line has what a try returned
+      hold = certain_.size();
+      certain_.push_back({*call.over});
+      certain_.back().from.key = call.event.key;
+    }
+    asked_[call.event.who][{call.event.key, call.scope}].push_back(hold);
+  }
+
+  void give_back(const Wanted& lock, LockEvent when, std::size_t most, Duration late = {}) {
+    std::map<Wanted, Asked>& own = asked_[when.who];
+    const auto found = own.find(lock);
+    if (found == own.end()) return;
+    when.key = lock.first;
+    for (Asked& asked = found->second; most > 0 && !asked.empty(); --most, asked.pop_back()) {
+      queue_.leaves(when);
+      if (const std::optional<std::size_t> hold = asked.back()) {
+        certain_[*hold].until = when.time - late;
+      }
+    }
+    if (found->second.empty()) own.erase(found);
+  }
+
+  void give_back_all(EndsWith scope, const LockEvent& when, Duration late = {}) {
+    std::vector<std::pair<Wanted, std::size_t>> all;
+    for (const auto& [lock, asked] : asked_[when.who]) {
+      if (lock.second == scope) all.emplace_back(lock, asked.size());
+    }
+    for (const auto& [lock, count] : all) give_back(lock, when, count, late);
+  }
+
+  /// A process has given up its locks by the time at which it writes its last line.
+  void end(const LockEvent& when) {
+    give_back_all(EndsWith::transaction, when, std::chrono::seconds(1));
+    give_back_all(EndsWith::session, when, std::chrono::seconds(1));
+  }
+
   LockLog& log_;
-  std::string database_;  // of this line
   LockQueue queue_;
-  std::map<std::string, Call> open_;            // by session
-  std::map<std::string, std::string> waiting_;  // session -> the lock it asked for
-  std::set<std::pair<std::string, std::string>> of_transaction_;  // session, lock
+  std::map<std::string, std::map<Wanted, Asked>> asked_;  // by session
+  std::vector<CertainHold> certain_;
 };
+
+/// The first session that had a lock, by its own lines, while another had it by its own.
+std::optional<std::string> contradiction_in(std::vector<Requests::CertainHold> holds,
+                                            const PostgresCalls& log) {
+  std::ranges::stable_sort(holds, {}, [](const auto& hold) { return hold.from.time; });
+  std::map<std::string_view, const Requests::CertainHold*> longest;  // by lock
+  for (const Requests::CertainHold& hold : holds) {
+    const Requests::CertainHold*& before = longest.try_emplace(hold.from.key, &hold).first->second;
+    if (before->from.who != hold.from.who && hold.from.time + 2 * log.blur < before->until) {
+      return fmt::format(
+          "{} had got {} by {}, and no line says that {} had let go of it. One server grants it "
+          "once: either lines are missing (log_statement=all and log_disconnections=on write "
+          "them), or they are of two servers, which need a file each",
+          hold.from.who, hold.from.key, clock_text(nanos(hold.from.time), log.east.value_or(0)),
+          before->from.who);
+    }
+    if (hold.until > before->until) before = &hold;
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -189,21 +135,31 @@ bool is_postgres_log(std::string_view beginning) {
 }
 
 LockLog read_postgres_log(std::string_view text) {
-  LockLog log;
-  PostgresReader reader(log);
-  // Joined from several sources, lines may not stand in the order of their times.
-  std::vector<std::pair<std::int64_t, PlacedText>> lines;
-  TextLines all(text);
-  while (const std::optional<PlacedText> line = all.next()) {
-    const std::optional<ClockText> clock = read_clock(line->text);
-    const std::int64_t before = lines.empty() ? 0 : lines.back().first;  // of a longer entry
-    lines.emplace_back(clock ? clock->ns : before, *line);
+  const PostgresCalls read = read_postgres_calls(text);
+  LockLog log{.east = read.east};
+  struct Step {
+    const PostgresCall* call;
+    const LockEvent* when;
+  };
+  std::vector<Step> steps;
+  for (const PostgresCall& call : read.calls) {
+    if (call.event.key.find('$') == std::string::npos) {
+      steps.push_back({&call, &call.event});
+      const bool gave_up = call.kind == Does::waits && call.failed;
+      if (gave_up && call.over) steps.push_back({&call, &*call.over});
+    } else if (log.doubts.empty()) {
+      log.doubts.push_back(
+          fmt::format("no line says which lock {} meant by {}: its parameters "
+                      "are not in the log",
+                      call.event.who, call.event.key));
+    }
   }
-  const auto earlier = [](const auto& a, const auto& b) { return a.first < b.first; };
-  if (!std::is_sorted(lines.begin(), lines.end(), earlier)) {
-    std::stable_sort(lines.begin(), lines.end(), earlier);
+  std::ranges::stable_sort(steps, {}, [](const Step& step) { return step.when->time; });
+  Requests requests(log);
+  for (const auto& [call, when] : steps) {
+    when == &call->event ? requests.hear(*call) : requests.give_up(*call, *when);
   }
-  for (const auto& [time, line] : lines) reader.read(line);
+  if (auto doubt = contradiction_in(requests.certain(), read)) log.doubts.push_back(*doubt);
   return log;
 }
 

@@ -7,6 +7,7 @@
 
 #include "formats/bare_name.hpp"
 #include "formats/letters.hpp"
+#include "formats/logs/handle_ids.hpp"
 #include "formats/logs/log_tokens.hpp"
 #include "formats/logs/own_fields.hpp"
 #include "formats/logs/vocabulary.hpp"
@@ -274,6 +275,9 @@ void RecordFields::take(std::string_view name, std::string_view value) {
     return;
   }
   if (field->name == "lease" && is_length_of_time(value)) return;
+  // Such an id is drawn for each hold: whatever else names the lock says more.
+  static constexpr FieldName drawn_id{"lockid", Says::key, 5};
+  if (field->name == "lockid" && is_an_id(value)) field = &drawn_id;
   // Beside a host, these tell apart who runs on it, until a thread or a worker does.
   if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
     record_.who = bare_name(value, copy_);

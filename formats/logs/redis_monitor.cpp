@@ -1,108 +1,67 @@
-// What `redis-cli monitor` prints: commands without their replies (redis.io/commands/monitor). The
-// life of each key is simulated, so that it is known which SET ... NX took a lock.
+// Locks in what `redis-cli monitor` prints. It has no replies, so the life of each key is
+// simulated: that tells which SET ... NX took a lock.
 //
-// A client holds from its SET to its own DEL, or to the end of the key's life where none comes: a
-// DEL behind that end tells that the client went on working.
+// A client holds from its SET to its own release, or to the end of the key's life where none comes:
+// a release or a renewal behind that end tells that the client went on working.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
+#include <span>
 #include <vector>
 
-#include "formats/clock_text.hpp"
+#include "formats/letters.hpp"
 #include "formats/logs/lock_log.hpp"
-#include "formats/text_lines.hpp"
+#include "formats/logs/redis_commands.hpp"
 
 namespace lockstep {
 namespace {
 
 constexpr std::int64_t no_end = INT64_MAX;
 
-struct Command {
-  std::int64_t time = 0;
-  std::string client;              // "10.0.0.5:60866"; "lua" for what a script does
-  std::string database;            // "0"
-  std::vector<std::string> words;  // the first in capitals
-};
-
-std::string upper(std::string text) {
-  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  return text;
-}
-
-/// 1339518083.107412 [0 127.0.0.1:60866] "set" "lock" "a" "NX"
-std::optional<Command> command_in(std::string_view line) {
-  const std::optional<ClockText> time = read_clock(line);
-  const std::size_t open = line.find('[');
-  const std::size_t close = line.find("] \"");
-  if (!time || open == std::string_view::npos || close == std::string_view::npos || open > close) {
-    return std::nullopt;
-  }
-  Command command{time->ns, {}, {}, {}};
-  const std::string_view who = line.substr(open + 1, close - open - 1);
-  command.client = who.substr(who.find(' ') + 1);
-  command.database = who.substr(0, who.find(' '));
-  for (std::size_t at = close + 2; at < line.size() && line[at] == '"'; at += 2) {
-    std::string& word = command.words.emplace_back();
-    for (++at; at < line.size() && line[at] != '"'; ++at) {
-      if (line[at] == '\\' && at + 1 < line.size()) ++at;
-      word += line[at];
-    }
-  }
-  if (command.words.empty()) return std::nullopt;
-  command.words[0] = upper(command.words[0]);
-  return command;
-}
-
-std::int64_t number_in(const std::string& text) {
+/// So many seconds or milliseconds behind an instant.
+std::int64_t end_after(std::int64_t now, const std::string& count, bool in_seconds) {
+  constexpr std::int64_t years_in_ms = 1'000'000'000'000;
   std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::clamp<std::int64_t>(number, 0, 1'000'000'000'000);
+  std::from_chars(count.data(), count.data() + count.size(), number);
+  const std::int64_t ms =
+      std::clamp<std::int64_t>(number, 0, years_in_ms) * (in_seconds ? 1000 : 1);
+  const std::int64_t ns = std::min(ms, years_in_ms) * 1'000'000;
+  return now > no_end - ns ? no_end : now + ns;
 }
 
 std::string_view address_of(std::string_view client) {
   return client.substr(0, client.rfind(':'));
 }
 
-class RedisReader {
+/// The keys of one database, and who believes to hold them.
+class MonitoredKeys {
  public:
-  RedisReader(LockLog& log, const std::string& database)
+  MonitoredKeys(LockLog& log, const std::string& database)
       : log_(log), of_database_(database == "0" ? std::string() : " in database " + database) {}
 
-  void read(Command command, Place at) {
-    now_at(command.time, at);
-    log_.east = 0;
-    const bool of_script = command.client == "lua";
-    if (of_script) {
-      command.client = caller_;
-    } else {
-      caller_ = command.client;
-    }
-    client_ = command.client;
-    const std::vector<std::string>& words = command.words;
-    const std::string& verb = words[0];
-    if (words.size() < 2) return;
-    if (verb == "SET" && words.size() > 3) {
-      set(words);
-    } else if (verb == "SETNX" && words.size() > 2) {
-      takes(words[1], words[2], no_end);
-    } else if (verb == "DEL" || verb == "UNLINK") {
-      for (std::size_t i = 1; i < words.size(); ++i) deletes(words[i]);
-    } else if ((verb == "PEXPIRE" || verb == "EXPIRE") && words.size() > 2) {
-      lives_on(words[1], number_in(words[2]) * (verb == "EXPIRE" ? 1000 : 1));
-    } else if (verb == "HINCRBY" && of_script && words.size() > 3 && words[3] == "1") {
-      hashes(words[1], words[2]);
-    } else if ((verb == "EVAL" || verb == "EVALSHA") && words.size() > 3) {
-      runs_script(words);
+  void hear(const MonitoredCommand& command) {
+    now_ = &command;
+    if (!command.runs_script()) return execute(command.words, nullptr);
+    const bool by_token = hear_tokens(command);
+    for (const MonitoredCommand& done : command.script) {
+      const bool deletes = done.words.front() == "DEL" || done.words.front() == "UNLINK";
+      if (!deletes || !by_token) execute(done.words, &command);
     }
   }
 
+  void flush(const MonitoredCommand& command) {
+    now_ = &command;
+    for (auto& [name, key] : keys_) end_life(key);
+  }
+
   /// Who never let go held until its key's life ended.
-  void end() {
-    for (const auto& [key, holds] : holds_) {
-      for (const Hold& hold : holds) {
-        if (hold.until == no_end || hold.until > now_) continue;
-        now_at(hold.until, hold.at);
-        put(LockAct::lets_go, key, hold.who);
+  void end(std::int64_t last) {
+    for (const auto& [name, key] : keys_) {
+      for (const Hold& hold : key.holds) {
+        if (hold.until <= last) expire(name, hold);
       }
     }
   }
@@ -113,109 +72,231 @@ class RedisReader {
     std::string client;
     std::string value;
     std::int64_t until = no_end;
-    Place at;
+    std::size_t event = 0;  // of the log, that took it
   };
   struct Key {
-    std::string value;
-    std::int64_t until = no_end;
+    std::string value{};
+    std::int64_t until = 0;
+    bool was_free = false;      // seen to be: before that, it may be older than the log
+    std::vector<Hold> holds{};  // the latest last
+    std::map<std::string, std::string> refused{};  // clients, and the value of their last attempt
   };
+  using Words = std::vector<std::string>;
 
-  void now_at(std::int64_t time, Place at) {
-    now_ = time;
-    at_ = at;
+  bool lives(const Key& key) const { return key.until > now_->time; }
+  bool is_own(const Key& key, const Hold& hold) const {
+    return lives(key) && key.value == hold.value && &hold == &key.holds.back();
   }
-  void put(LockAct act, const std::string& key, const std::string& who) {
+  void put(LockAct act, const std::string& name, const std::string& who) {
     log_.events.push_back({.act = act,
-                           .time = WorldTime(Duration(now_)),
+                           .time = WorldTime(Duration(now_->time)),
                            .who = who,
-                           .key = key + of_database_,
-                           .at = at_});
+                           .key = name + of_database_,
+                           .at = now_->at});
+  }
+  void doubt(std::string why) {
+    if (log_.doubts.empty()) log_.doubts.push_back(std::move(why));
   }
 
-  void set(const std::vector<std::string>& words) {
-    bool if_free = false;
+  void execute(const Words& words, const MonitoredCommand* script) {
+    const std::string& verb = words.front();
+    if (words.size() < 2) return;
+    if (verb == "SET" && words.size() > 2) {
+      set(words, script);
+    } else if (verb == "SETNX" && words.size() > 2) {
+      ask(words[1], words[2], no_end);
+    } else if (verb == "DEL" || verb == "UNLINK") {
+      for (const std::string& name : std::span(words).subspan(1)) erase(name);
+    } else if ((verb == "PEXPIRE" || verb == "EXPIRE") && words.size() > 2) {
+      live_on(words[1], end_after(now_->time, words[2], verb == "EXPIRE"));
+    } else if (verb == "HINCRBY" && script != nullptr && words.size() > 3 && words[3] == "1") {
+      // Redisson keeps a lock as a hash: its owner, and how often that one holds.
+      const Key& key = keys_[words[1]];
+      if (!lives(key) || key.value != words[2]) ask(words[1], words[2], no_end);
+    } else if (verb == "GET" && script == nullptr) {
+      look(words[1]);
+    }
+  }
+
+  void set(const Words& words, const MonitoredCommand* script) {
+    // npm's redlock asks with EXISTS, in the same script.
+    bool if_free = script != nullptr && script->script.front().words.front() == "EXISTS";
     std::int64_t until = no_end;
     for (std::size_t i = 3; i < words.size(); ++i) {
-      const std::string option = upper(words[i]);
+      const std::string option = in_capitals(words[i]);
       if_free = if_free || option == "NX";
       if ((option == "PX" || option == "EX") && i + 1 < words.size()) {
-        until = now_ + number_in(words[i + 1]) * (option == "EX" ? 1'000'000'000 : 1'000'000);
+        until = end_after(now_->time, words[i + 1], option == "EX");
       }
     }
-    if (if_free) takes(words[1], words[2], until);
-  }
-
-  void takes(const std::string& key, const std::string& value, std::int64_t until) {
-    const auto known = keys_.find(key);
-    const bool free = known == keys_.end() || known->second.until <= now_;
-    // Names are told; random tokens say less than where the client is.
-    const bool name =
-        value.size() < 20 && value.find_first_of("ghijklmnopqrstuvwxyz") != std::string::npos;
-    const std::string who = name ? value : client_;
-    put(LockAct::asks, key, who);
-    put(free ? LockAct::takes : LockAct::refused, key, who);
-    if (!free) return;
-    keys_.insert_or_assign(key, Key{value, until});
-    holds_[key].push_back({who, client_, value, until, at_});
-  }
-
-  /// Redisson keeps a lock as a hash: its owner, and how often that one holds.
-  void hashes(const std::string& key, const std::string& owner) {
-    const auto known = keys_.find(key);
-    const bool again = known != keys_.end() && known->second.value == owner;
-    if (!again || known->second.until <= now_) takes(key, owner, no_end);
-  }
-
-  void lives_on(const std::string& key, std::int64_t ms) {
-    const auto known = keys_.find(key);
-    if (known == keys_.end() || known->second.until <= now_) return;
-    known->second.until = now_ + ms * 1'000'000;
-    for (Hold& hold : holds_[key]) {
-      if (hold.value == known->second.value) hold.until = known->second.until;
+    const auto known = keys_.find(words[1]);
+    if (if_free) {
+      ask(words[1], words[2], until);
+    } else if (known != keys_.end() && known->second.value == words[2]) {
+      live_on(words[1], until);
     }
+  }
+
+  /// Names are told. Random tokens say less than where the client is, unless another is there, too.
+  std::string name_for(const Key& key, const std::string& value) const {
+    const std::string& client = now_->client;
+    if (value.size() < 20 && value.find_first_of("ghijklmnopqrstuvwxyz") != std::string::npos) {
+      return value;
+    }
+    const bool shared = std::ranges::any_of(
+        key.holds, [&](const Hold& hold) { return hold.who == client && hold.value != value; });
+    return shared || client.starts_with("unix:") ? "the holder of " + value : client;
+  }
+
+  void ask(const std::string& name, const std::string& value, std::int64_t until) {
+    Key& key = keys_[name];
+    const std::string who = name_for(key, value);
+    const auto earlier = std::ranges::find(key.holds, who, &Hold::who);
+    if (earlier != key.holds.end() && !lives(key)) {
+      expire(name, *earlier);
+      key.holds.erase(earlier);
+    } else if (earlier != key.holds.end() && !key.was_free && earlier->client == now_->client) {
+      // Who asks again was refused: the key is older than the log.
+      log_.events[earlier->event].act = LockAct::refused;
+      key.holds.erase(earlier);
+      key.until = 0;
+    }
+    put(LockAct::asks, name, who);
+    put(lives(key) ? LockAct::refused : LockAct::takes, name, who);
+    if (lives(key)) {
+      key.refused[now_->client] = value;
+      return;
+    }
+    key.was_free = key.was_free || key.until != 0;
+    key.value = value;
+    key.until = until;
+    key.refused.erase(now_->client);
+    if (key.holds.size() == most_holds) {
+      expire(name, key.holds.front());
+      key.holds.erase(key.holds.begin());
+    }
+    key.holds.push_back({who, now_->client, value, until, log_.events.size() - 1});
+  }
+
+  void live_on(const std::string& name, std::int64_t until) {
+    const auto known = keys_.find(name);
+    if (known == keys_.end() || !lives(known->second)) return;
+    Key& key = known->second;
+    if (!key.holds.empty() && is_own(key, key.holds.back())) key.holds.back().until = until;
+    key.until = until;
+  }
+
+  void end_life(Key& key) const {
+    if (!key.holds.empty() && is_own(key, key.holds.back())) key.holds.back().until = now_->time;
+    key.until = std::min(key.until, now_->time);
+    key.was_free = true;
+  }
+
+  void expire(const std::string& name, const Hold& hold) {
+    LockEvent event = log_.events[hold.event];
+    event.act = LockAct::lets_go;
+    event.time = WorldTime(Duration(hold.until));
+    log_.events.push_back(std::move(event));
+    if (!log_.notes.empty()) return;
+    log_.notes.push_back(fmt::format(
+        "{} never let go of {}: it is taken to have held it for as long as the key lived", hold.who,
+        name + of_database_));
+  }
+
+  /// The latest hold of which that is true; null without one.
+  template <class Test>
+  static const Hold* latest(const Key& key, Test test) {
+    const auto hold = std::find_if(key.holds.rbegin(), key.holds.rend(), test);
+    return hold == key.holds.rend() ? nullptr : &*hold;
+  }
+  void let_go(const std::string& name, Key& key, const Hold& hold) {
+    put(LockAct::lets_go, name, hold.who);
+    key.holds.erase(key.holds.begin() + (&hold - key.holds.data()));
   }
 
   /// A client's own hold ends, whether or not the key is still its own; the key ends in any case.
-  void deletes(const std::string& key) {
-    std::vector<Hold>& holds = holds_[key];
-    const auto of = [&](auto same) { return std::find_if(holds.begin(), holds.end(), same); };
-    auto own = of([&](const Hold& hold) { return hold.client == client_; });
-    if (own == holds.end()) {
-      own = of([&](const Hold& hold) { return address_of(hold.client) == address_of(client_); });
+  /// A pool may send it on another connection of the same machine.
+  void erase(const std::string& name) {
+    const auto known = keys_.find(name);
+    if (known == keys_.end()) return;
+    Key& key = known->second;
+    const std::string& client = now_->client;
+    end_life(key);
+    const Hold* own = latest(key, [&](const Hold& hold) { return hold.client == client; });
+    const Hold* near = latest(
+        key, [&](const Hold& hold) { return address_of(hold.client) == address_of(client); });
+    const bool had_lost = key.refused.erase(client) > 0;
+    if (own == nullptr && near != nullptr && had_lost) {
+      if (!log_.unsettled.empty()) return;
+      log_.unsettled.push_back(
+          {.key = name + of_database_,
+           .why = fmt::format("{} was refused {} and deleted it all the same. Two held it, unless "
+                              "that connection is of a pool and sent the release of {}",
+                              client, name, near->who)});
+    } else if (own != nullptr || near != nullptr) {
+      let_go(name, key, own != nullptr ? *own : *near);
     }
-    if (own != holds.end()) lets_go(key, own);
-    keys_.erase(key);
-  }
-  void lets_go(const std::string& key, std::vector<Hold>::iterator hold) {
-    put(LockAct::lets_go, key, hold->who);
-    holds_[key].erase(hold);
   }
 
-  /// EVAL script number-of-keys key... argument...: a script that deletes compares the value first.
-  /// What a script did otherwise stands in lines of its own, with "lua" for the client.
-  void runs_script(const std::vector<std::string>& words) {
-    const std::string& key = words[3];
-    std::vector<Hold>& holds = holds_[key];
-    if (words[1].find("expire") != std::string::npos && words[1].find("del") == std::string::npos) {
-      return;
-    }
-    const auto own = std::find_if(holds.begin(), holds.end(), [&](const Hold& hold) {
-      return std::find(words.begin() + 4, words.end(), hold.value) != words.end();
-    });
-    if (own == holds.end()) return;
-    const auto known = keys_.find(key);
-    if (known != keys_.end() && known->second.value == own->value) keys_.erase(known);
-    lets_go(key, own);
+  /// Who compares before it deletes, and finds another's token, sends nothing more.
+  void look(const std::string& name) {
+    const auto known = keys_.find(name);
+    if (known == keys_.end() || !lives(known->second)) return;
+    const Key& key = known->second;
+    const Hold* own = latest(key, [&](const Hold& hold) { return hold.client == now_->client; });
+    if (own == nullptr || is_own(key, *own)) return;
+    doubt(
+        fmt::format("{} read {} when another had it after its own key: if that was its release, "
+                    "two held it",
+                    own->who, name + of_database_));
   }
+
+  /// EVAL script number-of-keys key... argument...: true where one of these is a holder's token.
+  bool hear_tokens(const MonitoredCommand& command) {
+    std::size_t count = 0;
+    std::from_chars(command.words[2].data(), command.words[2].data() + command.words[2].size(),
+                    count);
+    const std::span<const std::string> given = std::span(command.words).subspan(3);
+    const std::span<const std::string> names = given.first(std::min(count, given.size()));
+    const std::set<std::string_view> tokens(given.begin() + std::ssize(names), given.end());
+    bool heard = false;
+    for (const std::string& name : names) {
+      const auto known = keys_.find(name);
+      if (known == keys_.end()) continue;
+      Key& key = known->second;
+      const Hold* own = latest(key, [&](const Hold& hold) { return tokens.contains(hold.value); });
+      if (own == nullptr) {
+        doubt_refusal(name, key, tokens);
+        continue;
+      }
+      heard = true;
+      const bool releases = command.purpose == MonitoredCommand::Purpose::releases;
+      const bool has_it = is_own(key, *own);
+      if (releases && has_it) end_life(key);
+      if (releases || !has_it) let_go(name, key, *own);  // a renewal that fails tells it so
+    }
+    return heard;
+  }
+
+  /// A script that deletes by a token proves that this token had the key.
+  void doubt_refusal(const std::string& name, const Key& key,
+                     const std::set<std::string_view>& tokens) {
+    const auto refused = key.refused.find(now_->client);
+    const bool deleted = !now_->script.empty() && now_->script.back().words.front() == "DEL";
+    if (!deleted || refused == key.refused.end() || !tokens.contains(refused->second)) return;
+    doubt(
+        fmt::format("{} had {}, although another's key was to live on: the server lost that key, "
+                    "or lines are missing",
+                    now_->client, name + of_database_));
+  }
+
+  /// Of one key that were never given back, as of a lock that is always left to expire.
+  static constexpr std::size_t most_holds = 64;
 
   LockLog& log_;
   std::string of_database_;  // behind the names of its keys
-  std::int64_t now_ = 0;
-  Place at_{};
-  std::string client_;
-  std::string caller_;                              // who ran the script whose commands follow
-  std::map<std::string, Key> keys_;                 // as the server has them
-  std::map<std::string, std::vector<Hold>> holds_;  // as the clients believe
+  const MonitoredCommand* now_ = nullptr;
+  std::map<std::string, Key> keys_;
 };
 
 }  // namespace
@@ -225,23 +306,29 @@ bool is_redis_monitor(std::string_view beginning) {
   for (int i = 0; i < 20; ++i) {
     const std::optional<PlacedText> line = lines.next();
     if (!line) return false;
-    if (command_in(line->text)) return true;
+    if (monitored_command(*line)) return true;
   }
   return false;
 }
 
 LockLog read_redis_monitor(std::string_view text) {
+  const std::vector<MonitoredCommand> commands = monitored_commands(text);
   LockLog log;
-  std::map<std::string, RedisReader> databases;  // each has keys of its own
-  TextLines lines(text);
-  while (const std::optional<PlacedText> line = lines.next()) {
-    std::optional<Command> command = command_in(line->text);
-    if (!command) continue;
-    const std::string database = command->database;
-    RedisReader& reader = databases.try_emplace(database, log, database).first->second;
-    reader.read(std::move(*command), line->at);
+  if (commands.empty()) return log;
+  log.east = 0;
+  std::map<std::string, MonitoredKeys> databases;
+  for (const MonitoredCommand& command : commands) {
+    MonitoredKeys& keys =
+        databases.try_emplace(command.database, log, command.database).first->second;
+    if (command.words.front() == "FLUSHALL") {
+      for (auto& [name, each] : databases) each.flush(command);
+    } else if (command.words.front() == "FLUSHDB") {
+      keys.flush(command);
+    } else {
+      keys.hear(command);
+    }
   }
-  for (auto& [name, reader] : databases) reader.end();
+  for (auto& [name, keys] : databases) keys.end(commands.back().time);
   return log;
 }
 

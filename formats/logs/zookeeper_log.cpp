@@ -92,13 +92,13 @@ LockLog read_zookeeper_log(std::string_view text) {
       }
       event.key = lock_of(path);
       nodes.insert_or_assign(path, event);
-      queue.joins(std::move(event));
+      queue.joins(std::move(event), path);
     } else if (verb == "delete" || verb == "deleteContainer") {
       const auto node = nodes.find(path);
       if (node == nodes.end()) continue;
       event.who = node->second.who;
       event.key = node->second.key;
-      queue.leaves(event);
+      queue.leaves(event, path);
       nodes.erase(node);
     } else if (verb == "closeSession") {
       queue.leaves_all(event);

@@ -56,14 +56,17 @@ TEST_F(CheckWriters, AHoldEndsInTheFileOfTheNextDay) {
   EXPECT_THAT(ran.out, HasSubstr("from 10:15:03.100 to 10:15:05.100 (2 s)"));
 }
 
-TEST_F(CheckWriters, AHostThatTakesWhatItHoldsIsToldAndAColumnTellsItsWritersApart) {
+TEST_F(CheckWriters, AHostThatTakesWhatItHoldsIsUndecidedUntilItIsSaidWhoWrote) {
   const std::string rows = file("export.csv",
                                 "Date,Host,Dyno,Content\n"
                                 "2026-12-04T10:15:01.100Z,node-1,w1,Acquired lock orders\n"
                                 "2026-12-04T10:15:03.100Z,node-1,w2,Acquired lock orders\n"
                                 "2026-12-04T10:15:05.100Z,node-1,w1,Released lock orders\n"
                                 "2026-12-04T10:15:07.100Z,node-1,w2,Released lock orders\n");
-  EXPECT_THAT(lockstep_with({"check", rows}).out, HasSubstr("node-1 took orders while it held it"));
+  const Ran ran = lockstep_with({"check", rows});
+  EXPECT_EQ(ran.code, ExitCode::undecided);
+  EXPECT_THAT(ran.out, HasSubstr("node-1 took orders while it held it"));
+  EXPECT_EQ(lockstep_with({"check", "--model", "reentrant-mutex", rows}).code, ExitCode::met);
   EXPECT_THAT(lockstep_with({"check", "--field", "dyno=owner", rows}).out,
               StartsWith("node-1 w1 and node-1 w2 both held orders"));
 }

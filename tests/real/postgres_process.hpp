@@ -29,6 +29,8 @@ class PostgresProcess {
       "no PostgreSQL server here: apt-get install postgresql";
 
   std::uint16_t port() const { return port_; }
+  /// The file of what it has logged.
+  std::string log() const { return directory_ + "/log"; }
   /// kill -9 of the postmaster; its children go by themselves.
   void kill_hard();
   /// pg_ctl promote.

@@ -41,6 +41,38 @@ TEST(LockLog, AScriptThatDeletesLetsItsOwnerGo) {
       ElementsAre("10.0.0.1:5000 takes orders", "10.0.0.1:5000 leaves orders"));
 }
 
+/// A command of a client, so many milliseconds into a second.
+std::string sent(int millis, const std::string& client, const std::vector<std::string>& words) {
+  std::string line = "1764843302." + std::to_string(millis) + "000 [0 " + client + "]";
+  for (const std::string& word : words) line += " \"" + word + "\"";
+  return line + "\n";
+}
+
+TEST(LockLog, WhoDeletesAKeyThatItWasRefusedReleasesNothing) {
+  const LockLog read = read_lock_log(sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
+                                     sent(200, "10.0.0.1:2", {"SET", "job", "b2", "NX"}) +
+                                     sent(300, "10.0.0.1:2", {"DEL", "job"}) +
+                                     sent(400, "10.0.0.1:2", {"SET", "job", "b3", "NX"}) +
+                                     sent(500, "10.0.0.1:1", {"DEL", "job"}));
+  EXPECT_EQ(nanos(read.events.back().time), 1'764'843'302'500'000'000);
+  EXPECT_EQ(read.events.back().who, "10.0.0.1:1");
+  EXPECT_THAT(read.unsettled, testing::SizeIs(1)) << "both connections may be of one pool";
+}
+
+TEST(LockLog, WhoAsksAgainForAKeyThatIsOlderThanTheLogHadBeenRefused) {
+  const std::string asks = sent(100, "10.0.0.2:1", {"SET", "job", "b2", "NX", "PX", "9000"});
+  EXPECT_THAT(holds(asks + asks + asks), ElementsAre("10.0.0.2:1 takes job"));
+}
+
+TEST(LockLog, AKeyThatRedisHadThoughAnothersLivedOnIsADoubt) {
+  const std::string log = sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
+                          sent(200, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
+                          sent(300, "10.0.0.2:1", {"EVALSHA", "c3f8", "1", "job", "b2"}) +
+                          sent(300, "lua", {"get", "job"});
+  EXPECT_THAT(read_lock_log(log).doubts, testing::IsEmpty());
+  EXPECT_THAT(read_lock_log(log + sent(300, "lua", {"del", "job"})).doubts, testing::SizeIs(1));
+}
+
 TEST(LockLog, APostgresGrantsALockToOneSessionAtATime) {
   EXPECT_THAT(
       holds(
@@ -50,6 +82,80 @@ TEST(LockLog, APostgresGrantsALockToOneSessionAtATime) {
           "2026-11-08 13:56:49.200 UTC [203] LOG:  statement: SELECT pg_try_advisory_lock(42)\n"
           "2026-11-08 13:58:00.000 UTC [201] LOG:  disconnection: session time: 0:01:12.000\n"),
       ElementsAre("session 201 takes 42", "session 201 leaves 42", "session 202 takes 42"));
+}
+
+/// An entry of a session in a second of one minute.
+std::string logged(const std::string& second, int session, const std::string& what) {
+  return "2026-11-08 13:56:" + second + " UTC [" + std::to_string(session) + "] " + what + "\n";
+}
+
+TEST(LockLog, ASessionThatHoldsAndAsksAgainKeepsTheLockUntilItsLastUnlock) {
+  const std::string lock = "LOG:  statement: SELECT pg_advisory_lock(7)";
+  const std::string unlock = "LOG:  statement: SELECT pg_advisory_unlock(7)";
+  EXPECT_THAT(
+      holds(logged("01.100", 1, lock) + logged("02.100", 2, lock) + logged("03.100", 1, lock) +
+            logged("04.100", 1, unlock) + logged("05.100", 1, unlock)),
+      ElementsAre("session 1 takes 7", "session 1 takes 7", "session 1 leaves 7",
+                  "session 1 leaves 7", "session 2 takes 7"));
+}
+
+TEST(LockLog, OfTheStepsOfAPreparedStatementOnlyTheExecutionTakesTheLock) {
+  const std::string sql = " <unnamed>: SELECT\n\tpg_advisory_lock($1)";
+  const std::string seven = "DETAIL:  parameters: $1 = '7'";
+  EXPECT_THAT(
+      holds(logged("01.100", 1, "LOG:  duration: 0.6 ms  parse" + sql) +
+            logged("01.101", 1, "LOG:  duration: 0.1 ms  bind" + sql) + logged("01.101", 1, seven) +
+            logged("01.102", 1, "LOG:  duration: 0.1 ms  execute" + sql) +
+            logged("01.102", 1, seven)),
+      ElementsAre("session 1 takes 7"));
+}
+
+TEST(LockLog, ALockOfATransactionEndsWithItAndOutsideOfOneWithItsStatement) {
+  const std::string lock = "LOG:  statement: select pg_advisory_xact_lock(7)";
+  EXPECT_THAT(holds(logged("01.100", 1, lock) + logged("02.100", 2, "LOG:  statement: begin") +
+                    logged("02.200", 2, lock) + logged("03.100", 3, "LOG:  statement: BEGIN") +
+                    logged("03.200", 3, lock) + logged("04.100", 2, "LOG:  statement: commit;")),
+              ElementsAre("session 1 takes 7", "session 1 leaves 7", "session 2 takes 7",
+                          "session 2 leaves 7", "session 3 takes 7"));
+}
+
+TEST(LockLog, AStatementThatWasOverWhileAnotherSessionHeldItsLockIsADoubt) {
+  const auto doubts = [](const std::string& second_is_over) {
+    const auto took = [](const std::string& millis, const std::string& call) {
+      return "LOG:  duration: " + millis + " ms  statement: SELECT pg_advisory_" + call + "(7)";
+    };
+    return read_lock_log(logged("01.100", 1, took("0.100", "lock")) +
+                         logged("05.100", 1, took("0.100", "unlock")) +
+                         logged(second_is_over, 2, took("900.000", "lock")) +
+                         logged("09.100", 2, took("0.100", "unlock")))
+        .doubts;
+  };
+  EXPECT_THAT(doubts("05.100"), testing::IsEmpty());
+  EXPECT_THAT(doubts("03.100"),
+              ElementsAre(testing::StartsWith("session 2 had got 7 by 2026-11-08 13:56:03.100")));
+}
+
+TEST(LockLog, ASessionThatGaveUpWaitingNeverHeld) {
+  const std::string lock = "LOG:  statement: SELECT pg_advisory_lock(7)";
+  const std::string log = logged("01.100", 1, lock) +
+                          logged("01.200", 1, "LOG:  statement: SELECT 1") +
+                          logged("02.100", 2, lock) +
+                          logged("03.100", 2, "ERROR:  canceling statement due to lock timeout") +
+                          logged("04.100", 2, "LOG:  statement: SELECT 1") +
+                          logged("05.100", 1, "LOG:  statement: DISCARD ALL");
+  EXPECT_THAT(holds(log), ElementsAre("session 1 takes 7", "session 1 leaves 7"));
+  EXPECT_THAT(read_lock_log(log).doubts, testing::IsEmpty());
+}
+
+TEST(LockLog, TheSecondNodeOfAZooKeepersSessionWaitsForItsTurn) {
+  const auto done = [](char session, const std::string& verb, char node) {
+    return std::string("5/12/24 10:00:01 AM UTC session 0x") + session + " cxid 0x1 zxid 0x1 " +
+           verb + " '/locks/x/n-000000000" + node + (verb == "create" ? ",#,v{},T,1\n" : "\n");
+  };
+  EXPECT_THAT(holds(done('a', "create", '1') + done('b', "create", '2') + done('a', "create", '3') +
+                    done('a', "delete", '1') + done('b', "delete", '2')),
+              ElementsAre("0xa takes /locks/x", "0xa leaves /locks/x", "0xb takes /locks/x",
+                          "0xb leaves /locks/x", "0xa takes /locks/x"));
 }
 
 TEST(LockLog, OfPgLocksEachTableIsAnInstant) {
