@@ -22,6 +22,8 @@ struct Contender {
 
 /// The text that a service puts into KeyChange::before and after; none for an empty line.
 std::optional<std::string> queue_text(const std::vector<Contender>& line);
+/// Puts one more at the end of such a text.
+void join_queue_text(std::optional<std::string>& text, const Contender& one);
 std::vector<Contender> queue_in(const std::optional<std::string>& text);
 
 /// Reads a change of a line at the key "<prefix><lock>": the first `permits` in line hold, and so

@@ -10,7 +10,10 @@
 namespace lockstep {
 namespace {
 
-using Binomial = boost::math::binomial_distribution<double>;
+// With long double, Boost's tables are made at the start of the program, which throws under
+// Valgrind.
+using InDouble = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
+using Binomial = boost::math::binomial_distribution<double, InDouble>;
 
 constexpr double doubt = 0.05;
 

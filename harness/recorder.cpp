@@ -226,13 +226,13 @@ void Recorder::count_again(const std::string& server) {
 
 bool Recorder::told_before(const KeyChange& change) {
   if (change.position == 0) return false;
-  std::vector<KeyChange>& told = told_[change.position];
-  const auto same = [&change](const KeyChange& other) {
-    return other.key == change.key && other.before == change.before && other.after == change.after;
-  };
-  if (std::find_if(told.begin(), told.end(), same) != told.end()) return true;
-  told.push_back(change);
-  return false;
+  Digest content;
+  content.fold(change.key);
+  for (const std::optional<std::string>* value : {&change.before, &change.after}) {
+    content.fold(std::uint64_t{value->has_value()});
+    if (*value) content.fold(**value);
+  }
+  return !told_.insert({change.position, content.value()}).second;
 }
 
 void Recorder::write_key_change(const sim::Node& server, const KeyChange& change) {

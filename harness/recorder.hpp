@@ -145,7 +145,7 @@ class Recorder final : public Pen, public sim::Observer {
   std::vector<ServiceEvent> forgotten_;  // those without an owner that died with their server
   /// What members of a replicated log told, by the place in the log. Members that broke the log
   /// tell different changes at one place: all of those count.
-  std::map<std::uint64_t, std::vector<KeyChange>> told_;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> told_;  // position, digest of the change
   std::string group_;  // one of them, in whose name all are heard: they are one service
 };
 

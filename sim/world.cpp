@@ -33,7 +33,6 @@ struct World::Call {
 /// A datagram under way.
 struct World::Flight {
   World* world;
-  std::uint64_t id;
   NodeId to;
   Datagram datagram;
   std::uint32_t cause;
@@ -41,7 +40,7 @@ struct World::Flight {
   static void fire(void* who) {
     auto* flight = static_cast<Flight*>(who);
     World& world = *flight->world;
-    auto node = world.flights_.extract(flight->id);
+    world.landed_.push_back(flight);
     Node& host = world.node(flight->to);
     if (world.tracing()) {
       world.set_cause(world.trace(TraceKind::receive, host, flight->datagram.from,
@@ -160,9 +159,11 @@ void World::send_datagram(Node& from, NodeId to, Frame frame) {
   if (copies.count == 0 && tracing()) trace(TraceKind::lose, from, to, "lost", sent);
   for (int i = 0; i < copies.count; ++i) {
     const std::uint64_t id = ++calls_made_;
-    auto flight = std::make_unique<Flight>(Flight{this, id, to, {from.id(), frame}, sent});
-    agenda_.add(copies.at[i], flight.get(), &Flight::fire, flight_kind | id);
-    flights_.emplace(id, std::move(flight));
+    if (landed_.empty()) landed_.push_back(flights_.emplace_back(std::make_unique<Flight>()).get());
+    Flight* const flight = landed_.back();
+    landed_.pop_back();
+    *flight = Flight{this, to, {from.id(), frame}, sent};
+    agenda_.add(copies.at[i], flight, &Flight::fire, flight_kind | id);
   }
 }
 

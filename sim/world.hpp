@@ -180,7 +180,8 @@ class World {
   std::vector<std::vector<std::unique_ptr<Link>>> links_;  // by sender, then by receiver
   Channel* channels_ = nullptr;                            // live ones, newest first
   std::map<std::uint64_t, std::unique_ptr<Call>> calls_;
-  std::map<std::uint64_t, std::unique_ptr<Flight>> flights_;
+  std::vector<std::unique_ptr<Flight>> flights_;  // as many as were ever under way at once
+  std::vector<Flight*> landed_;                   // those of them that can be used again
   std::uint64_t calls_made_ = 0;
   std::vector<std::unique_ptr<Node>> nodes_;
 };

@@ -59,29 +59,30 @@ Response Machine::execute(const Command& command, const raft::Committed& entry) 
 }
 
 std::optional<std::string> Machine::line_of(const std::string& lock) const {
-  Range range(with_prefix(line_key(lock, {})));
+  const std::string prefix = line_key(lock, {});
+  Range range(with_prefix(prefix));
   range.order = Order::first_created;
-  const Response in_order = store_.range(range);
-  std::vector<Contender> line;
-  for (const KeyValue& kv : in_order.results.front().kvs) {
-    Contender& one = line.emplace_back();
-    one.owner = owner_of(kv.key.substr(range.span.key.size()), kv.create_revision);
-    const auto lease = store_.leases().find(kv.lease);
+  std::optional<std::string> line;
+  for (const KeyValue* kv : store_.now_in(range)) {
+    Contender one{owner_of(kv->key.substr(prefix.size()), kv->create_revision)};
+    const auto lease = store_.leases().find(kv->lease);
     if (lease != store_.leases().end()) one.client = lease->second.client;
+    join_queue_text(line, one);
   }
-  return queue_text(line);
+  return line;
 }
 
 void Machine::tell(const Command& command, raft::Index position) {
-  KeyChange note;
+  Note told(std::in_place_type<KeyChange>);
+  KeyChange& note = std::get<KeyChange>(told);
   note.cause = is_expiry(command) ? ChangeCause::expired : ChangeCause::command;
   note.by = command.client;
   note.position = position;
   std::set<std::string> locks;
   for (const Event& event : store_.take_news()) {
-    const std::string lock = lock_of(event.kv.key);
+    std::string lock = lock_of(event.kv.key);
     if (!lock.empty()) {
-      locks.insert(lock);
+      locks.insert(std::move(lock));
       continue;
     }
     note.key = event.kv.key;
@@ -89,14 +90,15 @@ void Machine::tell(const Command& command, raft::Index position) {
     note.after.reset();
     if (event.before) note.before = event.before->value;
     if (!event.deleted) note.after = event.kv.value;
-    env_.note(note);
+    env_.note(told);
   }
   for (const std::string& lock : locks) {
-    std::optional<std::string>& told = lines_[lock];
-    note.key = std::string(lock_prefix) + lock;
+    std::optional<std::string>& last = lines_[lock];
+    note.key.assign(lock_prefix).append(lock);
+    note.before = std::move(last);
     note.after = line_of(lock);
-    note.before = std::exchange(told, note.after);
-    if (note.before != note.after) env_.note(note);
+    if (note.before != note.after) env_.note(told);
+    last = std::move(note.after);
   }
 }
 

@@ -32,15 +32,26 @@ std::int64_t number_of(const KeyValue& kv, Target target) {
 }
 
 /// Keys of one revision are ordered by their names.
-bool created_earlier(const KeyValue& a, const KeyValue& b) {
-  return a.create_revision != b.create_revision ? a.create_revision < b.create_revision
-                                                : a.key < b.key;
+bool created_earlier(const KeyValue* a, const KeyValue* b) {
+  return a->create_revision != b->create_revision ? a->create_revision < b->create_revision
+                                                  : a->key < b->key;
 }
 
-void sort(std::vector<KeyValue>& kvs, Order order) {
-  if (order == Order::by_key) return;  // as they stand in the map
-  std::stable_sort(kvs.begin(), kvs.end(), created_earlier);
-  if (order == Order::last_created) std::reverse(kvs.begin(), kvs.end());
+/// All that a range asks for, in its order, whatever its limit is.
+std::vector<const KeyValue*> chosen(const std::map<std::string, KeyValue>& keys,
+                                    const Range& range) {
+  constexpr std::size_t usual_count = 8;
+  std::vector<const KeyValue*> kvs;
+  kvs.reserve(usual_count);
+  for (auto at = keys.lower_bound(range.span.key); at != keys.end(); ++at) {
+    if (!range.span.contains(at->first)) break;
+    const bool too_young = range.max_create != 0 && at->second.create_revision > range.max_create;
+    if (!too_young) kvs.push_back(&at->second);
+  }
+  if (range.order == Order::by_key) return kvs;        // as they stand in the map
+  std::sort(kvs.begin(), kvs.end(), created_earlier);  // house: keys are unique
+  if (range.order == Order::last_created) std::reverse(kvs.begin(), kvs.end());
+  return kvs;
 }
 
 }  // namespace
@@ -97,6 +108,7 @@ Response Store::txn(const Txn& txn) {
   response.status = refusal(operations);
   if (response.status != Status::ok) return response;
   const Revision at = revision_ + 1;
+  response.results.reserve(operations.size());
   for (const Operation& operation : operations) response.results.push_back(execute(operation, at));
   response.revision = revision_;
   return response;
@@ -170,12 +182,12 @@ void Store::detach(const KeyValue& kv) {
 
 void Store::remember(Event event) {
   revision_ = event.kv.mod_revision;
-  news_.push_back(event);
+  ++news_;
   history_.push_back(std::move(event));
 }
 
-std::vector<Event> Store::take_news() {
-  return std::exchange(news_, {});
+std::span<const Event> Store::take_news() {
+  return std::span(history_).last(std::min(std::exchange(news_, 0), history_.size()));
 }
 
 Response Store::range(const Range& range) const {
@@ -190,17 +202,17 @@ OperationResult Store::read(const Range& range) const {
   std::map<std::string, KeyValue> earlier;
   const bool past = range.revision != 0 && range.revision < revision_;
   if (past) earlier = keys_at(range.revision);
-  const auto& keys = past ? earlier : keys_;
-  for (auto at = keys.lower_bound(range.span.key); at != keys.end(); ++at) {
-    if (!range.span.contains(at->first)) break;
-    const bool too_young = range.max_create != 0 && at->second.create_revision > range.max_create;
-    if (!too_young) result.kvs.push_back(at->second);
-  }
-  result.count = static_cast<std::int64_t>(result.kvs.size());
-  sort(result.kvs, range.order);
+  std::vector<const KeyValue*> kvs = chosen(past ? earlier : keys_, range);
+  result.count = static_cast<std::int64_t>(kvs.size());
   const auto limit = static_cast<std::size_t>(range.limit);
-  if (limit != 0 && result.kvs.size() > limit) result.kvs.resize(limit);
+  if (limit != 0 && kvs.size() > limit) kvs.resize(limit);
+  result.kvs.reserve(kvs.size());
+  for (const KeyValue* kv : kvs) result.kvs.push_back(*kv);
   return result;
+}
+
+std::vector<const KeyValue*> Store::now_in(const Range& range) const {
+  return chosen(keys_, range);
 }
 
 /// What happened since, undone from the last to the first.

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -51,8 +52,10 @@ class Store {
   /// All that happened at `from` and later, in order, of the keys in `span`; none of a revision
   /// that was compacted.
   std::vector<Event> events_from(Revision from, const KeySpan& span) const;
-  /// What happened since the last call: for whoever tells others.
-  std::vector<Event> take_news();
+  /// What happened since the last call, for whoever tells others. Good until the next change.
+  std::span<const Event> take_news();
+  /// What a range of the present revision would read, where it stands. Good until the next change.
+  std::vector<const KeyValue*> now_in(const Range& range) const;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -76,7 +79,7 @@ class Store {
   std::map<std::string, KeyValue> keys_;
   std::map<LeaseId, LeaseRecord> leases_;
   std::vector<Event> history_;
-  std::vector<Event> news_;  // of what was applied here: no part of the state
+  std::size_t news_ = 0;  // so many at its end were applied here: no part of the state
 };
 
 }  // namespace lockstep::etcd

@@ -14,6 +14,10 @@ constexpr std::size_t most_beyond = 4'096;
 bool Applier::Executed::add(const ProposalId& id) {
   if (id.boot < boot) return false;
   if (id.boot > boot) *this = Executed{id.boot, 0, {}};
+  if (id.serial == all_up_to + 1 && beyond.empty()) {
+    all_up_to = id.serial;
+    return true;
+  }
   if (id.serial <= all_up_to || !beyond.insert(id.serial).second) return false;
   if (beyond.size() > most_beyond) all_up_to = *beyond.begin();
   while (!beyond.empty() && *beyond.begin() <= all_up_to + 1) {

@@ -71,7 +71,7 @@ void Consensus::compact(Snapshot snapshot) {
   snapshot_changed_ = true;
 }
 
-std::vector<Letter> Consensus::take_letters(SteadyTime now) {
+void Consensus::take_letters(SteadyTime now, std::vector<Letter>& letters) {
   now_ = now;
   if (role_ == Role::leader) {
     const bool may_read = committed_own_term() || options_.mistakes.reads_before_own_term;
@@ -79,11 +79,13 @@ std::vector<Letter> Consensus::take_letters(SteadyTime now) {
     for (Peer& peer : peers_) replicate(peer);
     beat_ = false;
   }
-  return std::exchange(at_once_, {});
+  letters.clear();
+  letters.swap(at_once_);
 }
 
 Save Consensus::take_save(std::vector<Letter>& letters_after) {
-  letters_after = std::exchange(afterwards_, {});
+  letters_after.clear();
+  letters_after.swap(afterwards_);
   Save save;
   save.must_sync = !options_.mistakes.vote_not_synced;
   if (state_changed_ || snapshot_changed_) save.state = state_;
@@ -116,14 +118,13 @@ Index Consensus::appliable() const {
   return std::min(commit_, saved_);
 }
 
-void Consensus::send(const ServerId& to, LetterBody body, Term term) {
-  Letter letter;
+Letter& Consensus::new_letter(const ServerId& to, Term term) {
+  // What a leader sends depends on nothing that it has not saved: its term was before it stood.
+  Letter& letter = (role_ == Role::leader ? at_once_ : afterwards_).emplace_back();
   letter.from = self_;
   letter.to = to;
   letter.term = term;
-  letter.body = std::move(body);
-  // What a leader sends depends on nothing that it has not saved: its term was before it stood.
-  (role_ == Role::leader ? at_once_ : afterwards_).push_back(std::move(letter));
+  return letter;
 }
 
 void Consensus::step_down(Term term, ServerId leader) {

@@ -88,8 +88,13 @@ class Consensus {
 
   // What comes out. Letters of the first kind may leave at once, those of the second once the save
   // that is taken with them is on the disk.
-  std::vector<Letter> take_letters(SteadyTime now);
+  // The lists that are given are emptied first, and trade their memory with those in here.
+  void take_letters(SteadyTime now, std::vector<Letter>& letters);
   Save take_save(std::vector<Letter>& letters_after);
+  /// False where take_save would give nothing, and no letter.
+  bool has_save_or_letters() const {
+    return state_changed_ || snapshot_changed_ || changed_from_ != 0 || !afterwards_.empty();
+  }
   /// The save that was taken last is on the disk; its log ended so.
   void saved(Index last, Term term);
   /// That save's state is: a candidate's own vote counts from now on.
@@ -138,8 +143,15 @@ class Consensus {
   };
 
   // consensus.cpp
-  void send(const ServerId& to, LetterBody body, Term term);
-  void send(const ServerId& to, LetterBody body) { send(to, std::move(body), state_.term); }
+  Letter& new_letter(const ServerId& to, Term term);
+  template <class Body>
+  void send(const ServerId& to, Body body, Term term) {
+    new_letter(to, term).body.emplace<Body>(std::move(body));
+  }
+  template <class Body>
+  void send(const ServerId& to, Body body) {
+    send(to, std::move(body), state_.term);
+  }
   void step_down(Term term, ServerId leader);
   void append(Entry entry);
   void truncate(Index index);
@@ -148,7 +160,7 @@ class Consensus {
   bool is_voter() const { return configuration().votes(self_); }
   /// The largest number that a majority of the voters has reached.
   template <class Number>
-  Number reached(Number own, Number Peer::*others) const;
+  Number reached(Number own, Number Peer::* others) const;
   Peer* peer(const ServerId& id);
 
   // election.cpp

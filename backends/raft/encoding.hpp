@@ -7,6 +7,7 @@
 // lowest first; cereal's own binary archives need a std::stream, which costs more than all that
 // goes into it.
 
+#include <array>
 #include <cereal/cereal.hpp>
 #include <cereal/types/map.hpp>
 #include <cereal/types/optional.hpp>
@@ -34,14 +35,21 @@ class BytesOut : public cereal::OutputArchive<BytesOut, cereal::AllowEmptyClassE
       const auto wide = static_cast<std::int64_t>(value);
       left = (static_cast<std::uint64_t>(wide) << 1) ^ static_cast<std::uint64_t>(wide >> 63);
     }
-    for (; left >= 0x80; left >>= 7) out_ += static_cast<char>((left & 0x7f) | 0x80);
-    out_ += static_cast<char>(left);
+    left < 0x80 ? out_.push_back(static_cast<char>(left)) : long_number(left);
   }
   void bytes(const void* data, std::size_t size) {
     out_.append(static_cast<const char*>(data), size);
   }
 
  private:
+  void long_number(std::uint64_t left) {
+    std::array<char, 10> digits{};
+    std::size_t count = 0;
+    for (; left >= 0x80; left >>= 7) digits[count++] = static_cast<char>((left & 0x7f) | 0x80);
+    digits[count++] = static_cast<char>(left);
+    out_.append(digits.data(), count);
+  }
+
   std::string& out_;
 };
 
@@ -110,7 +118,9 @@ void CEREAL_LOAD_FUNCTION_NAME(BytesIn& archive, cereal::SizeTag<T>& tag) {
 
 template <class T>
 std::string to_bytes(const T& value) {
+  constexpr std::size_t usual_size = 120;
   std::string bytes;
+  bytes.reserve(usual_size);
   BytesOut archive(bytes);
   archive(value);
   return bytes;
@@ -121,8 +131,8 @@ template <class T>
 std::optional<T> from_bytes(const std::string& bytes) {
   try {
     BytesIn archive(bytes);
-    T value;
-    archive(value);
+    std::optional<T> value(std::in_place);
+    archive(*value);
     return value;
   } catch (const cereal::Exception&) {
     return std::nullopt;

@@ -57,8 +57,8 @@ class Member::Core {
   bool believes_to_lead() const;
   void pump();
   void step();
-  void post_all(std::vector<Letter> letters);
-  Task<void> flush(Save save, std::vector<Letter> letters_after);
+  void post_all(std::vector<Letter>& letters);
+  Task<void> flush(Save save);
   void apply_committed();
   void take_snapshot();
   void answer_reads();
@@ -80,6 +80,8 @@ class Member::Core {
   bool pumping_ = false;
   bool again_ = false;
   bool flushing_ = false;
+  std::vector<Letter> letters_;        // that leave at once
+  std::vector<Letter> letters_after_;  // that wait for the flush
   std::uint64_t serial_ = 0;
   std::map<std::uint64_t, Question*> questions_;
   SteadyTime ask_again_at_{};

@@ -23,15 +23,15 @@ void Member::Core::step() {
     asked_in_ = consensus_->term();
     ask_again();
   }
-  post_all(consensus_->take_letters(env_.steady_now()));
-  if (!flushing_) {
-    std::vector<Letter> letters_after;
-    Save save = consensus_->take_save(letters_after);
+  consensus_->take_letters(env_.steady_now(), letters_);
+  post_all(letters_);
+  if (!flushing_ && consensus_->has_save_or_letters()) {
+    Save save = consensus_->take_save(letters_after_);
     if (save.empty()) {
-      post_all(std::move(letters_after));
+      post_all(letters_after_);
     } else {
       flushing_ = true;
-      env_.spawn(flush(std::move(save), std::move(letters_after)));
+      env_.spawn(flush(std::move(save)));
     }
   }
   apply_committed();
@@ -39,14 +39,14 @@ void Member::Core::step() {
   tell_changes();
 }
 
-void Member::Core::post_all(std::vector<Letter> letters) {
+void Member::Core::post_all(std::vector<Letter>& letters) {
   for (Letter& letter : letters) {
     const NodeId to = letter.to.node;
     env_.post(to, make_frame(std::move(letter)));
   }
 }
 
-Task<void> Member::Core::flush(Save save, std::vector<Letter> letters_after) {
+Task<void> Member::Core::flush(Save save) {
   const std::optional<Snapshot> snapshot = save.snapshot;
   const bool log_written = !save.entries.empty();
   const Index last = log_written ? save.first + save.entries.size() - 1 : 0;
@@ -61,7 +61,7 @@ Task<void> Member::Core::flush(Save save, std::vector<Letter> letters_after) {
   if (state) consensus_->saved(*state);
   if (snapshot) consensus_->saved(snapshot->index, snapshot->term);
   if (log_written) consensus_->saved(last, term);
-  post_all(std::move(letters_after));
+  post_all(letters_after_);
   flushing_ = false;
   pump();
 }
@@ -99,6 +99,7 @@ void Member::Core::answer_reads() {
     const auto found = questions_.find(id.serial);
     if (id.boot == boot_ && found != questions_.end()) found->second->read_at = index;
   }
+  if (questions_.empty()) return;
   std::vector<std::uint64_t> ready;
   for (const auto& [serial, question] : questions_) {
     if (question->read_at && *question->read_at <= applied_) ready.push_back(serial);

@@ -1,6 +1,5 @@
 // How entries get from the leader's log into all others (3.5, 3.6, chapter 5).
 #include <algorithm>
-#include <functional>
 
 #include "backends/raft/consensus.hpp"
 
@@ -155,16 +154,24 @@ void Consensus::send_snapshot(Peer& peer) {
 }
 
 template <class Number>
-Number Consensus::reached(Number own, Number Peer::*others) const {
-  std::vector<Number> numbers;
-  for (const ServerId& voter : configuration().voters) {
-    if (voter == self_) numbers.push_back(own);
-    for (const Peer& other : peers_) {
-      if (other.id == voter) numbers.push_back(other.*others);
+Number Consensus::reached(Number own, Number Peer::* others) const {
+  // Groups are small: counting for each number costs less than a list to sort.
+  const auto each_number = [&](auto&& hear) {
+    for (const ServerId& voter : configuration().voters) {
+      if (voter == self_) hear(own);
+      for (const Peer& other : peers_) {
+        if (other.id == voter) hear(other.*others);
+      }
     }
-  }
-  std::stable_sort(numbers.begin(), numbers.end(), std::greater<Number>());
-  return numbers.size() < majority() ? Number{} : numbers[majority() - 1];
+  };
+  Number largest{};
+  each_number([&](Number number) {
+    if (number <= largest) return;
+    std::size_t as_far = 0;
+    each_number([&](Number other) { as_far += other >= number ? 1 : 0; });
+    if (as_far >= majority()) largest = number;
+  });
+  return largest;
 }
 
 void Consensus::advance_commit() {
@@ -184,15 +191,10 @@ void Consensus::confirm_rounds() {
     confirmed_at_ = asked_rounds_.front().second;
     asked_rounds_.pop_front();
   }
-  std::vector<WaitingRead> waiting;
-  for (WaitingRead& read : waiting_reads_) {
-    if (read.round <= confirmed_) {
-      answer_read(read.id, read.index);
-    } else {
-      waiting.push_back(read);
-    }
+  for (const WaitingRead& read : waiting_reads_) {
+    if (read.round <= confirmed_) answer_read(read.id, read.index);
   }
-  waiting_reads_ = std::move(waiting);
+  std::erase_if(waiting_reads_, [&](const WaitingRead& read) { return read.round <= confirmed_; });
 }
 
 }  // namespace lockstep::raft

@@ -1,7 +1,7 @@
 // Records in a file: whole ones count, a torn one ends it.
 #include "backends/raft/storage.hpp"
 
-#include <boost/crc.hpp>
+#include <string_view>
 #include <utility>
 
 #include "backends/raft/encoding.hpp"
@@ -26,8 +26,8 @@ struct Record {
   }
 };
 
-void put_number(std::string& out, std::uint32_t number) {
-  for (int shift = 0; shift < 32; shift += 8) out += static_cast<char>(number >> shift & 0xff);
+void put_number(std::string& out, std::size_t at, std::uint32_t number) {
+  for (std::size_t i = 0; i < 4; ++i) out[at + i] = static_cast<char>(number >> (8 * i) & 0xff);
 }
 
 std::uint32_t number_at(const std::string& bytes, std::size_t at) {
@@ -39,17 +39,22 @@ std::uint32_t number_at(const std::string& bytes, std::size_t at) {
 }
 
 std::uint32_t check_sum(const char* bytes, std::size_t count) {
-  boost::crc_32_type crc;
-  crc.process_bytes(bytes, count);
-  return crc.checksum();
+  Digest digest;
+  digest.fold(std::string_view(bytes, count));
+  return static_cast<std::uint32_t>(digest.value());
 }
 
 std::string framed(const Record& record) {
-  const std::string bytes = to_bytes(record);
+  constexpr std::size_t usual_size = 192;
   std::string out;
-  put_number(out, static_cast<std::uint32_t>(bytes.size()));
-  put_number(out, check_sum(bytes.data(), bytes.size()));
-  return out + bytes;
+  out.reserve(usual_size);
+  out.resize(head_size);
+  BytesOut archive(out);
+  archive(record);
+  const std::size_t size = out.size() - head_size;
+  put_number(out, 0, static_cast<std::uint32_t>(size));
+  put_number(out, 4, check_sum(out.data() + head_size, size));
+  return out;
 }
 
 /// What a file of records says.

@@ -102,7 +102,7 @@ Outcome Machine::write(const Command& command, const raft::Committed& entry) {
   Lines before;
   for (const Operation& operation : command.operations) {
     const std::string parent = parent_of(operation.path);
-    before[parent] = line_at(parent);
+    before[parent] = &line_at(parent);
   }
   std::map<std::string, std::optional<std::string>> values;
   for (const Operation& operation : command.operations) {
@@ -139,7 +139,7 @@ Outcome Machine::end(const Command& command, const raft::Committed& entry) {
   Lines before;
   for (const std::string& path : tree_.ephemerals_of(command.session)) {
     const std::string parent = parent_of(path);
-    before[parent] = line_at(parent);
+    before[parent] = &line_at(parent);
   }
   std::vector<Change> changes;
   tree_.end_session(command.session, outcome.zxid, changes);
@@ -165,16 +165,18 @@ Contender Machine::contender(std::string_view name, const Tree::Node& node) cons
 }
 
 /// The ephemeral children of a node, in the order of their creation: who stands in line there.
-const Machine::Line& Machine::line_at(const std::string& parent) {
+Machine::Line& Machine::line_at(const std::string& parent) {
   const auto [at, unknown] = lines_.try_emplace(parent);
   if (unknown) at->second = line_in_tree(parent);
   return at->second;
 }
 
 Machine::Line Machine::line_in_tree(const std::string& parent) const {
-  std::vector<Contender> line;
-  for (const auto& [name, node] : tree_.line_at(parent)) line.push_back(contender(name, *node));
-  return queue_text(line);
+  Line line;
+  for (const auto& [name, node] : tree_.ephemeral_children(parent)) {
+    join_queue_text(line, contender(name, *node));
+  }
+  return line;
 }
 
 /// The line as `changes` left it. A lock whose clients leave their nodes behind has a line of
@@ -189,24 +191,27 @@ Machine::Line Machine::line_after(const std::string& parent, const Line& before,
   }
   const Tree::Node* const node = one == nullptr ? nullptr : tree_.find(one->path);
   if (node == nullptr || node->stat.ephemeral_owner == 0) return before;
-  const std::string row = *queue_text({contender(name_in(one->path), *node)});
-  return before ? *before + '\n' + row : row;
+  Line after = before;
+  join_queue_text(after, contender(name_in(one->path), *node));
+  return after;
 }
 
 void Machine::tell_lines(const Lines& before, const std::vector<Change>& changes,
                          const Command& command, raft::Index position) {
   for (const auto& [parent, line] : before) {
-    KeyChange note;
-    note.after = line_after(parent, line, changes);
-    if (note.after == line) continue;
-    lines_[parent] = note.after;
+    Line after = line_after(parent, *line, changes);
+    if (after == *line) continue;
+    Note told(std::in_place_type<KeyChange>);
+    KeyChange& note = std::get<KeyChange>(told);
     note.key = parent;
-    note.before = line;
+    note.before = std::move(*line);
+    note.after = std::move(after);
     const bool expired = command.type == Command::Type::expire;
     note.cause = expired ? ChangeCause::expired : ChangeCause::command;
     note.by = client_of(command.session);
     note.position = position;
-    env_.note(std::move(note));
+    env_.note(told);
+    *line = std::move(note.after);
   }
 }
 

@@ -92,8 +92,8 @@ class Machine final : public raft::StateMachine {
   Zxid zxid() const { return zxid_; }
 
  private:
-  using Line = std::optional<std::string>;  // see queue_text
-  using Lines = std::map<std::string, Line>;
+  using Line = std::optional<std::string>;     // see queue_text
+  using Lines = std::map<std::string, Line*>;  // some of lines_
 
   Outcome execute(const Command& command, const raft::Committed& entry);
   Outcome open(const Command& command, const raft::Committed& entry);
@@ -102,7 +102,7 @@ class Machine final : public raft::StateMachine {
   Outcome end(const Command& command, const raft::Committed& entry);
   Zxid next_zxid(raft::Term term);
   Contender contender(std::string_view name, const Tree::Node& node) const;
-  const Line& line_at(const std::string& parent);
+  Line& line_at(const std::string& parent);
   Line line_in_tree(const std::string& parent) const;
   Line line_after(const std::string& parent, const Line& before,
                   const std::vector<Change>& changes) const;
@@ -115,7 +115,7 @@ class Machine final : public raft::StateMachine {
   Env& env_;
   Listener* listener_ = nullptr;
   Tree tree_;
-  Lines lines_;  // as last told, and so computed from the tree
+  std::map<std::string, Line> lines_;  // as last told, and so computed from the tree
   std::map<SessionId, SessionState> sessions_;
   std::uint64_t opened_ = 0;
   Zxid zxid_ = 0;

@@ -34,7 +34,12 @@ std::string_view name_of(EventType type) {
 }
 
 std::string sequence_text(std::int32_t number) {
-  return fmt::format("{:010}", number);
+  if (number < 0) return fmt::format("{:010}", number);
+  std::string text(10, '0');
+  for (auto digit = text.rbegin(); number > 0; number /= 10) {
+    *digit++ = static_cast<char>('0' + number % 10);
+  }
+  return text;
 }
 
 Tree::Tree(std::int32_t creates) : first_creates_(creates) {
@@ -61,11 +66,20 @@ Stat Tree::stat_of(const Node& node) {
 std::vector<std::pair<std::string, const Tree::Node*>> Tree::line_at(
     const std::string& parent) const {
   std::vector<std::pair<std::string, const Node*>> line;
-  const Node* const node = find(parent);
-  if (node == nullptr) return line;
-  for (const std::string& name : node->children) {
-    const Node* const child = find(parent + "/" + name);
-    if (child != nullptr && child->stat.ephemeral_owner != 0) line.emplace_back(name, child);
+  for (const auto& [name, node] : ephemeral_children(parent)) line.emplace_back(name, node);
+  return line;
+}
+
+std::vector<std::pair<std::string_view, const Tree::Node*>> Tree::ephemeral_children(
+    const std::string& parent) const {
+  std::vector<std::pair<std::string_view, const Node*>> line;
+  // What is below a node stands together in the map.
+  const std::string below = parent + "/";
+  for (auto at = nodes_.lower_bound(below); at != nodes_.end(); ++at) {
+    if (!at->first.starts_with(below)) break;
+    const std::string_view name = std::string_view(at->first).substr(below.size());
+    if (at->second.stat.ephemeral_owner == 0 || name.find('/') != std::string_view::npos) continue;
+    line.emplace_back(name, &at->second);
   }
   const auto older = [](const auto& a, const auto& b) {
     return std::pair(a.second->stat.czxid, a.first) < std::pair(b.second->stat.czxid, b.first);
@@ -137,12 +151,13 @@ Answer Tree::create(const Operation& operation, Zxid zxid, SessionId session,
   Node& above = parent->second;
   std::string path = operation.path;
   if (operation.sequential) path += sequence_text(above.creates);
-  if (nodes_.contains(path)) return refusal(Code::node_exists);
+  const auto behind = nodes_.lower_bound(path);
+  if (behind != nodes_.end() && behind->first == path) return refusal(Code::node_exists);
   if (above.stat.ephemeral_owner != 0) return refusal(Code::no_children_for_ephemerals);
   above.creates = next(above.creates);
   above.stat.pzxid = zxid;
   above.children.insert(std::string(name_in(path)));
-  Node& node = nodes_[path];
+  Node& node = nodes_.try_emplace(behind, path)->second;
   node.data = operation.data;
   node.stat.czxid = node.stat.mzxid = node.stat.pzxid = zxid;
   if (parent_path == locks) node.creates = first_creates_;

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "backends/zookeeper/data.hpp"
@@ -52,6 +53,9 @@ class Tree {
   std::set<std::string> ephemerals_of(SessionId session) const;
   /// Ephemeral children in the order of their creation.
   std::vector<std::pair<std::string, const Node*>> line_at(const std::string& parent) const;
+  /// The same with the names where they stand: good until the next change.
+  std::vector<std::pair<std::string_view, const Node*>> ephemeral_children(
+      const std::string& parent) const;
 
   template <class Archive>
   void serialize(Archive& archive) {

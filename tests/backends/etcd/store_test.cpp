@@ -76,7 +76,7 @@ TEST(EtcdStore, DeletesAllKeysOfALeaseInOneRevision) {
   put(store, "b", "v", 1);
   store.take_news();
   EXPECT_EQ(store.revoke(1).revision, 4);
-  const std::vector<Event> news = store.take_news();
+  const std::span<const Event> news = store.take_news();
   ASSERT_THAT(news, SizeIs(2));
   EXPECT_EQ(news[0].kv.mod_revision, news[1].kv.mod_revision);
   EXPECT_EQ(store.revoke(1).status, Status::lease_not_found);
