@@ -103,6 +103,7 @@ void add_json_fields(std::string_view object, LogRecord& record) {
   RecordFields fields;
   take_all(parsed, {}, 0, fields);
   const LogRecord& told = fields.record();
+  if (!record.time) record.time = told.time;
   if (!told.host.empty()) record.host = told.host;
   if (!told.who.empty()) {
     record.who = told.who;

@@ -84,7 +84,10 @@ class Head {
   }
 
   void time() {
-    const std::size_t end = std::min(line_.size(), at_ + longest_head);
+    std::size_t end = std::min(line_.size(), at_ + longest_head);
+    // winston has the time among the fields behind the message: info: Lock acquired {"timestamp":
+    const std::string_view message = line_.substr(0, line_.substr(0, end).find(" {\""));
+    if (std::ranges::count(message, ' ') >= 2) end = std::min(end, message.size());
     for (std::size_t i = at_; i < end; ++i) {
       const bool begins =
           i == at_ || std::string_view(" \t[(<\"'=>:").find(line_[i - 1]) != std::string_view::npos;

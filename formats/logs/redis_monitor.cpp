@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <vector>
@@ -73,6 +74,8 @@ class MonitoredKeys {
     std::string value;
     std::int64_t until = no_end;
     std::size_t event = 0;  // of the log, that took it
+    /// Where another connection of its machine deleted the key: its release, unless one follows.
+    std::optional<Place> deleted_at{};
   };
   struct Key {
     std::string value{};
@@ -80,6 +83,7 @@ class MonitoredKeys {
     bool was_free = false;      // seen to be: before that, it may be older than the log
     std::vector<Hold> holds{};  // the latest last
     std::map<std::string, std::string> refused{};  // clients, and the value of their last attempt
+    std::set<std::string_view> tokens{};           // all that it was ever asked for with
   };
   using Words = std::vector<std::string>;
 
@@ -143,8 +147,9 @@ class MonitoredKeys {
     if (value.size() < 20 && value.find_first_of("ghijklmnopqrstuvwxyz") != std::string::npos) {
       return value;
     }
-    const bool shared = std::ranges::any_of(
-        key.holds, [&](const Hold& hold) { return hold.who == client && hold.value != value; });
+    const bool shared = std::ranges::any_of(key.holds, [&](const Hold& hold) {
+      return hold.who == client && hold.value != value && !hold.deleted_at;
+    });
     return shared || client.starts_with("unix:") ? "the holder of " + value : client;
   }
 
@@ -161,6 +166,7 @@ class MonitoredKeys {
       key.holds.erase(earlier);
       key.until = 0;
     }
+    key.tokens.insert(value);
     put(LockAct::asks, name, who);
     put(lives(key) ? LockAct::refused : LockAct::takes, name, who);
     if (lives(key)) {
@@ -196,8 +202,9 @@ class MonitoredKeys {
     LockEvent event = log_.events[hold.event];
     event.act = LockAct::lets_go;
     event.time = WorldTime(Duration(hold.until));
+    event.at = hold.deleted_at.value_or(event.at);
     log_.events.push_back(std::move(event));
-    if (!log_.notes.empty()) return;
+    if (hold.deleted_at || !log_.notes.empty()) return;
     log_.notes.push_back(fmt::format(
         "{} never let go of {}: it is taken to have held it for as long as the key lived", hold.who,
         name + of_database_));
@@ -205,9 +212,13 @@ class MonitoredKeys {
 
   /// The latest hold of which that is true; null without one.
   template <class Test>
-  static const Hold* latest(const Key& key, Test test) {
+  static Hold* latest(Key& key, Test test) {
     const auto hold = std::find_if(key.holds.rbegin(), key.holds.rend(), test);
     return hold == key.holds.rend() ? nullptr : &*hold;
+  }
+  Hold* own_hold(Key& key) const {
+    return latest(
+        key, [&](const Hold& hold) { return hold.client == now_->client && !hold.deleted_at; });
   }
   void let_go(const std::string& name, Key& key, const Hold& hold) {
     put(LockAct::lets_go, name, hold.who);
@@ -222,9 +233,10 @@ class MonitoredKeys {
     Key& key = known->second;
     const std::string& client = now_->client;
     end_life(key);
-    const Hold* own = latest(key, [&](const Hold& hold) { return hold.client == client; });
-    const Hold* near = latest(
-        key, [&](const Hold& hold) { return address_of(hold.client) == address_of(client); });
+    const Hold* own = own_hold(key);
+    Hold* near = latest(key, [&](const Hold& hold) {
+      return !hold.deleted_at && address_of(hold.client) == address_of(client);
+    });
     const bool had_lost = key.refused.erase(client) > 0;
     if (own == nullptr && near != nullptr && had_lost) {
       if (!log_.unsettled.empty()) return;
@@ -233,8 +245,11 @@ class MonitoredKeys {
            .why = fmt::format("{} was refused {} and deleted it all the same. Two held it, unless "
                               "that connection is of a pool and sent the release of {}",
                               client, name, near->who)});
-    } else if (own != nullptr || near != nullptr) {
-      let_go(name, key, own != nullptr ? *own : *near);
+    } else if (own != nullptr) {
+      let_go(name, key, *own);
+    } else if (near != nullptr) {
+      near->until = now_->time;
+      near->deleted_at = now_->at;
     }
   }
 
@@ -242,8 +257,8 @@ class MonitoredKeys {
   void look(const std::string& name) {
     const auto known = keys_.find(name);
     if (known == keys_.end() || !lives(known->second)) return;
-    const Key& key = known->second;
-    const Hold* own = latest(key, [&](const Hold& hold) { return hold.client == now_->client; });
+    Key& key = known->second;
+    const Hold* own = own_hold(key);
     if (own == nullptr || is_own(key, *own)) return;
     doubt(
         fmt::format("{} read {} when another had it after its own key: if that was its release, "
@@ -267,6 +282,9 @@ class MonitoredKeys {
       const Hold* own = latest(key, [&](const Hold& hold) { return tokens.contains(hold.value); });
       if (own == nullptr) {
         doubt_refusal(name, key, tokens);
+        doubt_stranger(name, key, tokens);
+        const bool asks = command.purpose != MonitoredCommand::Purpose::releases;
+        if (asks) key.tokens.insert(tokens.begin(), tokens.end());
         continue;
       }
       heard = true;
@@ -288,6 +306,22 @@ class MonitoredKeys {
         fmt::format("{} had {}, although another's key was to live on: the server lost that key, "
                     "or lines are missing",
                     now_->client, name + of_database_));
+  }
+
+  /// Who releases with a token that no line has took the lock before the log began.
+  void doubt_stranger(const std::string& name, const Key& key,
+                      const std::set<std::string_view>& tokens) {
+    const bool in_vain = now_->purpose == MonitoredCommand::Purpose::releases &&
+                         !now_->script.empty() && now_->script.back().words.front() != "DEL";
+    const auto is_known = [&](std::string_view word) {
+      const bool number = word.find_first_not_of("0123456789") == std::string_view::npos;
+      return !number && key.tokens.contains(word);
+    };
+    if (!in_vain || key.holds.empty() || tokens.empty() || std::ranges::any_of(tokens, is_known)) {
+      return;
+    }
+    doubt(fmt::format("no line says when {} took {}: it let go of it while {} had it", now_->client,
+                      name + of_database_, key.holds.back().who));
   }
 
   /// Of one key that were never given back, as of a lock that is always left to expire.

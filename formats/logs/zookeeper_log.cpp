@@ -38,17 +38,40 @@ std::string lock_of(std::string_view path) {
   return std::string(numbered && slash != std::string_view::npos ? path.substr(0, slash) : path);
 }
 
-/// The node's data, #776f726b65722d61, where they are a name.
+constexpr std::size_t longest_name = 60;
+
+bool is_of_a_name(char c) {
+  return c > ' ' && c <= '~';
+}
+
+/// Older versions end a create with ",T,17". Newer ones break the line within its list of
+/// permissions, and go on with "],true,17" (TxnLogToolkit.getFormattedTxnStr).
+bool is_ephemeral(std::string_view create, TextLines behind) {
+  if (create.find(",T,") != std::string_view::npos || create.ends_with(",T")) return true;
+  if (create.find("],true,") != std::string_view::npos) return true;
+  for (auto line = behind.next(); line && line->text.find(" zxid ") == std::string_view::npos;
+       line = behind.next()) {
+    if (line->text.starts_with("],")) return line->text.starts_with("],true");
+  }
+  return false;
+}
+
+/// The node's data, worker-a or #776f726b65722d61, where they are a name.
 std::string name_in(std::string_view text) {
   const std::size_t sign = text.find(",#");
-  if (sign == std::string_view::npos) return {};
+  if (sign == std::string_view::npos) {
+    const std::string_view data = text.substr(std::min(text.find(','), text.size() - 1) + 1);
+    const std::string_view name = data.substr(0, data.find(",["));
+    const bool plain = name.size() < data.size() && std::ranges::all_of(name, is_of_a_name);
+    return plain && name.size() <= longest_name ? std::string(name) : std::string();
+  }
   const std::string_view digits =
       text.substr(sign + 2, text.find_first_not_of("0123456789abcdef", sign + 2) - sign - 2);
   std::string name;
   const auto nibble = [](char c) { return c <= '9' ? c - '0' : c - 'a' + 10; };
   for (std::size_t i = 0; i + 1 < digits.size(); i += 2) {
     name += static_cast<char>(nibble(digits[i]) * 16 + nibble(digits[i + 1]));
-    if (name.back() <= ' ' || name.back() > '~' || name.size() > 60) return {};
+    if (!is_of_a_name(name.back()) || name.size() > longest_name) return {};
   }
   return name;
 }
@@ -83,10 +106,10 @@ LockLog read_zookeeper_log(std::string_view text) {
     event.who = named == names.end() ? session : named->second;
     const std::string path(path_in(rest));
     if (verb.starts_with("create") && verb != "createSession") {
-      const bool ephemeral = rest.find(",T,") != std::string_view::npos || rest.ends_with(",T");
-      const bool reads =
-          path.find("__READ__") != std::string::npos || path.find("/read-") != std::string::npos;
-      if (!ephemeral || reads) continue;
+      const bool reads = path.find("__READ__") != std::string::npos ||
+                         path.find("/read-") != std::string::npos ||
+                         path.find("__rlock__") != std::string::npos;
+      if (path.empty() || reads || !is_ephemeral(rest, lines)) continue;
       if (const std::string name = name_in(rest); named == names.end() && !name.empty()) {
         event.who = names.emplace(session, fmt::format("{} ({})", name, session)).first->second;
       }

@@ -25,4 +25,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   endif()
   target_link_libraries(lockstep_fuzz_${target} PRIVATE lockstep::${library} lockstep_compiler
     -fsanitize=fuzzer)
+  # After each execution all counters are looked at, also those of code that this target can't reach.
+  target_link_options(lockstep_fuzz_${target} PRIVATE LINKER:--gc-sections LINKER:-z,start-stop-gc)
 endforeach()

@@ -64,6 +64,14 @@ TEST(LockLog, WhoAsksAgainForAKeyThatIsOlderThanTheLogHadBeenRefused) {
   EXPECT_THAT(holds(asks + asks + asks), ElementsAre("10.0.0.2:1 takes job"));
 }
 
+TEST(LockLog, WhoReleasesWhatItTookBeforeTheLogWhileAnotherHoldsIsADoubt) {
+  const std::string log = sent(100, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
+                          sent(300, "10.0.0.1:1", {"EVALSHA", "c3f8", "1", "job", "a1"}) +
+                          sent(300, "lua", {"get", "job"});
+  EXPECT_THAT(read_lock_log(log).doubts,
+              ElementsAre(testing::StartsWith("no line says when 10.0.0.1:1 took job")));
+}
+
 TEST(LockLog, AKeyThatRedisHadThoughAnothersLivedOnIsADoubt) {
   const std::string log = sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
                           sent(200, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
