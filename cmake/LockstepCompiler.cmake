@@ -30,4 +30,8 @@ if(LOCKSTEP_FUZZ)
   target_compile_definitions(lockstep_compiler INTERFACE _GLIBCXX_ASSERTIONS)
   target_compile_options(lockstep_compiler INTERFACE -fsanitize=${fuzzed}
     -fno-sanitize-recover=undefined -g1)
+  if(NOT LOCKSTEP_FUZZ_SANITIZERS)  # for millions of executions: tracing these takes most of the time
+    target_compile_options(lockstep_compiler INTERFACE
+      -fno-sanitize-coverage=trace-cmp,stack-depth,indirect-calls)
+  endif()
 endif()

@@ -5,7 +5,7 @@ function(lockstep_library folder)
   cmake_parse_arguments(arg "FLAGS" "" "DEPENDS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-  lockstep_grouped(sources ${folder} 8)
+  lockstep_grouped_by_heat(sources ${folder})
   if(sources)
     add_library(lockstep_${folder} STATIC ${sources})
     target_include_directories(lockstep_${folder} PUBLIC

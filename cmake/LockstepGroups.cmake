@@ -1,27 +1,36 @@
-# Sources compiled in groups of a few: each reads the same headers only once, which more than halves
-# the processor time of a first build. What is written stays one job a file, with file-local names.
+# Sources compiled in groups: each reads the same headers, and makes the same templates, only once,
+# which more than halves the processor time of a first build. What is written stays one job a file,
+# with file-local names.
 #
 # A group is safe by construction: the headers of its members come first, no member so much as
 # mentions a file-local name of another, and who has a type named as one of a header's is compiled
-# alone, so each means what it means alone. Groups are drawn up once per build folder and kept: a
-# new file is compiled alone, and an edit costs its small group.
-option(LOCKSTEP_GROUPED "Compile sources in groups of a few files" ON)
-set(groups_most_bytes 30000)
+# alone, so each means what it means alone. Groups are drawn up once per build folder and kept. A
+# file that is new, or was edited since, is compiled alone: only its first edit costs its group.
+option(LOCKSTEP_GROUPED "Compile sources in groups" ON)
+set(groups_most_bytes 120000)
+# Where more members than these are new at once, that was a checkout, and the group stays.
+set(groups_most_edited 3)
 
-# The types that headers declare: whoever hides one of them can't have it in sight.
+# The types that headers declare, each behind its namespace: whoever has another of that name there
+# can't have it in sight.
 file(GLOB_RECURSE headers RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*/*.hpp)
 list(FILTER headers EXCLUDE REGEX "^build/")
-set(groups_types "")
 foreach(header IN LISTS headers)
-  file(STRINGS ${PROJECT_SOURCE_DIR}/${header} types REGEX "^(struct|class|enum class|enum) [A-Za-z0-9_]+")
-  list(APPEND groups_types ${types})
+  file(READ ${PROJECT_SOURCE_DIR}/${header} text)
+  string(REGEX MATCHALL "\n(namespace|struct|class|enum class|enum) [A-Za-z0-9_:]+" lines "${text}")
+  foreach(line IN LISTS lines)
+    string(REGEX REPLACE "^.* " "" name "${line}")
+    if(line MATCHES "^\nnamespace lockstep")
+      set(space ${name})
+    else()
+      set(groups_type_${space}::${name} ON)
+    endif()
+  endforeach()
 endforeach()
-list(TRANSFORM groups_types REPLACE "^(struct|class|enum class|enum) ([A-Za-z0-9_]+).*$" "\\2")
-list(REMOVE_DUPLICATES groups_types)
 
-# lockstep_grouped(<variable> <name> <most>): replaces a list of sources by files that include them,
-# at most so many each. A source with the property SKIP_UNITY_BUILD_INCLUSION stays by itself.
-function(lockstep_grouped variable name groups_most_files)
+# lockstep_grouped(<variable> <name>): replaces a list of sources by files that include them.
+# A source with the property SKIP_UNITY_BUILD_INCLUSION stays by itself.
+function(lockstep_grouped variable name)
   set(folder ${PROJECT_BINARY_DIR}/groups/${name})
   if(NOT LOCKSTEP_GROUPED)
     file(REMOVE_RECURSE ${folder})
@@ -47,7 +56,7 @@ function(lockstep_grouped variable name groups_most_files)
   list(SORT kept COMPARE NATURAL)
   foreach(group IN LISTS kept)
     groups_read_members(members ${folder}/${group})
-    groups_take(waiting "${members}" taken)
+    groups_keep(waiting ${folder}/${group} "${members}" taken)
     groups_write(${folder}/${group} "${taken}" compiled)
   endforeach()
   if(NOT kept)
@@ -61,6 +70,28 @@ function(lockstep_grouped variable name groups_most_files)
   set(${variable} ${compiled} ${waiting} PARENT_SCOPE)
 endfunction()
 
+# Moves those members of a group that stay in it from the list of the waiting to `taken`.
+macro(groups_keep waiting group members taken)
+  set(edited "")
+  set(unchanged "")
+  foreach(source ${members})
+    if(NOT source IN_LIST ${waiting})
+      continue()  # it was deleted
+    elseif(${group}.drawn IS_NEWER_THAN ${source})
+      list(APPEND unchanged ${source})
+    else()
+      list(APPEND edited ${source})
+    endif()
+  endforeach()
+  list(LENGTH edited edits)
+  if(edits GREATER groups_most_edited)
+    groups_take(${waiting} "${members}" ${taken})
+  else()
+    set(${taken} "${unchanged}")
+    list(REMOVE_ITEM ${waiting} ${unchanged} "")
+  endif()
+endmacro()
+
 # Moves those of the candidates that may share a group from the list of the waiting to `taken`.
 macro(groups_take waiting candidates taken)
   set(${taken} "")
@@ -68,9 +99,6 @@ macro(groups_take waiting candidates taken)
   set(group_text "")
   foreach(source ${candidates})
     list(LENGTH ${taken} count)
-    if(NOT count LESS groups_most_files)
-      break()
-    endif()
     if(NOT source IN_LIST ${waiting})
       continue()  # it was deleted
     endif()
@@ -121,6 +149,8 @@ macro(groups_read source)
     string(REGEX REPLACE "//[^\n]*" "" text "${text}")
     string(REGEX REPLACE "[][;\\]" "|" text "${text}")
     set(text_of_${source} "${text}")
+    string(REGEX MATCH "\nnamespace (lockstep[a-z_:]*)" space "${text}")
+    set(space "${CMAKE_MATCH_1}")
     set(names "")
     string(FIND "${text}" "\nnamespace {\n" begin)
     if(NOT begin EQUAL -1)
@@ -139,7 +169,7 @@ macro(groups_read source)
     endif()
     set(hides_${source} OFF)
     foreach(name IN LISTS names)
-      if(name IN_LIST groups_types)
+      if(DEFINED groups_type_${space}::${name})
         set(hides_${source} ON)
       endif()
     endforeach()
@@ -175,6 +205,8 @@ function(groups_write file members out)
   list(JOIN headers "\n" headers)
   list(JOIN sources "\n" sources)
   file(CONFIGURE OUTPUT ${file} CONTENT "${headers}\n\n${sources}\n" @ONLY)
+  file(TOUCH ${file}.drawn)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${members})
   # gcc takes what is included for a header, where types of an unnamed namespace are a mistake. And a
   # parameter may be called as something in a header that only another member includes.
   set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS

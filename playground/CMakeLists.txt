@@ -44,7 +44,7 @@ set(compiled "")
 foreach(folder core sim backends workloads checker nemesis harness formats reports playground)
   set(of_folder ${sources})
   list(FILTER of_folder INCLUDE REGEX "^${PROJECT_SOURCE_DIR}/${folder}/")
-  lockstep_grouped(of_folder ${folder} 5)
+  lockstep_grouped(of_folder ${folder})
   list(APPEND compiled ${of_folder})
 endforeach()
 

@@ -29,7 +29,7 @@ compile() {
 compiler_of() {
   case $1 in
     clang) echo clang ;;
-    fuzz) echo clang fuzz ;;
+    fuzz*) echo clang fuzz ;;
   esac
 }
 

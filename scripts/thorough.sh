@@ -42,27 +42,32 @@ fuzz_targets() {
   sed -n 's/^  X(\([a-z_]*\)).*/\1/p' "$root/tests/fuzz/targets.hpp"
 }
 
-# What a fuzzer finds interesting is kept in build/fuzz/corpus, what breaks in build/fuzz/found.
+# fuzz_one <preset> <target> <executions> <option...>. What a fuzzer finds interesting is kept in
+# corpus/ of the preset's tree, what breaks in found/.
 fuzz_one() {
-  local target=$1 tree=$root/build/fuzz
+  local target=$2 tree=$root/build/$1
   mkdir -p "$tree/corpus/$target" "$tree/found"
-  compile fuzz "lockstep_fuzz_$target"
-  say "Fuzzing $target: $2 executions (what it says: build/fuzz/$target.log)"
+  compile "$1" "lockstep_fuzz_$target"
+  say "Fuzzing $target: $3 executions (what it says: build/$1/$target.log)"
   ASAN_OPTIONS=quarantine_size_mb=16 nice "$tree/lockstep_fuzz_$target" "$tree/corpus/$target" \
-    "$root/tests/fuzz/corpus/$target" -runs="$2" -max_len=4096 -timeout=10 -rss_limit_mb=1024 \
+    "$root/tests/fuzz/corpus/$target" -runs="$3" -timeout=10 "${@:4}" -rss_limit_mb=1024 \
     -artifact_prefix="$tree/found/$target-" -print_final_stats=1 >"$tree/$target.log" 2>&1 ||
-    { tail -n 40 "$tree/$target.log" >&2 && die "the input is in build/fuzz/found"; }
+    { tail -n 40 "$tree/$target.log" >&2 && die "the input is in build/$1/found"; }
   sed -n "s/^stat::\(number_of_executed_units\|peak_rss_mb\): */$target \1 /p" "$tree/$target.log"
 }
 
 do_fuzz() {
-  local target
+  local target preset=fuzz runs=100000 options=(-max_len=4096)
+  if [[ ${1:-} == --fast ]]; then
+    preset=fuzz-fast runs=10000000 options=(-max_len=200 -entropic=0)
+    shift
+  fi
   if [[ ${1:-all} != all ]]; then
     fuzz_targets | grep -qx "$1" || die "no target \"$1\"; there are: $(fuzz_targets | xargs)" 64
   fi
   need program clang fuzz
-  configure fuzz
+  configure $preset
   for target in $(fuzz_targets); do
-    [[ ${1:-all} != all && $1 != "$target" ]] || fuzz_one "$target" "${2:-100000}"
+    [[ ${1:-all} != all && $1 != "$target" ]] || fuzz_one $preset "$target" "${2:-$runs}" "${options[@]}"
   done
 }

@@ -9,7 +9,7 @@ function(lockstep_test folder)
   if(NOT sources)
     return()
   endif()
-  lockstep_grouped(sources tests/${folder} 3)
+  lockstep_grouped(sources tests/${folder})
   add_executable(${folder}_tests ${sources})
   target_link_libraries(${folder}_tests PRIVATE ${arg_DEPENDS} lockstep_compiler GTest::gmock
     GTest::gtest_main rapidcheck rapidcheck_gtest)
@@ -77,7 +77,9 @@ target_compile_definitions(reports_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SO
 # The playground's own part, built for this machine; and whether the browser's build tells the same.
 include(${PROJECT_SOURCE_DIR}/playground/texts.cmake)
 file(GLOB playground_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/playground/*.cpp)
+lockstep_grouped(playground_sources playground)
 add_library(lockstep_playground STATIC ${playground_sources})
+lockstep_precompiled(lockstep_playground FLAGS usual)
 lockstep_embed_playground()
 lockstep_uses_headers(playground tomlplusplus::tomlplusplus)
 target_link_libraries(lockstep_playground PUBLIC lockstep::harness lockstep::formats lockstep::reports
@@ -113,7 +115,9 @@ set_tests_properties(lint PROPERTIES LABELS house SKIP_RETURN_CODE 77 TIMEOUT 60
 # A campaign of random runs of Raft, each checked after every step.
 file(GLOB raft_safety CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/backends/raft/safety_*.cpp)
 list(FILTER raft_safety EXCLUDE REGEX "_test\\.cpp$")
+lockstep_grouped(raft_safety tests/raft_safety)
 add_executable(lockstep_raft_safety ${CMAKE_CURRENT_SOURCE_DIR}/raft_safety/main.cpp ${raft_safety})
+lockstep_precompiled(lockstep_raft_safety FLAGS usual)
 target_link_libraries(lockstep_raft_safety PRIVATE lockstep::backends lockstep::sim lockstep_compiler)
 
 # The rules of the house are checked on the sources themselves.
@@ -131,6 +135,9 @@ if(TARGET lockstep_harness)
   target_link_libraries(lockstep_strokes PRIVATE lockstep::harness lockstep_compiler)
   add_executable(lockstep_digests ${CMAKE_CURRENT_SOURCE_DIR}/digests/main.cpp)
   target_link_libraries(lockstep_digests PRIVATE lockstep::harness lockstep_compiler)
+  foreach(tool costs shrinking strokes digests told browser_pages)
+    lockstep_precompiled(lockstep_${tool} FLAGS usual)
+  endforeach()
 endif()
 
 # The checker is of use to those who want nothing else of Lockstep.

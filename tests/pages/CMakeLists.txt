@@ -1,8 +1,10 @@
 # The README and the manual, followed by somebody who has Lockstep installed and nothing else of it.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+lockstep_grouped(sources tests/pages)
 add_executable(pages_tests ${sources})
+lockstep_precompiled(pages_tests FLAGS tests)
 target_link_libraries(pages_tests PRIVATE lockstep_compiler GTest::gmock GTest::gtest_main
-  nlohmann_json::nlohmann_json)
+  nlohmann_json::nlohmann_json fmt::fmt)
 target_include_directories(pages_tests PRIVATE ${CMAKE_SOURCE_DIR})
 string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
 target_compile_definitions(pages_tests PRIVATE
