@@ -137,6 +137,12 @@ void count(SweepResult& result, const RunRow& run, Digest& digest) {
 
 }  // namespace
 
+bool draws_faults(const CampaignHead& head) {
+  // The first line of the settings is a part of the file's format: campaign_head writes it.
+  return head.settings.substr(0, head.settings.find('\n')).find("; faults: none;") ==
+         std::string::npos;
+}
+
 CampaignHead campaign_head(const DrawOptions& options, const std::string& strategy,
                            std::uint64_t planned) {
   CampaignHead head;

@@ -15,6 +15,9 @@ namespace lockstep {
 CampaignHead campaign_head(const DrawOptions& options, const std::string& strategy,
                            std::uint64_t planned);
 
+/// Whether the campaign with that head has any kinds of faults to draw from.
+bool draws_faults(const CampaignHead& head);
+
 /// For SweepOptions::note: what a row needs of the whole Outcome.
 std::string pattern_note(const Outcome& outcome);
 /// The same of one of its violations.

@@ -6,6 +6,23 @@
 #include "harness/usual_trials.hpp"
 
 namespace lockstep {
+namespace {
+
+std::string why_nobody_took_over(const Scenario& base, const Backend& backend) {
+  const Settings& work = base.workload_settings;
+  if (base.lock_settings.contains(backend.lease) && work.contains("patience")) {
+    const Duration lease = base.lock_settings.duration(backend.lease);
+    const Duration patience = work.duration("patience");
+    if (patience < lease) {
+      return fmt::format("who waits gives up after {}, before a lease of {} ends; set patience={}s",
+                         to_text(patience), to_text(lease),
+                         std::chrono::ceil<std::chrono::seconds>(lease * 3).count());
+    }
+  }
+  return "each was done with it before another came";
+}
+
+}  // namespace
 
 std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
   std::vector<std::string> gaps;
@@ -20,8 +37,8 @@ std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
         "outlived its grant");
   }
   if (result.takeovers == 0) {
-    gaps.emplace_back(
-        "nobody took over from a holder that had lost the lock: it was always given back");
+    gaps.push_back("nobody took over from a holder that had lost the lock: " +
+                   why_nobody_took_over(base, *backend));
   }
   if (backend->claims.readers && result.shared_holds == 0) {
     gaps.emplace_back("nobody read: the lock was only taken for writing");

@@ -23,8 +23,7 @@ namespace {
 constexpr std::size_t most_timelines = 24;
 
 bool has_faults(const FinishedSweep& sweep) {
-  const bool told = !sweep.drawn.empty() && sweep.drawn.find("faults: none") == std::string::npos;
-  return told || !sweep.options.faults.empty() || !sweep.options.base.faults.empty();
+  return sweep.drew_faults || !sweep.options.faults.empty() || !sweep.options.base.faults.empty();
 }
 
 /// How sure the count of a property is. Runs that no fault met say nothing of its absence.

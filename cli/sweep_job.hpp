@@ -56,6 +56,7 @@ struct FinishedSweep {
   Duration wall{};
   std::uint64_t earlier = 0;  // runs that the campaign's file held before
   std::string drawn{};        // how its faults were drawn, in words; empty: as `options` says
+  bool drew_faults = false;   // as `drawn` tells
   std::vector<FailureRow> failures{};  // distinct ones, in the order of by_weight
 };
 

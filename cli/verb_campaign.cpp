@@ -66,6 +66,7 @@ FinishedSweep sweep_of(const Content& content) {
   }
   const std::string& settings = content.head.settings;
   sweep.drawn = settings.substr(2, settings.find('\n') - 2);
+  sweep.drew_faults = draws_faults(content.head);
   return sweep;
 }
 

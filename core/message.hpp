@@ -8,6 +8,7 @@
 
 #include "core/digest.hpp"
 #include "core/frame_memory.hpp"
+#include "core/gist.hpp"
 
 namespace lockstep {
 
@@ -38,6 +39,7 @@ class Message {
   }
   /// One line for a person: "SET lock:a 3f.. NX PX 10000".
   virtual std::string describe() const = 0;
+  virtual Gist gist() const { return {}; }
 
  private:
   friend class Frame;
@@ -85,11 +87,16 @@ class Boxed final : public Message {
   const void* type() const override { return &TypeTag<T>::here; }
   void fold(Digest& digest) const override { value.fold(digest); }
   std::string describe() const override { return value.describe(); }
+  Gist gist() const override {
+    if constexpr (requires { value.gist(); }) return value.gist();
+    return {};
+  }
   const T value;
 };
 }  // namespace detail
 
 /// A frame around `value`, which has `void fold(Digest&) const` and `std::string describe() const`.
+/// It may have `Gist gist() const`.
 template <class T>
 Frame make_frame(T&& value) {
   return Frame(new detail::Boxed<std::remove_cvref_t<T>>(std::forward<T>(value)));

@@ -19,7 +19,7 @@ struct Stats {
   std::uint64_t holds = 0;           // times that a client believed it held a lock
   std::uint64_t faults_in_hold = 0;  // faults that were in force while some client held or waited
   std::uint64_t long_holds = 0;      // those of `holds` that outlasted a lease: it was renewed
-  std::uint64_t takeovers = 0;       // grants of a lock that its last holder had not given back
+  std::uint64_t takeovers = 0;       // grants of a lock that its last holder was not done with
   std::uint64_t shared_holds = 0;    // those of `holds` that were for reading
 };
 

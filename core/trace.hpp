@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/gist.hpp"
 #include "core/time.hpp"
 
 namespace lockstep {
@@ -36,6 +37,7 @@ struct TraceEntry {
   std::int64_t wall = 0;    // the node's own clocks at that instant, in nanoseconds
   std::int64_t steady = 0;
   std::string text;
+  Gist gist{};  // of a message
 };
 
 struct Trace {

@@ -58,6 +58,9 @@ void server_jumps_back(Scenario& scenario, const Backend& backend, Random& rando
 void client_jumps(Scenario& scenario, const Backend& backend, Random& random);
 /// Each client's wall clock is off by 2 ms to two leases, one way or the other, from the start.
 void set_clocks_apart(Scenario& scenario, Random& random);
+/// Of either sign: the ratio of two such rates stays within the 1 % that the checking locks allow
+/// for.
+constexpr std::int64_t drift_allowed_ppb = 4'000'000;
 void drift_within(Scenario& scenario, const Backend& backend, Random& random);
 void drift_beyond(Scenario& scenario, const Backend& backend, Random& random);
 /// A group's leader whose clock is slow, and which loses the others together with a holder.

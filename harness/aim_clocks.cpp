@@ -77,14 +77,13 @@ void set_clocks_apart(Scenario& scenario, Random& random) {
   }
 }
 
-/// Rates whose ratio stays within the 1 % that the checking locks allow for.
 void drift_within(Scenario& scenario, const Backend&, Random& random) {
   const NodeNames names = node_names(scenario);
   for (const std::string& server : names.servers) {
-    drift(scenario, server, random.between(-4'000'000, 4'000'000));
+    drift(scenario, server, random.between(-drift_allowed_ppb, drift_allowed_ppb));
   }
   for (const std::string& client : names.clients) {
-    drift(scenario, client, random.between(-4'000'000, 4'000'000));
+    drift(scenario, client, random.between(-drift_allowed_ppb, drift_allowed_ppb));
   }
 }
 

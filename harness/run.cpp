@@ -20,16 +20,26 @@ constexpr Duration wall_start = std::chrono::seconds(1'700'000'000);
 
 constexpr Duration never_ends = Duration::max();
 
-/// Grants of a lock that its last holder had lost otherwise than by giving it back.
-std::uint64_t takeovers_in(const std::vector<ServiceEvent>& events) {
+/// A grant that is left over, because a release or a reply got lost, has nobody who could go on.
+bool had_a_holder(const Record& record, const ServiceEvent& end) {
+  const auto later = std::ranges::upper_bound(record.beliefs, end.at, {}, &Belief::from);
+  const auto hold = std::find_if(
+      std::make_reverse_iterator(later), record.beliefs.rend(), [&](const Belief& one) {
+        return one.lock == end.lock && (end.holder < 0 || one.process == end.holder);
+      });
+  return hold != record.beliefs.rend() && (hold->end != BeliefEnd::released || hold->to > end.at);
+}
+
+/// Grants of a lock that its last holder had lost before it was done with it.
+std::uint64_t takeovers_in(const Record& record) {
   std::uint64_t count = 0;
   std::vector<std::string_view> lost;  // locks that nobody was granted since
-  for (const ServiceEvent& event : events) {
+  for (const ServiceEvent& event : record.service) {
     const bool given_back = event.change == GrantChange::released && event.by == event.holder;
     if (event.change == GrantChange::renewed || given_back) continue;
     const auto at = std::ranges::find(lost, event.lock);
     if (event.change != GrantChange::granted) {
-      if (at == lost.end()) lost.emplace_back(event.lock);
+      if (at == lost.end() && had_a_holder(record, event)) lost.emplace_back(event.lock);
     } else if (at != lost.end()) {
       ++count;
       lost.erase(at);
@@ -285,7 +295,7 @@ class Run {
             return (killed || span.from < belief.to) && belief.from <= span.to;
           });
     }
-    stats.takeovers = takeovers_in(record.service);
+    stats.takeovers = takeovers_in(record);
     const Settings& lock = scenario_.lock_settings;
     const Duration lease =
         lock.contains(backend_.lease) ? lock.duration(backend_.lease) : never_ends;

@@ -7,12 +7,14 @@
 #include "harness/aim.hpp"
 #include "harness/fault_class.hpp"
 #include "harness/matrix_cell.hpp"
+#include "harness/run.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
 namespace {
 
 constexpr std::string_view client_clock_jumps = "Jc";
+constexpr std::string_view slight_drift = "d";
 
 bool is_borne(const FaultClass& fault_class, const Backend& backend) {
   if (!can_strike(fault_class, backend)) return false;
@@ -109,6 +111,19 @@ void set_back_under_a_hold(Scenario& scenario, Duration lease) {
   }
 }
 
+/// Who allows for no drift goes on for too long when its clock is slow, the servers' are fast, and
+/// its work fills the lease.
+void drift_against_a_hold(Scenario& scenario, Duration lease) {
+  work_beyond(scenario, lease);
+  scenario.workload_settings.put("work_min", lease);
+  const std::vector<std::string> clients = node_names(scenario).clients;
+  for (Fault& fault : scenario.faults) {
+    if (fault.kind != "clock-drift") continue;
+    const bool of_client = std::ranges::find(clients, fault.targets.front()) != clients.end();
+    fault.amount = of_client ? -aim::drift_allowed_ppb : aim::drift_allowed_ppb;
+  }
+}
+
 /// What the lock claims to be good for is used: its tokens, its own store. Readers come in any
 /// order, which a resource that counts tokens on reads would take for lateness.
 ResourcePolicy resource_for(const Backend& backend, const std::string& workload, Random& random) {
@@ -177,6 +192,9 @@ Scenario usual_trial(const DrawOptions& options, std::uint64_t seed) {
   Scenario scenario = aimed_scenario(backend, chosen, resource, seed, circumstances);
   if (chosen.code == client_clock_jumps && random.below(2) == 0) {
     set_back_under_a_hold(scenario, scenario.lock_settings.duration(backend.lease));
+  }
+  if (chosen.code == slight_drift && backend.claims.checks_lease) {
+    drift_against_a_hold(scenario, scenario.lock_settings.duration(backend.lease));
   }
   given.put_into(scenario);
   return scenario;

@@ -66,7 +66,21 @@ void Nemesis::end(std::size_t span) {
 
 void Nemesis::heal() {
   rest();
-  while (!in_force_.empty()) end(in_force_.begin()->first);
+  while (!in_force_.empty()) {
+    const std::size_t span = in_force_.begin()->first;
+    tell_as_cut_short(spans_[span]);
+    end(span);
+  }
+}
+
+void Nemesis::tell_as_cut_short(FaultSpan& span) const {
+  Fault shorter = faults_[span.fault];
+  const Duration lasted = std::chrono::floor<std::chrono::milliseconds>(world_.now() - span.from);
+  if (shorter.lasts <= world_.now() - span.from || lasted == Duration::zero()) return;
+  shorter.lasts = lasted;
+  std::vector<sim::Node*> targets;
+  for (const std::string& name : span.targets) targets.push_back(world_.find(name));
+  span.text = find_fault_kind(shorter.kind)->tell(shorter, targets);
 }
 
 }  // namespace lockstep

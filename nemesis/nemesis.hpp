@@ -34,6 +34,8 @@ class Nemesis {
   void schedule(std::size_t fault, WorldTime at, sim::Node* self);
   void strike(std::size_t fault, sim::Node* self);
   void end(std::size_t span);
+  /// A fault that the heal ends is told with the length that it had.
+  void tell_as_cut_short(FaultSpan& span) const;
 
   sim::World& world_;
   const std::vector<Fault>& faults_;

@@ -87,7 +87,7 @@ Reason without_event(const Verdict& verdict) {
   if (property == "job-once") {
     return {std::nullopt,
             {},
-            "That a job is done, and that its lock is free, are told apart: whoever finds the lock "
+            "A lock that is free does not say that its job is done: whoever finds the lock "
             "free does the job again."};
   }
   if (property == "token-order") {

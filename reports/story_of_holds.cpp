@@ -298,7 +298,7 @@ class Teller {
     const bool of_first = event.holder < 0 || event.holder == first_.process;
     if (event.owner == first_.owner && of_first && first_.to > event.at) {
       const bool away = out_of_action(record_, first_client_, event.at) != nullptr;
-      const bool named_last = holder == first_client_ && (event.by < 0 || event.by == event.holder);
+      const bool named_last = holder == first_client_ && event.by < 0;
       text += fmt::format("; {} {}", named_last ? "it" : first_client_,
                           away ? "cannot know" : "has not noticed");
     }

@@ -2,7 +2,6 @@
 #include "reports/timeline_lanes.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <map>
 #include <string_view>
@@ -145,13 +144,8 @@ std::vector<LeadSpan> lead_spans(const Trace& trace) {
   std::vector<LeadSpan> spans;
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::size_t> known;
   for (const TraceEntry& entry : trace.entries) {
-    if (entry.kind != TraceKind::send || !entry.text.starts_with("term ")) continue;
-    const std::size_t colon = entry.text.find(": ");
-    if (colon == std::string::npos) continue;
-    const std::string_view what = std::string_view(entry.text).substr(colon + 2);
-    if (!what.starts_with("append ") && !what.starts_with("heartbeat ")) continue;
-    std::uint64_t term = 0;
-    std::from_chars(entry.text.data() + 5, entry.text.data() + colon, term);
+    if (entry.kind != TraceKind::send || entry.gist.kind != Gist::Kind::leads) continue;
+    const std::uint64_t term = entry.gist.number;
     const auto [found, fresh] = known.emplace(std::pair(entry.node, term), spans.size());
     if (fresh) spans.push_back({.node = entry.node, .term = term, .from = entry.at});
     spans[found->second].to = entry.at;

@@ -1,12 +1,20 @@
 #include "sim/agenda.hpp"
 
 #include <algorithm>
+#include <span>
 #include <stdexcept>
+#include <utility>
 
 namespace lockstep::sim {
 
 Agenda::Slot Agenda::add(WorldTime at, void* who, Fire fire, std::uint64_t identity) {
   Slot slot;
+  if (std::exchange(spent_, false)) {
+    slot = slot_of(heap_.front());
+    places_[slot] = {who, fire, identity};
+    sift_down(0, {nanos(at), sequence_++ << 24 | slot});
+    return slot;
+  }
   if (free_.empty()) {
     slot = static_cast<Slot>(places_.size());
     if (slot > slot_mask) throw std::length_error("over 16 million things are scheduled at once");
@@ -30,11 +38,13 @@ void Agenda::remove(Slot slot) {
 }
 
 Agenda::Due Agenda::pop() {
+  if (spent_) take_out(0);
+  spent_ = true;
   const Entry first = heap_.front();
   const Place place = places_[slot_of(first)];
-  take_out(0);
   // With many nodes the next one's memory is far away: it comes while this one is at work.
-  if (!heap_.empty()) __builtin_prefetch(places_[slot_of(heap_.front())].who);
+  constexpr std::size_t many = 128;
+  if (heap_.size() > many) __builtin_prefetch(places_[slot_of(heap_[least_child(0)])].who);
   return {WorldTime(Duration(first.at)), place.who, place.fire, place.identity};
 }
 
@@ -61,23 +71,10 @@ void Agenda::sift_up(std::size_t at, Entry entry) {
 }
 
 void Agenda::sift_down(std::size_t at, Entry entry) {
-  const std::size_t size = heap_.size();
-  const Entry* const heap = heap_.data();
-  for (;;) {
-    const std::size_t first = at * 4 + 1;
-    std::size_t least = first;
-    if (first + 3 < size) {
-      if (heap[first + 1] < heap[least]) least = first + 1;
-      if (heap[first + 2] < heap[least]) least = first + 2;
-      if (heap[first + 3] < heap[least]) least = first + 3;
-    } else {
-      if (first >= size) break;
-      for (std::size_t child = first + 1; child < size; ++child) {
-        if (heap[child] < heap[least]) least = child;
-      }
-    }
-    if (!(heap[least] < entry)) break;
-    put(at, heap[least]);
+  while (at * 4 + 1 < heap_.size()) {
+    const std::size_t least = least_child(at);
+    if (!(heap_[least] < entry)) break;
+    put(at, heap_[least]);
     at = least;
   }
   put(at, entry);
@@ -85,7 +82,7 @@ void Agenda::sift_down(std::size_t at, Entry entry) {
 
 std::vector<void*> Agenda::scheduled_for(Fire fire) const {
   std::vector<Entry> found;
-  for (const Entry& entry : heap_) {
+  for (const Entry& entry : std::span(heap_).last(size())) {
     if (places_[slot_of(entry)].fire == fire) found.push_back(entry);
   }
   std::sort(found.begin(), found.end());  // house: orders are unique, so there are no ties

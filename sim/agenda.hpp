@@ -11,6 +11,9 @@ namespace lockstep::sim {
 
 /// A priority queue of things to fire. A 4-ary heap of 16-byte entries; what to call stands in
 /// slots beside it, so that an entry can be taken out again (timers mostly are).
+///
+/// What fires mostly schedules something that is soon. So the first entry stays where it is once it
+/// is spent, and the next new one takes its place: one short way down, for two through all levels.
 class Agenda {
  public:
   using Fire = void (*)(void* who);
@@ -28,11 +31,11 @@ class Agenda {
   Slot add(WorldTime at, void* who, Fire fire, std::uint64_t identity);
   void remove(Slot slot);
 
-  bool empty() const { return heap_.empty(); }
-  WorldTime next() const { return WorldTime(Duration(heap_.front().at)); }
+  bool empty() const { return size() == 0; }
+  WorldTime next() const { return WorldTime(Duration(heap_[spent_ ? least_child(0) : 0].at)); }
   /// Takes out the first. Needs a non-empty agenda.
   Due pop();
-  std::size_t size() const { return heap_.size(); }
+  std::size_t size() const { return heap_.size() - (spent_ ? 1 : 0); }
 
   /// All that `fire` is scheduled for, in the order in which it would happen.
   std::vector<void*> scheduled_for(Fire fire) const;
@@ -41,9 +44,9 @@ class Agenda {
   struct Entry {
     std::int64_t at;
     std::uint64_t order;  // sequence number << 24 | slot
-    friend bool operator<(const Entry& a, const Entry& b) {
-      return a.at != b.at ? a.at < b.at : a.order < b.order;
-    }
+    friend bool operator<(const Entry& a, const Entry& b) { return a.as_one() < b.as_one(); }
+    /// Is compared without a branch, which would be guessed wrongly half of the time.
+    __int128 as_one() const { return static_cast<__int128>(at) << 64 | order; }
   };
   struct Place {
     void* who;
@@ -57,6 +60,21 @@ class Agenda {
     heap_[at] = entry;
     position_[slot_of(entry)] = static_cast<std::uint32_t>(at);
   }
+  /// Of an entry that has any.
+  std::size_t least_child(std::size_t at) const {
+    const std::size_t first = at * 4 + 1;
+    if (first + 3 < heap_.size()) {
+      const Entry* const child = &heap_[first];
+      const std::size_t left = child[1] < child[0] ? 1 : 0;
+      const std::size_t right = child[3] < child[2] ? 3 : 2;
+      return first + (child[right] < child[left] ? right : left);
+    }
+    std::size_t least = first;
+    for (std::size_t other = first + 1; other < heap_.size(); ++other) {
+      if (heap_[other] < heap_[least]) least = other;
+    }
+    return least;
+  }
   void sift_up(std::size_t at, Entry entry);
   void sift_down(std::size_t at, Entry entry);
   void take_out(std::size_t at);
@@ -66,6 +84,7 @@ class Agenda {
   std::vector<Place> places_;
   std::vector<Slot> free_;
   std::uint64_t sequence_ = 0;
+  bool spent_ = false;  // the first entry has been popped, and its slot is not free yet
 };
 
 }  // namespace lockstep::sim

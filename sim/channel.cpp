@@ -64,8 +64,8 @@ void Channel::send(int side, SegmentKind kind, Frame frame) {
   if (frame) digest.fold(frame->fingerprint());
   world_.count_message();
   if (world_.tracing()) {
-    segment.cause =
-        world_.trace(TraceKind::send, node(side), half.receiver->id(), describe(kind, frame));
+    segment.cause = world_.trace(TraceKind::send, node(side), half.receiver->id(),
+                                 describe(kind, frame), world_.cause(), frame);
   }
   segment.frame = std::move(frame);
   const bool first = half.wire.empty();
@@ -125,8 +125,9 @@ void Channel::fire(void* who) {
 void Channel::arrive(Half& half, Segment segment) {
   Node& host = *half.receiver;
   if (world_.tracing()) {
-    const std::uint32_t entry = world_.trace(TraceKind::receive, host, node(1 - half.side).id(),
-                                             describe(segment.kind, segment.frame), segment.cause);
+    const std::uint32_t entry =
+        world_.trace(TraceKind::receive, host, node(1 - half.side).id(),
+                     describe(segment.kind, segment.frame), segment.cause, segment.frame);
     world_.set_cause(entry);
   }
   if (!host.powered()) {

@@ -137,6 +137,11 @@ class Node final : public Env, public Runtime {
   struct Root {
     Task<void> task;
     bool done = false;
+
+    static void* operator new(std::size_t bytes) { return FrameMemory::take(bytes); }
+    static void operator delete(void* root, std::size_t bytes) noexcept {
+      FrameMemory::give_back(root, bytes);
+    }
   };
   Task<void> guard(Task<void> task, Root* root);
   static void fire(void* waiter);

@@ -44,7 +44,8 @@ struct World::Flight {
     Node& host = world.node(flight->to);
     if (world.tracing()) {
       world.set_cause(world.trace(TraceKind::receive, host, flight->datagram.from,
-                                  describe(flight->datagram.frame), flight->cause));
+                                  describe(flight->datagram.frame), flight->cause,
+                                  flight->datagram.frame));
     }
     host.deliver_datagram(std::move(flight->datagram));
   }
@@ -154,7 +155,7 @@ void World::send_datagram(Node& from, NodeId to, Frame frame) {
   if (frame) digest_.fold(frame->fingerprint());
   count_message();
   std::uint32_t sent = 0;
-  if (tracing()) sent = trace(TraceKind::send, from, to, describe(frame));
+  if (tracing()) sent = trace(TraceKind::send, from, to, describe(frame), cause_, frame);
   const Link::Copies copies = link(from.id(), to).datagram_arrivals(now_);
   if (copies.count == 0 && tracing()) trace(TraceKind::lose, from, to, "lost", sent);
   for (int i = 0; i < copies.count; ++i) {
@@ -199,6 +200,13 @@ std::uint32_t World::trace(TraceKind kind, Node& node, NodeId peer, std::string 
   entry.text = std::move(text);
   trace_.entries.push_back(std::move(entry));
   return static_cast<std::uint32_t>(trace_.entries.size());
+}
+
+std::uint32_t World::trace(TraceKind kind, Node& node, NodeId peer, std::string text,
+                           std::uint32_t cause, const Frame& frame) {
+  const std::uint32_t number = trace(kind, node, peer, std::move(text), cause);
+  if (frame) trace_.entries.back().gist = frame->gist();
+  return number;
 }
 
 Trace World::take_trace() {

@@ -132,6 +132,9 @@ class World {
   std::uint32_t trace(TraceKind kind, Node& node, NodeId peer, std::string text) {
     return trace(kind, node, peer, std::move(text), cause_);
   }
+  /// Of a frame that is sent or received, which may be none.
+  std::uint32_t trace(TraceKind kind, Node& node, NodeId peer, std::string text,
+                      std::uint32_t cause, const Frame& frame);
   std::uint32_t cause() const { return cause_; }
   void set_cause(std::uint32_t cause) { cause_ = cause; }
   Trace take_trace();

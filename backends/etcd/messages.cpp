@@ -178,4 +178,10 @@ std::string Response::describe() const {
   return text;
 }
 
+Gist Response::gist() const {
+  if (status != Status::ok || lease == 0 || ttl_ms <= 0) return {};
+  return {Gist::Kind::promises, static_cast<std::uint64_t>(lease),
+          std::chrono::milliseconds(ttl_ms)};
+}
+
 }  // namespace lockstep::etcd

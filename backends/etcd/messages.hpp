@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/digest.hpp"
+#include "core/gist.hpp"
 #include "core/note.hpp"
 
 namespace lockstep::etcd {
@@ -308,6 +309,7 @@ struct Response {
   }
   void fold(Digest& digest) const;
   std::string describe() const;
+  Gist gist() const;
 };
 
 /// What is in the log: a request and whose it is.

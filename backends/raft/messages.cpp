@@ -99,4 +99,9 @@ std::string Letter::describe() const {
   return "term " + text(term) + ": " + std::visit(Describing(), body);
 }
 
+Gist Letter::gist() const {
+  if (std::holds_alternative<AppendRequest>(body)) return {Gist::Kind::leads, term};
+  return {std::holds_alternative<Forward>(body) ? Gist::Kind::proposes : Gist::Kind::nothing};
+}
+
 }  // namespace lockstep::raft

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "backends/raft/entry.hpp"
+#include "core/gist.hpp"
 
 namespace lockstep::raft {
 
@@ -74,6 +75,7 @@ struct Letter {
 
   void fold(Digest& digest) const;
   std::string describe() const;
+  Gist gist() const;
 };
 
 }  // namespace lockstep::raft

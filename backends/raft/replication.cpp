@@ -175,6 +175,7 @@ Number Consensus::reached(Number own, Number Peer::* others) const {
 }
 
 void Consensus::advance_commit() {
+  if (commit_ >= log_.last()) return;
   const Index everywhere = reached(saved_, &Peer::match);
   if (everywhere <= commit_ || everywhere > log_.last()) return;
   // Entries of older terms are committed by those after them, never by counting (3.6.2).
@@ -186,7 +187,7 @@ void Consensus::advance_commit() {
 }
 
 void Consensus::confirm_rounds() {
-  confirmed_ = std::max(confirmed_, reached(round_, &Peer::round));
+  if (confirmed_ < round_) confirmed_ = std::max(confirmed_, reached(round_, &Peer::round));
   while (!asked_rounds_.empty() && asked_rounds_.front().first <= confirmed_) {
     confirmed_at_ = asked_rounds_.front().second;
     asked_rounds_.pop_front();

@@ -10,15 +10,16 @@ namespace lockstep::redis {
 using Words = std::vector<std::string>;
 
 namespace detail {
-inline std::string word(std::string text) {
-  return text;
-}
-inline std::string word(const char* text) {
-  return text;
-}
-template <class Number>
-std::string word(Number number) requires std::is_integral_v<Number> {
-  return std::to_string(number);
+/// Texts are made where they stay.
+template <class Part>
+void add_word(Words& all, const Part& part) {
+  if constexpr (std::is_integral_v<Part>) {
+    all.push_back(std::to_string(part));
+  } else if constexpr (std::is_array_v<Part>) {
+    all.emplace_back(part, std::char_traits<char>::length(part));
+  } else {
+    all.emplace_back(part);
+  }
 }
 }  // namespace detail
 
@@ -27,7 +28,7 @@ template <class... Parts>
 Words words(const Parts&... parts) {
   Words all;
   all.reserve(sizeof...(parts));
-  (all.push_back(detail::word(parts)), ...);
+  (detail::add_word(all, parts), ...);
   return all;
 }
 

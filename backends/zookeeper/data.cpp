@@ -105,13 +105,24 @@ Operation sync(std::string path) {
   return {Action::sync, std::move(path)};
 }
 
+namespace {
+
+/// From the front: names of nodes are long, and rfind looks at one character at a time.
+std::size_t last_slash(std::string_view path) {
+  std::size_t last = std::string_view::npos;
+  for (std::size_t at = 0; (at = path.find('/', at)) != std::string_view::npos; ++at) last = at;
+  return last;
+}
+
+}  // namespace
+
 std::string parent_of(std::string_view path) {
-  const std::size_t slash = path.rfind('/');
+  const std::size_t slash = last_slash(path);
   return std::string(slash == 0 || slash == std::string_view::npos ? "/" : path.substr(0, slash));
 }
 
 std::string_view name_in(std::string_view path) {
-  const std::size_t slash = path.rfind('/');
+  const std::size_t slash = last_slash(path);
   return slash == std::string_view::npos ? path : path.substr(slash + 1);
 }
 

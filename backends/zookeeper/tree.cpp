@@ -149,8 +149,10 @@ Answer Tree::create(const Operation& operation, Zxid zxid, SessionId session,
   const auto parent = nodes_.find(parent_path);
   if (parent == nodes_.end()) return refusal(Code::no_node);
   Node& above = parent->second;
-  std::string path = operation.path;
-  if (operation.sequential) path += sequence_text(above.creates);
+  const std::string number = operation.sequential ? sequence_text(above.creates) : std::string();
+  std::string path;
+  path.reserve(operation.path.size() + number.size());
+  path.append(operation.path).append(number);
   const auto behind = nodes_.lower_bound(path);
   if (behind != nodes_.end() && behind->first == path) return refusal(Code::node_exists);
   if (above.stat.ephemeral_owner != 0) return refusal(Code::no_children_for_ephemerals);

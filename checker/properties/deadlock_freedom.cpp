@@ -333,7 +333,10 @@ class Liveness {
       }
     }
     if (servers.empty()) return {};
-    return fmt::format("; {} lost what was on disk", fmt::join(servers, " and "));
+    const std::string last = servers.back();
+    servers.pop_back();
+    return fmt::format("; {}{}{} lost what was on disk", fmt::join(servers, ", "),
+                       servers.empty() ? "" : " and ", last);
   }
 
   /// "client-1 holds lock-1 and waits for lock-2, which client-2 holds; client-2 ...".

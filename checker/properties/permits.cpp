@@ -129,10 +129,11 @@ Verdict leaked(const Case& judged, const Permits& permits, const Operation& atte
   const std::int64_t taken = permits.most_taken(attempt);
   std::string what = fmt::format(
       "{} of {} permits leaked: {} asked for one from {} to {}, long after the heal at {}, and was "
-      "turned away though no more than {} were held",
+      "turned away though {} held",
       judged.claims.permits - taken, judged.claims.permits, story.who(attempt.process()),
       at_text(attempt.invoked->time), at_text(attempt.completed->time),
-      at_text(judged.record.healed_at), taken);
+      at_text(judged.record.healed_at),
+      taken == 0 ? std::string("none was") : fmt::format("no more than {} were", taken));
   const bool claimed = judged.claims.expires || judged.record.faults.empty();
   return violated(claimed, attempt.completed->time, std::move(what), std::move(story));
 }

@@ -23,6 +23,14 @@ std::string first_word(std::string_view text) {
   return std::string(text.substr(0, text.find_first_of(" ,:")));
 }
 
+/// Is that node what the words for this fault begin with, so that "its" can follow?
+bool is_about(const FaultSpan& fault, const std::string& node) {
+  const bool stops =
+      fault.kind == "gc-pause" || fault.kind == "crash" || fault.kind == "power-loss";
+  return (stops || fault.kind == "partition") && !fault.targets.empty() &&
+         fault.targets.front() == node;
+}
+
 }  // namespace
 
 std::string at_text(WorldTime at) {
@@ -234,7 +242,7 @@ std::string Story::how_it_came(const Ledger& ledger, const Belief& stale, const 
     struck(*fault);
     join(phrase, fault->text);
   }
-  const bool about_client = !faults.empty() && faults.back()->text.starts_with(who(stale.process));
+  const bool about_client = !faults.empty() && is_about(*faults.back(), who(stale.process));
   if (lost_grant != nullptr) granted(*lost_grant);
   if (lost_grant != nullptr && lost_grant->to() <= until) {
     lost(*lost_grant);

@@ -17,7 +17,7 @@ WorldTime promoted_at(const Outcome& outcome, const ServiceEvent& grant, WorldTi
   for (const TraceEntry& entry : outcome.trace.entries) {
     if (entry.at > grant.at) break;
     const bool heard = entry.kind == TraceKind::receive && entry.at >= since &&
-                       entry.text.starts_with(promotion) &&
+                       entry.text.starts_with(promotion) &&  // house: a command of Redis
                        outcome.trace.nodes[entry.node] == grant.server;
     if (heard) return entry.at;
   }

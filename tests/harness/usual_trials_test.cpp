@@ -39,6 +39,7 @@ TEST_P(UsualTrials, BreakAWrongLockAndNotTheRightOneBesideIt) {
 INSTANTIATE_TEST_SUITE_P(Locks, UsualTrials,
                          testing::Values(Siblings{"dynamodb-hold-on-503", "dynamodb-lock"},
                                          Siblings{"redlock-replicated", "redlock"},
+                                         Siblings{"redlock-no-drift", "redlock"},
                                          Siblings{"redlock-extend-late", "redlock-extend"},
                                          Siblings{"pg-read-then-update", "pg-for-update"},
                                          Siblings{"raft-lease-read", "raft-lock"},

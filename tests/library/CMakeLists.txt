@@ -11,16 +11,17 @@ endforeach()
 lockstep_add_plugin(mischief ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/mischief.cpp)
 lockstep_add_plugin(lasting ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/lasting.cpp)
 lockstep_add_plugin(slips ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/slips.cpp)
-list(APPEND plugins mischief lasting slips)
+lockstep_add_plugin(unrenewed ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/unrenewed.cpp)
+list(APPEND plugins mischief lasting slips unrenewed)
 set_target_properties(${plugins} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/plugins)
 foreach(plugin IN LISTS plugins)
   target_link_libraries(${plugin}_objects PRIVATE lockstep_compiler)
 endforeach()
 
-add_executable(library_tests ${CMAKE_CURRENT_SOURCE_DIR}/plug_in_test.cpp
-  ${CMAKE_CURRENT_SOURCE_DIR}/many_runs_test.cpp
-  ${CMAKE_CURRENT_SOURCE_DIR}/gtest_macros_test.cpp ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.cpp
-  ${CMAKE_CURRENT_SOURCE_DIR}/pasted_test.cpp ${CMAKE_CURRENT_SOURCE_DIR}/slips_test.cpp)
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
+lockstep_grouped(sources tests/library)
+add_executable(library_tests ${sources})
+lockstep_precompiled(library_tests FLAGS tests)
 target_link_libraries(library_tests PRIVATE lockstep::testing template_redis_objects
   lockstep_compiler GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
 target_compile_definitions(library_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}" LOCKSTEP_COMMAND="$<TARGET_FILE:lockstep>"

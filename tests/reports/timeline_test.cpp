@@ -167,17 +167,18 @@ Outcome two_terms() {
   trace.nodes = {"etcd-1", "etcd-2", "client-1", "client-2"};
   trace.entries.clear();
   const auto say = [&](std::int64_t at, TraceKind kind, std::uint32_t node, std::uint32_t peer,
-                       std::string text) {
-    trace.entries.push_back({ms(at), kind, node, peer, 0, at, at, std::move(text)});
+                       Gist gist) {
+    trace.entries.push_back({ms(at), kind, node, peer, 0, at, at, "a message", gist});
   };
-  say(10, TraceKind::send, 0, 1, "term 1: append 1 to 1, committed 0");
-  say(20, TraceKind::send, 0, 2, "revision 2 lease ab for 10000 ms");
-  say(100, TraceKind::send, 1, 0, "term 2: append 2 to 2, committed 1");
-  say(110, TraceKind::send, 0, 1, "term 1: heartbeat after 1, committed 0");
-  say(120, TraceKind::send, 1, 2, "revision 3 lease ab for 9000 ms");
-  say(125, TraceKind::send, 1, 2, "revision 3 lease cd for 5000 ms");
-  say(130, TraceKind::send, 1, 2, "revision 3 lease ab for 0 ms");
-  say(140, TraceKind::receive, 1, 0, "term 2: propose number 1");
+  using enum Gist::Kind;
+  say(10, TraceKind::send, 0, 1, {leads, 1});
+  say(20, TraceKind::send, 0, 2, {promises, 0xab, 10s});
+  say(100, TraceKind::send, 1, 0, {leads, 2});
+  say(110, TraceKind::send, 0, 1, {leads, 1});
+  say(120, TraceKind::send, 1, 2, {promises, 0xab, 9s});
+  say(125, TraceKind::send, 1, 2, {promises, 0xcd, 5s});
+  say(130, TraceKind::send, 1, 2, {nothing});
+  say(140, TraceKind::receive, 1, 0, {proposes});
   outcome.record.service = {{.at = ms(105),
                              .server = "etcd-1",
                              .lock = "lock-1",

@@ -49,14 +49,15 @@ std::string sent(int millis, const std::string& client, const std::vector<std::s
 }
 
 TEST(LockLog, WhoDeletesAKeyThatItWasRefusedReleasesNothing) {
-  const LockLog read = read_lock_log(sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
-                                     sent(200, "10.0.0.1:2", {"SET", "job", "b2", "NX"}) +
-                                     sent(300, "10.0.0.1:2", {"DEL", "job"}) +
-                                     sent(400, "10.0.0.1:2", {"SET", "job", "b3", "NX"}) +
-                                     sent(500, "10.0.0.1:1", {"DEL", "job"}));
-  EXPECT_EQ(nanos(read.events.back().time), 1'764'843'302'500'000'000);
-  EXPECT_EQ(read.events.back().who, "10.0.0.1:1");
-  EXPECT_THAT(read.unsettled, testing::SizeIs(1)) << "both connections may be of one pool";
+  const std::string log = sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
+                          sent(200, "10.0.0.1:2", {"SET", "job", "b2", "NX"}) +
+                          sent(300, "10.0.0.1:2", {"DEL", "job"}) +
+                          sent(400, "10.0.0.1:2", {"SET", "job", "b3", "NX"}) +
+                          sent(500, "10.0.0.1:1", {"DEL", "job"});
+  EXPECT_THAT(holds(log), ElementsAre("10.0.0.1:1 takes job", "10.0.0.1:2 takes job",
+                                      "10.0.0.1:1 leaves job", "10.0.0.1:2 leaves job"));
+  EXPECT_THAT(read_lock_log(log).unsettled, testing::SizeIs(1))
+      << "both connections may be of one pool";
 }
 
 TEST(LockLog, WhoAsksAgainForAKeyThatIsOlderThanTheLogHadBeenRefused) {
