@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checker/held_by_a_connection.hpp"
 #include "reports/incident_facts.hpp"
 #include "reports/picture/lease_left.hpp"
 #include "reports/plain.hpp"
@@ -283,7 +284,9 @@ class Teller {
                  : fmt::format("counts the lease of {} as over, when {} asks", holder, next);
       mark = "expiry";
     } else if (event.change == GrantChange::expired && !foreign) {
-      text = fmt::format("the lease of {} expires", holder);
+      text = is_held_by_a_connection(outcome_.scenario)
+                 ? fmt::format("frees the lock with the connection of {}", holder)
+                 : fmt::format("the lease of {} expires", holder);
       mark = "expiry";
     } else if (event.by >= 0 && event.by == event.holder) {
       text = fmt::format("gets {} back from {}", event.lock, holder);

@@ -2,6 +2,8 @@
 // instant at which another ends.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "checker/properties/overlap.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
@@ -16,6 +18,13 @@ bool applies(const Case& judged) {
 Verdict judge(const Case& judged) {
   if (auto found = too_many_believe(judged)) return std::move(*found);
   const std::int64_t permits = judged.claims.permits;
+  const bool forgot =
+      std::ranges::count(judged.record.service, GrantChange::forgotten, &ServiceEvent::change) > 0;
+  if (judged.claims.transactional && forgot) {
+    return holds(
+        judged.claims.exclusion,
+        "no two clients believed at once, but for those whose transactions had been rolled back");
+  }
   return holds(judged.claims.exclusion,
                permits == 1 ? std::string("no two clients believed at once")
                             : fmt::format("no more than {} clients believed at once", permits));

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,7 @@
 namespace lockstep {
 namespace {
 
+constexpr std::uint64_t most_steps = 2'000'000;
 constexpr std::string_view it_fits = "acquires and releases fit a mutex whose leases expire";
 
 /// What took the holder's grant away although no lease had expired, up to `until`; told.
@@ -78,6 +80,29 @@ Record with_forgotten_as_ended(Record record) {
   return record;
 }
 
+/// Where who asks sweeps out the leases that are over, a late copy of the holder's own acquire may
+/// be what ends its grant. Nobody had called release then: it has expired.
+Record with_own_sweeps_as_expired(Record record, Duration lease) {
+  using Grant = std::pair<std::string, std::string>;  // lock, owner
+  std::map<Grant, WorldTime> given_back;
+  for (const Op& op : record.history) {
+    if (op.f == "release" && op.type == OpType::invoke)
+      given_back.try_emplace({op.key, op.owner}, op.time);
+  }
+  std::map<Grant, WorldTime> begun;
+  for (ServiceEvent& event : record.service) {
+    const Grant grant(event.lock, event.owner);
+    if (event.change == GrantChange::granted || event.change == GrantChange::renewed) {
+      begun[grant] = event.at;
+    }
+    if (event.change != GrantChange::released || event.by != event.holder) continue;
+    const auto call = given_back.find(grant);
+    const bool called = call != given_back.end() && call->second <= event.at;
+    if (!called && event.at - begun[grant] >= lease) event.change = GrantChange::expired;
+  }
+  return record;
+}
+
 bool forgot_any(const Record& record) {
   return std::any_of(record.service.begin(), record.service.end(), [](const ServiceEvent& event) {
     return event.change == GrantChange::forgotten;
@@ -104,11 +129,15 @@ Verdict judge_record(const Case& judged) {
   const auto operations = operations_of(record.history);
   if (!operations) return unknown(claimed, "no history: " + operations.error().text);
   if (fits_at_a_glance(record)) return holds(claimed, std::string(it_fits));
-  const LeaseFinding found =
-      search_leases(record, *operations, judged.lease, 2'000'000);
+  const LeaseFinding found = search_leases(record, *operations, judged.lease, most_steps);
   if (found.status == Status::holds) return holds(claimed, std::string(it_fits));
   if (found.status == Status::unknown) {
     return unknown(claimed, fmt::format("the budget ran out after {} steps", found.steps));
+  }
+  if (judged.claims.expires && judged.lease > Duration::zero()) {
+    const Record swept = with_own_sweeps_as_expired(record, judged.lease);
+    const LeaseFinding again = search_leases(swept, *operations, judged.lease, most_steps);
+    if (again.status == Status::holds) return holds(claimed, std::string(it_fits));
   }
   if (record.service.empty()) {
     return unknown(claimed, std::string(no_service_log) + ", so leases may have expired");

@@ -73,10 +73,11 @@ std::vector<WorldTime> breaks_again(const Record& record, const std::vector<cons
 }
 
 /// "; with no fault in force any more it broke again at 36.001 s, at 62.010 s".
-std::string told_again(const std::vector<WorldTime>& again) {
+std::string told_again(const Record& record, const std::vector<WorldTime>& again) {
   constexpr std::size_t most = 3;
   if (again.empty()) return {};
-  std::string text = "; with no fault in force any more it broke again";
+  std::string text = record.faults.empty() ? "; it broke again"
+                                           : "; with no fault in force any more it broke again";
   for (std::size_t i = 0; i < std::min(again.size(), most); ++i) {
     text += (i == 0 ? " at " : ", at ") + at_text(again[i]);
   }
@@ -119,7 +120,7 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
                   story.who(late->process), late->lock, at_text(late->from), others,
                   both_until == never ? "to the end" : "until " + at_text(both_until));
   what = explained(std::move(what), how) +
-         told_again(breaks_again(record, beliefs, judged.claims.permits, late->from));
+         told_again(record, breaks_again(record, beliefs, judged.claims.permits, late->from));
   return violated(claimed, late->from, std::move(what), std::move(story),
                   two_holds(record, first, *late));
 }

@@ -7,6 +7,8 @@
 #include "core/source_of.hpp"
 #include "core/time.hpp"
 
+#include "checker/held_by_a_connection.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -21,6 +23,18 @@ std::string with_token(std::uint64_t token) {
 
 std::string first_word(std::string_view text) {
   return std::string(text.substr(0, text.find_first_of(" ,:")));
+}
+
+/// Did another client take for over a lease of which, by true time, a good part was left?
+bool was_cut_short(const Case& judged, const ServiceEvent& end) {
+  if (end.by < 0 || end.by == end.holder) return false;
+  const std::vector<ServiceEvent>& events = judged.record.service;
+  const auto begun = std::find_if(events.rbegin(), events.rend(), [&](const ServiceEvent& event) {
+    const bool begins =
+        event.change == GrantChange::granted || event.change == GrantChange::renewed;
+    return begins && event.at <= end.at && event.owner == end.owner && event.lock == end.lock;
+  });
+  return begun != events.rend() && end.at - begun->at < judged.lease / 2;
 }
 
 /// Is that node what the words for this fault begin with, so that "its" can follow?
@@ -46,8 +60,13 @@ std::string fate_of(const Story& story, const ServiceEvent& end) {
   std::string verb;
   switch (end.change) {
     case GrantChange::expired:
+      if (is_held_by_a_connection(story.judged().scenario)) {
+        verb = "ended with its connection";
+        break;
+      }
       noun = "lease";
-      verb = "expired";
+      verb =
+          was_cut_short(story.judged(), end) ? "was cut short by " + story.by_whom(end) : "expired";
       break;
     case GrantChange::evicted: verb = "was evicted"; break;
     case GrantChange::forgotten: verb = "was forgotten with the server's state"; break;
@@ -93,7 +112,9 @@ void Story::believed(const Belief& belief) {
   if (belief.to == never) return;
   add(belief.to, who(belief.process),
       {"no",
-       fmt::format("no longer believes that it holds {}: {}", belief.lock, name_of(belief.end)),
+       belief.end == BeliefEnd::released ? "is done with " + belief.lock
+                                         : fmt::format("no longer believes that it holds {}: {}",
+                                                       belief.lock, name_of(belief.end)),
        {}});
 }
 

@@ -13,7 +13,7 @@ namespace lockstep {
 
 class Story {
  public:
-  explicit Story(const Case& judged) : record_(judged.record) {}
+  explicit Story(const Case& judged) : judged_(judged), record_(judged.record) {}
 
   // What happened, in any order and as often as one likes.
   void believed(const Belief& belief);
@@ -36,6 +36,7 @@ class Story {
 
   std::string who(std::int64_t process) const;
   std::string by_whom(const ServiceEvent& event) const;  // the process, or else the server
+  const Case& judged() const { return judged_; }
 
  private:
   /// One piece of evidence: its sort, its sentence, and what of the record that is.
@@ -48,6 +49,7 @@ class Story {
   std::vector<const FaultSpan*> faults_on(const std::string& node, WorldTime from,
                                           WorldTime to) const;
 
+  const Case& judged_;
   const Record& record_;
   std::vector<Evidence> evidence_;
 };

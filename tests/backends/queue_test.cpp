@@ -91,6 +91,17 @@ TEST(Line, TellsWhoJoinedAndWhoLeft) {
   EXPECT_TRUE(notes[1].joined);
 }
 
+TEST(Line, OfHundredsTellsWhoLeftFromItsMiddle) {
+  std::vector<Contender> before;
+  for (int i = 0; i < 300; ++i) before.push_back(contender("a" + std::to_string(i)));
+  std::vector<Contender> after = before;
+  after.erase(after.begin() + 20);
+  std::vector<QueueNote> notes;
+  interpret_line_queue(change(before, after), "/locks/", notes);
+  ASSERT_EQ(notes.size(), 1u);
+  EXPECT_EQ(notes[0].owner, "a20");
+}
+
 TEST(Line, OfAnotherPrefixIsNotRead) {
   KeyChange note = change({}, {contender("a")});
   note.key = "/other/one";

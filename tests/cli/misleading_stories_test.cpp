@@ -142,6 +142,22 @@ TEST_F(MisleadingRun, AGrantThatWasGivenBackIsNotOneThatItsClientNeverHeardOf) {
   EXPECT_THAT(story.headline, HasSubstr("gave it back at " + at(hold.to)));
 }
 
+TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
+  run_as({"pg-session-autoreconnect", "--faults", "usual", "--swarm", "--seed", "6"});
+  EXPECT_THAT(said_of("belief-exclusion"),
+              HasSubstr("ended with its connection at " + at(first(GrantChange::expired).at)));
+  for (const reports::StoryStep& step : story.steps)
+    EXPECT_THAT(step.text, Not(HasSubstr("lease")));
+}
+
+TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
+  run_as({"row-look-then-take", "--faults", "usual", "--swarm", "--seed", "2"});
+  const ServiceEvent end = first(GrantChange::expired);
+  EXPECT_THAT(said_of("belief-exclusion"),
+              HasSubstr("was cut short by " + reports::client_name(outcome.record, end.by)));
+  EXPECT_THAT(said_of("belief-exclusion"), Not(HasSubstr("expired")));
+}
+
 TEST(MisleadingSweep, WhoseWaitersGiveUpBeforeALeaseEndsSaysThatNobodyTookOver) {
   std::vector<std::string> sweep = {"sweep",      "dynamodb-no-check",
                                     "-w",         "job",

@@ -36,6 +36,16 @@ TEST_P(UsualTrials, BreakAWrongLockAndNotTheRightOneBesideIt) {
   EXPECT_EQ(usual_sweep(GetParam().right, 300).violations, 0u) << GetParam().right;
 }
 
+TEST(UsualTrial, InWhichALateCopyOfItsOwnAcquireSweepsOutAHolderAccusesNobody) {
+  DrawOptions options;
+  options.base.lock = "sem-zset-lua";
+  options.faults = {std::string(usual_faults)};
+  fill_defaults(options.base);
+  for (const Verdict& verdict : run(draw(options, 21692)).verdicts) {
+    EXPECT_FALSE(verdict.claimed && verdict.status == Status::violated) << verdict.explanation;
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Locks, UsualTrials,
                          testing::Values(Siblings{"dynamodb-hold-on-503", "dynamodb-lock"},
                                          Siblings{"redlock-replicated", "redlock"},
