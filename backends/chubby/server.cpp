@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "backends/chubby/caches.hpp"
@@ -122,8 +123,11 @@ class Server final : public raft::ReplicatedServer {
     caches_.begin_term(member_.term(), sessions);
   }
 
-  /// Was its last holder lost a short while ago?
+  /// Was its last holder lost a short while ago? Or is that on its way into the log, where an
+  /// acquire would stand right behind it?
   bool is_delayed(const std::string& lock) const {
+    const Node* node = cell_.find(lock);
+    if (delays_locks_ && node != nullptr && expiring_.contains(node->holder)) return true;
     const auto delay = delays_.find(lock);
     return delay != delays_.end() && env_.steady_now() < delay->second;
   }
@@ -147,7 +151,9 @@ class Server final : public raft::ReplicatedServer {
     command.request = std::move(request);
     command.client = index_of(no_node);
     command.term = term;
+    const auto proposed = expiring_.insert(session);
     const auto reply = co_await member_.propose(raft::to_bytes(command), patience());
+    expiring_.erase(proposed);
     const bool ended = reply.has_value() && !cell_.sessions().contains(session);
     if (!ended) co_return;  // whoever is master next begins the lease anew
     caches_.forget(session);
@@ -267,6 +273,7 @@ class Server final : public raft::ReplicatedServer {
   Caches caches_;
   Signal events_;                             // whatever somebody may wait for
   std::map<std::string, SteadyTime> delays_;  // of locks whose holder was lost
+  std::multiset<SessionId> expiring_;         // whose end was proposed
 };
 
 Task<void> take_part(std::shared_ptr<Server> server) {

@@ -85,7 +85,7 @@ std::optional<Duration> duration_in(std::string_view line) {
   const char* end = number.data() + number.size();
   std::uint32_t millis = 0;
   std::uint16_t micros = 0;
-  const auto read = std::from_chars(number.data(), end, millis);
+  const auto read = std::from_chars(number.data(), number.data() + number.size(), millis);
   if (read.ec != std::errc()) return std::nullopt;
   if (end - read.ptr > 3 && *read.ptr == '.') std::from_chars(read.ptr + 1, read.ptr + 4, micros);
   return std::chrono::milliseconds(millis) + std::chrono::microseconds(micros);

@@ -190,6 +190,13 @@ const FieldName* meaning(std::string_view name) {
   return known(name.substr(last + 1));
 }
 
+/// An id that is drawn for each hold says less than whatever else names the lock.
+const FieldName* meaning_with(std::string_view name, std::string_view value) {
+  static constexpr FieldName drawn_id{"lockid", Says::key, 5};
+  const FieldName* field = meaning(name);
+  return field != nullptr && field->name == "lockid" && is_an_id(value) ? &drawn_id : field;
+}
+
 /// What Datadog calls the status of a line is its level. An "error" may be what came of a call, but
 /// not where its API has that of the line (docs.datadoghq.com/api/latest/logs).
 bool is_level(std::string_view name, std::string_view value) {
@@ -249,7 +256,7 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   logger_is_named_ = logger_is_named_ || has_named_logger(name);
   if (name == "name" && value.find('.') == std::string_view::npos) record_.name = value;
   if (logger_is_named_) record_.name.clear();
-  const FieldName* field = meaning(name);
+  const FieldName* field = meaning_with(name, value);
   if (value.empty()) return;
   if (field == nullptr && names_tags(name)) return take_tags(value);
   if (const std::string_view last = name.substr(name.rfind('.') + 1); names_a_thing(last)) {
@@ -275,9 +282,6 @@ void RecordFields::take(std::string_view name, std::string_view value) {
     return;
   }
   if (field->name == "lease" && is_length_of_time(value)) return;
-  // Such an id is drawn for each hold: whatever else names the lock says more.
-  static constexpr FieldName drawn_id{"lockid", Says::key, 5};
-  if (field->name == "lockid" && is_an_id(value)) field = &drawn_id;
   // Beside a host, these tell apart who runs on it, until a thread or a worker does.
   if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
     record_.who = bare_name(value, copy_);

@@ -36,14 +36,26 @@ TEST_P(UsualTrials, BreakAWrongLockAndNotTheRightOneBesideIt) {
   EXPECT_EQ(usual_sweep(GetParam().right, 300).violations, 0u) << GetParam().right;
 }
 
-TEST(UsualTrial, InWhichALateCopyOfItsOwnAcquireSweepsOutAHolderAccusesNobody) {
+/// The promises that the trial of one seed breaks.
+std::string accusations(const std::string& lock, std::uint64_t seed) {
   DrawOptions options;
-  options.base.lock = "sem-zset-lua";
+  options.base.lock = lock;
   options.faults = {std::string(usual_faults)};
   fill_defaults(options.base);
-  for (const Verdict& verdict : run(draw(options, 21692)).verdicts) {
-    EXPECT_FALSE(verdict.claimed && verdict.status == Status::violated) << verdict.explanation;
+  std::string all;
+  for (const Verdict& verdict : run(draw(options, seed)).verdicts) {
+    if (verdict.claimed && verdict.status == Status::violated) all += verdict.explanation;
   }
+  return all;
+}
+
+TEST(UsualTrial, InWhichALateCopyOfItsOwnAcquireSweepsOutAHolderAccusesNobody) {
+  EXPECT_EQ(accusations("sem-zset-lua", 21692), "");
+}
+
+TEST(UsualTrial, InWhichAnAcquireComesRightBehindAnExpiryKeepsTheLockDelay) {
+  EXPECT_EQ(accusations("chubby", 7977), "");
+  EXPECT_EQ(accusations("chubby", 20682), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Locks, UsualTrials,
