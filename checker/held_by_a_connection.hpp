@@ -6,7 +6,8 @@
 namespace lockstep {
 
 inline bool is_held_by_a_connection(const Scenario& scenario) {
-  return scenario.lock_settings.contains("keepalive") && !scenario.lock_settings.contains("lease");
+  const Settings& lock = scenario.lock_settings;
+  return lock.contains("keepalive") && !lock.contains("lease") && !lock.contains("session");
 }
 
 }  // namespace lockstep

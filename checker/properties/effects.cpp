@@ -124,6 +124,12 @@ bool within_lock_delay(const Case& judged, const ResourceEvent& access) {
   for (const LedSpan& leader : judged.record.leaders) {
     if (leader.from >= grant->to() && leader.from <= access.at) return false;
   }
+  // The promise is that nobody is let in meanwhile, not that no earlier holder comes later still.
+  const bool let_in = std::ranges::any_of(judged.record.service, [&](const ServiceEvent& event) {
+    return event.change == GrantChange::granted && event.lock == belief->lock &&
+           event.at >= grant->to() && event.at <= access.at;
+  });
+  if (!let_in) return false;
   // It counts in a clock of its own.
   return access.at > grant->to() && access.at < grant->to() + judged.claims.lock_delay * 9 / 10;
 }

@@ -58,6 +58,10 @@ TEST(UsualTrial, InWhichAnAcquireComesRightBehindAnExpiryKeepsTheLockDelay) {
   EXPECT_EQ(accusations("chubby", 20682), "");
 }
 
+TEST(UsualTrial, InWhichAnEarlierHolderComesLaterThanTheLockDelayAccusesNobody) {
+  EXPECT_EQ(accusations("chubby", 25922), "");
+}
+
 INSTANTIATE_TEST_SUITE_P(Locks, UsualTrials,
                          testing::Values(Siblings{"dynamodb-hold-on-503", "dynamodb-lock"},
                                          Siblings{"redlock-replicated", "redlock"},
