@@ -259,7 +259,7 @@ void Recorder::write_grant(const std::string& server, const KeyChange& change, G
   const std::int64_t by =
       change.cause == ChangeCause::command ? process_of(change.by) : std::int64_t{-1};
   if (grant.change == GrantChange::granted && change.cause != ChangeCause::restart) {
-    holder_of(grant.lock, grant.owner) = grant.holder == no_node ? by : process_of(grant.holder);
+    holder_of(grant.lock, grant.owner) = grant.holder == no_node ? by : whose_turn(grant);
   }
   ServiceEvent event;
   event.at = world_.now();
@@ -274,7 +274,7 @@ void Recorder::write_grant(const std::string& server, const KeyChange& change, G
   if (grant.holder != no_node && grant.change == GrantChange::released) {
     const std::int64_t holder =
         grant.owner.empty() ? event.holder : holder_of(grant.lock, grant.owner);
-    if (by != holder) grant.change = GrantChange::expired;
+    if (by != holder && by != process_of(grant.holder)) grant.change = GrantChange::expired;
   }
   const bool ends = grant.change == GrantChange::released || grant.change == GrantChange::expired;
   const bool by_hand = change.cause == ChangeCause::command && operator_ != no_node;
@@ -287,6 +287,18 @@ void Recorder::write_grant(const std::string& server, const KeyChange& change, G
   event.lock = std::move(grant.lock);
   event.owner = std::move(grant.owner);
   write_service_event(std::move(event));
+}
+
+/// A service knows a place in line by its session. Where two clients share one, the place belongs
+/// to the one that joined the line.
+std::int64_t Recorder::whose_turn(const GrantNote& grant) {
+  const std::int64_t of_session = process_of(grant.holder);
+  const auto joined = waiters_.find(grant.lock + '\0' + grant.owner);
+  if (joined == waiters_.end() || joined->second < 0 || of_session < 0) return of_session;
+  const auto name = [&](std::int64_t process) -> const std::string& {
+    return record_.processes[static_cast<std::size_t>(process)];
+  };
+  return name(joined->second) == name(of_session) ? of_session : joined->second;
 }
 
 /// Whose grant it is: a process, or -1.
