@@ -45,6 +45,7 @@ Remark came_of_fix(const Outcome& outcome, const Counterfactual& other) {
       !outcome.kept_for.empty() &&
       std::ranges::find(other.prevented, outcome.kept_for.front()) != other.prevented.end();
   if (!prevented || other.violated.empty()) return came_of(other.violated);
+  if (other.violated == std::vector<std::string>{"no-wait-cycle"}) return came_of(other.violated);
   const std::string worst = worst_harm(other.violated);
   return {gravity_of(other.violated),
           "it does not happen, but " +

@@ -30,7 +30,7 @@ std::string agreement_of(const Record& record) {
   const std::size_t count = servers_of(record).size();
   if (count < 2) return "";
   if (record.quorum > 1) return fmt::format("{} of {} servers must agree", record.quorum, count);
-  return fmt::format("{} servers, one {}", count, record.leaders.empty() ? "decides" : "leads");
+  return fmt::format("{} servers{}", count, record.leaders.empty() ? ", one decides" : "");
 }
 
 }  // namespace lockstep::reports

@@ -165,6 +165,15 @@ class Teller {
         {Source::Of::trace, promise->entry});
   }
 
+  /// A leader that is cut off hears of no election, and may lead on for long.
+  std::string successor_of(const LeadSpan& before, WorldTime at) const {
+    const std::string name = traced_.name_of(before);
+    const bool both = std::ranges::any_of(outcome_.record.leaders, [&](const LedSpan& span) {
+      return span.server == name && span.from <= at && span.to > to_;
+    });
+    return both ? ", while " + name + " goes on leading, too" : ", in place of " + name;
+  }
+
   /// Who came to lead the service since the first of what is told.
   void add_elections() {
     WorldTime since = from_;
@@ -176,7 +185,7 @@ class Teller {
       if (leader.from >= since && leader.from <= to_ && told++ < most_elections) {
         add(leader.from, StepKind::elected, traced_.name_of(leader),
             fmt::format("leads from now on, in term {}{}", leader.term,
-                        another ? ", in place of " + traced_.name_of(*before) : ""),
+                        another ? successor_of(*before, leader.from) : ""),
             {Source::Of::trace, traced_.entry_of(leader)});
       }
       before = &leader;

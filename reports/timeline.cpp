@@ -43,6 +43,9 @@ std::string origin_line(const Outcome& outcome, const Background& background) {
 std::string head_of(const Outcome& outcome, const Background& background, const Tale& tale) {
   std::string html = "<header>\n" + origin_line(outcome, background);
   html += tale.headline();
+  // Where a whole run shows a violation, what else it did not test is beside the point.
+  const bool whole = outcome.failure.empty() && outcome.gave_up.empty() && outcome.diverged.empty();
+  if (whole && !violated_by(outcome).empty()) return html + "</header>\n";
   for (const std::string& warning : warnings(outcome)) {
     html += "<p class=\"small\">⚠ " + brief_html(warning) + "</p>\n";
   }

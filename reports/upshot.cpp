@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/violation.hpp"
 #include "reports/html.hpp"
 #include "reports/picture/blockade.hpp"
 #include "reports/picture/fault_words.hpp"
@@ -23,7 +24,7 @@ namespace {
 
 /// "X, so Y."
 std::string joined(const std::string& cause, const std::string& effect) {
-  if (cause.empty()) return capitalised(effect) + ".";
+  if (cause.empty()) return (effect.starts_with("client") ? effect : capitalised(effect)) + ".";
   return begun(cause) + (effect.empty() ? "." : ", so " + effect + ".");
 }
 
@@ -47,6 +48,10 @@ class Judge {
     if (why.effect.empty()) {
       why.effect = effect_in_words(outcome_, incident ? &*incident : nullptr, why.cause);
     }
+    if (!worst.empty() && !incident && was_lost_anyway(*story)) {
+      return {Gravity::harm, false, harm(worst),
+              joined(why.cause, "") + " Both were inside by then, and " + why.effect + "."};
+    }
     if (!worst.empty()) return {Gravity::harm, false, harm(worst), joined(why.cause, why.effect)};
     if (!incident) {
       return {Gravity::doubt, false, capitalised(violation_in_words(verdict.property)),
@@ -67,6 +72,21 @@ class Judge {
   }
 
  private:
+  /// The update that is lost had been made when the story's own violation came.
+  bool was_lost_anyway(const Story& story) const {
+    const auto late = std::ranges::find_if(record_.resource, loses_update);
+    if (late == record_.resource.end() || !story.decisive) return false;
+    const StoryStep& step = story.steps[*story.decisive];
+    return step.source.of == Source::Of::service && step.at < late->at &&
+           std::ranges::any_of(
+               record_.resource,
+               [&](const ResourceEvent& event) {
+                 return event.access.write && event.access.accepted && event.at < step.at &&
+                        event.access.resource == late->access.resource &&
+                        event.access.version > late->access.based_on;
+               });
+  }
+
   /// Somebody cleared an entry that another had made.
   bool is_finished_from_the_journal() const {
     const ResourceEvent* entry = nullptr;
@@ -88,8 +108,16 @@ class Judge {
     if (why.ends_with('.')) why.pop_back();
     const std::string text = violation_in_words(verdict.property);
     const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
+    const bool for_good = verdict.property == "deadlock-freedom";
+    if (circle && !for_good && !violation_of(outcome_, "deadlock-freedom")) {
+      return {Gravity::stuck, false, "Clients wait for each other, for a while",
+              joined(why, "") + besides};
+    }
     return {Gravity::stuck, false, capitalised(text),
-            joined(why, circle ? "they are in a deadlock" : text) + besides};
+            joined(why, circle     ? "they are in a deadlock"
+                        : for_good ? "nobody gets the lock until the run ends"
+                                   : text) +
+                besides};
   }
 
   std::string harm(const std::string& worst) const {

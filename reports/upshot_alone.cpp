@@ -36,8 +36,7 @@ Explained overtaken(const Outcome& outcome, const Verdict& verdict) {
     if (asked.f != "acquire" || asked.type != OpType::invoke || winner == first) continue;
     const std::string clock = clock_of(outcome, winner, last.at);
     if (clock.empty())
-      return {fmt::format("{} got the lock before {}", winner, first),
-              "who had asked first waits for longer"};
+      return {"", fmt::format("{} got the lock before {}, which had asked first", winner, first)};
     return {clock.substr(0, clock.rfind(", and ")),
             fmt::format("{} got the lock before {}, which had asked first", winner, first)};
   }
@@ -70,10 +69,11 @@ Explained cut_in_two(const Outcome& outcome, const Verdict& verdict) {
   if (verdict.breach.kind != BreachKind::cut_section) return {};
   const Record& record = outcome.record;
   for (const ResourceEvent& event : record.resource) {
-    if (event.access.accepted || !event.access.write || event.at != verdict.witness.back().at) {
-      continue;
-    }
     const std::string client = client_name(record, event.process);
+    const Evidence& last = verdict.witness.back();  // the refusal, or that its client hears of it
+    const bool told = event.at == last.at ||
+                      (client == last.who && event.at < last.at && last.at - event.at < 1s);
+    if (event.access.accepted || !event.access.write || !told) continue;
     std::string why;
     for (const FaultSpan& fault : record.faults) {
       const bool its = std::ranges::find(fault.targets, client) != fault.targets.end();
@@ -129,6 +129,7 @@ Explained explain_alone(const Outcome& outcome, const Story& story) {
   const Verdict& verdict = outcome.verdicts[story.verdict];
   Explained told;
   if (verdict.property == "bounded-wait") told = overtaken(outcome, verdict);
+  if (!told.effect.empty()) return told;
   if (verdict.property == "job-once") told = done_again(outcome, verdict);
   if (told.cause.empty()) told = cut_in_two(outcome, verdict);
   if (told.cause.empty()) told = released(outcome, story);

@@ -50,7 +50,7 @@ constexpr Cause causes_of_two_holders[] = {
      "between looking whether the lock is free and taking it, it was taken"},
     {Assumption::release_of_its_own, "@ENDER@ released the lock of @FIRST@"},
     {Assumption::own_commands_spare_it,
-     "@WHO@ ended its own lock by another command and did not notice"},
+     "@WHO@ dropped its own lock at the service and went on as if it had it"},
     {Assumption::survives_restart, "@ENDER@ restarted and forgot that @FIRST@ had the lock"},
     {Assumption::never_evicted,
      "@ENDER@ was short of memory and dropped the lock of @FIRST@ to make room"},
@@ -184,8 +184,7 @@ class Explainer {
       }
       if (leaders.size() == 2) {
         return fmt::format(
-            "A cut left two leaders, {}, and {}, which reached only {}, did not hear that its lock "
-            "was gone",
+            "After a cut both {} led. {} reached only {} and did not hear that its lock was gone",
             listed(leaders), first_, left);
       }
       return fmt::format(
@@ -308,8 +307,7 @@ class Explainer {
     }
     if (pause != nullptr) {
       return fmt::format(
-          "{} looked whether the lock is free, was paused{}, and then took it from "
-          "{}",
+          "{} looked at the lock, was paused{}, and then took it from {} without looking again",
           taker, for_how_long(*pause), first_);
     }
     if (lease_of(outcome_) - *left < at_once) {
@@ -369,8 +367,7 @@ class Explainer {
     const std::string name = client_name(record_, hold.process);
     const FaultSpan* pause = facts_.pause_before(hold);
     if (pause == nullptr) {
-      return fmt::format(
-          "{} took the lock for its own, though the service had not granted it to it", name);
+      return fmt::format("{} went in, though it was not its turn at the service", name);
     }
     const Duration session = session_of(outcome_.scenario);
     const bool over = session > Duration::zero() && pause->to - pause->from > session;

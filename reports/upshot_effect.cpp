@@ -48,7 +48,9 @@ std::string lost_update(const Outcome& outcome, const Incident* incident, std::s
   if (write->process == incident->second->process && !told) {
     return fmt::format("{} got the lock too and wiped out {}", writer, lost);
   }
-  return fmt::format("two were inside at once, and {} wiped out {}", writer, lost);
+  const bool of_the_two = write->process == incident->second->process;
+  return fmt::format("{} were inside at once, and {} wiped out {}", of_the_two ? "two" : "several",
+                     writer, lost);
 }
 
 }  // namespace
@@ -61,7 +63,10 @@ std::string effect_in_words(const Outcome& outcome, const Incident* incident,
   if (incident == nullptr) return "";
   const std::string first = client_name(outcome.record, incident->first->process);
   const std::string second = client_name(outcome.record, incident->second->process);
-  if (cause.find(second) != std::string_view::npos) return "both believed that they had it";
+  if (cause.find(second) != std::string_view::npos) {
+    const bool both = cause.find(first) != std::string_view::npos;
+    return (both ? "both" : first + " and " + second) + " believed that they had it";
+  }
   return fmt::format("{} got the lock while {} believed that it still had it", second, first);
 }
 

@@ -97,7 +97,8 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
         fault.when.step.empty()
             ? fmt::format("its time, {} s, never came", to_text(fault.when.at))
             : fmt::format("no client reached the step \"{}\" often enough", fault.when.step);
-    out.push_back(fmt::format("the fault {} never struck: {}", fault.kind, reason));
+    std::string warning = fmt::format("the fault {} never struck: {}", fault.kind, reason);
+    if (std::ranges::find(out, warning) == out.end()) out.push_back(std::move(warning));
   }
 }
 

@@ -12,6 +12,7 @@
 #include "reports/picture/sentence.hpp"
 #include "reports/picture/steps.hpp"
 #include "reports/plain.hpp"
+#include "reports/timeline_lanes.hpp"
 #include "reports/traced.hpp"
 
 namespace lockstep::reports {
@@ -186,18 +187,20 @@ class Investigation {
           "back",
           holder_, why);
     }
-    return fmt::format("{} was granted the lock{}, does not know, and waits for it itself", holder_,
-                       why);
+    if (record_.quorum > 1 && record_.faults.empty()) {
+      return "no attempt wins a majority of the servers, for the keys of failed ones stay there";
+    }
+    return fmt::format("the turn of {} came{}, and it goes on waiting", holder_, why);
   }
 
   /// Its holder gave it back, or died, or never knew of it.
   void orphan() {
     const Op* release = first_op(grant_->holder, "release", grant_->at);
-    const NodeSpan* down = crashed();
+    const NodeSpan* down = crashed(holder_, grant_->at);
     if (release != nullptr && (down == nullptr || release->time <= down->from)) {
       given_back(*release);
     } else if (down != nullptr) {
-      found_.cause = holder_ + " crashed while it had the lock" + outlived();
+      found_.cause = died_with_it() + outlived();
     } else if (const std::size_t renewals = renewals_by_holder(); renewals > 0) {
       found_.cause =
           fmt::format("{} {}, and yet renews its lease again and again", holder_,
@@ -206,12 +209,42 @@ class Investigation {
     }
   }
 
-  const NodeSpan* crashed() const {
+  const NodeSpan* crashed(const std::string& client, WorldTime since) const {
     const auto down = std::ranges::find_if(record_.nodes, [&](const NodeSpan& span) {
-      return span.node == holder_ && span.from >= grant_->at && span.state != "up" &&
+      return span.node == client && span.from >= since && span.state != "up" &&
              span.state != "paused";
     });
     return down == record_.nodes.end() ? nullptr : &*down;
+  }
+
+  /// Of a semaphore it takes as many as there are permits. Tells their grants as steps.
+  std::string died_with_it() {
+    std::vector<std::string> dead;
+    if (permits_of(outcome_.scenario) > 1) {
+      for (const ServiceEvent& grant : record_.service) {
+        const std::string name = client_name(record_, grant.holder);
+        const bool stays = grant.change == GrantChange::granted && grant.holder >= 0 &&
+                           first_op(grant.holder, "release", grant.at) == nullptr;
+        if (!stays || crashed(name, grant.at) == nullptr) continue;
+        dead.push_back(name);
+        found_.steps.push_back(step_of(record_.service, grant, grant.at, StepKind::granted));
+      }
+    }
+    if (dead.size() > 1) return named_once(dead) + " crashed, each with a permit";
+    const bool knew = std::ranges::any_of(record_.beliefs, [&](const Belief& belief) {
+      return belief.process == grant_->holder && belief.from >= grant_->at;
+    });
+    return holder_ + (knew ? " crashed while it had the lock" : " crashed just as it got the lock");
+  }
+
+  /// Somebody else whose acquire a crash cut short before that; empty: nobody.
+  std::string died_asking(WorldTime until) const {
+    for (const WaitSpan& wait : wait_spans(record_)) {
+      const std::string name = client_name(record_, wait.process);
+      const NodeSpan* down = crashed(name, wait.from);
+      if (down != nullptr && down->from <= std::min(wait.to, until) && name != holder_) return name;
+    }
+    return "";
   }
 
   bool is_of_grant(const ServiceEvent& event) const {
@@ -248,8 +281,14 @@ class Investigation {
       tell_vain_release(*end);
       return;
     }
+    const std::string dead = died_asking(release.time);
     found_.cause =
-        fmt::format("{} gave the lock back, and yet the service counts none as free", holder_);
+        dead.empty()
+            ? fmt::format("{} gave the lock back, and yet the service counts none as free", holder_)
+            : fmt::format(
+                  "{} crashed in the middle of asking, and the service counts none as free even "
+                  "when {} has given the lock back",
+                  dead, holder_);
   }
 
   /// That it should have ended without its holder, and what was in the way.
@@ -275,6 +314,7 @@ class Investigation {
         in_words(due, {},
                  fmt::format("The lock of {} should end now, after {}, and does not.{}", holder_,
                              spoken(lasts), more)));
+    found_.steps.back().mark = mark_of_overdue;
     if (!why.empty()) return ", and " + why;
     const std::string by =
         command.empty() ? "" : fmt::format(" (its last command was “{}”)", command);
@@ -291,8 +331,8 @@ class Investigation {
       brief = brief && std::min(span.to, record_.ended_at) - span.from < lasts;
     }
     if (leaders > 1 && brief) {
-      return fmt::format(
-          "{} leaders follow each other, and none stays for long enough to end its lease", leaders);
+      return fmt::format("none of {} leaders in a row stays for long enough to end its lease",
+                         leaders);
     }
     for (const FaultSpan& fault : record_.faults) {
       const bool clock =
@@ -314,6 +354,14 @@ class Investigation {
 };
 
 }  // namespace
+
+Duration stood_still_for(const Record& record) {
+  WorldTime since{};
+  for (const Belief& belief : record.beliefs) {
+    since = std::max(since, belief.to < record.ended_at ? belief.to : belief.from);
+  }
+  return record.ended_at - since;
+}
 
 Blockade blockade_of(const Outcome& outcome, const Verdict& verdict) {
   return Investigation(outcome, verdict).find();

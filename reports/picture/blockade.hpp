@@ -18,4 +18,7 @@ struct Blockade {
 /// Of a violated verdict after which nobody gets on.
 Blockade blockade_of(const Outcome& outcome, const Verdict& verdict);
 
+/// Until the run's end, from when anybody last got a lock or was done with one.
+Duration stood_still_for(const Record& record);
+
 }  // namespace lockstep::reports

@@ -111,23 +111,34 @@ std::string Lanes::beside(std::size_t index) const {
     if (!first) std::erase_if(half, [&](const Ribbon& one) { return one.since > shown.at; });
     return half;
   };
+  const Blow struck = blow(moment);
+  const auto unless_struck = [&](std::size_t column, Half half) {  // a blow covers the word
+    if (column == struck.lane && !half.empty()) half.front().label.clear();
+    return half;
+  };
   std::string html;
   for (const std::int64_t client : witnesses_.clients()) {
     const bool only_asks = first && witnesses_.client_at(client, before).held.empty();
     html += lane(lane_of(client), only_asks ? Half() : known(of_client(client, before)),
-                 of_client(client, shown, after), of_client(client, next));
+                 unless_struck(lane_of(client), of_client(client, shown, after)),
+                 of_client(client, next));
   }
   for (std::size_t i = 0; i < witnesses_.locks().size(); ++i) {
     const std::string& lock = witnesses_.locks()[i];
-    html += lane(locks_from_ + i, known(of_lock(lock, before)), of_lock(moment, lock, shown, after),
+    html += lane(locks_from_ + i, known(of_lock(lock, before)),
+                 unless_struck(locks_from_ + i, of_lock(moment, lock, shown, after)),
                  of_lock(lock, next));
   }
   if (!witnesses_.data().empty()) {
     html += lane(data_at_, {}, {}, {});
     const ResourceEvent* write = write_of(moment);
-    if (write != nullptr || first) html += value(moment, write);
+    const bool changed = witnesses_.value_at(over.at) != witnesses_.value_at(shown.at);
+    if (write != nullptr || first || changed || reads(moment)) html += value(moment, write);
   }
-  return html + arrows(index) + blow(moment);
+  html += arrows(index);
+  if (struck.lane == 0) return html;
+  return html + fmt::format("<b class=\"value blow\" style=\"grid-column:{}\">{}</b>", struck.lane,
+                            struck.word);
 }
 
 Lanes::Half Lanes::of_client(std::int64_t client, Instant when) const {
@@ -135,7 +146,7 @@ Lanes::Half Lanes::of_client(std::int64_t client, Instant when) const {
   const bool holds = !view.held.empty() || view.overslept;
   std::string kind;
   if (holds) kind = "on " + colour_of(witnesses_, client);
-  if (view.mistaken || (view.held.empty() && view.overslept)) kind += " mistaken";
+  if (view.mistaken) kind += " mistaken";
   if (!holds && view.awaited && waits_matter_) kind = "waits";
   if (view.state == ClientState::sleeps) kind += " asleep";
   if (view.state == ClientState::is_down) kind += " down";
@@ -184,6 +195,7 @@ Lanes::Half Lanes::of_lock(const Moment& moment, const std::string& lock, Instan
                            Instant after) const {
   const std::vector<Granted> grants = witnesses_.grants_at(lock, after);
   Half half = of_lock(lock, after);
+  if (half.size() == 1 && moment.steps.front().mark == mark_of_overdue) half[0].label = "overdue";
   if (grants == witnesses_.grants_at(lock, before)) return half;
   // Of several, each has its colour, and no room for a name.
   if (grants.size() == 1) half[0].label = name_in_lane(client_name(record_, grants[0].client));
@@ -253,6 +265,13 @@ const ResourceEvent* Lanes::write_of(const Moment& moment) const {
   return write;
 }
 
+bool Lanes::reads(const Moment& moment) const {
+  return std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
+    const ResourceEvent* event = told_by(step, record_.resource);
+    return event != nullptr && event->access.resource == witnesses_.data() && !event->access.write;
+  });
+}
+
 bool Lanes::does_harm(const ResourceEvent& write) const {
   return updates_lost_by(write) > 0 && gravity_of(violated_by(outcome_)) == Gravity::harm;
 }
@@ -281,16 +300,16 @@ std::string Lanes::arrows(std::size_t index) const {
   if (believes && witnesses_.locks().size() == 1 && is_granted(index))
     html += arrow(locks_from_, client, "");
   const ResourceEvent* write = witnesses_.data().empty() ? nullptr : write_of(moment);
-  if (write == nullptr) return html;
+  if (write == nullptr) return reads(moment) ? html + arrow(data_at_, client, " read") : html;
   const char* kind = write->access.accepted ? "" : " late refused";
   return html + arrow(client, data_at_, does_harm(*write) ? " late harm" : kind);
 }
 
-/// A fault, on the lane of the client that it strikes, else on that of the service. Who sleeps or
-/// is down shows that by itself.
-std::string Lanes::blow(const Moment& moment) const {
+/// A fault, on the lane of the client that it strikes, else on that of the service. Who sleeps
+/// shows that by itself.
+Lanes::Blow Lanes::blow(const Moment& moment) const {
   const FaultSpan* fault = told_by(moment.steps.front(), record_.faults);
-  if (fault == nullptr || fault->targets.empty()) return "";
+  if (fault == nullptr || fault->targets.empty()) return {};
   const std::string& target = fault->targets.front();  // of a cut, who is cut off
   const auto& clients = witnesses_.clients();
   const auto struck = std::ranges::find_if(
@@ -298,12 +317,11 @@ std::string Lanes::blow(const Moment& moment) const {
   const bool of_a_client =
       std::ranges::count(record_.processes, target) > 0 || target == "resource";
   const bool drawn = struck != clients.end();
-  if (drawn ? witnesses_.client_at(*struck, just_after(scene_, moment)).state != ClientState::runs
+  if (drawn ? witnesses_.client_at(*struck, just_after(scene_, moment)).state == ClientState::sleeps
             : of_a_client || witnesses_.locks().empty()) {
-    return "";
+    return {};
   }
-  return fmt::format("<b class=\"value blow\" style=\"grid-column:{}\">{}</b>",
-                     drawn ? lane_of(*struck) : locks_from_, word_of_fault(fault->kind));
+  return {drawn ? lane_of(*struck) : locks_from_, word_of_fault(fault->kind)};
 }
 
 /// What the data holds after the moment.

@@ -29,6 +29,10 @@ class Lanes {
     std::string label{};
   };
   using Half = std::vector<Ribbon>;
+  struct Blow {
+    std::size_t lane = 0;  // 0: none is drawn
+    std::string_view word{};
+  };
 
   std::size_t lane_of(std::int64_t process) const;
   Half of_client(std::int64_t client, Instant when) const;
@@ -39,11 +43,12 @@ class Lanes {
   bool another_begins(std::int64_t client, Instant before, Instant after) const;
   static std::string lane(std::size_t column, const Half& was, const Half& is, const Half& next);
 
-  std::string blow(const Moment& moment) const;
+  Blow blow(const Moment& moment) const;
   std::string arrows(std::size_t index) const;
   bool is_granted(std::size_t index) const;
   std::string value(const Moment& moment, const ResourceEvent* write) const;
   const ResourceEvent* write_of(const Moment& moment) const;
+  bool reads(const Moment& moment) const;
   bool does_harm(const ResourceEvent& write) const;
 
   const Outcome& outcome_;

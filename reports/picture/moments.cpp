@@ -106,12 +106,15 @@ class Director {
     return at_once || goes_on(before, step) || (last.again && !begins_hold(step));
   }
 
-  /// Not who was granted a lock of which it had not heard.
-  bool has_held(std::int64_t client) const {
+  /// The lock with which that step begins a hold. Not who was granted it and had not heard.
+  bool has_held(std::int64_t client, const StoryStep& next) const {
+    const Belief* hold = told_by(next, record_.beliefs);
+    const std::string& lock = hold != nullptr ? hold->lock : told_by(next, record_.service)->lock;
     return std::ranges::any_of(moments_, [&](const Moment& earlier) {
       return earlier.who == client &&
              std::ranges::any_of(earlier.steps, [&](const StoryStep& step) {
-               return told_by(step, record_.beliefs) != nullptr;
+               const Belief* before = told_by(step, record_.beliefs);
+               return before != nullptr && before->lock == lock;
              });
     });
   }
@@ -126,7 +129,7 @@ class Director {
       last.steps.push_back(std::move(step));
       return;
     }
-    const bool again = client >= 0 && begins_hold(step) && has_held(client);
+    const bool again = client >= 0 && begins_hold(step) && has_held(client, step);
     moments_.push_back({.from = at, .to = at, .who = client, .again = again});
     moments_.back().steps.push_back(std::move(step));
   }

@@ -7,6 +7,7 @@
 #include "reports/gravity.hpp"
 #include "reports/picture/lanes.hpp"
 #include "reports/picture/names.hpp"
+#include "reports/picture/remarks.hpp"
 #include "reports/picture/sentence.hpp"
 
 namespace lockstep::reports {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/violation.hpp"
 #include "reports/asked_lease.hpp"
 #include "reports/picture/fault_words.hpp"
 #include "reports/picture/late_release.hpp"
@@ -12,7 +13,6 @@
 #include "reports/picture/money.hpp"
 #include "reports/plain.hpp"
 #include "reports/traced.hpp"
-#include "reports/violation_words.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -79,6 +79,7 @@ class Speaker {
       const std::string name = client_name(record_, record_.history[step.source.index].process);
       if (std::ranges::find(names, name) == names.end()) names.push_back(name);
     }
+    std::ranges::sort(names);
     return fmt::format("{} {} for {}.", listed(names), names.size() == 1 ? "asks" : "ask",
                        called(lock));
   }
@@ -122,7 +123,10 @@ class Speaker {
     std::string text;
     switch (change.change) {
       case GrantChange::expired:
-        text = foreign ? taken_by(change, other) : fmt::format("The {} of {} ends.", lease_, name_);
+        text = foreign
+                   ? taken_by(change, other)
+                   : fmt::format("The {} of {}{} ends.", lease_, name_,
+                                 scene_.witnesses.locks().size() > 1 ? " on " + change.lock : "");
         break;
       case GrantChange::evicted:
         text = fmt::format("{} drops the lock of {}, to make room.", other, name_);
@@ -134,13 +138,14 @@ class Speaker {
         text = fmt::format("{} forgets that {} has the lock{}.", other, name_, who_still_knows());
         break;
       case GrantChange::renewed:
-        text = foreign ? fmt::format("{} changes when the lease of {} ends{}.", other, name_,
+        text = foreign ? fmt::format("{} sets a new end for the lease of {}{}.", other, name_,
                                      with_time_left(change))
                        : fmt::format("{} renews its lease for the last time.", name_);
         return text;
       case GrantChange::released:
       case GrantChange::granted:
-        text = fmt::format("{} releases the lock of {}.", other, name_);
+        text = fmt::format("{} releases {} of {}.", other,
+                           is_semaphore(outcome_.scenario) ? "the permit" : "the lock", name_);
         break;
     }
     const ClientView view = scene_.witnesses.client_at(moment_.who, moment_.to);
@@ -226,12 +231,13 @@ class Speaker {
       return belief.process == end.holder && belief.lock == end.lock && belief.from <= end.at &&
              belief.to > end.at + soon;
     });
-    if (const Op* old = late_release(outcome_, end); old != nullptr && believes) {
+    if (const Op* old = late_release(outcome_, end);
+        old != nullptr && (believes || !releases(granted))) {
       return fmt::format(
           "loses the lock unawares: the unlock of its hold before, sent {} ago, arrives now",
           spoken(end.at - old->time));
     }
-    if (believes) return "ends its own lock by a late command, and does not notice";
+    if (believes) return "drops its own lock at the service, and goes on as if it had it";
     if (record_.history.empty() || releases(granted)) return "gives " + called(end.lock) + " back";
     const std::string command = Traced(outcome_).command_of(end);
     return command.empty() ? "drops its own lock" : "drops its own lock by “" + command + "”";
@@ -257,16 +263,39 @@ class Speaker {
     if (moment_.again) text += " again";
     const bool first = &moment_ == &scene_.moments.front();
     const Duration lease = hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_);
-    if (first && lease > Duration::zero()) text += " for " + spoken(lease);
-    if (hold != nullptr && hold->token != 0) text += fmt::format(" with token {}", hold->token);
+    if (first && lease > Duration::zero()) {
+      text +=
+          lasts_as_asked(lease) ? " for " + spoken(lease) : " (asked for: " + spoken(lease) + ")";
+    }
+    if (hold != nullptr && shows_token(*hold)) text += fmt::format(" with token {}", hold->token);
     does.push_back(std::move(text));
     if (hold != nullptr) return;
     if (last_of(moment_, record_.service, given_back) != nullptr) return;
     if (hears_late_of(*grant)) {
       does.emplace_back("has not heard of it yet");
     } else if (!hears_of(*grant)) {
-      does.emplace_back("does not hear of it");
+      does.emplace_back("does not notice");
     }
+  }
+
+  /// Of the first grant of the picture: it neither outlives its lease nor ends, by itself, long
+  /// before.
+  bool lasts_as_asked(Duration lease) const {
+    return std::ranges::none_of(scene_.moments, [&](const Moment& later) {
+      const StoryStep& step = later.steps.front();
+      const ServiceEvent* end = told_by(step, record_.service);
+      const bool early = &later == &moment_ + 1 && end != nullptr && end->by < 0 &&
+                         end->change == GrantChange::expired && end->at - moment_.from < lease / 2;
+      return early || step.mark == mark_of_overdue;
+    });
+  }
+
+  /// Ten digits, as ZooKeeper's have, are in the way where nothing depends on them.
+  bool shows_token(const Belief& hold) const {
+    constexpr std::uint64_t readable = 1'000'000;
+    return hold.token != 0 &&
+           (hold.token < readable || outcome_.scenario.resource != ResourcePolicy::none ||
+            violation_of(outcome_, "token-order") != nullptr);
   }
 
   /// The last that the service did with that hold's grant before it began; null: nothing.
@@ -318,10 +347,12 @@ class Speaker {
   }
 
   void add_accesses(std::vector<std::string>& does, std::string& after) const {
-    const auto is = [](bool write) {
-      return [write](const ResourceEvent& event) { return event.access.write == write; };
-    };
-    const ResourceEvent* read = last_of(moment_, record_.resource, is(false));
+    const ResourceEvent* write = last_of(
+        moment_, record_.resource, [](const ResourceEvent& event) { return event.access.write; });
+    // What it reads behind its write belongs to its next one.
+    const ResourceEvent* read = last_of(moment_, record_.resource, [&](const ResourceEvent& event) {
+      return !event.access.write && (write == nullptr || &event < write);
+    });
     if (read != nullptr && read->access.accepted) {
       does.push_back(moves_money(outcome_) ? "reads the books"
                                            : fmt::format("reads {}", read->access.value));
@@ -329,12 +360,14 @@ class Speaker {
       does.push_back("tries to read");
       after += refusal(*read);
     }
-    const ResourceEvent* write = last_of(moment_, record_.resource, is(true));
     if (write == nullptr) return;
     const std::uint64_t lost = updates_lost_by(*write);
     const bool old = read == nullptr && (lost > 0 || !write->access.accepted);
     if (moves_money(outcome_)) {
       add_bookings(does);
+    } else if (was_sent_before(*write)) {
+      does.push_back(fmt::format("is heard by the data at last, with its old result, {}",
+                                 write->access.value));
     } else {
       does.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
                          : "writes " + listed(written()));
@@ -344,6 +377,16 @@ class Speaker {
       after += fmt::format(" It never saw the {} in between.",
                            lost == 1 ? "update" : counted(lost, "update"));
     }
+  }
+
+  /// It was long on its way.
+  bool was_sent_before(const ResourceEvent& write) const {
+    const auto sent =
+        std::find_if(record_.history.rbegin(), record_.history.rend(), [&](const Op& op) {
+          return op.process == write.process && op.f == "write" && op.type == OpType::invoke &&
+                 op.time <= write.at;
+        });
+    return sent != record_.history.rend() && write.at - sent->time > 1s;
   }
 
   /// Up to the end of the first transfer of this moment.
@@ -418,13 +461,6 @@ class Speaker {
   std::string_view lease_;  // what its grants live by
 };
 
-std::size_t believers(const Scene& scene, WorldTime at) {
-  const auto& clients = scene.witnesses.clients();
-  return static_cast<std::size_t>(std::ranges::count_if(clients, [&](std::int64_t client) {
-    return !scene.witnesses.client_at(client, at).held.empty();
-  }));
-}
-
 }  // namespace
 
 std::string spoken(Duration length) {
@@ -446,40 +482,6 @@ WorldTime just_after(const Scene& scene, const Moment& moment) {
 
 std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment) {
   return Speaker(outcome, scene, moment).speak();
-}
-
-std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Moment& moment) {
-  const Record& record = outcome.record;
-  std::vector<Remark> list;
-  for (const StoryStep& step : moment.steps) {
-    if (step.mark == mark_of_standstill) list.push_back({Gravity::stuck, "stuck"});
-    const ResourceEvent* access = told_by(step, record.resource);
-    const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
-    if (step.mark == mark_of_harm && lost == 0) {
-      list.push_back({Gravity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
-      continue;
-    }
-    const Belief* hold = told_by(step, record.beliefs);
-    const auto permits =
-        static_cast<std::size_t>(std::max<std::int64_t>(permits_of(outcome.scenario), 1));
-    const bool one_lock = scene.witnesses.locks().size() < 2;
-    if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
-        believers(scene, hold->from) > permits) {
-      const bool one_more = believers(scene, hold->from) == permits + 1;
-      list.push_back({Gravity::doubt, !one_more      ? "too many"
-                                      : permits == 1 ? "two holders"
-                                                     : "one too many"});
-    }
-    if (access == nullptr) continue;
-    if (!access->access.accepted) list.push_back({Gravity::fine, "refused"});
-    if (lost > 0 && gravity_of(violated_by(outcome)) == Gravity::harm) {
-      list.push_back(
-          {Gravity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
-    } else if (access->access.accepted && step.mark.find("stale write") != std::string::npos) {
-      list.push_back({Gravity::doubt, "without the lock"});
-    }
-  }
-  return list;
 }
 
 }  // namespace lockstep::reports

@@ -1,5 +1,5 @@
 #pragma once
-// A moment of a run in one or two plain sentences, and what is wrong with it in two words.
+// A moment of a run in one or two plain sentences.
 
 #include <string>
 #include <vector>
@@ -12,8 +12,6 @@ namespace lockstep::reports {
 /// "client-2 gets the lock and reads 0. client-1 still believes that it has it." Names are as in
 /// the record: escape them for where they go.
 std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment);
-
-std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Moment& moment);
 
 /// "12.4 s", "30 ms": a length as people say it.
 std::string spoken(Duration length);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "core/violation.hpp"
@@ -12,6 +13,7 @@
 #include "reports/picture/quiet.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/picture/takeover.hpp"
+#include "reports/picture/waits.hpp"
 #include "reports/picture/witnesses.hpp"
 #include "reports/plain.hpp"
 #include "reports/timeline_lanes.hpp"
@@ -39,12 +41,15 @@ class Steps {
     const std::string of = story ? outcome_.verdicts[story->verdict].property : std::string();
     is_standstill(of) ? add_lost_update() : add_harm();
     add_unseen_writes();
+    add_other_waits();
+    add_own_losses();
     add_holds();
     add_grants();
     add_what_was_missed();
     drop_old_grants();
     add_takeovers();
     drop_idle_renewals(decisive);
+    if (of == "bounded-wait") add_overtaking(record_, steps_);
     if (story && is_standstill(of)) add_standstill(outcome_.verdicts[story->verdict]);
     drop_what_comes_after();
     std::ranges::stable_sort(steps_, {}, &StoryStep::at);
@@ -217,6 +222,29 @@ class Steps {
     });
   }
 
+  void add_other_waits() {
+    for (const Op* call : waits_at_expiries(record_, steps_)) {
+      tell_once(record_.history, *call, call->time, StepKind::witness);
+    }
+  }
+
+  /// Who releases another's lock has often lost its own just before.
+  void add_own_losses() {
+    const std::vector<StoryStep> told = steps_;
+    for (const StoryStep& step : told) {
+      const ServiceEvent* end = told_by(step, record_.service);
+      if (end == nullptr || end->change != GrantChange::released || end->by == end->holder)
+        continue;
+      const ServiceEvent* own = nullptr;
+      for (const ServiceEvent& event : std::span(record_.service.data(), end)) {
+        if (event.lock == end->lock && event.holder == end->by) own = &event;
+      }
+      if (own != nullptr && own->change == GrantChange::expired) {
+        tell_once(record_.service, *own, own->at, StepKind::grant_end);
+      }
+    }
+  }
+
   void add_takeovers() {
     const std::vector<StoryStep> told = steps_;
     for (const StoryStep& step : told) {
@@ -361,9 +389,9 @@ class Steps {
       if (has_own_words(step) || !is_told(step.source)) steps_.push_back(std::move(step));
     }
     std::string text = capitalised(violation_in_words(verdict.property));
-    if (!record_.beliefs.empty() && record_.ended_at - record_.beliefs.back().from > 10s) {
-      text += ", for " + spoken(record_.ended_at - record_.beliefs.back().from) + " by now";
-    }
+    const auto still =
+        std::chrono::floor<std::chrono::seconds>(stood_still_for(record_) - before_the_end);
+    if (still > 10s) text += ", for " + spoken(still) + " when the run ends";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},

@@ -29,6 +29,13 @@ Witnesses::Witnesses(const Outcome& outcome, std::vector<std::int64_t> clients,
       locks_(std::move(locks)),
       data_(std::move(data)),
       waits_(wait_spans(outcome.record)) {
+  for (WaitSpan& wait : waits_) {  // a crash answers no call, and ends it all the same
+    for (const NodeSpan& span : record_.nodes) {
+      const bool down = span.state != "up" && span.state != "paused" && span.from >= wait.from;
+      if (down && span.node == client_name(record_, wait.process))
+        wait.to = std::min(wait.to, span.from);
+    }
+  }
   if (record_.service.empty()) locks_.clear();
   std::ranges::sort(clients_);
 }
@@ -53,9 +60,11 @@ ClientView Witnesses::client_at(std::int64_t process, Instant when) const {
     if (belief.to <= at && !late) continue;
     if (view.held.empty()) view.since = belief.from;
     view.overslept = view.overslept || late;
-    if (late) continue;
-    view.held.push_back(belief.lock);
-    if (std::ranges::find(locks_, belief.lock) == locks_.end()) continue;
+    if (!late) view.held.push_back(belief.lock);
+    if (std::ranges::find(locks_, belief.lock) == locks_.end()) {
+      view.mistaken = view.mistaken || late;
+      continue;
+    }
     const std::vector<Granted> grants = grants_at(belief.lock, when);
     if (std::ranges::find(grants, process, &Granted::client) == grants.end()) view.mistaken = true;
   }

@@ -45,7 +45,41 @@ TEST_F(Pages, TheCommandByWhichAHolderEndedItsOwnLockIsNamed) {
 }
 
 TEST_F(Pages, TwoLeadersAreCalledTwoLeaders) {
-  EXPECT_THAT(page_of("cleanup-eats-the-quorum"), HasSubstr("two leaders, raft-1 and raft-2"));
+  const std::string page = page_of("cleanup-eats-the-quorum");
+  EXPECT_THAT(page, HasSubstr("both raft-1 and raft-2 led"));
+  EXPECT_THAT(page, HasSubstr("while raft-1 goes on leading"));
+}
+
+TEST_F(Pages, ALeaseThatIsOnlyAskedForIsNotSaidToBeGranted) {
+  const std::string page = page_of("stale-lease-time");
+  EXPECT_THAT(page, HasSubstr("is granted the lock (asked for: 2 s)"));
+  EXPECT_THAT(page, HasSubstr("<span>overdue</span>"));
+}
+
+TEST_F(Pages, AnUpdateThatWasDoomedBeforeAReleaseIsNotBlamedOnIt) {
+  EXPECT_THAT(page_of("somebody-elses-del"), HasSubstr("Both were inside by then"));
+  EXPECT_THAT(page_of("get-then-del"), Not(HasSubstr("Both were inside by then")));
+}
+
+TEST_F(Pages, AReadBehindAWriteIsNotToldBeforeIt) {
+  EXPECT_THAT(page_of("elected-with-a-dead-lease"), Not(HasSubstr("reads 7 and writes 7")));
+}
+
+TEST_F(Pages, EverybodyWhoseCrashTookAPermitIsNamed) {
+  EXPECT_THAT(page_of("semaphore-leak"), HasSubstr("crashed, each with a permit"));
+  EXPECT_THAT(page_of("negative-permits"),
+              HasSubstr("client-2</span> crashed in the middle of asking"));
+}
+
+TEST_F(Pages, WhoOvertakesIsSeenToAskLater) {
+  EXPECT_THAT(page_of("fair-lock-purged-queue"), HasSubstr("client-2</span> asks for it, too"));
+}
+
+TEST_F(Pages, OfTwoClientsWithOneSessionTheOneThatJoinedTheLineHasTheLock) {
+  EXPECT_THAT(page_of("resigned-for-its-successor"),
+              HasSubstr("client-1 released the lock of"));
+  const Ran mended = lockstep_with({"run", "resigned-for-its-successor-fixed"});
+  EXPECT_THAT(mended.out, Not(HasSubstr("FAIL")));
 }
 
 TEST_F(Pages, AFaultOfAServerIsDrawnOnTheLaneOfTheService) {
@@ -120,6 +154,7 @@ TEST_F(Pages, WhoLostOneLockWhileItWaitedForAnotherIsNotSaidToHaveWorked) {
   const Ran ran = lockstep_with({"run", "two-locks-with-leases", "-o", path("out")});
   EXPECT_THAT(ran.out, HasSubstr("was still waiting for lock-"));
   EXPECT_THAT(content(path("out/timeline.html")), HasSubstr(" waited for lock-"));
+  EXPECT_THAT(content(path("out/timeline.html")), HasSubstr("wants lock-1</span>"));
 }
 
 }  // namespace

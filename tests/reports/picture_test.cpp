@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "reports/picture/remarks.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/upshot.hpp"
 #include "tests/reports/story_fixture.hpp"
@@ -179,7 +180,13 @@ TEST(Picture, NobodyGettingOnIsToldInTheEnd) {
     if (stuck) verdict.at = ms(50000);
   }
   EXPECT_THAT(remarks_of(outcome), testing::Contains("stuck: stuck"));
-  EXPECT_THAT(sentences(outcome).back(), "Nobody gets the lock any more, for 40.6 s by now.");
+  EXPECT_THAT(sentences(outcome).back(),
+              "Nobody gets the lock any more, for 35 s when the run ends.");
+}
+
+TEST(Picture, AReadIsADashedArrowFromTheData) {
+  const Outcome outcome = story_outcome();
+  EXPECT_THAT(Picture(outcome).html(), HasSubstr("arrow read left"));
 }
 
 TEST(Picture, AVastNameIsCut) {
@@ -346,7 +353,7 @@ TEST(Picture, LeadersThatAreReplacedTooSoonAreWhyALeaseNeverEnds) {
     outcome.record.leaders.push_back(
         {.server = "etcd-1", .term = 2, .from = ms(at), .to = ms(at + 5000)});
   }
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("10 leaders follow each other, and none stays"));
+  EXPECT_THAT(upshot(outcome).text, HasSubstr("none of 10 leaders in a row stays"));
   outcome.record.leaders.back().from = ms(30000);
   EXPECT_THAT(upshot(outcome).text, Not(HasSubstr("leaders")));
 }
