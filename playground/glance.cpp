@@ -41,7 +41,7 @@ std::optional<WorldTime> horizon_of(const Outcome& whole) {
 }
 
 std::uint64_t most_events_after(const Outcome& whole) {
-  return whole.stats.events + whole.stats.events / 2 + 4 * cheap_events;
+  return std::max(whole.stats.events + whole.stats.events / 2, 3 * cheap_events);
 }
 
 WorldTime moved_along(WorldTime horizon, const Grip& grip, WorldTime end) {

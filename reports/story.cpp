@@ -9,6 +9,7 @@
 #include "reports/asked_lease.hpp"
 #include "reports/incident_facts.hpp"
 #include "reports/plain.hpp"
+#include "reports/story_of_holds.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -97,15 +97,6 @@ std::vector<Advice> advice(const Outcome& outcome, const Incident& incident);
 /// One sentence when the resource refused all that came too late; else empty.
 std::string harm(const Outcome& outcome, const Incident& incident);
 
-/// The steps of two holds that met, in the order of time, and the last instant that they need.
-struct ToldHolds {
-  std::vector<StoryStep> steps;
-  WorldTime to{};
-};
-ToldHolds steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
-                   const Source& decisive);
-StoryStep fault_step(const Record& record, const FaultSpan& fault);
-
 /// "client-1"; "process 7" where the record has no name.
 std::string client_name(const Record& record, std::int64_t process);
 

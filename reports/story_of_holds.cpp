@@ -1,5 +1,5 @@
-// The story of two holds that met: who held, what struck, who led, how the first's grant ended, and
-// which accesses came too late.
+#include "reports/story_of_holds.hpp"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,7 +8,6 @@
 #include "reports/incident_facts.hpp"
 #include "reports/picture/lease_left.hpp"
 #include "reports/plain.hpp"
-#include "reports/story.hpp"
 #include "reports/traced.hpp"
 
 namespace lockstep::reports {

@@ -30,8 +30,8 @@ function makePlayground(simulator) {
     byId("wrong").textContent = answer.wrong ?? "";
     byId("why").textContent = "";
     if (answer.wrong !== undefined) return;
+    if (answer.lead !== told?.lead) byId("lead").innerHTML = answer.lead;
     told = answer;
-    byId("lead").innerHTML = told.lead;
     byId("digest").textContent = told.digest;
     hands.show(told, challenge?.free ?? null);
     if (anew || !byId("praise").hidden) tasks.show(challenge, false);

@@ -66,8 +66,8 @@ function drawPicture(stage, told, rem) {
     words.style.paddingBottom = `${0.5 + wait * rem}rem`;
   });
   bringUpToDate(byId("picture"), picture);
-  const unit = parseFloat(getComputedStyle(document.documentElement).fontSize);
   const above = stage.getBoundingClientRect().top;
+  const unit = parseFloat(getComputedStyle(document.documentElement).fontSize);  // free, once laid out
   const mark = 1.05 * unit;  // where a row has its moment: --mark of the picture
   const tops = rowsOf(byId("picture")).map((row) => row.getBoundingClientRect().top - above + mark);
   const perSecond = rem * unit;
@@ -91,7 +91,7 @@ function drawPicture(stage, told, rem) {
 function laneOf(stage, who) {
   const heads = [...stage.querySelectorAll(".head > div")];
   const head = heads.find((one) => one.querySelector("b")?.textContent === who) ??
-    heads.find((one) => /(knows|belongs to)$/.test(one.textContent ?? "")) ?? heads[0] ?? stage;
+    heads.find((one) => /^lock service|belongs to$/.test(one.textContent ?? "")) ?? heads[0] ?? stage;
   const box = head.getBoundingClientRect();
   return { middle: box.left - stage.getBoundingClientRect().left + Math.min(box.width, 200) / 2, half: Math.min(box.width, 200) / 2 };
 }
@@ -171,8 +171,11 @@ export function makeStage(hand) {
     for (const name of element.getAttributeNames()) {
       if (!(name in told) && name !== "class" && name !== "style") element.removeAttribute(name);
     }
-    for (const [name, value] of Object.entries(told)) element.setAttribute(name, value);
-    element.textContent = fixed ? `${grip.name}: ${grip.text}` : grip.text;
+    for (const [name, value] of Object.entries(told)) {
+      if (element.getAttribute(name) !== value) element.setAttribute(name, value);
+    }
+    const text = fixed ? `${grip.name}: ${grip.text}` : grip.text;
+    if (element.textContent !== text) element.textContent = text;
     element.classList.toggle("fixed", fixed);
   };
 
