@@ -11,6 +11,7 @@
 #include "reports/picture/late_release.hpp"
 #include "reports/picture/lease_left.hpp"
 #include "reports/picture/sentence.hpp"
+#include "reports/picture/steps.hpp"
 #include "reports/plain.hpp"
 #include "reports/reason_news.hpp"
 #include "reports/servers.hpp"
@@ -220,6 +221,10 @@ class Explainer {
 
   std::string heard_too_late() const {
     const Belief& hold = mistaken_hold();
+    if (is_renewed(record_, hold)) {
+      return fmt::format("{} heard that its {} is renewed only when that was over",
+                         client_name(record_, hold.process), its_lease());
+    }
     const ServiceEvent* grant = facts_.grant_of(hold);
     if (grant == nullptr || hold.from - grant->at < at_once) return "";
     return fmt::format("{} heard of its lock only after {}, when its {} was over",
@@ -272,6 +277,12 @@ class Explainer {
     if (proposal && leader != nullptr && proposal->server != traced.name_of(*leader)) {
       return fmt::format("{} ended the lease of {}, though it was not the leader any more",
                          proposal->server, first_);
+    }
+    const auto promise = traced.last_promise(first_, incident_.first->from, end->at);
+    if (promise && end->at - promise->at < promise->lasts / 2) {
+      return fmt::format("{} told {} that its lease lasts another {}, and ended it {} later",
+                         promise->server, first_, spoken(promise->lasts),
+                         spoken(end->at - promise->at));
     }
     const auto left = left_of_lease(outcome_, *end);
     if (!left) return "";

@@ -107,7 +107,7 @@ class Investigation {
     std::string text = fmt::format("does not get it, though it is free there: “{}”", first->error);
     if (asks_nobody(*first)) {
       found_.cause = fmt::format(
-          "{} not even ask for the lock, which is free at the service: {} own process keeps {} out "
+          "{} not even ask the service, where the lock is free: {} own process keeps {} out "
           "(“{}”)",
           others, one ? "its" : "their", one ? "it" : "them", first->error);
       text = fmt::format(
@@ -188,7 +188,11 @@ class Investigation {
           holder_, why);
     }
     if (record_.quorum > 1 && record_.faults.empty()) {
-      return "no attempt wins a majority of the servers, for the keys of failed ones stay there";
+      found_.steps.push_back(in_words(grant_->at + 1ns, holder_,
+                                      "has that majority only with the keys of its failed "
+                                      "attempts, and counts those against itself"));
+      return "failed attempts leave their keys behind, and no new one wins a majority of the "
+             "servers";
     }
     return fmt::format("the turn of {} came{}, and it goes on waiting", holder_, why);
   }

@@ -64,7 +64,7 @@ std::string in_plain_words(const Outcome& outcome, const FaultSpan& fault) {
 std::string begun(std::string clause) {
   for (const std::string_view word :
        {"the ", "nothing ", "all ", "what ", "every ", "a write of ", "a read of ", "an old ",
-        "by the ", "two clocks ", "another ", "between ", "messages ", "no ", "none "}) {
+        "by the ", "two clocks ", "another ", "between ", "messages ", "failed ", "none "}) {
     if (clause.starts_with(word)) clause[0] = static_cast<char>(clause[0] - 'a' + 'A');
   }
   return clause;

@@ -119,6 +119,11 @@ class Director {
     });
   }
 
+  bool is_by_a_renewal(const StoryStep& step) const {
+    const Belief* hold = told_by(step, record_.beliefs);
+    return hold != nullptr && is_renewed(record_, *hold);
+  }
+
   void add(StoryStep step) {
     const std::int64_t client = who(step);
     const WorldTime at = step.at;
@@ -129,7 +134,8 @@ class Director {
       last.steps.push_back(std::move(step));
       return;
     }
-    const bool again = client >= 0 && begins_hold(step) && has_held(client, step);
+    const bool again =
+        client >= 0 && begins_hold(step) && has_held(client, step) && !is_by_a_renewal(step);
     moments_.push_back({.from = at, .to = at, .who = client, .again = again});
     moments_.back().steps.push_back(std::move(step));
   }

@@ -27,7 +27,7 @@ std::string Picture::say(std::size_t index) const {
   const std::vector<Moment>& moments = scene_.moments;
   const Moment& moment = moments[index];
   const bool close = moments.back().to - moments.front().from < 2s;
-  std::string at = to_text(moment.from);  // with three decimals
+  std::string at = to_text(moment.from + (close ? 0ms : 50ms));  // with three decimals
   if (!close) at.resize(at.size() - 2);
   std::string html = fmt::format("<p><time>{} s</time> <b class=\"number\">{}</b> {}", at,
                                  index + 1, named(sentence(outcome_, scene_, moment)));

@@ -324,7 +324,11 @@ class Speaker {
   std::string why_mistaken(const Belief& hold) const {
     const ServiceEvent* last = last_change(hold);
     if (last == nullptr) return " The service has not granted it.";
-    if (!lives(*last)) return " Its grant is over already.";
+    if (!lives(*last)) {
+      return is_renewed(record_, hold)
+                 ? " Its renewal is answered only now, and its grant is over already."
+                 : " Its grant is over already.";
+    }
     return fmt::format(" The service has granted it to {}.", client_name(record_, last->holder));
   }
 

@@ -10,6 +10,7 @@
 #include "core/violation.hpp"
 #include "reports/gravity.hpp"
 #include "reports/picture/blockade.hpp"
+#include "reports/picture/late_release.hpp"
 #include "reports/picture/quiet.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/picture/takeover.hpp"
@@ -46,7 +47,9 @@ class Steps {
     add_holds();
     add_grants();
     add_what_was_missed();
+    add_holds();  // of the grants that were missed
     drop_old_grants();
+    drop_timely_releases();
     add_takeovers();
     drop_idle_renewals(decisive);
     if (of == "bounded-wait") add_overtaking(record_, steps_);
@@ -223,8 +226,15 @@ class Steps {
   }
 
   void add_other_waits() {
-    for (const Op* call : waits_at_expiries(record_, steps_)) {
+    const std::vector<const Op*> calls = waits_at_expiries(record_, steps_);
+    for (const Op* call : calls) {
       tell_once(record_.history, *call, call->time, StepKind::witness);
+      const auto end = std::ranges::find_if(record_.service, [&](const ServiceEvent& event) {
+        return event.holder == call->process && event.at > call->time && ends(event);
+      });
+      if (end != record_.service.end() && end->change == GrantChange::expired) {
+        tell_once(record_.service, *end, end->at, StepKind::grant_end);
+      }
     }
   }
 
@@ -243,6 +253,20 @@ class Steps {
         tell_once(record_.service, *own, own->at, StepKind::grant_end);
       }
     }
+  }
+
+  /// Where it is known which release came late, the others of its sender say nothing.
+  void drop_timely_releases() {
+    const Op* late = nullptr;
+    for (const StoryStep& step : steps_) {
+      const ServiceEvent* end = told_by(step, record_.service);
+      if (late == nullptr && end != nullptr) late = late_release(outcome_, *end);
+    }
+    std::erase_if(steps_, [&](const StoryStep& step) {
+      const Op* op = told_by(step, record_.history);
+      return late != nullptr && op != nullptr && op != late && op->f == "release" &&
+             op->process == late->process;
+    });
   }
 
   void add_takeovers() {
@@ -391,7 +415,7 @@ class Steps {
     std::string text = capitalised(violation_in_words(verdict.property));
     const auto still =
         std::chrono::floor<std::chrono::seconds>(stood_still_for(record_) - before_the_end);
-    if (still > 10s) text += ", for " + spoken(still) + " when the run ends";
+    if (still > 10s) text += ": the run ends after " + spoken(still) + " of that";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},
@@ -418,6 +442,14 @@ bool makes_anew(const Record& record, const ServiceEvent& grant) {
            return belief.process == grant.holder && belief.owner == grant.owner &&
                   belief.lock == grant.lock && belief.from < grant.at && belief.to > grant.at;
          });
+}
+
+bool is_renewed(const Record& record, const Belief& hold) {
+  return std::ranges::any_of(record.beliefs, [&](const Belief& before) {
+    return before.process == hold.process && before.owner == hold.owner &&
+           before.lock == hold.lock && before.end == BeliefEnd::deadline &&
+           before.to <= hold.from && before.op == hold.op;
+  });
 }
 
 ToldSteps told_steps(const Outcome& outcome) {

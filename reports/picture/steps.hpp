@@ -32,6 +32,9 @@ bool has_own_words(const StoryStep& step);
 /// A renewal granted a lock that was gone, to a holder that has believed in it all the time.
 bool makes_anew(const Record& record, const ServiceEvent& grant);
 
+/// It goes on with the grant of an earlier hold, whose own time was up when a renewal was answered.
+bool is_renewed(const Record& record, const Belief& hold);
+
 /// What one client does within this time is one moment.
 constexpr Duration blink = 20ms;
 

@@ -2,11 +2,24 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "reports/story.hpp"
 
 namespace lockstep::reports {
+namespace {
+
+/// A server that is down knows nothing, but finds that grant on its disk when it starts again.
+bool comes_back(const Record& record, const ServiceEvent& forgotten) {
+  const auto later = std::span(record.service)
+                         .subspan(static_cast<std::size_t>(&forgotten - record.service.data()) + 1);
+  const auto next = std::ranges::find(later, forgotten.lock, &ServiceEvent::lock);
+  return next != later.end() && next->change == GrantChange::granted && next->by < 0 &&
+         next->owner == forgotten.owner && next->server == forgotten.server;
+}
+
+}  // namespace
 
 FirstProcess::FirstProcess(const Record& record) {
   std::map<std::string_view, std::int64_t> by_name;
@@ -87,6 +100,7 @@ std::vector<Granted> Witnesses::grants_at(const std::string& lock, Instant when)
       continue;
     }
     if (event.lock != lock || event.change == GrantChange::renewed) continue;
+    if (event.change == GrantChange::forgotten && comes_back(record_, event)) continue;
     std::erase_if(alive, [&](const ServiceEvent* grant) {
       return grant->owner == event.owner && grant->holder == event.holder;
     });

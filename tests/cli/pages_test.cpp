@@ -71,13 +71,24 @@ TEST_F(Pages, EverybodyWhoseCrashTookAPermitIsNamed) {
               HasSubstr("client-2</span> crashed in the middle of asking"));
 }
 
+TEST_F(Pages, ALateAnswerToARenewalIsNotTakenForOneToTheAcquire) {
+  EXPECT_THAT(page_of("extend-never-checked-time"),
+              HasSubstr("is renewed only when that was over"));
+  EXPECT_THAT(page_of("redlock-returns-an-expired-lock"),
+              HasSubstr("heard of its lock only after"));
+}
+
+TEST_F(Pages, AGrantThatOutlivesARestartIsNotDrawnAsLost) {
+  const std::string page = page_of("failed-release");
+  EXPECT_THAT(page.substr(page.find("</style>")), Not(HasSubstr(" mistaken")));
+}
+
 TEST_F(Pages, WhoOvertakesIsSeenToAskLater) {
   EXPECT_THAT(page_of("fair-lock-purged-queue"), HasSubstr("client-2</span> asks for it, too"));
 }
 
 TEST_F(Pages, OfTwoClientsWithOneSessionTheOneThatJoinedTheLineHasTheLock) {
-  EXPECT_THAT(page_of("resigned-for-its-successor"),
-              HasSubstr("client-1 released the lock of"));
+  EXPECT_THAT(page_of("resigned-for-its-successor"), HasSubstr("client-1 released the lock of"));
   const Ran mended = lockstep_with({"run", "resigned-for-its-successor-fixed"});
   EXPECT_THAT(mended.out, Not(HasSubstr("FAIL")));
 }

@@ -181,7 +181,7 @@ TEST(Picture, NobodyGettingOnIsToldInTheEnd) {
   }
   EXPECT_THAT(remarks_of(outcome), testing::Contains("stuck: stuck"));
   EXPECT_THAT(sentences(outcome).back(),
-              "Nobody gets the lock any more, for 35 s when the run ends.");
+              "Nobody gets the lock any more: the run ends after 35 s of that.");
 }
 
 TEST(Picture, AReadIsADashedArrowFromTheData) {
