@@ -266,11 +266,18 @@ class Reasoner {
                           traced_.doer(*ended_), holder_, to_text(ended_->at), holder_)};
     }
     const std::string awaited = awaited_at_the_end(record_, incident_);
-    return {Assumption::work_fits_the_lease, source(*ended_),
-            fmt::format("{} was still {} when its lease ran out at {} s. Nothing stops a "
-                        "client when its lease ends.",
-                        holder_, awaited.empty() ? "at work" : "waiting for " + awaited,
-                        to_text(ended_->at))};
+    // Of a row or a record nobody notices that its time is over before the next one asks.
+    const bool noticed_late =
+        ended_->by >= 0 && lease > Duration::zero() && kept > lease + lease / 20;
+    const std::string end = noticed_late
+                                ? fmt::format("{} found its lease of {} over",
+                                              client_name(record_, ended_->by), brief(lease))
+                                : "its lease ran out";
+    return {
+        Assumption::work_fits_the_lease, source(*ended_),
+        fmt::format("{} was still {} when {} at {} s. Nothing stops a client when its lease ends.",
+                    holder_, awaited.empty() ? "at work" : "waiting for " + awaited, end,
+                    to_text(ended_->at))};
   }
 
   Reason changed_by_another(const ServiceEvent& since) const {

@@ -1,8 +1,12 @@
 // Which assumption broke where no two holds met: in the words of the verdict alone.
+#include <fmt/core.h>
+
 #include <algorithm>
 
+#include "reports/plain.hpp"
 #include "reports/reason_copy.hpp"
 #include "reports/story.hpp"
+#include "reports/traced.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -157,11 +161,37 @@ std::optional<Reason> kept_for_a_dead_thread(const Record& record) {
   return std::nullopt;
 }
 
+/// That its holder does not know of a grant would not matter if its lease ended it.
+std::optional<Reason> never_expired(const Outcome& outcome, const Verdict& verdict) {
+  const Record& record = outcome.record;
+  const Duration lease = lease_of(outcome);
+  const auto told = std::ranges::find(verdict.witness, Source::Of::service,
+                                      [](const Evidence& one) { return one.source.of; });
+  if (told == verdict.witness.end() || lease == Duration::zero()) return std::nullopt;
+  const ServiceEvent& grant = record.service[told->source.index];
+  const ServiceEvent* last = &grant;
+  for (const ServiceEvent& event : record.service) {
+    if (event.lock == grant.lock && event.owner == grant.owner && event.at > last->at)
+      last = &event;
+  }
+  if (record.ended_at - last->at < 2 * lease) return std::nullopt;
+  const std::string command = Traced(outcome).command_of(grant);
+  return Reason{
+      Assumption::left_behind_ends, source_of(verdict, *told),
+      fmt::format("{} does not know of its grant{}, which nobody renews, and which has not ended "
+                  "after its lease of {}: it has no expiry, or one that is far too late.",
+                  client_name(record, grant.holder),
+                  command.empty() ? "" : " by \"" + command + "\"", brief(lease))};
+}
+
 }  // namespace
 
 Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
   if (verdict.property == "no-lost-update") {
     if (const auto copied = let_in_again(outcome)) return *copied;
+  }
+  if (verdict.breach.kind == BreachKind::self_wait) {
+    if (const auto kept = never_expired(outcome, verdict)) return *kept;
   }
   Reason reason = without_event(verdict);
   if (reason.assumption == Assumption::left_behind_ends) {

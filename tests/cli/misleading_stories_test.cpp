@@ -46,6 +46,18 @@ class MisleadingRun : public ScratchFolder {
   reports::Story story;
 };
 
+TEST_F(MisleadingRun, AGrantWithoutAnExpiryIsNotBlamedOnItsHoldersIgnorance) {
+  run_as({"redis-setnx-expire", "--faults", "usual", "--swarm", "--seed", "16"});
+  EXPECT_EQ(story.assumption, reports::Assumption::left_behind_ends);
+  EXPECT_THAT(story.why, HasSubstr("it has no expiry"));
+}
+
+TEST_F(MisleadingRun, ALeaseIsNotSaidToRunOutWhenSomebodyFindsItOverMuchLater) {
+  run_as({"row-ttl-txntime", "--faults", "usual", "--swarm", "--seed", "1"});
+  EXPECT_THAT(story.why, HasSubstr("client-3 found its lease of 16.813 s over at " +
+                                   at(first(GrantChange::expired).at)));
+}
+
 TEST_F(MisleadingRun, WithoutAQuorumNobodyWaitsForItself) {
   run_file("no-quorum-etcd");
   const std::vector<reports::LeadSpan> leaders = reports::lead_spans(outcome.trace);
