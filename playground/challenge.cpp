@@ -210,8 +210,9 @@ Judgement judge(const Challenge& challenge, const Scenario& answer) {
       const Verdict* verdict = verdict_on(outcome, property);
       if (verdict != nullptr && verdict->status == Status::holds) continue;
       if (i == 0) return {.solved = false};
-      return {false, fmt::format("This run ends well. With other luck it does not: run {} of {}.",
-                                 i + 1, challenge.seeds)};
+      return {false, fmt::format(
+                         "This run ends well. With other luck it does not: in try number {} of {}.",
+                         i + 1, challenge.seeds)};
     }
   }
   return {.solved = true};

@@ -184,6 +184,13 @@ std::optional<Reason> never_expired(const Outcome& outcome, const Verdict& verdi
                   command.empty() ? "" : " by \"" + command + "\"", brief(lease))};
 }
 
+/// No order explains that a release succeeded.
+bool is_of_a_release(const Record& record, const Verdict& verdict) {
+  if (verdict.property != "linearizable" || verdict.witness.empty()) return false;
+  const Source& last = verdict.witness.back().source;
+  return last.of == Source::Of::op && record.history[last.index].f == "release";
+}
+
 }  // namespace
 
 Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
@@ -194,6 +201,12 @@ Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
     if (const auto kept = never_expired(outcome, verdict)) return *kept;
   }
   Reason reason = without_event(verdict);
+  if (is_of_a_release(outcome.record, verdict)) {
+    reason = {Assumption::holder_learns_in_time,
+              {},
+              "A release was reported as done when its lock was gone already. So its caller never "
+              "learns that it has worked without the lock."};
+  }
   if (reason.assumption == Assumption::left_behind_ends) {
     if (const auto kept = kept_for_a_dead_thread(outcome.record)) return *kept;
   }

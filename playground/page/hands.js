@@ -6,7 +6,7 @@ import { byId } from "./simulator.js";
  * One thing to change. `value` is as the simulator has it, and lengths are milliseconds.
  * @typedef {{ place: string, label: string, kind: "choice" | "range" | "length" | "number" | "text" | "flag",
  *             value: Value, options?: [string, string][], least?: number, most?: number, step?: number,
-             group?: string, unit?: "ms" | "%", times?: number }} Field
+             group?: string, unit?: "ms" | "%", times?: number, positive?: boolean }} Field
  */
 
 /**
@@ -47,7 +47,8 @@ function fieldsOfFaults(scenario, nodes) {
     const group = `${fault.kind} ${index + 1}`;
     const place = `faults[${index}].`;
     /** @type {Field[]} */
-    const fields = [{ place: `${place}lasts`, label: "It lasts", kind: "length", value: fault.lasts, group }];
+    const fields = [{ place: `${place}lasts`, label: "It lasts", kind: "length", value: fault.lasts, group,
+                      positive: fault.lasts > 0 }];  // 0 is no short fault, but one to the end
     if (fault.targets.length === 1) {
       const who = fault.step ? ["self", ...nodes] : nodes;
       fields.push({ place: `${place}targets`, label: "It strikes", kind: "choice", value: fault.targets[0], group,
@@ -85,7 +86,7 @@ function fieldsOf(choices, told) {
     { place: "tokens", label: "The data refuses old tokens", kind: "flag", value: scenario.resource === "RP2" }];
   if (typeof scenario.lock_settings[lock.lease] === "number") {
     fields.push({ place: `lock_settings.${lock.lease}`, label: `The ${lock.lease}`, kind: "length",
-                  value: scenario.lock_settings[lock.lease] });
+                  value: scenario.lock_settings[lock.lease], positive: true });
   }
   const others = choices.workloads.filter((one) => lock.readers || !one.readers);
   fields.push(
@@ -117,9 +118,9 @@ function elementOf(field, number) {
     input.type = slides ? "range" : field.kind === "flag" ? "checkbox" : field.kind;
     if (slides) {
       const most = field.most ?? Math.max(30000, 2 * Number(field.value));
-      input.min = String(field.least ?? (field.kind === "range" ? 1 : 0));
       input.max = String(most);
       input.step = String(field.step ?? (field.kind === "range" ? 1 : most > 30000 ? 1000 : 100));
+      input.min = String(field.least ?? (field.positive ? input.step : field.kind === "range" ? 1 : 0));
       const output = document.createElement("output");
       output.htmlFor.add(id);
       label.append(output);

@@ -335,8 +335,9 @@ class Investigation {
       brief = brief && std::min(span.to, record_.ended_at) - span.from < lasts;
     }
     if (leaders > 1 && brief) {
-      return fmt::format("none of {} leaders in a row stays for long enough to end its lease",
-                         leaders);
+      return fmt::format(
+          "none of the service's {} leaders in a row stays for long enough to end its lease",
+          leaders);
     }
     for (const FaultSpan& fault : record_.faults) {
       const bool clock =

@@ -36,7 +36,7 @@ std::string Picture::say(std::size_t index) const {
   }
   html += "</p>";
   if (index + 1 == moments.size()) return html;
-  const Duration wait = moments[index + 1].from - moment.from;
+  const Duration wait = moments[index + 1].from - moment.to;
   return wait < 1s ? html : html + "<p class=\"pass\">" + spoken(wait) + " pass</p>";
 }
 

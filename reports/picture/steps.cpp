@@ -415,7 +415,7 @@ class Steps {
     std::string text = capitalised(violation_in_words(verdict.property));
     const auto still =
         std::chrono::floor<std::chrono::seconds>(stood_still_for(record_) - before_the_end);
-    if (still > 10s) text += ": the run ends after " + spoken(still) + " of that";
+    if (still > 10s) text += ". It has been so for " + spoken(still) + " when the run ends";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},

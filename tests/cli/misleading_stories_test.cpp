@@ -58,6 +58,11 @@ TEST_F(MisleadingRun, ALeaseIsNotSaidToRunOutWhenSomebodyFindsItOverMuchLater) {
                                    at(first(GrantChange::expired).at)));
 }
 
+TEST_F(MisleadingRun, AReleaseThatSucceedsForALockThatIsGoneIsCalledSo) {
+  run_as({"somebody-elses-del", "--clients", "1"});
+  EXPECT_THAT(story.why, HasSubstr("reported as done when its lock was gone already"));
+}
+
 TEST_F(MisleadingRun, WithoutAQuorumNobodyWaitsForItself) {
   run_file("no-quorum-etcd");
   const std::vector<reports::LeadSpan> leaders = reports::lead_spans(outcome.trace);

@@ -181,7 +181,7 @@ TEST(Picture, NobodyGettingOnIsToldInTheEnd) {
   }
   EXPECT_THAT(remarks_of(outcome), testing::Contains("stuck: stuck"));
   EXPECT_THAT(sentences(outcome).back(),
-              "Nobody gets the lock any more: the run ends after 35 s of that.");
+              "Nobody gets the lock any more. It has been so for 35 s when the run ends.");
 }
 
 TEST(Picture, AReadIsADashedArrowFromTheData) {
@@ -353,7 +353,7 @@ TEST(Picture, LeadersThatAreReplacedTooSoonAreWhyALeaseNeverEnds) {
     outcome.record.leaders.push_back(
         {.server = "etcd-1", .term = 2, .from = ms(at), .to = ms(at + 5000)});
   }
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("none of 10 leaders in a row stays"));
+  EXPECT_THAT(upshot(outcome).text, HasSubstr("none of the service's 10 leaders in a row stays"));
   outcome.record.leaders.back().from = ms(30000);
   EXPECT_THAT(upshot(outcome).text, Not(HasSubstr("leaders")));
 }
