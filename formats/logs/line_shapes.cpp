@@ -17,8 +17,11 @@ bool is_digit(char c) {
 std::optional<LineShapes::Told> LineShapes::recall(const PlacedText& line) {
   if (line.text.size() > longest_line) return std::nullopt;
   mask_.resize(line.text.size());
-  for (std::size_t i = 0; i < line.text.size(); ++i) {
-    mask_[i] = is_digit(line.text[i]) ? '0' : line.text[i];
+  const std::string_view text = line.text;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool alone = text[i] <= '1' && is_digit(text[i]) && (i == 0 || !is_digit(text[i - 1])) &&
+                       (i + 1 == text.size() || !is_digit(text[i + 1]));
+    mask_[i] = is_digit(text[i]) && !alone ? '9' : text[i];
   }
   const auto known = shapes_.find(mask_);
   if (known == shapes_.end()) return std::nullopt;

@@ -53,7 +53,8 @@ class LineShapes {
   static std::optional<Shape> shape_of(std::string_view line, const LockEvent& event);
 
   std::unordered_map<std::string, Shape> shapes_;
-  std::string mask_;  // the line with 0 for every digit
+  std::string
+      mask_;  // the line with 9 for every digit, but for a lone 0 or 1: that may be no or yes
 };
 
 }  // namespace lockstep

@@ -42,6 +42,7 @@ class LogReader {
       : patterns_(patterns), words_(words), fields_(fields) {}
 
   void line(const PlacedText& line) {
+    if (columns_ != nullptr) return row(line);
     if (line.text.size() > longest_line) return;
     if (line.text.starts_with("    ") && add_field(line.text)) return;
     may_go_on_ = false;
@@ -114,6 +115,9 @@ class LogReader {
   /// From here on lines tell nothing but that somebody was still there.
   void listen_for(LastLines& last) { last_ = &last; }
 
+  /// From here on lines are rows of this table.
+  void read_rows_of(const ExportColumns& columns) { columns_ = &columns; }
+
   /// Events go there, and not into the log.
   void leave_to(RegularHolds& holds) { holds_ = &holds; }
   /// False where it could not take one.
@@ -122,6 +126,27 @@ class LogReader {
  private:
   static std::optional<int> east_of(const LogRecord& record) {
     return record.time ? record.time->east : std::nullopt;
+  }
+
+  /// One whose cells go on in the next line needs the table as a whole.
+  void row(const PlacedText& line) {
+    if (line.at.byte <= columns_->header().byte) return;
+    if (last_ == nullptr) {
+      if (std::optional<LineShapes::Told> told = shapes_.recall(line)) {
+        if (told->event) add(std::move(*told->event), told->east, line.text);
+        return;
+      }
+    }
+    TableRows rows(line.text, columns_->separator());
+    const FileResult<std::span<const Cell>> cells = rows.next();
+    left_ = left_ && cells.has_value();
+    if (!cells || cells->empty()) return;
+    LogRecord record = read_message(std::move(columns_->read(*cells).record()));
+    record.at = line.at;
+    if (last_ != nullptr || !record.more_keys.empty()) return hear(record, {});
+    const std::optional<LockEvent> event = lock_event_in(record);
+    if (event) add(*event, east_of(record), record.text);
+    shapes_.learn(line, event);
   }
 
   /// Of a message that stands below the line with its time and its logger.
@@ -201,6 +226,7 @@ class LogReader {
   const OwnWords& words_;
   std::span<const OwnField> fields_;
   LineShapes shapes_;
+  const ExportColumns* columns_ = nullptr;
   std::string head_;  // of the last line that began an entry
   LockLog log_;
   LastLines* last_ = nullptr;
@@ -248,12 +274,12 @@ void read_all(std::string_view text, bool by_patterns, LogReader& reader) {
   while (const std::optional<PlacedText> line = lines.next()) reader.line(*line);
 }
 
-/// Is this an application's log, in lines of plain text?
+/// Is this an application's log, in lines of plain text or rows of a table?
 bool begins_as_long_log(std::string_view text) {
   const FileResult<HistoryFormat> format = detect_history(text);
   const bool history = format && begins_with_operation(*format, text);
   return !history && !readable_text(text) && begins_in_lines(text) &&
-         log_kind_of(text) == nullptr && !is_json_document(text) && !ExportColumns::of(text);
+         log_kind_of(text) == nullptr && !is_json_document(text);
 }
 
 /// Gives the lines of a file to a reader, from `at` on. False where the reader has enough, or where
@@ -332,6 +358,8 @@ std::optional<LongLog> read_long_log(const std::filesystem::path& path, std::uin
   LogReader reader({}, words);
   RegularHolds holds;
   reader.leave_to(holds);
+  const std::optional<ExportColumns> columns = ExportColumns::of(beginning);
+  if (columns) reader.read_rows_of(*columns);
   if (!read_lines(path, {1, 1, 0}, reader)) return std::nullopt;
   LongLog read{std::move(reader.log())};
   LockLog& log = read.log;

@@ -31,12 +31,12 @@ bool split_answer(std::string_view word, bool ends, std::vector<LogToken>& token
   const std::size_t sign = word.find_first_of("=:");
   if (sign == std::string_view::npos || sign == 0) return false;
   const std::string_view answer = word.substr(sign + 1);
-  const bool yes = answer == "true" || answer == "True" || answer == "yes";
-  if (!yes && answer != "false" && answer != "False" && answer != "no") return false;
+  const std::optional<bool> yes = yes_or_no(answer);
+  if (!yes) return false;
   const std::optional<LockWord> part = lock_word(word.substr(0, sign));
   if (!part || *part < LockWord::takes || *part > LockWord::leaving) return false;
-  tokens.push_back({word.substr(0, sign), *part, yes && ends});
-  if (!yes) tokens.push_back({answer, LockWord::fails, ends});
+  tokens.push_back({word.substr(0, sign), *part, *yes && ends});
+  if (!*yes) tokens.push_back({answer, LockWord::fails, ends});
   return true;
 }
 
@@ -143,6 +143,12 @@ std::vector<LogToken> tokens_of(std::string_view text) {
     }
   }
   return tokens;
+}
+
+std::optional<bool> yes_or_no(std::string_view word) {
+  if (is_one_of(word, {"true", "True", "TRUE", "t", "yes", "Yes", "YES", "1"})) return true;
+  if (is_one_of(word, {"false", "False", "FALSE", "f", "no", "No", "NO", "0"})) return false;
+  return std::nullopt;
 }
 
 bool any(std::span<const LogToken> tokens, LockWord part) {

@@ -2,6 +2,7 @@
 // The words of a log's message, each with its part of speech.
 
 #include <initializer_list>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,9 @@ struct LogToken {
 
 /// They point into the text. A long message is read as far as it may tell of a lock.
 std::vector<LogToken> tokens_of(std::string_view text);
+
+/// Of "true", "False", "yes", "0", PostgreSQL's "t" and so on; nothing where it is no such answer.
+std::optional<bool> yes_or_no(std::string_view word);
 
 bool any(std::span<const LogToken> tokens, LockWord part);
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);

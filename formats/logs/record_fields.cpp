@@ -225,10 +225,13 @@ bool names_message_elsewhere(std::string_view name) {
   return !plain.empty() && messages_elsewhere.find(" " + plain + " ") != std::string_view::npos;
 }
 
+/// A result of 0 is a refusal of SETNX, and a success of most other things.
 bool denies_success(std::string_view name, std::string_view value) {
-  return is_one_of(value, {"false", "False", "FALSE", "no"}) &&
-         is_one_of(plain_word(name), {"success", "succeeded", "successful", "ok", "result",
-                                      "locked", "acquired", "obtained", "granted"});
+  if (yes_or_no(value) != false) return false;
+  const std::string word = plain_word(name);
+  return (word == "result" && value != "0") ||
+         is_one_of(word, {"success", "succeeded", "successful", "ok", "locked", "acquired",
+                          "obtained", "granted"});
 }
 
 void RecordFields::take_tags(std::string_view tags) {
@@ -271,7 +274,7 @@ void RecordFields::take(std::string_view name, std::string_view value) {
       return;
     }
     if (field->name == "acquired") {  // "lock attempt" says less
-      record_.text.insert(0, value == "true" ? "acquired ; " : "not acquired ; ");
+      record_.text.insert(0, yes_or_no(value) == true ? "acquired ; " : "not acquired ; ");
       return;
     }
     if (field->name == "status" && is_level(name, value)) return;

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/random.hpp"
+#include "formats/logs/lock_log.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
@@ -26,6 +27,41 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
   bool lock_is_free(std::size_t lock) const {
     return std::none_of(clients_.begin(), clients_.end(),
                         [&](const Client& one) { return one.has && one.lock == lock; });
+  }
+
+  /// `line` takes the time, the number of a client, and its words.
+  std::string logged(std::string text, std::string_view line) {
+    const std::uint64_t often = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
+    const bool says_releasing = GetParam() % 2 == 0;
+    const auto put = [&](std::size_t client, const std::string& words) {
+      now_ += static_cast<std::int64_t>(random_.below(4));
+      const std::string time = fmt::format("2026-12-04 10:{:02}:{:02}.{:03}", now_ / 60'000 % 60,
+                                           now_ / 1000 % 60, now_ % 1000);
+      text += fmt::format(fmt::runtime(line), time, client, words);
+    };
+    while (text.size() < long_enough) {
+      const std::size_t number = random_.below(clients_.size());
+      Client& client = clients_[number];
+      const std::string lock = fmt::format("lock-{}", client.lock);
+      if (rarely(20)) put(number, "goes on with its work");
+      if (client.has) {
+        client.has = false;
+        if (rarely(often)) continue;  // it never says so
+        if (says_releasing) put(number, "releasing lock " + lock);
+        put(number, "released lock " + lock);
+      } else if (client.asked) {
+        const bool granted = lock_is_free(client.lock) || rarely(often);
+        if (!granted && !rarely(10)) continue;
+        put(number, (granted ? "acquired lock " : "failed to acquire lock ") + lock);
+        client.has = granted;
+        client.asked = false;
+      } else {
+        client.lock = random_.below(3);
+        put(number, fmt::format("waiting for lock lock-{}", client.lock));
+        client.asked = true;
+      }
+    }
+    return text;
   }
 
   void expect_the_same(const std::string& path) {
@@ -73,37 +109,21 @@ TEST_P(CheckLong, AHistoryIsToldAsItWouldBeAsAWhole) {
 }
 
 TEST_P(CheckLong, ALogIsToldAsItWouldBeAsAWhole) {
-  const std::uint64_t often = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
-  const bool says_releasing = GetParam() % 2 == 0;
-  std::string text;
-  const auto put = [&](std::size_t client, const std::string& words) {
-    now_ += static_cast<std::int64_t>(random_.below(4));
-    text += fmt::format("2026-12-04 10:{:02}:{:02}.{:03} INFO  [worker-{}] shop.Jobs - {}\n",
-                        now_ / 60'000 % 60, now_ / 1000 % 60, now_ % 1000, client, words);
-  };
-  while (text.size() < long_enough) {
-    const std::size_t number = random_.below(clients_.size());
-    Client& client = clients_[number];
-    const std::string lock = fmt::format("lock-{}", client.lock);
-    if (rarely(20)) put(number, "goes on with its work");
-    if (client.has) {
-      client.has = false;
-      if (rarely(often)) continue;  // it never says so
-      if (says_releasing) put(number, "releasing lock " + lock);
-      put(number, "released lock " + lock);
-    } else if (client.asked) {
-      const bool granted = lock_is_free(client.lock) || rarely(often);
-      if (!granted && !rarely(10)) continue;
-      put(number, (granted ? "acquired lock " : "failed to acquire lock ") + lock);
-      client.has = granted;
-      client.asked = false;
-    } else {
-      client.lock = random_.below(3);
-      put(number, fmt::format("waiting for lock lock-{}", client.lock));
-      client.asked = true;
-    }
+  expect_the_same(file("app.log", logged("", "{} INFO  [worker-{}] shop.Jobs - {}\n")));
+}
+
+TEST_P(CheckLong, ATableOfEventsIsReadPieceByPieceAndToldAsItWouldBeAsAWhole) {
+  const std::string path =
+      file("export.csv", logged("time,host,message\n", "{},worker-{},\"{}\"\n"));
+  if (GetParam() % 3 == 0) {
+    EXPECT_TRUE(read_long_log(path).has_value());
   }
-  expect_the_same(file("app.log", text));
+  expect_the_same(path);
+}
+
+TEST_P(CheckLong, ATableWhoseCellsHaveSeveralLinesIsReadAsAWhole) {
+  EXPECT_FALSE(read_long_log(
+      file("export.csv", logged("time,host,message\n", "{},worker-{},\"{}\nat last\"\n"))));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seed, CheckLong, testing::Range(1, 13));

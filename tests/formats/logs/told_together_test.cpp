@@ -44,6 +44,17 @@ std::vector<std::string> told(LockLog log) {
   return lines;
 }
 
+TEST(YesAndNo, MayBeWrittenInAnyCaseOrAsOneAndZero) {
+  for (const auto& [yes, no] : {std::pair("1", "0"), {"True", "False"}, {"YES", "NO"}}) {
+    for (const std::string field : {"event=acquire success=", "msg=\"lock attempt\" acquired="}) {
+      const std::string log = "2026-03-01 10:00:01 host=a lock=mail " + field + yes +
+                              "\n2026-03-01 10:00:02 host=a lock=mail event=released" +
+                              "\n2026-03-01 10:00:03 host=a lock=mail " + field + no + "\n";
+      EXPECT_THAT(told(joined({log})), ElementsAre("a took mail", "a let go of mail")) << log;
+    }
+  }
+}
+
 std::vector<std::string> doubts(LockLog log) {
   return lock_history(std::move(log)).value().doubts;
 }
