@@ -27,6 +27,7 @@ namespace {
 constexpr std::size_t beginning_bytes = 65536;
 constexpr std::size_t longest_line = 1 << 20;
 constexpr std::size_t head_bytes = 200;
+constexpr std::size_t piece = 1 << 20;  // of a long file, read at once
 
 /// .NET's console indents a message below its head; java.util.logging puts the level before it.
 bool continues_an_entry(std::string_view line) {
@@ -76,6 +77,12 @@ class LogReader {
       if (event) add(*event, east_of(record), record.text.empty() ? line.text : record.text);
     }
     shapes_.learn(line, event);
+  }
+
+  /// Of a long list in JSON.
+  void object(const PlacedText& object) {
+    left_ = left_ && object.text.size() <= longest_line;
+    by_its_shape(object, [&] { return read_json_record(object); });
   }
 
   /// `cells`: of a row, whose fields don't stand in a text.
@@ -128,25 +135,35 @@ class LogReader {
     return record.time ? record.time->east : std::nullopt;
   }
 
-  /// One whose cells go on in the next line needs the table as a whole.
-  void row(const PlacedText& line) {
-    if (line.at.byte <= columns_->header().byte) return;
+  /// Calls `read` only for an entry that is like none before.
+  template <class Read>
+  void by_its_shape(const PlacedText& entry, Read read) {
     if (last_ == nullptr) {
-      if (std::optional<LineShapes::Told> told = shapes_.recall(line)) {
-        if (told->event) add(std::move(*told->event), told->east, line.text);
+      if (std::optional<LineShapes::Told> told = shapes_.recall(entry)) {
+        if (told->event) add(std::move(*told->event), told->east, entry.text);
         return;
       }
     }
-    TableRows rows(line.text, columns_->separator());
-    const FileResult<std::span<const Cell>> cells = rows.next();
-    left_ = left_ && cells.has_value();
-    if (!cells || cells->empty()) return;
-    LogRecord record = read_message(std::move(columns_->read(*cells).record()));
-    record.at = line.at;
-    if (last_ != nullptr || !record.more_keys.empty()) return hear(record, {});
-    const std::optional<LockEvent> event = lock_event_in(record);
-    if (event) add(*event, east_of(record), record.text);
-    shapes_.learn(line, event);
+    const std::optional<LogRecord> record = read();
+    if (!record) return;
+    if (last_ != nullptr || !record->more_keys.empty()) return hear(*record, entry.text);
+    const std::optional<LockEvent> event = lock_event_in(*record);
+    if (event) add(*event, east_of(*record), record->text.empty() ? entry.text : record->text);
+    shapes_.learn(entry, event);
+  }
+
+  /// One whose cells go on in the next line needs the table as a whole.
+  void row(const PlacedText& line) {
+    if (line.at.byte <= columns_->header().byte) return;
+    by_its_shape(line, [&]() -> std::optional<LogRecord> {
+      TableRows rows(line.text, columns_->separator());
+      const FileResult<std::span<const Cell>> cells = rows.next();
+      left_ = left_ && cells.has_value();
+      if (!cells || cells->empty()) return std::nullopt;
+      LogRecord record = read_message(std::move(columns_->read(*cells).record()));
+      record.at = line.at;
+      return record;
+    });
   }
 
   /// Of a message that stands below the line with its time and its logger.
@@ -274,18 +291,22 @@ void read_all(std::string_view text, bool by_patterns, LogReader& reader) {
   while (const std::optional<PlacedText> line = lines.next()) reader.line(*line);
 }
 
-/// Is this an application's log, in lines of plain text or rows of a table?
+bool begins_as_list(std::string_view text) {
+  return is_json_document(text) && text[text.find_first_not_of(" \t\r\n")] == '[' &&
+         !read_store_answer(text, [](const LogRecord&, std::string_view) {});
+}
+
+/// Is this an application's log: lines of plain text, rows of a table or a list in JSON?
 bool begins_as_long_log(std::string_view text) {
   const FileResult<HistoryFormat> format = detect_history(text);
   const bool history = format && begins_with_operation(*format, text);
-  return !history && !readable_text(text) && begins_in_lines(text) &&
-         log_kind_of(text) == nullptr && !is_json_document(text);
+  return !history && !readable_text(text) && log_kind_of(text) == nullptr &&
+         (is_json_document(text) ? begins_as_list(text) : begins_in_lines(text));
 }
 
 /// Gives the lines of a file to a reader, from `at` on. False where the reader has enough, or where
 /// lines are not as they stand there (formats/readable_text.hpp).
 bool read_lines(const std::filesystem::path& path, Place at, LogReader& reader) {
-  constexpr std::size_t piece = std::size_t{1} << 20;
   std::ifstream in(path, std::ios::binary);
   in.seekg(static_cast<std::streamoff>(at.byte));
   std::string text;
@@ -313,6 +334,32 @@ bool read_lines(const std::filesystem::path& path, Place at, LogReader& reader) 
     text.erase(0, whole);
   }
   return true;
+}
+
+/// The same for the objects of a list.
+bool read_objects(const std::filesystem::path& path, Place at, LogReader& reader) {
+  std::ifstream in(path, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(at.byte));
+  std::string text;
+  while (true) {
+    const std::size_t rest = text.size();  // of an object that goes on
+    text.resize(rest + piece);
+    in.read(text.data() + rest, static_cast<std::streamsize>(piece));
+    text.resize(rest + static_cast<std::size_t>(in.gcount()));
+    JsonObjects objects(text, at);
+    std::size_t whole = 0;
+    FileResult<std::optional<PlacedText>> object = objects.next();
+    for (; const std::optional<PlacedText> one = object.value_or(std::nullopt);
+         object = objects.next()) {
+      reader.object(*one);
+      whole = objects.at();
+      at = objects.here();
+    }
+    const bool plain = !plain_lines(std::string_view(text).substr(0, whole));
+    if (!plain || !reader.are_left() || text.size() - whole > 2 * piece) return false;
+    if (in.gcount() == 0) return object.has_value();
+    text.erase(0, whole);
+  }
 }
 
 }  // namespace
@@ -358,9 +405,11 @@ std::optional<LongLog> read_long_log(const std::filesystem::path& path, std::uin
   LogReader reader({}, words);
   RegularHolds holds;
   reader.leave_to(holds);
-  const std::optional<ExportColumns> columns = ExportColumns::of(beginning);
+  const bool list = begins_as_list(beginning);
+  const auto read_from = list ? read_objects : read_lines;
+  const std::optional<ExportColumns> columns = list ? std::nullopt : ExportColumns::of(beginning);
   if (columns) reader.read_rows_of(*columns);
-  if (!read_lines(path, {1, 1, 0}, reader)) return std::nullopt;
+  if (!read_from(path, {1, 1, 0}, reader)) return std::nullopt;
   LongLog read{std::move(reader.log())};
   LockLog& log = read.log;
   std::optional<std::vector<LockEvent>> kept = holds.kept();
@@ -376,7 +425,7 @@ std::optional<LongLog> read_long_log(const std::filesystem::path& path, std::uin
   LastLines last(log.events);
   if (!last.are_needed()) return read;
   reader.listen_for(last);
-  if (!read_lines(path, last.from(), reader)) return std::nullopt;
+  if (!read_from(path, last.from(), reader)) return std::nullopt;
   for (LockEvent& event : last.events()) log.events.push_back(std::move(event));
   return read;
 }

@@ -53,7 +53,7 @@ RegularHolds::Party* RegularHolds::party_of(const LockEvent& event) {
   if (known != parties_.end()) return &known->second;
   if (!is_known_by_itself(event)) return nullptr;
   Lock*& of_party = lock_names_[lock];
-  if (of_party == nullptr) of_party = &locks_.emplace_back(Lock{.first_line = event.at.line});
+  if (of_party == nullptr) of_party = &locks_.emplace_back(Lock{.first_byte = event.at.byte});
   SharedHold& last = last_holds_[event.host + "\n" + event.who];
   return &parties_.emplace(name_, Party{.lock = of_party, .last = &last}).first->second;
 }
@@ -156,12 +156,12 @@ void RegularHolds::hear(Party& party, const SharedHold& hold) {
 /// How long after the hold before does this one begin? What one machine does has one clock.
 void RegularHolds::compare(Lock& lock, const LockEvent& take) {
   const Duration gap = take.time - lock.before->end;
-  if (gap > gap_ || (gap == gap_ && lock.first_line >= closest_line_)) return;
+  if (gap > gap_ || (gap == gap_ && lock.first_byte >= closest_byte_)) return;
   const LockEvent& before = lock.before->events.back();
   const bool one_clock = before.host == take.host && (!take.host.empty() || before.who == take.who);
   if (one_clock) return;
   gap_ = gap;
-  closest_line_ = lock.first_line;
+  closest_byte_ = lock.first_byte;
   auto [first, second] = std::exchange(closest_, {lock.before, lock.now});
   leave_out(first);
   leave_out(second);

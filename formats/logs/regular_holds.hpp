@@ -49,7 +49,7 @@ class RegularHolds {
   using SharedHold = std::shared_ptr<Hold>;
 
   struct Lock {
-    std::size_t first_line = 0;
+    std::size_t first_byte = 0;
     SharedHold now{};
     SharedHold before{};
     Party* holder = nullptr;  // of `now`
@@ -96,7 +96,7 @@ class RegularHolds {
   std::optional<bool> zoned_{};
   std::optional<bool> named_{};  // do lines name their locks?
   std::pair<SharedHold, SharedHold> closest_{};
-  std::size_t closest_line_ = 0;  // the first of that lock
+  std::size_t closest_byte_ = 0;  // the first of that lock
   Duration gap_ = Duration::max();
 };
 

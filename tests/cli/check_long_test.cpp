@@ -121,6 +121,19 @@ TEST_P(CheckLong, ATableOfEventsIsReadPieceByPieceAndToldAsItWouldBeAsAWhole) {
   expect_the_same(path);
 }
 
+TEST_P(CheckLong, AListOfEventsIsReadPieceByPieceAndToldAsItWouldBeAsAWhole) {
+  std::string list =
+      logged("[", GetParam() % 2 == 0 ? R"({{"time": "{}", "host": "worker-{}", "message": "{}"}},)"
+                                      : "\n  {{\n    \"time\": \"{}\",\n    \"host\": "
+                                        "\"worker-{}\",\n    \"message\": \"{}\"\n  }},");
+  list.back() = ']';
+  const std::string path = file("export.json", list);
+  if (GetParam() % 3 == 0) {
+    EXPECT_TRUE(read_long_log(path).has_value());
+  }
+  expect_the_same(path);
+}
+
 TEST_P(CheckLong, ATableWhoseCellsHaveSeveralLinesIsReadAsAWhole) {
   EXPECT_FALSE(read_long_log(
       file("export.csv", logged("time,host,message\n", "{},worker-{},\"{}\nat last\"\n"))));
