@@ -1,6 +1,7 @@
 // What lines of a log say together, and none of them alone.
 #include "formats/logs/told_together.hpp"
 
+#include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -47,9 +48,11 @@ std::vector<std::string> told(LockLog log) {
 TEST(YesAndNo, MayBeWrittenInAnyCaseOrAsOneAndZero) {
   for (const auto& [yes, no] : {std::pair("1", "0"), {"True", "False"}, {"YES", "NO"}}) {
     for (const std::string field : {"event=acquire success=", "msg=\"lock attempt\" acquired="}) {
-      const std::string log = "2026-03-01 10:00:01 host=a lock=mail " + field + yes +
-                              "\n2026-03-01 10:00:02 host=a lock=mail event=released" +
-                              "\n2026-03-01 10:00:03 host=a lock=mail " + field + no + "\n";
+      const std::string log = fmt::format(
+          "2026-03-01 10:00:01 host=a lock=mail {0}{1}\n"
+          "2026-03-01 10:00:02 host=a lock=mail event=released\n"
+          "2026-03-01 10:00:03 host=a lock=mail {0}{2}\n",
+          field, yes, no);
       EXPECT_THAT(told(joined({log})), ElementsAre("a took mail", "a let go of mail")) << log;
     }
   }
