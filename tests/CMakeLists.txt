@@ -1,7 +1,6 @@
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
-set(LOCKSTEP_TESTS_OPTIMISED "" CACHE STRING "How the tests' own code is optimised, where not as the rest")
 
 # lockstep_test(<folder> DEPENDS <targets>...): one test program per folder of tests/.
 function(lockstep_test folder)
@@ -14,7 +13,6 @@ function(lockstep_test folder)
   add_executable(${folder}_tests ${sources})
   target_link_libraries(${folder}_tests PRIVATE ${arg_DEPENDS} lockstep_compiler GTest::gmock
     GTest::gtest_main rapidcheck rapidcheck_gtest)
-  target_compile_options(${folder}_tests PRIVATE ${LOCKSTEP_TESTS_OPTIMISED})
   lockstep_fast_allocator(${folder}_tests)
   lockstep_precompiled(${folder}_tests FLAGS tests HEADERS ${precompiled_for_tests})
   # A fixed seed: a test run is a function of the sources. configure with RC_PARAMS=seed=N to try others.
