@@ -2,8 +2,13 @@
 # that is two thirds of what a small file costs. Files still include all that they use, and the preset
 # clang, which compiles each by itself, finds who doesn't.
 set(precompiled_for_all
-  <algorithm> <array> <chrono> <coroutine> <cstdint> <deque> <functional> <map> <memory> <optional>
-  <set> <string> <string_view> <utility> <variant> <vector> <tl/expected.hpp> <fmt/format.h>)
+  <algorithm> <array> <charconv> <chrono> <coroutine> <cstdint> <deque> <filesystem> <fstream>
+  <functional> <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant>
+  <vector> <tl/expected.hpp> <fmt/format.h>)
+# And those of ours whose edit costs nearly every file anyway.
+foreach(header outcome result scenario)
+  list(APPEND precompiled_for_all ${PROJECT_SOURCE_DIR}/core/${header}.hpp)
+endforeach()
 set(precompiled_for_tests <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
 
 # lockstep_precompiled(<target> FLAGS <name> [HEADERS <headers>...]): targets that give the same name

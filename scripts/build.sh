@@ -29,13 +29,13 @@ compile() {
 compiler_of() {
   case $1 in
     clang) echo clang ;;
-    fuzz*) echo clang fuzz ;;
+    fuzz* | clang-?san) echo clang fuzz ;;
   esac
 }
 
 known_preset() {
   grep -q "\"name\": \"${1:-none}\"" "$root/CMakePresets.json" ||
-    die "no preset \"$1\" in CMakePresets.json; there are: release debug asan tsan clang fuzz" 64
+    die "no preset \"$1\"; there are: release debug asan tsan clang clang-asan clang-tsan fuzz" 64
 }
 
 # Builds the program alone. A tree that was set up for tests keeps them, unbuilt.

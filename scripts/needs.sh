@@ -14,7 +14,7 @@ nlohmann-json3-dev   | program | JSON: outcomes and histories
 libtomlplusplus-dev  | program | TOML: scenarios
 libprotobuf-dev      | program | histories as Protocol Buffers
 protobuf-compiler    | program | generates the code for proto/
-libboost-graph-dev   | program | cycles among those who wait (checker/)
+libboost-dev         | program | cycles among those who wait (checker/)
 zlib1g-dev           | program | histories that were gzipped
 libsqlite3-dev       | program | the files of campaigns
 libexpected-dev      | program | Result<T>

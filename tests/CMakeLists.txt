@@ -2,6 +2,13 @@ find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
 
+# lockstep_compiled_as_tests(<target>): a test's own code runs once, and its time goes to the
+# libraries. So it gets the level that compiles fastest, which with gcc is not -O0.
+function(lockstep_compiled_as_tests target)
+  target_compile_options(${target} PRIVATE $<IF:$<CXX_COMPILER_ID:GNU>,$<$<CONFIG:Release>:-Og>,-O0>)
+  lockstep_precompiled(${target} FLAGS tests HEADERS ${precompiled_for_tests})
+endfunction()
+
 # lockstep_test(<folder> DEPENDS <targets>...): one test program per folder of tests/.
 function(lockstep_test folder)
   cmake_parse_arguments(arg "" "" "DEPENDS" ${ARGN})
@@ -14,7 +21,7 @@ function(lockstep_test folder)
   target_link_libraries(${folder}_tests PRIVATE ${arg_DEPENDS} lockstep_compiler GTest::gmock
     GTest::gtest_main rapidcheck rapidcheck_gtest)
   lockstep_fast_allocator(${folder}_tests)
-  lockstep_precompiled(${folder}_tests FLAGS tests HEADERS ${precompiled_for_tests})
+  lockstep_compiled_as_tests(${folder}_tests)
   # A fixed seed: a test run is a function of the sources. configure with RC_PARAMS=seed=N to try others.
   if(DEFINED ENV{RC_PARAMS})
     set(rapidcheck "$ENV{RC_PARAMS}")

@@ -20,7 +20,7 @@ struct Dependency {
 
 const std::vector<Dependency>& dependencies() {
   static const std::vector<Dependency> all = {
-      {"libboost-graph-dev", "Boost", {"boost-graph", "boost-math"}, "boost"},
+      {"libboost-dev", "Boost", {"boost-graph", "boost-math"}, "boost"},
       {"libcereal-dev", "cereal", {"cereal"}, "cereal"},
       {"libcli11-dev", "CLI11", {"cli11"}, "cli11"},
       {"libexpected-dev", "tl-expected", {"tl-expected"}, "tl-expected"},

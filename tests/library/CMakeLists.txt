@@ -21,7 +21,7 @@ endforeach()
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 lockstep_grouped(sources tests/library)
 add_executable(library_tests ${sources})
-lockstep_precompiled(library_tests FLAGS tests)
+lockstep_compiled_as_tests(library_tests)
 target_link_libraries(library_tests PRIVATE lockstep::testing template_redis_objects
   lockstep_compiler GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
 target_compile_definitions(library_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}" LOCKSTEP_COMMAND="$<TARGET_FILE:lockstep>"

@@ -2,7 +2,7 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 lockstep_grouped(sources tests/pages)
 add_executable(pages_tests ${sources})
-lockstep_precompiled(pages_tests FLAGS tests)
+lockstep_compiled_as_tests(pages_tests)
 target_link_libraries(pages_tests PRIVATE lockstep_compiler GTest::gmock GTest::gtest_main
   nlohmann_json::nlohmann_json fmt::fmt)
 target_include_directories(pages_tests PRIVATE ${CMAKE_SOURCE_DIR})
