@@ -9,8 +9,9 @@
 namespace lockstep::playground {
 namespace {
 
-/// About 2 ms in a browser (tests/browser/pulls.js).
+/// An event takes 2 µs in a browser, and 5 where each try runs a script (tests/browser/pulls.js).
 constexpr std::uint64_t cheap_events = 1500;
+constexpr std::uint64_t least_glanced = 500;  // what a pull brings about may come later than before
 
 }  // namespace
 
@@ -27,7 +28,7 @@ std::optional<WorldTime> horizon_of(const Outcome& whole) {
   for (const reports::Moment& moment : reports::scene_of(whole).moments) {
     shown = std::max(shown, moment.from.time_since_epoch());
   }
-  const auto parts = static_cast<std::int64_t>(whole.stats.events / cheap_events);
+  const auto parts = static_cast<std::int64_t>(whole.stats.events / least_glanced);
   const bool violated = std::ranges::count(whole.verdicts, Status::violated, &Verdict::status) > 0;
   const std::string title = reports::upshot(whole).title;
   for (Duration far = std::max(shown + shown / 16 + 1ms, whole.scenario.duration / (parts + 1));

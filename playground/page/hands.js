@@ -135,7 +135,8 @@ function elementOf(field, number) {
 
 /**
  * @param {Choices} choices
- * @param {{ change: (...changes: string[]) => void, letGo: () => void }} hand
+ * @param {{ change: (...changes: string[]) => void, slide: (place: string, milliseconds: number) => void,
+ *           letGo: () => void }} hand
  */
 export function makeHands(choices, hand) {
   const place = byId("hands");
@@ -154,7 +155,8 @@ export function makeHands(choices, hand) {
     }
     const value = input instanceof HTMLInputElement && field.kind === "flag" ? String(input.checked) : input.value;
     if (field.times) hand.change(`${field.place}=${Math.round(Number(value) * field.times)}`);
-    else hand.change(`${field.place}=${value}${field.kind === "length" ? "ms" : ""}`);
+    else if (field.kind === "length") hand.slide(field.place, Number(value));
+    else hand.change(`${field.place}=${value}`);
   };
 
   /** @param {Field[]} fields @param {boolean} all @param {() => string} lock */

@@ -21,33 +21,53 @@ function makePlayground(simulator) {
   let glanced = false;  // what is shown may be the beginning of a run (playground/glance.hpp)
   let stillness = 0;
   let resting = 0;
+  let undrawn = 0;  // the timer of a picture that is still to follow its sentence
 
   /** @param {string} place */
   const free = (place) => challenge === null || challenge.free.some((one) => one.place === place);
 
-  /** @param {Told} answer @param {boolean} anew */
-  const show = (answer, anew) => {
+  /** @param {Told} answer */
+  const say = (answer) => {
     byId("wrong").textContent = answer.wrong ?? "";
     byId("why").textContent = "";
     if (answer.wrong !== undefined) return;
     if (answer.lead !== told?.lead) byId("lead").innerHTML = answer.lead;
     told = answer;
+  };
+
+  /** @param {boolean} anew */
+  const draw = (anew) => {
+    clearTimeout(undrawn);
+    undrawn = 0;
     byId("digest").textContent = told.digest;
     hands.show(told, challenge?.free ?? null);
     if (anew || !byId("praise").hidden) tasks.show(challenge, false);
     stage.show(told, free, anew);  // last: it measures, and so the page is laid out once
   };
 
+  /** @param {Told} answer @param {boolean} anew */
+  const show = (answer, anew) => {
+    say(answer);
+    if (answer.wrong === undefined) draw(anew);
+  };
+
+  /** The sentence goes out with this frame. The picture may take one to lay out, and follows it. */
   const runWanted = () => {
     cancelAnimationFrame(waiting);
     waiting = 0;
     if (wanted.size === 0) return;
     const start = performance.now();
-    for (const run of wanted.values()) show(run(), false);
+    if (undrawn !== 0) draw(false);  // no timer had its turn between two frames
+    for (const run of wanted.values()) say(run());
     wanted.clear();
-    const took = performance.now() - start;
-    byId("took").textContent = `judged and drawn in ${took.toFixed(0)} ms`;
-    document.documentElement.dataset.took = took.toFixed(1);
+    byId("lead").getBoundingClientRect();  // lays it out now, so that it counts
+    const said = performance.now();
+    undrawn = window.setTimeout(() => {
+      const again = performance.now();
+      byId("took").textContent = `judged in ${(said - start).toFixed(0)} ms`;
+      draw(false);
+      document.documentElement.dataset.took = `${said - start} ${performance.now() - again}`;
+    });
   };
 
   /**
@@ -64,6 +84,7 @@ function makePlayground(simulator) {
   const seeToTheEnd = () => {
     runWanted();
     if (glanced) show(simulator.change(), false);
+    else if (undrawn !== 0) draw(false);
     glanced = false;
   };
 
@@ -80,22 +101,31 @@ function makePlayground(simulator) {
     }, 120);
   };
 
+  /** @param {...string} changes */
+  const changed = (...changes) => {
+    const answer = simulator.change(...changes);
+    glanced = answer.wrong === undefined;
+    return answer;
+  };
+
+  /** Nothing where the picture has no such grip. @param {string} place @param {(grip: Grip) => number} end */
+  const pulled = (place, end) => {
+    const number = told.grips.findIndex((grip) => grip.place === place);
+    if (number < 0) return undefined;
+    glanced = true;
+    clearTimeout(stillness);
+    stillness = window.setTimeout(seeToTheEnd, 250);
+    return simulator.pull(number, end(told.grips[number]));
+  };
+
   const hand = {
     /** @param {...string} changes */
-    change: (...changes) => soon(changes[0].split("=")[0], () => {
-      const answer = simulator.change(...changes);
-      glanced = answer.wrong === undefined;
-      return answer;
-    }),
+    change: (...changes) => soon(changes[0].split("=")[0], () => changed(...changes)),
     /** @param {string} place @param {number} to */
-    pull: (place, to) => soon(place, () => {
-      const number = told.grips.findIndex((grip) => grip.place === place);
-      const answer = number < 0 ? told : simulator.pull(number, to);
-      glanced = true;
-      clearTimeout(stillness);
-      stillness = window.setTimeout(seeToTheEnd, 250);
-      return answer;
-    }),
+    pull: (place, to) => soon(place, () => pulled(place, () => to) ?? told),
+    /** The slider of a grip is as quick as the grip. @param {string} place @param {number} length */
+    slide: (place, length) => soon(place, () =>
+      pulled(place, (grip) => grip.from + length) ?? changed(`${place}=${length}ms`)),
     letGo,
   };
   const stage = makeStage(hand);

@@ -7,6 +7,9 @@ import { byId } from "./simulator.js";
  * @typedef {{ topOf: (at: number) => number, perSecond: number }} Scale
  */
 
+/** At the least: beside a jump of an hour, a lease is drawn too short to be pulled to scale. */
+const pixelsToDouble = 50;
+
 /** The height of a second, so that the whole run fits a screen. @param {Told} told */
 function remPerSecond(told) {
   const ends = [...told.moments, ...told.grips.map((grip) => grip.to)];
@@ -106,7 +109,7 @@ export function makeStage(hand) {
   const grips = new Map();
   /**
    * Who is pulled stays under the hand; the picture may need more room for what happens meanwhile.
-   * @type {{ place: string, top: number, to: number, ends: number, now: number } | null}
+   * @type {{ place: string, top: number, to: number, perSecond: number, ends: number, now: number } | null}
    */
   let held = null;
   /** @type {Scale} */
@@ -127,14 +130,16 @@ export function makeStage(hand) {
       grip.setPointerCapture(event.pointerId);
       grip.focus({ preventScroll: true });
       const ends = event.clientY - stage.getBoundingClientRect().top - parseFloat(grip.style.top);
-      held = { place, top: event.clientY + scrollY, to: gripAt(place)?.to ?? 0, ends, now: event.clientY };
+      const { from, to } = gripAt(place) ?? { from: 0, to: 0 };
+      const perSecond = Math.max(scale.perSecond, pixelsToDouble / Math.max(3, Math.abs(to - from) / 1000));
+      held = { place, top: event.clientY + scrollY, to, perSecond, ends, now: event.clientY };
       grip.classList.add("held");
       event.preventDefault();
     });
     grip.addEventListener("pointermove", (event) => {
       if (held?.place !== place) return;
       held.now = event.clientY;
-      const seconds = (event.clientY + scrollY - held.top) / scale.perSecond;
+      const seconds = (event.clientY + scrollY - held.top) / held.perSecond;
       hand.pull(place, held.to + seconds * 1000);
     });
     for (const end of ["pointerup", "pointercancel"]) {

@@ -168,7 +168,7 @@ everywhere("a picture that was pulled away and back is the one that it was", { s
   const pulled = async (key) => {
     for (let i = 0; i < 3; i++) {
       await page.getByRole("slider", { name: "client-1 sleeps" }).first().press(key);
-      await page.evaluate(() => new Promise(requestAnimationFrame));
+      await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn))));
     }
     return page.locator("#picture").evaluate((picture, was) => picture.isEqualNode(was), first);
   };

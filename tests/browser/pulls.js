@@ -1,5 +1,6 @@
-// How long the playground takes to open, and from a move of the hand to a new verdict in a page that
-// is laid out. It drags the first grip of each challenge and saved scenario, and asserts nothing:
+// How long the playground takes to open, and from a move of the hand to a new verdict that is laid
+// out, and then for its picture. It drags the first grip of each challenge and saved scenario, and
+// asserts nothing:
 //   node pulls.js chromium|firefox playground.html
 import { pathToFileURL } from "node:url";
 import puppeteer from "puppeteer-core";
@@ -29,17 +30,22 @@ async function drag(what) {
     await page.mouse.move(x, y + move);
     took.push(await page.evaluate(async () => {
       await new Promise(requestAnimationFrame);
-      const ms = Number(document.documentElement.dataset.took);
+      await new Promise((drawn) => setTimeout(drawn));
+      const ms = document.documentElement.dataset.took?.split(" ").map(Number) ?? [];
       delete document.documentElement.dataset.took;
       return ms;
     }));
   }
   await page.mouse.up();
-  const seen = took.filter(Number.isFinite).sort((a, b) => a - b);
-  console.log([what, seen.length, seen[seen.length >> 1], seen.at(-1)].join("\t"));
+  const seen = took.filter((ms) => ms.length > 0);
+  const figures = [0, 1].flatMap((part) => {
+    const sorted = seen.map((ms) => ms[part]).sort((a, b) => a - b);
+    return [sorted[sorted.length >> 1], sorted.at(-1)].map((ms) => ms?.toFixed(1));
+  });
+  console.log([what, seen.length, seen.filter(([ms]) => ms > 16).length, ...figures].join("\t"));
 }
 
-console.log("of\tmoves\tmedian ms\tmost ms");
+console.log("of\tmoves\tover 16 ms\tverdict: median\tmost\tpicture: median\tmost");
 for (const [index, button] of (await page.$$("#tasks button")).entries()) {
   await button.click();
   await drag(`challenge-${index + 1}`);
