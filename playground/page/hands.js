@@ -26,6 +26,12 @@ const amounts = {
 /** @param {number} ms */
 const spokenLength = (ms) => (ms !== 0 && Math.abs(ms) < 1000 ? `${ms} ms` : `${ms / 1000} s`);
 
+/** Of a challenge's "500ms" or "60s". @param {string | undefined} length */
+function millisecondsOf(length) {
+  const [, number, unit] = /^(\d+)(ms|s)$/.exec(length ?? "") ?? [];
+  return unit === undefined ? undefined : Number(number) * (unit === "s" ? 1000 : 1);
+}
+
 /** @param {Field} field */
 function spoken(field) {
   if (field.place.endsWith("].lasts") && field.value === 0) return "to the end";
@@ -92,7 +98,7 @@ function fieldsOf(choices, told) {
   fields.push(
     { place: "workload", label: "What clients do", kind: "choice", value: work.name,
       options: others.map((one) => [one.name, `${one.name}: ${one.summary}`]) },
-    { place: "clients", label: "Clients", kind: "range", value: scenario.clients, most: 8 },
+    { place: "clients", label: "Clients", kind: "range", value: scenario.clients, most: Math.max(8, scenario.clients) },
     ...fieldsOfFaults(scenario, told.nodes),
     { place: "resource", label: "What the data checks", kind: "choice", value: scenario.resource, group: "The data",
       options: choices.resources.filter((one) => one.name !== "RP4" || lock.store)
@@ -172,14 +178,15 @@ export function makeHands(choices, hand) {
       const fault = /^(.*) (\d+)$/.exec(name);
       const group = document.createElement(fault ? "fieldset" : "details");
       const title = document.createElement(fault ? "legend" : "summary");
-      title.textContent = fault ? fault[1] : name;
+      const twin = fields.some((one) => one.group !== name && one.group?.startsWith(`${fault?.[1]} `));
+      title.textContent = fault && !twin ? fault[1] : name;
       group.append(title);
       if (fault && all) {
         const drop = document.createElement("button");
         drop.type = "button";
         drop.className = "drop";
         drop.textContent = "Leave it out";
-        drop.setAttribute("aria-label", `Leave it out: ${fault[1]}`);
+        drop.setAttribute("aria-label", `Leave it out: ${title.textContent}`);
         drop.addEventListener("click", () => {
           hand.change(`faults-=${Number(fault[2]) - 1}`);
           hand.letGo();
@@ -224,8 +231,12 @@ export function makeHands(choices, hand) {
 
   let current = "";
   return {
-    /** @param {Told} told @param {Free[] | null} allowed  null: nothing is fixed */
-    show(told, allowed) {
+    /**
+     * @param {Told} told
+     * @param {Free[] | null} allowed  null: nothing is fixed
+     * @param {boolean} anew  it is another scenario, whose sliders go as far as it needs
+     */
+    show(told, allowed, anew) {
       const all = allowed === null;
       const rule = (/** @type {string} */ place) => allowed?.find((one) => one.place === place);
       current = told.scenario.lock;
@@ -235,10 +246,14 @@ export function makeHands(choices, hand) {
       for (const field of fields) {
         const words = rule(field.place)?.words ?? [];
         if (words.length > 0) field.options = field.options?.filter(([value]) => words.includes(value));
+        if (field.kind === "length") {
+          field.least = millisecondsOf(rule(field.place)?.least);
+          field.most = millisecondsOf(rule(field.place)?.most);
+        }
         if (!all && field.group?.startsWith("All settings")) delete field.group;  // it is the point
       }
       const now = JSON.stringify([all, fields.map((field) => [field.place, field.options?.map(([value]) => value)])]);
-      if (now !== shape) build(fields, all, () => current);
+      if (anew || now !== shape) build(fields, all, () => current);
       shape = now;
       for (const field of fields) {
         const made = elements.get(field.place);
@@ -247,6 +262,9 @@ export function makeHands(choices, hand) {
           made.input.checked = Boolean(field.value);
           made.input.disabled = field.place === "tokens" && !withTokens(choices, told.scenario.lock);
         } else if (document.activeElement !== made.input || field.kind === "choice") {
+          if (made.input instanceof HTMLInputElement && field.kind === "length" && Number(field.value) > Number(made.input.max)) {
+            made.input.max = String(field.value);  // its grip was pulled further
+          }
           if (made.input.value !== String(field.value)) made.input.value = String(field.value);
         }
         const output = made.label.querySelector("output");

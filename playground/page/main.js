@@ -21,6 +21,7 @@ function makePlayground(simulator) {
   let glanced = false;  // what is shown may be the beginning of a run (playground/glance.hpp)
   let stillness = 0;
   let resting = 0;
+  let nudged = 0;  // milliseconds, by the keys whose run is wanted
   let undrawn = 0;  // the timer of a picture that is still to follow its sentence
 
   /** @param {string} place */
@@ -40,7 +41,7 @@ function makePlayground(simulator) {
     clearTimeout(undrawn);
     undrawn = 0;
     byId("digest").textContent = told.digest;
-    hands.show(told, challenge?.free ?? null);
+    hands.show(told, challenge?.free ?? null, anew);
     if (anew || !byId("praise").hidden) tasks.show(challenge, false);
     stage.show(told, free, anew);  // last: it measures, and so the page is laid out once
   };
@@ -125,7 +126,13 @@ function makePlayground(simulator) {
     pull: (place, to) => soon(place, () => pulled(place, () => to) ?? told),
     /** The slider of a grip is as quick as the grip. @param {string} place @param {number} length */
     slide: (place, length) => soon(place, () =>
-      pulled(place, (grip) => grip.from + length) ?? changed(`${place}=${length}ms`)),
+      (length > 0 ? pulled(place, (grip) => grip.from + length) : undefined) ?? changed(`${place}=${length}ms`)),
+    /** Keys that are faster than the screen add up. @param {string} place @param {number} by */
+    nudge: (place, by) => {
+      const all = by + (wanted.has(place) ? nudged : 0);
+      nudged = all;
+      soon(place, () => pulled(place, (grip) => grip.to + all) ?? told);
+    },
     letGo,
   };
   const stage = makeStage(hand);

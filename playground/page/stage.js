@@ -100,7 +100,8 @@ function laneOf(stage, who) {
 }
 
 /**
- * @param {{ pull: (place: string, milliseconds: number) => void, letGo: () => void }} hand
+ * @param {{ pull: (place: string, milliseconds: number) => void,
+ *           nudge: (place: string, milliseconds: number) => void, letGo: () => void }} hand
  */
 export function makeStage(hand) {
   const stage = byId("stage");
@@ -154,10 +155,9 @@ export function makeStage(hand) {
     grip.addEventListener("keydown", (event) => {
       const by = { ArrowDown: 500, ArrowRight: 500, ArrowUp: -500, ArrowLeft: -500, PageDown: 3000,
                    PageUp: -3000 }[event.key];
-      const now = gripAt(place);
-      if (by === undefined || now === undefined) return;
+      if (by === undefined) return;
       event.preventDefault();
-      hand.pull(place, now.to + by);
+      hand.nudge(place, by);
       hand.letGo();
     });
     const span = document.createElement("div");

@@ -59,6 +59,7 @@ export function makeTasks(choices, solved, go) {
       const told = challenge !== null && done;
       if (praise.hidden === told || challenge !== shown) {
         praise.hidden = !told;
+        byId("lead").classList.toggle("solved", told);
         praise.textContent = told ? `Solved. ${challenge.praise} ` : "";
         const after = choices.challenges[challenge ? choices.challenges.indexOf(challenge) + 1 : 0];
         next.onclick = () => go.challenge(after);

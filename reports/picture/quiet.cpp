@@ -28,6 +28,7 @@ class QuietStory {
       if (const Belief* again = last_between(*hold, *next)) add_hold(*again);
       add_hold(*next);
     }
+    add_first_fault();
     std::ranges::stable_sort(steps_, {}, &StoryStep::at);
     return std::move(steps_);
   }
@@ -79,6 +80,15 @@ class QuietStory {
     }
     add_accesses(hold);
     add_resumption(hold);
+  }
+
+  /// One that met no holder, where no other is told: else nothing shows what was withstood.
+  void add_first_fault() {
+    if (record_.faults.empty() || std::ranges::count(steps_, StepKind::fault, &StoryStep::kind) > 0)
+      return;
+    const FaultSpan& first = record_.faults.front();
+    if (first.from > std::ranges::max_element(steps_, {}, &StoryStep::at)->at) return;
+    steps_.push_back(step_of(record_.faults, first, first.from, StepKind::fault));
   }
 
   void add_accesses(const Belief& hold) {

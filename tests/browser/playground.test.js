@@ -74,6 +74,29 @@ everywhere("keys do what the mouse does, and what came of it is said", { skip },
   clean(seen);
 });
 
+test("keys that come faster than frames all count", { skip }, async () => {
+  const { page, seen } = await play();
+  await page.getByRole("slider", { name: "client-1 sleeps" }).first().evaluate((grip) => {
+    for (let i = 0; i < 5; i++) grip.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
+  });
+  await page.locator("[aria-valuetext='6.5 s']").waitFor();
+  clean(seen);
+});
+
+test("a slider goes back to what its scenario began with", { skip }, async () => {
+  const { page, seen } = await play("#saved=write-after-pause");
+  for (const [saved, place, away, back] of [["clock-of-the-fifth-server", "faults[0].lasts", "ArrowRight", "Home"],
+                                            ["twenty-workers-one-job", "clients", "ArrowLeft", "End"]]) {
+    await page.getByLabel("Play freely").selectOption(saved);
+    const first = String(await page.textContent("#digest"));
+    await page.locator(`[data-place="${place}"]`).press(away);
+    await page.locator("#digest", { hasNotText: first }).waitFor();
+    await page.locator(`[data-place="${place}"]`).press(back);
+    await page.locator("#digest", { hasText: first }).waitFor();
+  }
+  clean(seen);
+});
+
 everywhere("a finger pulls, too", { skip }, async () => {
   const { page, seen } = await play("", { hasTouch: true });
   const grip = page.getByRole("slider", { name: "client-1 sleeps" }).first();

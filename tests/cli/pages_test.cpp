@@ -27,6 +27,10 @@ TEST_F(Pages, MoneyIsToldAsBookingsAndSavedByWhatSavedIt) {
   }
 }
 
+TEST_F(Pages, AFaultThatMetNoHolderIsToldAllTheSame) {
+  EXPECT_THAT(page_of("fair-semaphore-in-two-trips-fixed"), HasSubstr("is paused for"));
+}
+
 TEST_F(Pages, ALockWithoutALeaseIsNotSaidToHaveOne) {
   EXPECT_THAT(page_of("failed-release"), HasSubstr("client-2</span> gets the lock.</p>"));
 }
