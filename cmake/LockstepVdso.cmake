@@ -13,8 +13,14 @@ target_link_options(lockstep_vdso PRIVATE -nostdlib -fno-sanitize=all
   -Wl,--version-script=${PROJECT_SOURCE_DIR}/programs/vdso/exports.map
   -Wl,-soname=linux-vdso.so.1,--hash-style=both,--build-id=none
   -Wl,-z,noseparate-code,-z,max-page-size=4096,-z,norelro)
-# As an object whose symbols are _binary_vdso_so_start and _end.
+# As an object whose symbols are _binary_vdso_so_start and _end. LLVM's linker, which CMake takes
+# for clang where it is installed, has no machine of its own and must be told (-m).
+set(machine_of_linker "")
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  set(machine_of_linker -m elf_x86_64)
+endif()
 add_custom_command(OUTPUT ${vdso}.o DEPENDS lockstep_vdso WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
-  COMMAND ${CMAKE_LINKER} -r -z noexecstack -b binary -o vdso.so.o vdso.so VERBATIM)
+  COMMAND ${CMAKE_LINKER} ${machine_of_linker} -r -z noexecstack -b binary -o vdso.so.o vdso.so
+  VERBATIM)
 set_source_files_properties(${vdso}.o PROPERTIES EXTERNAL_OBJECT ON GENERATED ON)
 target_sources(lockstep_programs PRIVATE ${vdso}.o)
