@@ -66,7 +66,7 @@ TEST_F(SameEtcdCluster, EndsNoLeaseWithoutAQuorum) {
       pair->real.gateway(lone).post("kv/range", json_of(Request(get("k"))), milliseconds(9'000));
   EXPECT_TRUE(!ours || ours->status != Status::ok);
   EXPECT_TRUE(!theirs || theirs->contains("error"));
-  for (const std::size_t other : {1, 2}) {
+  for (const std::size_t other : {1U, 2U}) {
     pair->real.restart((lone + other) % 3);
     pair->simulated.member(other).start();
   }
