@@ -179,8 +179,8 @@ void cut_network(Scenario& scenario, const Backend&, const Trigger& when, Random
   const Duration lease = lease_in(scenario);
   const NodeNames names = node_names(scenario);
   if (names.servers.empty()) return;
-  Fault fault = fault_of("partition", {random.pick(names.servers)},
-                         random.scale_between(lease / 2, lease * 8));
+  const Duration lasts = random.scale_between(lease / 2, lease * 8);
+  Fault fault = fault_of("partition", {random.pick(names.servers)}, lasts);
   static constexpr std::string_view shapes[] = {"bridge", "ring", "pair", "pair-one-way", "", ""};
   fault.detail = shapes[random.below(6)];
   if (fault.detail == "bridge" || fault.detail == "ring") {

@@ -60,10 +60,11 @@ const std::vector<Ban>& bans() {
 }
 
 // `f(rng.next(), rng.next())`: gcc evaluates arguments right to left, clang left to right. Braces
-// are ordered in both, so only parentheses count.
+// are ordered in both, so only parentheses count. A call that is handed the stream draws, too.
 const std::regex& draw() {
   static const std::regex pattern =
-      compiled(R"((\.|->)(next|below|between|scale_between|chance|pick|token)\s*\()");
+      compiled(R"((\.|->)(next|below|between|scale_between|chance|pick|token)\s*\(|)"
+               R"([(,]\s*random_?\s*[,)])");
   return pattern;
 }
 
@@ -96,16 +97,6 @@ int arguments_that_draw(const std::string& code, std::size_t open) {
   return drawing;
 }
 
-void check_draws(const Source& source, std::vector<Finding>& findings) {
-  for (auto open = source.code.find('('); open != std::string::npos;
-       open = source.code.find('(', open + 1)) {
-    if (arguments_that_draw(source.code, open) < 2) continue;
-    findings.push_back({source.path, line_at(source.code, open),
-                        "two draws in one argument list: name them first, compilers differ in "
-                        "the order"});
-  }
-}
-
 std::vector<std::string_view> lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
   while (true) {
@@ -128,6 +119,18 @@ bool excused(const std::vector<std::string_view>& lines, std::size_t line) {
 
 }  // namespace
 
+std::vector<Finding> check_draws(const Source& source) {
+  std::vector<Finding> findings;
+  for (auto open = source.code.find('('); open != std::string::npos;
+       open = source.code.find('(', open + 1)) {
+    if (arguments_that_draw(source.code, open) < 2) continue;
+    findings.push_back({source.path, line_at(source.code, open),
+                        "two draws in one argument list: name them first, compilers differ in "
+                        "the order"});
+  }
+  return findings;
+}
+
 std::vector<Finding> check_bans(const Source& source) {
   std::vector<Finding> findings;
   const auto text = lines_of(source.text);
@@ -141,7 +144,7 @@ std::vector<Finding> check_bans(const Source& source) {
                           "`" + match.str() + "` is banned in the heart; use " + ban.instead});
     }
   }
-  check_draws(source, findings);
+  for (Finding& finding : check_draws(source)) findings.push_back(std::move(finding));
   return findings;
 }
 

@@ -31,7 +31,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "reinterpret_cast<std::uintptr_t>(p);", "std::sort(a.begin(), a.end());",
                     "std::ranges::sort(a);", "double rate = 0;", "google::protobuf::Message m;",
                     "std::setlocale(0, \"\");", "move(rng.below(3), rng.below(4));",
-                    "f(a.pick(all),\n  g(b->next()));"));
+                    "f(a.pick(all),\n  g(b->next()));", "f(prey(all, random), random.below(2));"));
 
 class Fine : public testing::TestWithParam<const char*> {};
 
@@ -63,6 +63,14 @@ TEST(House, NothingInTheHeartIsBanned) {
   for (const auto& source : read_sources(root)) {
     if (!in_heart(floors, source.path)) continue;
     EXPECT_EQ(told(check_bans(source)), "");
+  }
+}
+
+// A seed names a Scenario, also where a search outside the heart draws it.
+TEST(House, WhatASeedDrawsDoesNotDependOnTheCompiler) {
+  for (const auto& source : read_sources(LOCKSTEP_SOURCE_DIR)) {
+    if (source.code.find("andom") == std::string::npos) continue;
+    EXPECT_EQ(told(check_draws(source)), "");
   }
 }
 

@@ -72,6 +72,9 @@ std::vector<Finding> check_floors(const Floors& floors, const Source& source);
 // Identifiers that could make two runs of one scenario differ, each with what to use instead.
 std::vector<Finding> check_bans(const Source& source);
 
+// Calls whose arguments draw more than once: one of the bans, and the one that holds everywhere.
+std::vector<Finding> check_draws(const Source& source);
+
 // Shapes of co_await that gcc 12 miscompiles, and parameters that die at the first suspension.
 std::vector<Finding> check_coroutines(const Source& source);
 

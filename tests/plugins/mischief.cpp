@@ -34,7 +34,7 @@ void crashes_in_some_runs(Env& env) {
 }
 
 void never_returns(Env&) {
-  for (volatile int i = 0;;) i = i + 1;
+  for (volatile unsigned i = 0;;) i = i + 1;
 }
 
 void sleeps(Env&) {
