@@ -81,15 +81,15 @@ lockstep_embed(reports lockstep::reports::embedded ${report_files})
 lockstep_library(harness DEPENDS lockstep::core lockstep::sim lockstep::backends
   lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
 lockstep_uses_headers(harness Boost::headers tomlplusplus::tomlplusplus)
-lockstep_library(workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
+lockstep_library(workers COLD DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
 lockstep_uses_headers(workers nlohmann_json::nlohmann_json)
 file(GLOB verdict_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS verdicts/*.toml)
 lockstep_embed(harness lockstep::verdicts ${verdict_files})
-lockstep_library(campaign DEPENDS lockstep::core SQLite::SQLite3)
+lockstep_library(campaign COLD DEPENDS lockstep::core SQLite::SQLite3)
 # The digest of all sources, which is new after each edit; and Boost.Beast.
 set_source_files_properties(cli/build.cpp cli/folder_server.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
-lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
+lockstep_library(cli COLD DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)
 lockstep_uses_headers(cli CLI11::CLI11)
 # Boost.Beast takes twenty seconds otherwise.
@@ -105,7 +105,7 @@ include(LockstepPublic)
 target_link_libraries(lockstep_cli PRIVATE lockstep_public)
 add_dependencies(lockstep_cli lockstep_version)
 
-lockstep_library(testing DEPENDS lockstep::harness lockstep::formats lockstep::reports)
+lockstep_library(testing COLD DEPENDS lockstep::harness lockstep::formats lockstep::reports)
 add_executable(lockstep cli/main.cpp)
 target_link_libraries(lockstep PRIVATE lockstep::cli lockstep_compiler)
 lockstep_export_functions(lockstep)

@@ -53,7 +53,7 @@ Act act(std::string name, std::string title, const Scenario& scenario, const std
   return Act{std::move(name), std::move(title), timed_run(scenario, true), std::move(folder)};
 }
 
-void tell(const std::vector<Act>& acts, Terminal& terminal) {
+void tell_text(const std::vector<Act>& acts, Terminal& terminal) {
   for (const Act& one : acts) {
     terminal.out << terminal.paint(one.title, "1") << "\n\n";
     reports::TextOptions text;
@@ -107,7 +107,7 @@ Checked<ExitCode> demo(const DemoRequest& request, VerbContext context) {
                                                         first ? beside : reports::Background()));
     if (!kept) return complain(kept.error());
   }
-  (context.json ? tell_json : tell)(acts, context.terminal);
+  (context.json ? tell_json : tell_text)(acts, context.terminal);
   const bool as_told = harmed(acts[0].timed.outcome) && !harmed(acts[1].timed.outcome);
   const bool bug = !acts[0].timed.outcome.failure.empty() || !acts[1].timed.outcome.failure.empty();
   if (bug) return ExitCode::internal;

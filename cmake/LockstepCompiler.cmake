@@ -11,7 +11,8 @@ target_compile_options(lockstep_compiler INTERFACE
   # gcc 12 sees uninitialised std::optional, and overlapping copies in std::string's operator+
   # (gcc bug 105651), where there are none. Of precompiled headers it forgets that they are the
   # system's, and warns of sizes and bounds within them.
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds>
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict -Wno-array-bounds>
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow -Wno-stringop-overread>
   # A third of all calls go to libc, libstdc++ and the allocator: without a jump on the way.
   -fno-plt
   # libstdc++ 12's stable_sort uses what clang 19 calls deprecated.

@@ -1,8 +1,9 @@
-# lockstep_library(<folder> [FLAGS] DEPENDS <targets>...): the static library lockstep::<folder> of all
+# lockstep_library(<folder> [FLAGS | COLD] DEPENDS <targets>...): the static library lockstep::<folder> of all
 # sources below <folder>/ but main.cpp. Adding a file to a folder needs no line here. FLAGS: it is to
-# be compiled otherwise than the rest.
+# be compiled otherwise than the rest. COLD: little time is spent in it, so it gets the
+# level that compiles fastest.
 function(lockstep_library folder)
-  cmake_parse_arguments(arg "FLAGS" "" "DEPENDS" ${ARGN})
+  cmake_parse_arguments(arg "FLAGS;COLD" "" "DEPENDS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
   lockstep_grouped_by_heat(sources ${folder})
@@ -13,7 +14,10 @@ function(lockstep_library folder)
     target_link_libraries(lockstep_${folder} PUBLIC ${arg_DEPENDS}
       PRIVATE $<BUILD_INTERFACE:lockstep_compiler>)
     set_target_properties(lockstep_${folder} PROPERTIES EXPORT_NAME ${folder})
-    if(NOT arg_FLAGS)
+    if(arg_COLD)
+      target_compile_options(lockstep_${folder} PRIVATE $<$<CONFIG:Release>:${optimised_where_cold}>)
+      lockstep_precompiled(lockstep_${folder} FLAGS cold)
+    elseif(NOT arg_FLAGS)
       lockstep_precompiled(lockstep_${folder} FLAGS usual)
     endif()
   else()

@@ -2,10 +2,12 @@
 # which more than halves the processor time of a first build. What is written stays one job a file,
 # with file-local names.
 #
-# A group is safe by construction: the headers of its members come first, no member so much as
-# mentions a file-local name of another, and who has a type named as one of a header's is compiled
-# alone, so each means what it means alone. Groups are drawn up once per build folder and kept. A
-# file that is new, or was edited since, is compiled alone: only its first edit costs its group.
+# A group is safe by construction: the headers of its members come first, file-local names stand
+# behind a wall or no other member so much as mentions them, and who has a type named as one of a
+# header's is compiled alone, so each means what it means alone. Groups are drawn up once per build
+# folder and kept. A file that is new, or was edited since, is compiled alone: only its first edit
+# costs its group.
+include(LockstepWalls)
 option(LOCKSTEP_GROUPED "Compile sources in groups" ON)
 set(groups_most_bytes 120000)
 # Where more members than these are new at once, that was a checkout, and the group stays.
@@ -60,6 +62,7 @@ function(lockstep_grouped variable name)
     groups_write(${folder}/${group} "${taken}" compiled)
   endforeach()
   if(NOT kept)
+    groups_costly_first(waiting)
     set(number 0)
     while(waiting)
       math(EXPR number "${number} + 1")
@@ -69,6 +72,17 @@ function(lockstep_grouped variable name)
   endif()
   set(${variable} ${compiled} ${waiting} PARENT_SCOPE)
 endfunction()
+
+# nlohmann/json costs a group five seconds: those who include it are to meet in one.
+macro(groups_costly_first sources)
+  foreach(source ${${sources}})
+    groups_read(${source})
+    if(text_of_${source} MATCHES "#include <nlohmann/json\\.hpp>")
+      list(REMOVE_ITEM ${sources} ${source})
+      list(PREPEND ${sources} ${source})
+    endif()
+  endforeach()
+endmacro()
 
 # Moves those members of a group that stay in it from the list of the waiting to `taken`.
 macro(groups_keep waiting group members taken)
@@ -142,7 +156,7 @@ function(groups_mentions out text names)
 endfunction()
 
 # text_of_<source>: without comments, and without what CMake's lists would trip over.
-# names_of_<source>: what is declared in its unnamed namespace, by the layout of the house.
+# And what is declared in its unnamed namespace, by the layout of the house.
 macro(groups_read source)
   if(NOT DEFINED text_of_${source})
     file(READ ${source} text)
@@ -152,6 +166,7 @@ macro(groups_read source)
     string(REGEX MATCH "\nnamespace (lockstep[a-z_:]*)" space "${text}")
     set(space "${CMAKE_MATCH_1}")
     set(names "")
+    set(borrowed "")
     string(FIND "${text}" "\nnamespace {\n" begin)
     if(NOT begin EQUAL -1)
       string(SUBSTRING "${text}" ${begin} -1 text)
@@ -163,27 +178,49 @@ macro(groups_read source)
       string(REGEX MATCHALL "\n(struct|class|enum class|enum) [A-Za-z0-9_]+" types "${text}")
       list(APPEND names ${broken_lines})
       list(TRANSFORM names REPLACE " *[(={|]$" "")
+      string(REGEX MATCHALL "\nusing [a-z_:]*::[A-Za-z0-9_]+" borrowed "${text}")
+      list(TRANSFORM borrowed REPLACE "^.*::" "")
       list(APPEND names ${types})
       list(TRANSFORM names REPLACE "^.*[^A-Za-z0-9_]([A-Za-z0-9_]+)$" "\\1")
       list(REMOVE_DUPLICATES names)
     endif()
-    set(hides_${source} OFF)
-    foreach(name IN LISTS names)
-      if(DEFINED groups_type_${space}::${name})
-        set(hides_${source} ON)
-      endif()
-    endforeach()
-    set(names_of_${source} "${names}")
+    groups_what_shows(${source} "${space}" "${names}" "${borrowed}")
   endif()
 endmacro()
 
+# walled_<source>; names_of_<source>: its file-local names that others could see; hides_<source>: one
+# of them could be taken for a header's type.
+function(groups_what_shows source space names borrowed)
+  set(names_of_${source} "${names}")
+  list(APPEND names ${borrowed})  # two may borrow the same
+  set(walled_${source} OFF)
+  if(NOT LOCKSTEP_GROUPED_ONLY)  # linters are to read the sources themselves
+    walls_may_stand(walled_${source} ${source} "${names}")
+  endif()
+  set(hides_${source} OFF)
+  set(twice "")
+  foreach(name IN LISTS names)
+    if(DEFINED groups_type_${space}::${name})
+      list(APPEND twice ${name})
+      set(hides_${source} ON)
+    endif()
+  endforeach()
+  if(walled_${source})
+    set(names_of_${source} "")
+    walls_parts(${source})  # behind the wall its own is the nearer one
+    groups_mentions(hides_${source} "${after}" "${twice}")
+  endif()
+  return(PROPAGATE walled_${source} names_of_${source} hides_${source})
+endfunction()
+
 function(groups_read_members out file)
   file(STRINGS ${file} lines REGEX "^#include \"[^\"]*\\.cpp\"")
-  list(TRANSFORM lines REPLACE "^#include \"([^\"]*)\"$" "${PROJECT_SOURCE_DIR}/\\1")
+  list(TRANSFORM lines REPLACE "^#include \"(walled/)?" "${PROJECT_SOURCE_DIR}/")
+  list(TRANSFORM lines REPLACE "\"$" "")
   set(${out} ${lines} PARENT_SCOPE)
 endfunction()
 
-# One member alone needs no group. Paths are relative: two checkouts share what ccache keeps.
+# One member alone needs no group.
 function(groups_write file members out)
   list(LENGTH members count)
   if(count LESS 2)
@@ -199,6 +236,12 @@ function(groups_write file members out)
     file(STRINGS ${source} includes REGEX "^#include \"[^\"]*/")
     list(APPEND headers ${includes})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
+    groups_read(${source})
+    if(walled_${source})
+      get_filename_component(folder ${file} DIRECTORY)
+      set(path walled/${path})
+      walls_write(${source} ${folder}/${path})
+    endif()
     list(APPEND sources "#include \"${path}\"")
   endforeach()
   list(REMOVE_DUPLICATES headers)

@@ -8,6 +8,12 @@ set(hot_sources
   "workloads/(session|resource|turns)|harness/recorder")
 list(JOIN hot_sources "|" hot_sources)
 
+# gcc's -Og takes a quarter less time than -O1. Who asks for another level gets it everywhere.
+set(optimised_where_cold "")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND LOCKSTEP_OPTIMISED STREQUAL "-O1")
+  set(optimised_where_cold -Og)
+endif()
+
 # lockstep_grouped_by_heat(<variable> <name>): as lockstep_grouped, with the hot in groups of their own.
 function(lockstep_grouped_by_heat variable name)
   set(hot ${${variable}})
