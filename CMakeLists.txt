@@ -44,6 +44,7 @@ find_package(Boost REQUIRED)
 lockstep_library(core DEPENDS tl::expected fmt::fmt)
 lockstep_library(checker DEPENDS lockstep::core)
 lockstep_uses_headers(checker Boost::headers)
+target_compile_options(lockstep_checker PRIVATE ${flags_hot})  # it reads every run
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 include(LockstepInstall)
 if(LOCKSTEP_CHECKER_ALONE)

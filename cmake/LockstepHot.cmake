@@ -8,10 +8,17 @@ set(hot_sources
   "workloads/(session|resource|turns)|harness/recorder")
 list(JOIN hot_sources "|" hot_sources)
 
-# gcc's -Og takes a quarter less time than -O1. Who asks for another level gets it everywhere.
-set(optimised_where_cold "")
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND LOCKSTEP_OPTIMISED STREQUAL "-O1")
-  set(optimised_where_cold -Og)
+# The rest is compiled as cheaply as its use allows, unless somebody asks for another level. These
+# passes of gcc's -O1 take a seventh of its time and give little; -Og, which hardly
+# inlines, takes a quarter less (gcc's manual, "Options That Control Optimization").
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release"
+    AND LOCKSTEP_OPTIMISED STREQUAL "-O1")
+  set(costly_passes ipa-modref tree-pta tree-dominator-opts thread-jumps tree-sink tree-reassoc
+    tree-bit-ccp tree-slsr tree-loop-optimize dse forward-propagate cprop-registers shrink-wrap
+    if-conversion if-conversion2 compare-elim)
+  list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE flags_usual)
+  list(TRANSFORM costly_passes PREPEND -f OUTPUT_VARIABLE flags_hot)
+  set(flags_cold -Og)
 endif()
 
 # lockstep_grouped_by_heat(<variable> <name>): as lockstep_grouped, with the hot in groups of their own.
@@ -24,7 +31,7 @@ function(lockstep_grouped_by_heat variable name)
   if(hot)
     lockstep_grouped(hot ${name}-hot)
     # In a unit as large as a group, gcc would stop inlining half-way.
-    set_property(SOURCE ${hot} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
+    set_property(SOURCE ${hot} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> ${flags_hot}
       $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200>)
     # gcc 12 crashes on headers that were precompiled with another -O.
     set_property(SOURCE ${hot} PROPERTY SKIP_PRECOMPILE_HEADERS ON)

@@ -12,9 +12,11 @@ endforeach()
 set(precompiled_for_tests <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
 
 # lockstep_precompiled(<target> FLAGS <name> [HEADERS <headers>...]): targets that give the same name
-# are compiled with the same flags, and share what the first of them has parsed.
+# are compiled with the same flags, `flags_<name>` among them, and share what the first
+# of them has parsed.
 function(lockstep_precompiled target)
   cmake_parse_arguments(arg "" "FLAGS" "HEADERS" ${ARGN})
+  target_compile_options(${target} PRIVATE ${flags_${arg_FLAGS}})
   if(NOT LOCKSTEP_GROUPED OR LOCKSTEP_GROUPED_ONLY)
     return()
   endif()
