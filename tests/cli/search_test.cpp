@@ -143,10 +143,10 @@ TEST_F(SearchVerbs, TheScoreboardIsATableAndJson) {
 }
 
 TEST_F(SearchVerbs, ASwarmFindsWhatNeedsTwoFaultsThatMeetOrAClockThatIsAnHourOff) {
-  const Ran ran = lockstep_with({"scoreboard", "--of", "scenarios", "--locks",
-                                 "clock-of-the-fifth-server,fair-lock-purged-queue", "--strategy",
-                                 "swarm", "--repetitions", "2", "--runs", "400", "--cpu", "600",
-                                 "-q", "--json"});
+  const Ran ran =
+      lockstep_with({"scoreboard", "--of", "scenarios", "--locks",
+                     "clock-of-the-fifth-server,fair-lock-purged-queue", "--strategy", "swarm",
+                     "--repetitions", "2", "--runs", "400", "--cpu", "600", "-q", "--json"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("\"always_found\": 2"));
 }

@@ -83,6 +83,7 @@ int arguments_that_draw(const std::string& code, std::size_t open) {
   int depth = 0;
   auto start = open + 1;
   const auto end = closing(code, open);
+  if (code.find(',', open) > end) return 0;
   for (auto i = open; i <= end && i < code.size(); ++i) {
     const char c = code[i];
     if (c == '(' || c == '{' || c == '[') ++depth;

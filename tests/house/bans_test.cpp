@@ -69,7 +69,7 @@ TEST(House, NothingInTheHeartIsBanned) {
 // A seed names a Scenario, also where a search outside the heart draws it.
 TEST(House, WhatASeedDrawsDoesNotDependOnTheCompiler) {
   for (const auto& source : read_sources(LOCKSTEP_SOURCE_DIR)) {
-    if (source.code.find("andom") == std::string::npos) continue;
+    if (top_folder(source.path) == "tests") continue;
     EXPECT_EQ(told(check_draws(source)), "");
   }
 }
