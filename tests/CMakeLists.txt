@@ -119,6 +119,10 @@ add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint/run.sh
   ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR}/lint)
 set_tests_properties(lint PROPERTIES LABELS house SKIP_RETURN_CODE 77 TIMEOUT 600)
 
+add_test(NAME Groups.EachSourceMeansWhatItMeansAlone COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/groups/run.sh
+  ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR}/groups_test ${CMAKE_CXX_COMPILER})
+set_tests_properties(Groups.EachSourceMeansWhatItMeansAlone PROPERTIES LABELS house)
+
 # A campaign of random runs of Raft, each checked after every step.
 file(GLOB raft_safety CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/backends/raft/safety_*.cpp)
 list(FILTER raft_safety EXCLUDE REGEX "_test\\.cpp$")
