@@ -20,6 +20,7 @@
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
 #include "harness/run.hpp"
+#include "programs/program.hpp"
 #include "reports/libraries_page.hpp"
 #include "reports/plain.hpp"
 #include "reports/text.hpp"
@@ -261,6 +262,19 @@ bool is_one_run(const Job& job) {
          job.trials.size() == 1 && installed(*job.libraries.front()).missing.empty();
 }
 
+/// Else a server would find the files of the run before, and tell of another run than its seed's.
+Checked<void> check_disks(const std::vector<const Library*>& libraries) {
+  const auto is_run = [](const Library* library) { return installed(*library).missing.empty(); };
+  if (std::ranges::none_of(libraries, is_run)) return {};
+  const std::string missing = programs::missing_here();
+  if (missing.empty()) return {};
+  return complain({ExitCode::undecided,
+                   "each node needs a disk of its own, and this machine refuses: " + missing,
+                   "libraries",
+                   {},
+                   fmt::format("it is permitted {}", programs::in_containers)});
+}
+
 }  // namespace
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
@@ -292,6 +306,7 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }
+  if (const Checked<void> ok = check_disks(*libraries); !ok) return complain(ok.error());
   InterruptScope interrupt;
   Job job{*libraries, *trials, request, interrupt.flag()};
   if (request.budget) {

@@ -129,7 +129,7 @@ Task<Result<Ending>> run_program(Env& env, Run& run, Program program);
 /// profiles/seccomp/default.json and profiles/apparmor/template.go of github.com/moby/moby.
 constexpr const char* in_containers =
     "in a container, by docker run --security-opt seccomp=unconfined --security-opt "
-    "apparmor=unconfined";
+    "apparmor=unconfined; in a chroot, by mount --bind of its root onto itself";
 
 /// Whether this machine allows any of this: an error names the permission that is missing.
 Result<void> are_possible_here();

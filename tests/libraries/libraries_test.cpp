@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/driver.hpp"
+#include "tests/programs/container.hpp"
 #include "tests/programs/possible.hpp"
 #include "workers/library.hpp"
 #include "workers/worker_lock.hpp"
@@ -62,6 +63,7 @@ class Libraries : public ScratchFolder {
 
 #define NEEDS(name)          \
   LOCKSTEP_NEEDS_PROGRAMS(); \
+  LOCKSTEP_NEEDS_A_DISK();   \
   if (!missing(name).empty()) GTEST_SKIP() << "./dev libraries installs " << missing(name)
 
 TEST_F(Libraries, EachFileSaysWhatItIs) {
@@ -87,6 +89,17 @@ TEST_F(Libraries, WhatIsNotInstalledIsNoPass) {
   const Ran ran = lockstep_with({"libraries", "--in", path("")});
   EXPECT_EQ(ran.code, ExitCode::undecided);
   EXPECT_THAT(ran.out, HasSubstr("not run: it needs no-such-package"));
+}
+
+TEST_F(Libraries, NoneIsJudgedWhereItsServerWouldFindTheFilesOfTheLastRun) {
+  NEEDS("redis-py");
+  const std::string told = programs::told_in_a_container([] {
+    const Ran ran = lockstep_with({"libraries", "redis-py", "--in", folder});
+    return ran.code == ExitCode::undecided ? ran.out + ran.err : "another exit code: " + ran.err;
+  });
+  EXPECT_THAT(told, testing::Not(HasSubstr("another exit code")));
+  EXPECT_THAT(told, HasSubstr("each node needs a disk of its own"));
+  EXPECT_THAT(told, HasSubstr("in a chroot"));
 }
 
 TEST_F(Libraries, RedisPyExcludesUntilItsHolderStandsStill) {

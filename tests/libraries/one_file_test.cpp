@@ -57,6 +57,7 @@ class OneFile : public ScratchFolder {
 
 TEST_F(OneFile, AddsALibraryAsItDidOnce) {
   LOCKSTEP_NEEDS_PROGRAMS();
+  LOCKSTEP_NEEDS_A_DISK();
   if (!fs::exists("/usr/lib/python3/dist-packages/lockfile")) {
     GTEST_SKIP() << "./dev libraries installs python3-lockfile";
   }

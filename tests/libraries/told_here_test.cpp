@@ -59,6 +59,7 @@ class ToldHere : public testing::Test {
 };
 
 TEST_F(ToldHere, EachTrialOfLibrariesEndsAsItDoesWithTheRealOne) {
+  LOCKSTEP_NEEDS_A_DISK();
   for (const LibraryTrial& trial : library_trials()) {
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
       Scenario told = told_here(trial.code == "work" ? 15s : 2s);

@@ -1,58 +1,14 @@
 // In a container with Docker's own rules programs can't run, and whoever asks is told what permits
 // them.
 #include <gmock/gmock.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <cerrno>
-#include <cstddef>
-
+#include "tests/programs/container.hpp"
 #include "tests/programs/possible.hpp"
 
 namespace lockstep::programs {
 namespace {
 
 using testing::HasSubstr;
-
-/// As https://github.com/moby/moby/blob/master/profiles/seccomp/default.json has it for processes
-/// without capabilities, of what programs here need.
-void confine() {
-  constexpr std::uint32_t refused = SECCOMP_RET_ERRNO | EPERM;
-  constexpr std::uint32_t namespaces = 0x7e020000;  // the CLONE_NEW* flags
-  sock_filter filter[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
-                          BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_pidfd_getfd, 5, 0),
-                          BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mount, 4, 0),
-                          BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_clone, 0, 2),
-                          BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
-                          BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, namespaces, 1, 0),
-                          BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-                          BPF_STMT(BPF_RET | BPF_K, refused)};
-  const sock_fprog program{static_cast<unsigned short>(std::size(filter)), filter};
-  ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
-}
-
-/// What a process under these rules is told.
-std::string told_in_a_container(std::string (*ask)()) {
-  int ends[2];
-  if (::pipe(ends) != 0) return "no pipe";
-  const pid_t child = ::fork();
-  if (child == 0) {
-    confine();
-    const std::string told = ask();
-    ::_exit(::write(ends[1], told.data(), told.size()) < 0);
-  }
-  ::close(ends[1]);
-  std::string told(4096, '\0');
-  told.resize(static_cast<std::size_t>(std::max<ssize_t>(0, ::read(ends[0], told.data(), 4096))));
-  ::close(ends[0]);
-  ::waitpid(child, nullptr, 0);
-  return told;
-}
 
 TEST(Container, SaysWhatIsRefusedAndHowItIsPermitted) {
   LOCKSTEP_NEEDS_PROGRAMS();

@@ -143,6 +143,7 @@ exit 1)");
 }
 
 TEST_F(Workers, WhoFailsBeforeItEverHeldTheLockIsARivalLater) {
+  LOCKSTEP_NEEDS_A_DISK();
   scenario.clients = 2;
   scenario.duration = 10s;
   const Outcome outcome = run_script(R"(
@@ -196,6 +197,7 @@ TEST_F(Workers, WhoReadsToTheEndOfTheConnectionComesToIt) {
 }
 
 TEST_F(Workers, ALockOnASharedFileIsHeldByOne) {
+  LOCKSTEP_NEEDS_A_DISK();
   const Outcome outcome = run_script(R"(
 exec 9>/dev/shm/shared/job
 flock 9
