@@ -3,7 +3,8 @@
 set(hot_sources
   "backends/(raft|etcd|zookeeper)/[a-z_]+|backends/queue"
   "backends/(etcd/locks/mutex|zookeeper/locks/sequence)"
-  "backends/redis/(client|server|database|dispatch|reply|script[a-z_]*|commands_string|text)"
+  "backends/redis/(client|server|database|dispatch|reply|script[a-z_]*|text)"
+  "backends/redis/commands(_string|_key)?"
   "backends/redis/locks/(polling|setpx)|backends/redis/redlock/(instances|redlock)"
   "workloads/(session|resource|turns)|harness/recorder")
 list(JOIN hot_sources "|" hot_sources)
@@ -36,5 +37,6 @@ function(lockstep_grouped_by_heat variable name)
     # gcc 12 crashes on headers that were precompiled with another -O.
     set_property(SOURCE ${hot} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
   endif()
-  set(${variable} ${cold} ${hot} PARENT_SCOPE)
+  # Of an inline function the linker keeps the first copy.
+  set(${variable} ${hot} ${cold} PARENT_SCOPE)
 endfunction()
