@@ -83,13 +83,14 @@ class Code {
 
 }  // namespace
 
-std::vector<sock_filter> make_filter() {
+std::vector<sock_filter> make_filter(bool has_disk) {
   Code code;
   code.load(offsetof(seccomp_data, arch));
   code.unless(AUDIT_ARCH_X86_64);
   code.give(SECCOMP_RET_USER_NOTIF);  // a program of 32 bits: it is told of, and no further
   code.load(offsetof(seccomp_data, nr));
   for (const Call& call : all_calls()) {
+    if (call.if_diskless && has_disk) continue;
     const Only* const only = condition_of(call.number);
     code.when(static_cast<std::uint32_t>(call.number), only ? 5 : 1);
     if (only) {

@@ -1,7 +1,6 @@
 #include "programs/keeper.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -91,42 +90,10 @@ Result<std::string> spell(const Program& program) {
   return text;
 }
 
-namespace {
-
-/// The folders in which programs commonly write, and ours: changes there stay in the node.
-struct OwnFolders {
-  std::vector<std::string> texts;
-  std::vector<OwnFolder> all;
-
-  OwnFolders() {
-    std::vector<std::string> paths = {own_folder(), "/tmp", "/var", "/run", "/home", "/root"};
-    std::sort(paths.begin(), paths.end());
-    std::string last = "/nothing";
-    for (const std::string& path : paths) {
-      const bool inside = path == last || path.starts_with(last + "/");
-      const bool spellable = path.find_first_of(",:\\") == std::string::npos;
-      if (path == "/" || inside || !spellable || ::access(path.c_str(), F_OK) != 0) continue;
-      last = path;
-      const std::string number = std::to_string(texts.size());
-      texts.push_back(path);
-      texts.push_back("/dev/shm/upper" + number);
-      texts.push_back("/dev/shm/work" + number);
-      texts.push_back(fmt::format(
-          "lowerdir={0},upperdir=/dev/shm/upper{1},workdir=/dev/shm/work{1}", path, number));
-    }
-    for (std::size_t at = 0; at < texts.size(); at += 4) {
-      all.push_back(
-          {texts[at].c_str(), texts[at + 1].c_str(), texts[at + 2].c_str(), texts[at + 3].c_str()});
-    }
-    all.emplace_back();
-  }
-};
-
-}  // namespace
-
 Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string& shared) {
-  std::vector<sock_filter> filter = make_filter();
-  const OwnFolders folders;
+  std::vector<sock_filter> filter = make_filter(true);
+  std::vector<sock_filter> diskless = make_filter(false);
+  const std::vector<Mounting> folders = plan_own_folders(own_folder());
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_of_system("a socket");
@@ -136,8 +103,9 @@ Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string
   keeper->channel_ = Descriptor(channel[0]);
   Boot boot;
   boot.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
+  boot.diskless_filter = {static_cast<unsigned short>(diskless.size()), diskless.data()};
   boot.channel = channel[1];
-  boot.folders = folders.all.data();
+  boot.folders = folders;
   const std::string memory = "size=" + std::to_string(disk) + ",mode=1777";
   boot.memory = memory.c_str();
   boot.shared = shared.c_str();
@@ -150,7 +118,10 @@ Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string
   for (const unsigned long flags : {own, own | CLONE_NEWUSER, 0ul}) {
     boot.numbers = flags != 0;
     boot.user = (flags & CLONE_NEWUSER) != 0 ? user.c_str() : nullptr;
-    if (flags == 0) keeper->lacks_ = "namespaces, for process numbers and a disk of its own";
+    if (flags == 0) {
+      keeper->why_no_disk_ = "namespaces, for process numbers and a disk of its own";
+      keeper->lacks_ = keeper->why_no_disk_;
+    }
     int pidfd = -1;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
@@ -166,6 +137,8 @@ Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string
     if (!heard) return fail(heard.error());
     if (heard->word.kind == Word::ready) return keeper;
     if (keeper->lacks_.empty()) keeper->lacks_ = words_of(heard->word);
+    const bool is_of_disk = heard->word.kind == Word::no_disk && keeper->why_no_disk_.empty();
+    if (is_of_disk) keeper->why_no_disk_ = words_of(heard->word);
   }
 }
 

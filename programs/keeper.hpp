@@ -55,6 +55,8 @@ class Keeper {
   /// What this machine doesn't let programs have: a permission, and what it would be for. Empty:
   /// they have process numbers and a disk of their own.
   const std::string& lacks() const { return lacks_; }
+  /// That of it by which they have no disk of their own. Empty: they have.
+  const std::string& why_no_disk() const { return why_no_disk_; }
 
  private:
   /// Of what a program has: ours.
@@ -73,6 +75,7 @@ class Keeper {
   Descriptor channel_;
   std::shared_ptr<Ends> ends_;
   std::string lacks_;
+  std::string why_no_disk_;
   bool runs_ = false;
   bool is_as_new_ = true;  // no program has left anything that can be seen
   bool has_traces_ = false;

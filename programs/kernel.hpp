@@ -43,6 +43,8 @@ class Kernel {
   Network& network() { return network_; }
   Output& output() { return output_; }
   SyncedFiles& synced() { return machine_.synced; }
+  /// Empty: the node has a disk of its own.
+  const std::string& why_no_disk() const { return keeper_.why_no_disk(); }
   Timers& timers() { return timers_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }

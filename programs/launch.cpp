@@ -24,6 +24,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "programs/descriptor.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep::programs {
@@ -49,8 +50,8 @@ void tell(int channel, const Word& word, int descriptor = -1) {
   (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL);
 }
 
-void complain(int channel, const char* what) {
-  Word word{Word::refused, errno, {}};
+void complain(int channel, const char* what, Word::Kind kind = Word::refused) {
+  Word word{kind, errno, {}};
   std::strncpy(word.what, what, sizeof word.what - 1);
   tell(channel, word);
 }
@@ -127,36 +128,26 @@ void put(const char* path, const char* text) {
   ::close(file);
 }
 
-/// Its own view of the machine's disk. What is refused is said; without it programs share the
-/// machine's.
-void mount_own(const Boot& boot) {
+/// Its own view of the machine's disk. Returns what was refused, with errno; null: nothing.
+const char* mount_own(const Boot& boot) {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
-    return complain(boot.channel, "mount, for a disk of its own");
+    return "mount, for a disk of its own";
   }
   (void)::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
-  if (::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
-    return complain(boot.channel, "tmpfs, for a disk of its own");
+  if (::mount("tmpfs", workshop, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
+    return "tmpfs, for a disk of its own";
   }
   // Before an overlay covers it.
-  const int shared = ::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
-  for (const OwnFolder* each = boot.folders; each->path; ++each) {
-    ::mkdir(each->upper, 0755);
-    ::mkdir(each->work, 0755);
-    struct stat status{};
-    if (::stat(each->path, &status) == 0) {  // the overlay's root is that of its upper layer
-      ::chmod(each->upper, status.st_mode & 07777);
-      (void)!::chown(each->upper, status.st_uid, status.st_gid);
-    }
-    if (::mount("overlay", each->path, "overlay", MS_NOSUID | MS_NODEV, each->options) != 0) {
-      complain(boot.channel, each->path);
-    }
+  const Descriptor shared(::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+  for (const Mounting& step : boot.folders) {
+    if (!carry_out(step)) return step.real.c_str();
   }
   (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, boot.memory);
   ::mkdir(shared_folder, 0777);
-  if (::move_mount(shared, "", AT_FDCWD, shared_folder, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
-    complain(boot.channel, "a mount, for a folder that all nodes share");
+  if (::move_mount(shared.number(), "", AT_FDCWD, shared_folder, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
+    return "a mount, for a folder that all nodes share";
   }
-  ::close(shared);
+  return nullptr;
 }
 
 /// Kills the keeper's children but for one; false when there are none.
@@ -200,7 +191,8 @@ struct Leftovers {
 
 Leftovers look_around(const Boot& boot) {
   Leftovers now;
-  const char* const places[2] = {boot.folders->path ? boot.folders->path : "/dev/shm", "/dev/shm"};
+  const char* const own = boot.folders.empty() ? "/dev/shm" : boot.folders.back().real.c_str();
+  const char* const places[2] = {own, "/dev/shm"};
   for (int each = 0; each < 2; ++each) {
     struct statfs status{};
     ::statfs(places[each], &status);
@@ -264,7 +256,7 @@ bool obey(const Boot& boot, const Leftovers& at_first, pid_t& program) {
 
 }  // namespace
 
-void keep(const Boot& boot) {
+void keep(Boot boot) {
   ::setsid();  // a terminal's Ctrl-C is for us to answer
   sigset_t all;
   ::sigfillset(&all);
@@ -281,7 +273,9 @@ void keep(const Boot& boot) {
     put("/proc/self/uid_map", boot.user);
     put("/proc/self/gid_map", boot.group);
   }
-  if (boot.numbers) mount_own(boot);
+  const char* const refused = boot.numbers ? mount_own(boot) : nullptr;
+  if (refused) complain(channel, refused, Word::no_disk);
+  if (refused || !boot.numbers) boot.filter = boot.diskless_filter;
   // Its programs inherit that.
   if (::personality(ADDR_NO_RANDOMIZE) < 0) {
     complain(channel, "personality, for the same addresses in each run");

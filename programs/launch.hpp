@@ -5,25 +5,21 @@
 #include <linux/filter.h>
 
 #include <cstdint>
+#include <span>
+
+#include "programs/own_folders.hpp"
 
 namespace lockstep::programs {
-
-/// A folder whose changes are the node's own: an overlay over what the machine has there.
-struct OwnFolder {
-  const char* path = nullptr;
-  const char* upper = nullptr;
-  const char* work = nullptr;
-  const char* options = nullptr;
-};
 
 /// What a keeper is given for its life.
 struct Boot {
   sock_fprog filter{};
+  sock_fprog diskless_filter{};        // takes its place where programs get no disk of their own
   int channel = -1;                    // to Lockstep
   bool numbers = false;                // it is the first of a pid namespace, ...
   const char* user = nullptr;          // ... in a user namespace too: the line of its uid_map, ...
   const char* group = nullptr;         // ... and of its gid_map
-  const OwnFolder* folders = nullptr;  // the last has no path
+  std::span<const Mounting> folders;
   const char* memory = nullptr;        // options of the file system that holds them
   const char* shared = nullptr;        // the folder that all nodes have
 };
@@ -49,12 +45,20 @@ struct Spelled {
 
 /// From the keeper, and from a program before its exec: that has the listener with it.
 struct Word {
-  enum Kind : std::uint8_t { ready, listener, refused, ended, all_ended, counted } kind = refused;
+  enum Kind : std::uint8_t {
+    ready,
+    listener,
+    refused,
+    no_disk,
+    ended,
+    all_ended,
+    counted
+  } kind = refused;
   int value = 0;       // of errno, or of waitpid's status; else whether the machine is as it began
   char what[60] = {};  // was refused
 };
 
 /// The life of the keeper.
-[[noreturn]] void keep(const Boot& boot);
+[[noreturn]] void keep(Boot boot);
 
 }  // namespace lockstep::programs

@@ -126,10 +126,13 @@ Task<Result<Ending>> run_program(Env& env, Run& run, Program program);
 
 /// How that is permitted where a container's own rules refuse it. Docker's default profile has no
 /// pidfd_getfd, namespaces and personality without capabilities, and its AppArmor profile no mount:
-/// profiles/seccomp/default.json and profiles/apparmor/template.go of github.com/moby/moby.
+/// profiles/seccomp/default.json and profiles/apparmor/template.go of github.com/moby/moby. Ubuntu
+/// gives user namespaces no capabilities:
+/// https://ubuntu.com/blog/ubuntu-23-10-restricted-unprivileged-user-namespaces
 constexpr const char* in_containers =
     "in a container, by docker run --security-opt seccomp=unconfined --security-opt "
-    "apparmor=unconfined; in a chroot, by mount --bind of its root onto itself";
+    "apparmor=unconfined; in a chroot, by mount --bind of its root onto itself; on Ubuntu, by "
+    "sysctl kernel.apparmor_restrict_unprivileged_userns=0";
 
 /// Whether this machine allows any of this: an error names the permission that is missing.
 Result<void> are_possible_here();

@@ -22,6 +22,9 @@ constexpr Call table[] = {
 #define LOCKSTEP_ROW(name) {SYS_##name, #name, nullptr, calls::name},
             LOCKSTEP_CALLS_THAT_WAIT(LOCKSTEP_ROW)
 #undef LOCKSTEP_ROW
+#define LOCKSTEP_ROW(name) {SYS_##name, #name, always<calls::change_without_a_disk>, nullptr, true},
+                LOCKSTEP_CALLS_IN_FOLDERS(LOCKSTEP_ROW)
+#undef LOCKSTEP_ROW
 };
 
 constexpr int most_numbers = 512;  // of Linux on x86-64

@@ -31,6 +31,7 @@ struct Call {
   /// Answers without waiting, or gives nothing when it has to wait. Null: it always waits.
   std::optional<Reply> (*now)(Kernel& kernel, Thread& thread);
   Task<Reply> (*wait)(Kernel& kernel, Thread& thread);  // null: it never does
+  bool if_diskless = false;  // it comes to us only where the node has no disk of its own
 };
 
 // Those that never wait.
@@ -117,7 +118,27 @@ struct Call {
   X(fsync)                          \
   X(fdatasync)
 
+// Those that change folders, which are the kernel's where the node has a disk of its own.
+#define LOCKSTEP_CALLS_IN_FOLDERS(X) \
+  X(creat)                           \
+  X(truncate)                        \
+  X(mkdir)                           \
+  X(mkdirat)                         \
+  X(mknod)                           \
+  X(mknodat)                         \
+  X(link)                            \
+  X(linkat)                          \
+  X(symlink)                         \
+  X(symlinkat)                       \
+  X(rename)                          \
+  X(renameat)                        \
+  X(renameat2)                       \
+  X(unlink)                          \
+  X(unlinkat)                        \
+  X(rmdir)
+
 namespace calls {
+Reply change_without_a_disk(Kernel& kernel, Thread& thread);
 #define LOCKSTEP_DECLARE(name) Reply name(Kernel& kernel, Thread& thread);
 LOCKSTEP_CALLS_AT_ONCE(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
