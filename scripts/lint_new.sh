@@ -24,6 +24,19 @@ files_since() {
   } | grep -v '^tests/released/' || true
 }
 
+# not_yet_tidied <file...>: clang-tidy takes three seconds a file, so it leaves out those that are as
+# they were at the commit in .ci/tidied, which has passed CI. With other checks, it leaves out none.
+not_yet_tidied() {
+  local tidied changed
+  tidied=$(<.ci/tidied)
+  if git diff --quiet "$tidied" -- .clang-tidy 2>/dev/null; then
+    changed=$(git -c core.quotePath=false diff --name-only "$tidied" && files_since "$tidied")
+    printf '%s\n' "$@" | grep -xF -e "$changed" | grep . || true
+  elif [[ $# -gt 0 ]]; then
+    printf '%s\n' "$@"
+  fi
+}
+
 # What a file is written in, by its ending, or by its first line where it has none.
 language_of() {
   local first=''
@@ -77,8 +90,11 @@ lint_new() {
       python) python+=("$file") ;;
     esac
   done
+  local untidied
+  mapfile -t untidied < <(not_yet_tidied "${cpp[@]}")
   # Only what has something to look at is installed.
-  [[ ${#cpp[@]} == 0 ]] || sets+=(program tests clang format lint)
+  [[ ${#cpp[@]} == 0 ]] || sets+=(format)
+  [[ ${#untidied[@]} == 0 ]] || sets+=(program tests clang lint)
   [[ ${#javascript[@]} == 0 ]] || sets+=(scripts)
   [[ ${#python[@]} == 0 ]] || sets+=(python)
   need "${sets[@]}"
@@ -91,7 +107,9 @@ lint_new() {
     -c build/lint/javascript/eslint.config.js -- "${javascript[@]}"
   check "TypeScript's checkJs" node build/lint/javascript/types.js -- "${javascript[@]}"
   check clang-format clang-format-19 --dry-run --Werror -- "${cpp[@]}"
-  check clang-tidy tidy_new -- "${cpp[@]}"
+  [[ ${#untidied[@]} == "${#cpp[@]}" ]] ||
+    say "  $((${#cpp[@]} - ${#untidied[@]})) of these are as clang-tidy passed them at $(cut -c-7 .ci/tidied)"
+  check clang-tidy tidy_new -- "${untidied[@]}"
   [[ ${#found[@]} == 0 ]] ||
     die "new files have findings of $(printf '%s, ' "${found[@]}" | sed 's/, $//')"
 }

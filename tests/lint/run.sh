@@ -7,6 +7,8 @@ source=$1 folder=$2
 absent=() failed=no
 
 git -C "$source" rev-parse HEAD >/dev/null 2>&1 || { echo "skipped: this is no clone"; exit 77; }
+# ./dev would install it, which is not for a test to do.
+command -v shellcheck >/dev/null || { echo "skipped: \`./dev lint --new\` installs the linters"; exit 77; }
 rm -rf "$folder" && mkdir -p "$folder"
 (cd "$source" && git ls-files -z --cached --others --exclude-standard |
   xargs -0 sh -c 'ls -d "$@" 2>/dev/null || true' sh | tar -cf - -T -) | tar -xf - -C "$folder"
@@ -26,7 +28,7 @@ have() {
   [[ -n $(command -v "$1") ]] || { absent+=("$2"); return 1; }
 }
 
-! have shellcheck shellcheck || fault shellcheck tests/faults/words.sh 'SC2086' <<'END'
+fault shellcheck tests/faults/words.sh 'SC2086' <<'END'
 #!/bin/sh
 rm -r $1
 END
@@ -84,8 +86,18 @@ for one in "${faults[@]}"; do
   IFS='|' read -r _ file _ <<<"$one"
   git rm -q --cached "$file"
 done
-git -c user.name=tests -c user.email=tests@localhost commit -qm 'a release'
+git config user.name tests && git config user.email tests@localhost
+git commit -qm 'a release'
 git rev-parse HEAD >.ci/release
+# Of two files that were tidied since, one is as it was then, and the other got its fault afterwards.
+if [[ -f tests/faults/moved.cpp ]]; then
+  mv tests/faults/moved.cpp tests/faults/older_than_the_last_tidying.cpp
+  : >tests/faults/moved.cpp
+  git add tests/faults/moved.cpp tests/faults/older_than_the_last_tidying.cpp
+  git commit -qm 'tidied'
+  git rev-parse HEAD >.ci/tidied
+  cp tests/faults/older_than_the_last_tidying.cpp tests/faults/moved.cpp
+fi
 
 if ./dev lint --new >said 2>&1; then
   echo "faults were found to be fine"
