@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t most_holds = 2000;  // that a person finds their way among
 
-struct Drawn {
+struct DrawnHold {
   std::string key;
   const Operation* acquire;
   const Operation* release;  // null: it held to the end
@@ -29,8 +29,8 @@ struct Drawn {
 };
 
 /// All holds, or, of very many, those nearest to the worst moment.
-std::vector<Drawn> holds_to_draw(const Incident& incident, std::size_t& all) {
-  std::vector<Drawn> holds;
+std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all) {
+  std::vector<DrawnHold> holds;
   for (const auto& [key, indices] : partitions_of(incident.operations)) {
     std::vector<std::size_t> of_lock = indices;
     std::erase_if(of_lock, [&](std::size_t i) {
@@ -47,39 +47,39 @@ std::vector<Drawn> holds_to_draw(const Incident& incident, std::size_t& all) {
         incident.holdings.overlaps.begin(), incident.holdings.overlaps.end(),
         [](const Overlap& a, const Overlap& b) { return a.length() < b.length(); });
     const WorldTime middle = worst == incident.holdings.overlaps.end() ? WorldTime{} : worst->from;
-    const auto distance = [&](const Drawn& hold) {
+    const auto distance = [&](const DrawnHold& hold) {
       return std::max(hold.from() - middle, middle - hold.from());
     };
     std::nth_element(holds.begin(), holds.begin() + most_holds, holds.end(),
-                     [&](const Drawn& a, const Drawn& b) {
+                     [&](const DrawnHold& a, const DrawnHold& b) {
                        return std::pair(distance(a), a.acquire->call) <
                               std::pair(distance(b), b.acquire->call);
                      });
     holds.resize(most_holds);
   }
-  std::sort(holds.begin(), holds.end(), [](const Drawn& a, const Drawn& b) {
+  std::sort(holds.begin(), holds.end(), [](const DrawnHold& a, const DrawnHold& b) {
     return std::pair(a.from(), a.acquire->call) < std::pair(b.from(), b.acquire->call);
   });
   return holds;
 }
 
 /// Some services know a process by another name each time that it gets a lock.
-bool have_many_names(const std::vector<Drawn>& holds) {
+bool have_many_names(const std::vector<DrawnHold>& holds) {
   std::set<std::string> owners;
   std::set<std::int64_t> processes;
-  for (const Drawn& hold : holds) {
+  for (const DrawnHold& hold : holds) {
     owners.insert(owner_of(*hold.acquire));
     processes.insert(hold.acquire->process());
   }
   return owners.size() > processes.size();
 }
 
-Record record_of(const std::vector<Drawn>& holds, WorldTime begins) {
+Record record_of(const std::vector<DrawnHold>& holds, WorldTime begins) {
   Record record;
   std::map<std::string, std::int64_t> people;
   const bool by_process = have_many_names(holds);
   const auto moved = [&](WorldTime at) { return std::max(WorldTime{}, WorldTime(at - begins)); };
-  for (const Drawn& hold : holds) {
+  for (const DrawnHold& hold : holds) {
     const std::string owner = by_process ? fmt::format("process {}", hold.acquire->process())
                                          : reports::printable(owner_of(*hold.acquire));
     const auto next = static_cast<std::int64_t>(people.size());
@@ -126,7 +126,7 @@ std::vector<OutputFile> check_files(const Incident& incident, const Judgement& j
                                     const std::string& words, const std::string& command) {
   const HistoryFile& file = incident.checked.file();
   std::size_t all = 0;
-  const std::vector<Drawn> holds = holds_to_draw(incident, all);
+  const std::vector<DrawnHold> holds = holds_to_draw(incident, all);
   reports::RecordingTold told{.names = incident.checked.names(),
                               .answer = words.substr(0, words.find('\n')),
                               .notes = file.notes,

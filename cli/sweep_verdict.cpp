@@ -8,8 +8,6 @@
 namespace lockstep {
 namespace {
 
-using reports::CheckCase;
-
 /// Why nothing is known of a property that no run violated; empty: the runs tell.
 std::string open_because(const FinishedSweep& sweep) {
   const SweepResult& result = sweep.result;
@@ -24,14 +22,14 @@ std::string open_because(const FinishedSweep& sweep) {
 void add_broken_runs(const SweepResult& result, reports::CheckSuite& suite) {
   if (result.failures > 0) suite.cases.push_back({"no bug ends a run", result.first_failure});
   if (result.diverged == 0) return;
-  CheckCase diverged{"a run can be repeated"};
+  reports::CheckCase diverged{"a run can be repeated"};
   diverged.failure = fmt::format("two runs of seed {} differ", *result.first_diverged_seed);
   diverged.detail = result.first_divergence;
   suite.cases.push_back(std::move(diverged));
 }
 
-CheckCase search_of(const FinishedSweep& sweep, const std::string& open) {
-  CheckCase search{"breaks"};
+reports::CheckCase search_of(const FinishedSweep& sweep, const std::string& open) {
+  reports::CheckCase search{"breaks"};
   if (violating_seed(sweep.result, true)) return search;
   search.undecided = !open.empty();
   (search.undecided ? search.remark : search.failure) =
@@ -68,7 +66,7 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
     return suite;
   }
   for (const auto& [name, count] : sweep.result.properties) {
-    CheckCase one{name};
+    reports::CheckCase one{name};
     if (count.broken > 0) {
       one.failure = fmt::format("violated in {} of {}", count.broken,
                                 reports::counted(sweep.result.runs, "run"));
@@ -80,7 +78,7 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
     suite.cases.push_back(std::move(one));
   }
   if (sweep.result.runs == 0) {
-    CheckCase none{"runs"};
+    reports::CheckCase none{"runs"};
     none.undecided = true;
     none.remark = open;
     suite.cases.push_back(std::move(none));

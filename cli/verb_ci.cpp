@@ -26,7 +26,6 @@ namespace lockstep {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-using reports::CheckCase;
 
 constexpr Duration usual_budget = 60s;
 
@@ -174,9 +173,9 @@ struct Extent {
 };
 
 /// The checks of one file, one after the other.
-class Session {
+class CiSession {
  public:
-  Session(const CiRequest& request, const CiFile& file, const VerbContext& context)
+  CiSession(const CiRequest& request, const CiFile& file, const VerbContext& context)
       : file_(file),
         request_(request),
         terminal_(context.terminal),
@@ -205,7 +204,7 @@ class Session {
     return code_;
   }
 
-  const std::vector<CheckCase>& cases() const { return cases_; }
+  const std::vector<reports::CheckCase>& cases() const { return cases_; }
   /// Of each of cases().
   const std::vector<Extent>& extents() const { return extents_; }
 
@@ -214,7 +213,7 @@ class Session {
 
   /// It is in no report as if it had passed.
   void leave_out(const CiCheck& check) {
-    CheckCase one{check.name};
+    reports::CheckCase one{check.name};
     one.file = request_.file;
     one.undecided = true;
     one.remark = "not reached";
@@ -240,7 +239,7 @@ class Session {
   }
 
   void replay(const CiCheck& check, const std::string& path) {
-    CheckCase one{check.name + "/" + std::filesystem::path(path).filename().string()};
+    reports::CheckCase one{check.name + "/" + std::filesystem::path(path).filename().string()};
     one.file = path;
     const Checked<Scenario> scenario = saved(check, path);
     if (!scenario) {
@@ -302,7 +301,7 @@ class Session {
     const Checked<FinishedSweep> finished = search(check, budget);
     if (!finished) return complain(finished.error());
     const SweepResult& result = finished->result;
-    CheckCase one{check.name};
+    reports::CheckCase one{check.name};
     one.file = request_.file;
     one.wall = finished->wall;
     const std::vector<Found> found = found_in(result, check);
@@ -382,7 +381,7 @@ class Session {
   }
 
   /// `more`: what is told of one that passed.
-  void tell(CheckCase one, Extent extent, const std::string& more = {}) {
+  void tell(reports::CheckCase one, Extent extent, const std::string& more = {}) {
     const bool failed = !one.failure.empty();
     const Status status = failed          ? Status::violated
                           : one.undecided ? Status::unknown
@@ -405,16 +404,16 @@ class Session {
   Terminal& terminal_;
   std::string explain_;  // the beginning of a command to look at a failure with
   Corpus corpus_;
-  std::vector<CheckCase> cases_;
+  std::vector<reports::CheckCase> cases_;
   std::vector<Extent> extents_;
   ExitCode code_ = ExitCode::met;
 };
 
-void tell_json(const Session& session, Terminal& terminal) {
+void tell_json(const CiSession& session, Terminal& terminal) {
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "ci").key("checks").array();
   for (std::size_t i = 0; i < session.cases().size(); ++i) {
-    const CheckCase& one = session.cases()[i];
+    const reports::CheckCase& one = session.cases()[i];
     const Extent& extent = session.extents()[i];
     json.object().field("name", one.name).field("met", one.failure.empty() && !one.undecided);
     json.field("undecided", one.undecided).field("failure", one.failure);
@@ -443,7 +442,7 @@ Checked<ExitCode> check_repository(const CiRequest& asked, VerbContext context) 
   const auto exports = exports_of(request.exports, Told::checks, {});
   if (!exports) return complain(exports.error());
   if (const Checked<void> ok = check_machines(request.junit); !ok) return complain(ok.error());
-  Session session(request, *file, context);
+  CiSession session(request, *file, context);
   const Checked<ExitCode> code = session.run(budget);
   if (!code) return complain(code.error());
   if (context.json) tell_json(session, context.terminal);

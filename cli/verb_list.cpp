@@ -87,7 +87,7 @@ std::vector<Listed> scenarios() {
   return entries;
 }
 
-std::vector<Listed> strategies() {
+std::vector<Listed> listed_strategies() {
   std::vector<Listed> entries = plain(all_strategies());
   entries.push_back(
       {"exhaustive", "every placement of up to --placed faults, as lockstep exhaust does", {}, {}});
@@ -112,7 +112,7 @@ std::vector<Shelf> shelves() {
           {"resources", policies()},
           {"properties", properties_with_needs()},
           {"models", plain(all_models())},
-          {"strategies", strategies()},
+          {"strategies", listed_strategies()},
           {"reports", plain(all_reports())}};
 }
 

@@ -64,8 +64,8 @@ std::string shown(const std::optional<Checkpoint>& checkpoint) {
   return fmt::format("{:016x} after {} events", checkpoint->digest, checkpoint->events);
 }
 
-void tell(const SavedOutcome& saved, const Outcome& now, const std::optional<Divergence>& diverged,
-          VerbContext context) {
+void tell_text(const SavedOutcome& saved, const Outcome& now,
+               const std::optional<Divergence>& diverged, VerbContext context) {
   Terminal& terminal = context.terminal;
   if (!diverged) {
     terminal.out << terminal.paint("the same run", Status::holds)
@@ -129,7 +129,7 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   if (!before) return complain(before.error());
   const TimedOutcome now = timed_run(saved->scenario, false);
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
-  (context.json ? tell_json : tell)(*before, now.outcome, diverged, context);
+  (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
   if (!now.outcome.failure.empty()) return ExitCode::internal;
   return diverged ? ExitCode::diverged : ExitCode::met;
 }

@@ -20,6 +20,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release"
   list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE flags_usual)
   list(TRANSFORM costly_passes PREPEND -f OUTPUT_VARIABLE flags_hot)
   set(flags_cold -Og)
+  # And these of -O2 take a fifth of its time, for less than a hundredth of a run's instructions.
+  set(costly_passes schedule-insns2 tree-vectorize gcse tree-pre code-hoisting tree-vrp ipa-icf
+    expensive-optimizations tree-tail-merge crossjumping rerun-cse-after-loop cse-follow-jumps ipa-vrp
+    ipa-bit-cp optimize-strlen store-merging isolate-erroneous-paths-dereference lra-remat)
+  list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE flags_of_o2)
 endif()
 
 # lockstep_grouped_by_heat(<variable> <name>): as lockstep_grouped, with the hot in groups of their own.
@@ -30,10 +35,11 @@ function(lockstep_grouped_by_heat variable name)
   list(FILTER cold EXCLUDE REGEX "/(${hot_sources})\\.cpp$")
   lockstep_grouped(cold ${name})
   if(hot)
+    set(groups_first_bytes 160000)  # what gcc inlines depends on the size of a unit
     lockstep_grouped(hot ${name}-hot)
     # In a unit as large as a group, gcc would stop inlining half-way.
     set_property(SOURCE ${hot} APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> ${flags_hot}
-      $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200>)
+      ${flags_of_o2} $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200>)
     # gcc 12 crashes on headers that were precompiled with another -O.
     set_property(SOURCE ${hot} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
   endif()

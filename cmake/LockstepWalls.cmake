@@ -9,12 +9,17 @@
 # That means what the source means, for an unnamed namespace is itself a name and a using-directive
 # (https://eel.is/c++draft/namespace.unnamed). Lines stay where they are, and messages name the source.
 # Where a file's names are needed outside of functions' bodies, it gets no wall.
+#
+# A lock's file ends with its entry, in namespace lockstep, which says `redis::FairLock`. There
+# `redis::` becomes a door: a namespace that shows what is in `redis` and what is behind that wall.
 set(walls_begin "\nnamespace {\n")
 set(walls_end "\n}  // namespace\n")
+set(walls_entry "}  // namespace lockstep::([a-z_]+)\n\nnamespace lockstep {\n.*")
 set(walls_head "\n[[A-Za-z][^;{}]*\\)( const)?( noexcept)? {")
 
 # walls_parts(<source>): its text in `before`, `local` and `after`, cut at the edges of its unnamed
-# namespace. `local` is empty unless there is exactly one.
+# namespace, and in `entry` what follows the namespace `inner`. `local` is empty unless there is
+# exactly one unnamed namespace.
 function(walls_parts source)
   file(READ ${source} text)
   string(FIND "${text}" "${walls_begin}" begin)
@@ -29,7 +34,10 @@ function(walls_parts source)
   string(SUBSTRING "${text}" 0 ${begin} before)
   string(SUBSTRING "${text}" ${begin} ${length} local)
   string(SUBSTRING "${text}" ${end} -1 after)
-  return(PROPAGATE before local after)
+  string(REGEX MATCH "${walls_entry}" entry "${after}")
+  set(inner ${CMAKE_MATCH_1})
+  string(REGEX REPLACE "${walls_entry}" "" after "${after}")
+  return(PROPAGATE before local after entry inner)
 endfunction()
 
 # walls_may_stand(<out> <source> <its file-local names>)
@@ -38,6 +46,10 @@ function(walls_may_stand out source names)
   walls_parts(${source})
   # A raw string may look like code, and another namespace would say `redis::name`.
   if(local STREQUAL "" OR after MATCHES "R\"[a-z]*\\(|\nnamespace ")
+    return()
+  endif()
+  # No door in a text or in the name of a definition, and none that a using-directive goes around.
+  if(entry MATCHES "using namespace|\"[^\" \n]*${inner}::|\n[A-Za-z][^\n(]* ${inner}::|\nnamespace .*\nnamespace ")
     return()
   endif()
   # These bring names that nobody has listed.
@@ -66,8 +78,13 @@ function(walls_write source copy)
   endforeach()
   string(MAKE_C_IDENTIFIER "of_${path}" wall)
   string(REPLACE "${walls_begin}" "\nnamespace { namespace ${wall} {\n" local "${local}")
-  string(REPLACE "${walls_end}" "\n} }\n" after "${after}")
+  set(door "")
+  if(inner)
+    set(door "namespace door_${wall} { using namespace lockstep::${inner}; using namespace ${wall}; }")
+    string(REGEX REPLACE "([^A-Za-z0-9_])${inner}::" "\\1${inner}::door_${wall}::" entry "${entry}")
+  endif()
+  string(REPLACE "${walls_end}" "\n} ${door} }\n" after "${after}")
   string(REGEX REPLACE "(${walls_head})\n" "\\1 using namespace ${wall};\n" after "${after}")
-  file(WRITE ${copy}.new "#line 1 \"${source}\"\n${before}${local}${after}")
+  file(WRITE ${copy}.new "#line 1 \"${source}\"\n${before}${local}${after}${entry}")
   file(COPY_FILE ${copy}.new ${copy} ONLY_IF_DIFFERENT)
 endfunction()

@@ -116,9 +116,9 @@ struct Met {
   }
 };
 
-class Search {
+class EnvelopeSearch {
  public:
-  Search(const Scenario& base, const EnvelopeOptions& options, Envelope& result)
+  EnvelopeSearch(const Scenario& base, const EnvelopeOptions& options, Envelope& result)
       : base_(base), options_(options), result_(result) {}
 
   /// The points of a column in order, enough of them that neighbours which differ are a step apart.
@@ -406,7 +406,7 @@ Envelope envelope_of(const Scenario& base, const Axis& x, const Axis& y,
   Envelope result;
   result.x = x;
   result.y = y;
-  Search search(base, options, result);
+  EnvelopeSearch search(base, options, result);
   const std::int64_t parts = std::max<std::int64_t>(options.columns - 1, 1);
   for (std::int64_t i = 0; i < options.columns; ++i) {
     const std::vector<Point> points = search.column(x.at(i, parts));

@@ -10,7 +10,7 @@ namespace lockstep {
 namespace {
 
 /// What changes an abstract state, on true time.
-struct Change {
+struct StateChange {
   enum class Kind : std::uint8_t { belief, grant, op, access, node, fault };
   WorldTime at{};
   Kind kind{};
@@ -47,43 +47,43 @@ class Changes {
     all_.reserve(2 * record.beliefs.size() + record.service.size() + record.history.size() +
                  record.resource.size() + 2 * record.faults.size() + record.nodes.size());
     for (const Belief& belief : record.beliefs) {
-      put(belief.from, Change::Kind::belief, belief.process, 1);
-      if (belief.to != never) put(belief.to, Change::Kind::belief, belief.process, -1);
+      put(belief.from, StateChange::Kind::belief, belief.process, 1);
+      if (belief.to != never) put(belief.to, StateChange::Kind::belief, belief.process, -1);
     }
     for (const ServiceEvent& event : record.service) add(event);
     for (const Op& op : record.history) add(op);
     for (const ResourceEvent& event : record.resource) {
       const std::int64_t what = event.access.write ? wrote : reading;
-      if (event.access.accepted) put(event.at, Change::Kind::access, event.process, what);
+      if (event.access.accepted) put(event.at, StateChange::Kind::access, event.process, what);
     }
     for (const FaultSpan& span : record.faults) {
-      put(span.from, Change::Kind::fault, -1, 1);
-      if (span.to != never) put(span.to, Change::Kind::fault, -1, -1);
+      put(span.from, StateChange::Kind::fault, -1, 1);
+      if (span.to != never) put(span.to, StateChange::Kind::fault, -1, -1);
     }
     add_nodes();
     std::stable_sort(all_.begin(), all_.end(),
-                     [](const Change& a, const Change& b) { return a.at < b.at; });
+                     [](const StateChange& a, const StateChange& b) { return a.at < b.at; });
   }
-  const std::vector<Change>& all() const { return all_; }
+  const std::vector<StateChange>& all() const { return all_; }
 
  private:
-  void put(WorldTime at, Change::Kind kind, std::int64_t process, std::int64_t by) {
+  void put(WorldTime at, StateChange::Kind kind, std::int64_t process, std::int64_t by) {
     all_.push_back({at, kind, process, by});
   }
 
   void add(const ServiceEvent& event) {
     if (event.change == GrantChange::renewed) return;
     const bool begins = event.change == GrantChange::granted;
-    put(event.at, Change::Kind::grant, event.holder, begins ? 1 : -1);
+    put(event.at, StateChange::Kind::grant, event.holder, begins ? 1 : -1);
   }
 
   void add(const Op& op) {
     const bool begins = op.type == OpType::invoke;
     if (op.f == "acquire") {
       const bool got = op.type == OpType::ok;
-      put(op.time, Change::Kind::op, op.process, begins ? asking : got ? holding : idle);
+      put(op.time, StateChange::Kind::op, op.process, begins ? asking : got ? holding : idle);
     } else if (op.f == "release") {
-      put(op.time, Change::Kind::op, op.process, begins ? releasing : idle);
+      put(op.time, StateChange::Kind::op, op.process, begins ? releasing : idle);
     }
   }
 
@@ -96,18 +96,19 @@ class Changes {
     for (const NodeSpan& span : record_.nodes) {
       const auto client = process_of.find(span.node);
       const std::int64_t state = span.state == "up" ? 0 : span.state == "paused" ? 1 : 2;
-      put(span.from, Change::Kind::node, client == process_of.end() ? -1 : client->second, state);
+      put(span.from, StateChange::Kind::node, client == process_of.end() ? -1 : client->second,
+          state);
     }
   }
 
   const Record& record_;
-  std::vector<Change> all_;
+  std::vector<StateChange> all_;
 };
 
 /// The state of all, as it changes.
 class State {
  public:
-  void apply(const Change& change) {
+  void apply(const StateChange& change) {
     if (change.process < 0) {  // nobody, or a server
       some_nobody_ = true;
       apply(change, nobody_);
@@ -132,14 +133,14 @@ class State {
   }
 
  private:
-  void apply(const Change& change, Client& client) {
+  void apply(const StateChange& change, Client& client) {
     switch (change.kind) {
-      case Change::Kind::belief: client.beliefs += change.by; break;
-      case Change::Kind::grant: client.grants += change.by; break;
-      case Change::Kind::op: client.doing = change.by; break;
-      case Change::Kind::access: client.doing = change.by; break;
-      case Change::Kind::node: client.node = change.by; break;
-      case Change::Kind::fault: faults_ += change.by; break;
+      case StateChange::Kind::belief: client.beliefs += change.by; break;
+      case StateChange::Kind::grant: client.grants += change.by; break;
+      case StateChange::Kind::op: client.doing = change.by; break;
+      case StateChange::Kind::access: client.doing = change.by; break;
+      case StateChange::Kind::node: client.node = change.by; break;
+      case StateChange::Kind::fault: faults_ += change.by; break;
     }
   }
 
@@ -159,7 +160,7 @@ std::vector<std::uint64_t> lock_states(const Outcome& outcome) {
   std::vector<std::uint64_t> seen;
   seen.reserve(2 * changes.all().size());
   std::uint64_t before = state.hash();
-  for (const Change& change : changes.all()) {
+  for (const StateChange& change : changes.all()) {
     state.apply(change);
     const std::uint64_t now = state.hash();
     if (now == before) continue;

@@ -33,6 +33,18 @@ $3
 END
 }
 
+# entry NAME VALUE: as a lock's file, which names its own and a header's from the outer namespace.
+entry() {
+  part "$1" "$2" "}  // namespace lockstep::inner
+
+namespace lockstep {
+
+int $1() {
+  return inner::own() + inner::common;
+}"
+  sed -i '3s/lockstep/lockstep::inner/' "parts/$1.cpp"
+}
+
 built_and_run() {
   cmake --build build >build.log 2>&1 || cat build.log
   build/parts
@@ -59,24 +71,39 @@ int a();
 int b();
 extern const int c;
 extern const int d;
+int e();
+int f();
+namespace inner { constexpr int common = 10; }
 }
 END
 cat >main.cpp <<'END'
 #include "parts/parts.hpp"
 extern "C" int printf(const char*, ...);
 using namespace lockstep;
-int main() { printf("%d %d %d %d", a(), b(), c, d); }
+int main() { printf("%d %d %d %d %d %d", a(), b(), c, d, e(), f()); }
 END
+entry e 6
+entry f 7
 part a 1 $'int a() {\n  return own();\n}'
 part b 2 $'int b() {\n  return own() * 100 + __LINE__;\n}'
 part c 3 'const int c = own();'
 part d 4 'const int d = own();'
 cmake -S . -B build -G Ninja -DCMAKE_CXX_COMPILER="$compiler" >/dev/null
 
-claim "Each has its own, and its lines" "$(built_and_run)" "1 213 3 4"
-claim "Who needs a name outside of functions is kept from all who mention it" "$(members)" "a b"
+claim "Each has its own, and its lines" "$(built_and_run)" "1 213 3 4 16 17"
+claim "Who needs a name outside of functions is kept from all who mention it" "$(members)" "a b e f"
 
-part a 5 $'int a() {\n  return own();\n}'
-# Later than the groups by any clock of a file system.
-touch -d "@$(($(stat -c %Y build/build.ninja) - 2))" build/build.ninja build/groups/parts/*.drawn
-claim "An edit is not hidden by a copy" "$(built_and_run)" "5 213 3 4"
+# edit NAME VALUE UNTOUCHED...: the others are later than the groups, by any clock of a file system.
+edit() {
+  part "$1" "$2" "int $1() {"$'\n  return own();\n}'
+  touch -d "@$(($(stat -c %Y build/build.ninja) - 2))" build/build.ninja build/groups/parts/*.drawn
+  [[ $# == 2 ]] || touch -d '1 hour ago' "${@:3}"
+}
+
+edit a 5
+claim "An edit is not hidden by a copy" "$(built_and_run)" "5 213 3 4 16 17"
+claim "Where all is new, as after a checkout, the group stays" "$(members)" "a b e f"
+
+edit a 8 parts/[b-f].cpp
+claim "An edit is compiled" "$(built_and_run)" "8 213 3 4 16 17"
+claim "Who was edited is compiled alone" "$(members)" "b e f"
