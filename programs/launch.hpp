@@ -14,14 +14,14 @@ namespace lockstep::programs {
 /// What a keeper is given for its life.
 struct Boot {
   sock_fprog filter{};
-  sock_fprog diskless_filter{};        // takes its place where programs get no disk of their own
-  int channel = -1;                    // to Lockstep
-  bool numbers = false;                // it is the first of a pid namespace, ...
-  const char* user = nullptr;          // ... in a user namespace too: the line of its uid_map, ...
-  const char* group = nullptr;         // ... and of its gid_map
+  sock_fprog diskless_filter{};  // takes its place where programs get no disk of their own
+  int channel = -1;              // to Lockstep
+  bool numbers = false;          // it is the first of a pid namespace, ...
+  const char* user = nullptr;    // ... in a user namespace too: the line of its uid_map, ...
+  const char* group = nullptr;   // ... and of its gid_map
   std::span<const Mounting> folders;
-  const char* memory = nullptr;        // options of the file system that holds them
-  const char* shared = nullptr;        // the folder that all nodes have
+  const char* memory = nullptr;  // options of the file system that holds them
+  const char* shared = nullptr;  // the folder that all nodes have
 };
 
 /// To the keeper. With `start` come three descriptors: of a file that holds an Order's program, and
