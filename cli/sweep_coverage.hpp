@@ -8,7 +8,7 @@
 
 namespace lockstep {
 
-/// Sentences, such as "nobody held the lock for longer than its lease: no renewal was needed".
+/// Sentences, such as "nobody read: the lock was only taken for writing".
 /// Empty for runs that a campaign's file held already, in part: it does not tell of these.
 std::vector<std::string> gaps_of(const FinishedSweep& sweep);
 

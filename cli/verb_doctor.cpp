@@ -77,8 +77,10 @@ Capability real_programs() {
   std::string detail = "lockstep run ./worker.py";
   if (!possible) detail = possible.error().text;
   if (possible && !missing.empty()) {
-    detail = fmt::format("but runs of one seed may differ: {}; it is permitted {}", missing,
-                         programs::in_containers);
+    detail = fmt::format(
+        "but one that writes files may end undecided, and runs of one seed may differ. This "
+        "machine refuses {}; it is permitted {}",
+        missing, programs::in_containers);
   }
   return {"your own programs", possible.has_value(), std::move(detail)};
 }

@@ -133,12 +133,13 @@ const char* mount_own(const Boot& boot) {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     return "mount, for a disk of its own";
   }
+  // Before it is protected, and covered by an overlay.
+  const Descriptor shared(::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+  if (!protect_the_machine()) return "mount_setattr, for a disk of its own";
   (void)::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   if (::mount("tmpfs", workshop, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
     return "tmpfs, for a disk of its own";
   }
-  // Before an overlay covers it.
-  const Descriptor shared(::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
   for (const Mounting& step : boot.folders) {
     if (!carry_out(step)) return step.real.c_str();
   }

@@ -4,11 +4,13 @@
 #include <fmt/format.h>
 #include <mntent.h>
 #include <sys/mount.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -30,6 +32,7 @@ constexpr std::string_view marks_of_a_user = "userxattr,";
 
 /// Each entry of a rebuilt folder costs a mount whenever a node boots.
 constexpr std::size_t most_entries = 1000;
+constexpr std::uintmax_t largest_copy = 256 << 10;
 
 bool lies_in(const std::string& path, const std::string& folder) {
   return path.starts_with(folder + "/");
@@ -49,7 +52,7 @@ std::vector<std::string> mount_points() {
 }
 
 /// None: it can't be read, or has too many.
-std::optional<std::set<fs::directory_entry>> entries_to_rebuild(const std::string& folder) {
+std::optional<std::set<fs::directory_entry>> entries_of(const std::string& folder) {
   std::set<fs::directory_entry> all;
   std::error_code error;
   for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
@@ -57,6 +60,29 @@ std::optional<std::set<fs::directory_entry>> entries_to_rebuild(const std::strin
     all.insert(*at);
   }
   return error ? std::nullopt : std::optional(std::move(all));
+}
+
+/// The folders near the top of this one into which we may write, though they are not all ours, or
+/// lie in one that isn't. An overlay copies each folder on the way to a change with its owner and
+/// group, and an ordinary user's namespace knows no others: EOVERFLOW. So each gets one of its own.
+std::vector<std::string> open_folders_of_others(const std::string& top) {
+  std::vector<std::string> found;
+  if (::getuid() == 0) return found;
+  std::vector<std::pair<std::string, bool>> ahead{{top, false}};  // and whether it is out of reach
+  for (std::size_t at = 0; at < ahead.size() && ahead.size() < most_entries; ++at) {
+    const auto [folder, is_behind_others] = ahead[at];
+    for (const auto& entry : entries_of(folder).value_or(std::set<fs::directory_entry>())) {
+      struct stat status{};
+      const std::string path = entry.path();
+      if (::lstat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) continue;
+      const bool is_ours = status.st_uid == ::getuid() && status.st_gid == ::getgid();
+      const bool is_beyond = is_behind_others || !is_ours;
+      const bool is_found = is_beyond && ::access(path.c_str(), W_OK | X_OK) == 0;
+      if (is_found) found.push_back(path);
+      ahead.emplace_back(path, is_beyond && !is_found);
+    }
+  }
+  return found;
 }
 
 class Plan {
@@ -89,7 +115,7 @@ class Plan {
   bool rebuild(const std::string& folder, const std::string& built) {
     const auto is_inside = [&folder](const std::string& point) { return lies_in(point, folder); };
     if (std::none_of(mounted_.begin(), mounted_.end(), is_inside)) return false;
-    const auto entries = entries_to_rebuild(folder);
+    const auto entries = entries_of(folder);
     if (!entries) return false;
     steps_.push_back({Kind::folder, folder, built});
     for (const fs::directory_entry& entry : *entries) {
@@ -105,7 +131,9 @@ class Plan {
     if (entry.is_symlink(gone)) {
       steps_.push_back({Kind::link, fs::read_symlink(real, gone), built});
     } else if (entry.is_regular_file(gone)) {
-      steps_.push_back({Kind::view, real, built});
+      const bool may_change = ::access(real.c_str(), W_OK) == 0;
+      const bool is_copied = may_change && entry.file_size(gone) <= largest_copy;
+      steps_.push_back({is_copied ? Kind::copy : Kind::view, real, built});
     } else if (entry.is_directory(gone) && !rebuild(real, built)) {
       overlay(Kind::overlay_or_a_view, real, built);
     }
@@ -137,26 +165,48 @@ bool mount_overlay(const Mounting& step) {
          ::mount("overlay", step.built.c_str(), "overlay", MS_NOSUID | MS_NODEV, options) == 0;
 }
 
+void copy_file(const Mounting& step) {
+  const Descriptor from(::open(step.real.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat status{};
+  if (::fstat(from.number(), &status) != 0) return;
+  const Descriptor to(::open(step.built.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  ::sendfile(to.number(), from.number(), nullptr, largest_copy);
+  ::fchmod(to.number(), status.st_mode & 0777);
+  (void)!::fchown(to.number(), status.st_uid, status.st_gid);
+  const timespec times[2] = {status.st_atim, status.st_mtim};
+  ::futimens(to.number(), times);
+}
+
+bool make_read_only(int folder, const char* path) {
+  mount_attr read_only{};
+  read_only.attr_set = MOUNT_ATTR_RDONLY;
+  constexpr unsigned all = AT_EMPTY_PATH | AT_RECURSIVE;
+  return ::mount_setattr(folder, path, all, &read_only, sizeof read_only) == 0;
+}
+
 /// Where that is refused, too, `built` stays empty.
 void mount_view(const Mounting& step) {
   ::mknod(step.built.c_str(), S_IFREG | 0444, 0);  // unless a folder is there
   constexpr unsigned whole = OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE;
   const Descriptor tree(::open_tree(AT_FDCWD, step.real.c_str(), whole));
-  mount_attr read_only{};
-  read_only.attr_set = MOUNT_ATTR_RDONLY;
-  constexpr unsigned all = AT_EMPTY_PATH | AT_RECURSIVE;
-  if (::mount_setattr(tree.number(), "", all, &read_only, sizeof read_only) != 0) return;
+  if (!make_read_only(tree.number(), "")) return;
   ::move_mount(tree.number(), "", AT_FDCWD, step.built.c_str(), MOVE_MOUNT_F_EMPTY_PATH);
 }
 
 }  // namespace
 
-/// The working folder and /var/tmp have overlays of their own, though they may lie in others: to
-/// write there, that of /var would have to copy a folder of root's, which an ordinary user can't.
+/// Some lie in others and have overlays of their own all the same, for root's folders are on the
+/// way.
 std::vector<Mounting> plan_own_folders(const std::string& working_folder) {
+  std::vector<std::string> wanted{working_folder, "/tmp",      "/var",  "/var/tmp",
+                                  "/run",         "/run/lock", "/home", "/root"};
+  if (const char* const home = std::getenv("HOME")) wanted.emplace_back(home);
+  if (working_folder != "/") {
+    for (std::string& each : open_folders_of_others(working_folder))
+      wanted.push_back(std::move(each));
+  }
   std::set<std::string> folders;
-  for (const char* path :
-       {working_folder.c_str(), "/tmp", "/var", "/var/tmp", "/run", "/home", "/root"}) {
+  for (const std::string& path : wanted) {
     std::error_code absent;
     const std::string real = fs::canonical(path, absent);
     const bool is_open = !absent && ::access(real.c_str(), X_OK) == 0;
@@ -167,6 +217,15 @@ std::vector<Mounting> plan_own_folders(const std::string& working_folder) {
   return plan.take();
 }
 
+bool protect_the_machine() {
+  mount_attr writable{};
+  writable.attr_clr = MOUNT_ATTR_RDONLY;
+  if (!make_read_only(AT_FDCWD, "/")) return false;
+  ::mount_setattr(AT_FDCWD, "/proc", 0, &writable,
+                  sizeof writable);  // where it gets none of its own
+  return true;
+}
+
 bool carry_out(const Mounting& step) {
   switch (step.kind) {
     case Kind::folder: make_folder_like(step.real, step.built); return true;
@@ -175,6 +234,7 @@ bool carry_out(const Mounting& step) {
       if (!mount_overlay(step)) mount_view(step);
       return true;
     case Kind::view: mount_view(step); return true;
+    case Kind::copy: copy_file(step); return true;
     case Kind::link: (void)!::symlink(step.real.c_str(), step.built.c_str()); return true;
     case Kind::cover:
       return ::mount(step.built.c_str(), step.real.c_str(), nullptr, MS_BIND | MS_REC, nullptr) ==

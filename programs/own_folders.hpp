@@ -5,7 +5,7 @@
 // An overlay hides what is mounted inside of its folder, and so the kernel refuses an ordinary user
 // one of such a folder (mount_namespaces(7), "Restrictions on mount namespaces"). Most machines
 // have some: /run/user/1000, a home on its own partition, a container's volume. Such a folder is
-// rebuilt instead, entry by entry.
+// rebuilt instead, entry by entry. All else of the machine can only be read.
 
 #include <sys/types.h>
 
@@ -25,6 +25,7 @@ struct Mounting {
     overlay,            // of `real`, by `options`
     overlay_or_a_view,  // ... or, where that is refused, `real` for reading only
     view,               // `real`, a file or a folder, for reading only
+    copy,               // of the file `real`
     link,               // a symbolic one, to `real`
     cover,              // `built` takes the place of `real`
   };
@@ -38,6 +39,9 @@ struct Mounting {
 
 /// For programs that work in that folder. The covers come last, the outer before the inner.
 std::vector<Mounting> plan_own_folders(const std::string& working_folder);
+
+/// Makes all that is mounted now read-only, in this mount namespace.
+bool protect_the_machine();
 
 /// Makes one step, without allocating. False, with errno: changes there would reach the machine.
 bool carry_out(const Mounting& step);

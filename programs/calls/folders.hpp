@@ -1,11 +1,13 @@
 #pragma once
 
-#include <string_view>
+#include <optional>
+
+#include "programs/calls/call.hpp"
 
 namespace lockstep::programs::calls {
 
-/// Where each Java machine keeps counters for jps and jstat. It does without them when it can't
-/// write there, as with -XX:+PerfDisableSharedMem.
-bool is_for_monitors(std::string_view path);
+/// The answer to an open that would change a file beyond the node's own disk; none for any other.
+/// `path` is where it leads, or begins so.
+std::optional<Reply> refuse_open(Kernel& kernel, Thread& thread, std::string_view path);
 
 }  // namespace lockstep::programs::calls

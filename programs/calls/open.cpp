@@ -1,5 +1,4 @@
 // Files that say what the machine is, who its neighbours are, or what else differs between runs.
-#include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -55,18 +54,9 @@ constexpr Made made[] = {
 constexpr std::string_view hidden[] = {"/var/lib/libuuid/clock.txt", "/proc/1/stat",
                                        "/proc/self/stat"};
 
-bool changes_a_disk(const std::string& path, int flags) {
-  const bool is_device = path.starts_with("/dev/") && !path.starts_with("/dev/shm/");
-  if (is_device || path.starts_with("/proc/")) return false;
-  return (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0 || is_for_monitors(path);
-}
-
-/// `first`: the argument that is the path; the flags follow it.
-Reply give_made(Kernel& kernel, Thread& thread, int first) {
-  const std::string path = thread.text(thread.argument(first), 64);
-  if (!kernel.why_no_disk().empty() && changes_a_disk(path, thread.integer(first + 1))) {
-    return change_without_a_disk(kernel, thread);
-  }
+Reply give_made(Kernel& kernel, Thread& thread, std::uint64_t path_at) {
+  const std::string path = thread.text(path_at, 64);
+  if (const std::optional<Reply> refused = refuse_open(kernel, thread, path)) return *refused;
   for (const std::string_view each : hidden) {
     if (path == each) return failed(ENOENT);
   }
@@ -84,11 +74,11 @@ Reply give_made(Kernel& kernel, Thread& thread, int first) {
 }  // namespace
 
 Reply open(Kernel& kernel, Thread& thread) {
-  return give_made(kernel, thread, 0);
+  return give_made(kernel, thread, thread.argument(0));
 }
 
 Reply openat(Kernel& kernel, Thread& thread) {
-  return give_made(kernel, thread, 1);
+  return give_made(kernel, thread, thread.argument(1));
 }
 
 /// POSIX's message queues outlive programs, and nothing tells whether there are any.

@@ -97,10 +97,10 @@ TEST_F(OwnFolders, ShowWhatIsMountedInThemAndKeepWhatIsWrittenThere) {
   for (const bool is_ordinary : {false, true}) {
     const std::string said = said_in_a_volume(
         "cat packages/a sources/b c d; for at in . packages sources; do echo $at >$at/new; done;"
-        "cat new packages/new sources/new; rm packages/a; ls packages",
+        "cat new packages/new sources/new; rm packages/a; ls packages; echo more >>c; cat c",
         is_ordinary);
     if (said.empty()) GTEST_SKIP() << "needs user namespaces in which it may mount";
-    EXPECT_EQ(said, "package\nsource\nfile\nfile\n.\npackages\nsources\nnew\n7 files")
+    EXPECT_EQ(said, "package\nsource\nfile\nfile\n.\npackages\nsources\nnew\nfile\nmore\n7 files")
         << is_ordinary;
   }
 }
@@ -112,6 +112,38 @@ TEST_F(OwnFolders, LetAnOrdinaryUserMakeAgainWhatWasRemoved) {
   const std::string said = said_in_a_volume("cd sources; rmdir old; mkdir old && echo made", true);
   if (said.empty()) GTEST_SKIP() << "needs user namespaces in which it may mount";
   EXPECT_EQ(said, "made\n7 files");
+}
+
+TEST_F(OwnFolders, AreAllThatAProgramCanChange) {
+  // Of the folders that are no node's own, one that a test may change.
+  const std::string said = told_by_a_child([]() -> std::string {
+    if (!leave_the_machines_mounts() || ::mount("data", "/mnt", "tmpfs", 0, nullptr) != 0)
+      return {};
+    const std::string all = said_by_shell("mkdir /mnt/folder; echo >/mnt/file; echo goes on");
+    return all + (fs::is_empty("/mnt") ? "" : " and the machine has it");
+  });
+  if (said.empty()) GTEST_SKIP() << "needs user namespaces in which it may mount, and /mnt";
+  EXPECT_THAT(said, HasSubstr("writes to /mnt/file, which is not on its node's own disk"));
+  EXPECT_THAT(said, testing::Not(testing::ContainsRegex("goes on|the machine has it")));
+}
+
+TEST_F(OwnFolders, OfOthersAreWrittenByAnOrdinaryUserWhoMay) {
+  if (::getuid() != 0) GTEST_SKIP() << "needs root, to make folders of others";
+  fs::permissions(home(), fs::perms::all);
+  fs::create_directories(home() / "roots/for-all");
+  fs::permissions(home() / "roots/for-all", fs::perms::all);
+  const std::string said = told_by_a_child([this]() -> std::string {
+    constexpr int nobody = 65'534;
+    fs::current_path(home());
+    if (::setgid(nobody) != 0 || ::setuid(nobody) != 0) return {};
+    ::prctl(PR_SET_DUMPABLE, 1);  // as after an exec
+    ::unsetenv("TMPDIR");
+    if (!missing_here().empty()) return {};
+    return said_by_shell("echo written >roots/for-all/log; cat roots/for-all/log") + "end";
+  });
+  if (said.empty()) GTEST_SKIP() << "needs user namespaces for an ordinary user";
+  EXPECT_EQ(said, "written\nend");
+  EXPECT_TRUE(fs::is_empty(home() / "roots/for-all"));
 }
 
 TEST_F(OwnFolders, AreNotNeededByAProgramThatOnlyReads) {
