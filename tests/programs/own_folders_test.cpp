@@ -49,9 +49,8 @@ class OwnFolders : public testing::Test {
  protected:
   void SetUp() override {
     LOCKSTEP_NEEDS_A_DISK();
-    std::string name = "/tmp/own folders,of:a test-XXXXXX";
-    ASSERT_NE(::mkdtemp(name.data()), nullptr);
-    home_ = name;
+    home_ = "/tmp/own folders,of:test " + std::to_string(::getpid());
+    ASSERT_TRUE(fs::create_directory(home_));
   }
   void TearDown() override {
     std::error_code never_made;
