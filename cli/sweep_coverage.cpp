@@ -33,8 +33,8 @@ std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
   const bool has_lease = base.lock_settings.contains(backend->lease);
   if (has_lease && result.long_holds == 0) {
     gaps.emplace_back(
-        "nobody held the lock for longer than its lease and still believed in it: no renewal was "
-        "needed");
+        "nobody held the lock for longer than its lease: no renewal was needed (a hold ends at its "
+        "holder's own deadline, too)");
   }
   if (result.takeovers == 0) {
     gaps.push_back("nobody took over from a holder that had lost the lock: " +

@@ -114,9 +114,10 @@ lint_new() {
     die "new files have findings of $(printf '%s, ' "${found[@]}" | sed 's/, $//')"
 }
 
-# One at a time: scripts without an ending all count as the module __main__.
+# One at a time: scripts without an ending all count as the module __main__, and two that share a cache
+# at once may read what the other has half written.
 types_of_python() {
-  printf '%s\0' "$@" | xargs -0 -n 1 -P "$jobs" mypy --strict --ignore-missing-imports \
+  printf '%s\0' "$@" | xargs -0 -n 1 mypy --strict --ignore-missing-imports \
     --disable-error-code=import --follow-imports=silent --no-error-summary --cache-dir=build/lint/mypy
 }
 
