@@ -1,5 +1,5 @@
 // lockstep replay: a saved run again, compared with what it was.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -12,6 +12,8 @@
 #include "formats/detect.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/saved_outcome.hpp"
+#include "workers/command.hpp"
+#include "workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {
@@ -90,6 +92,11 @@ void tell_text(const SavedOutcome& saved, const Outcome& now,
       << "  Either the scenario or the program has changed since, or the run depends on\n"
          "  something that is not in the scenario: `lockstep doctor` tells which build this "
          "is.\n";
+  if (now.scenario.lock != worker_lock) return;
+  terminal.out << fmt::format(
+      "  A worker's run depends on the files that it reads, too, and on these variables:\n"
+      "  {}. `env NAME=VALUE` in front of its command fixes one.\n",
+      fmt::join(workers::inherited_variables(), ", "));
 }
 
 void write_checkpoint(JsonWriter& json, std::string_view name,

@@ -49,9 +49,8 @@ std::vector<std::string> environment() {
       "PYTHONDONTWRITEBYTECODE=1",  // or the second run differs from the first
       "PYTHONHASHSEED=0",
   };
-  for (const char* name : {"PATH", "HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "CLASSPATH",
-                           "JAVA_HOME", "GEM_PATH", "LD_LIBRARY_PATH"}) {
-    if (const char* value = std::getenv(name)) all.push_back(std::string(name) + "=" + value);
+  for (const std::string& name : inherited_variables()) {
+    all.push_back(name + "=" + std::getenv(name.c_str()));
   }
   return all;
 }
@@ -81,6 +80,15 @@ std::vector<std::string> words_in(std::string_view command) {
   }
   if (begun) words.push_back(std::move(word));
   return words;
+}
+
+std::vector<std::string> inherited_variables() {
+  std::vector<std::string> set;
+  for (const char* name : {"PATH", "HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "CLASSPATH",
+                           "JAVA_HOME", "GEM_PATH", "LD_LIBRARY_PATH"}) {
+    if (std::getenv(name) != nullptr) set.emplace_back(name);
+  }
+  return set;
 }
 
 programs::Program program_of(std::string_view command) {

@@ -13,9 +13,13 @@ namespace lockstep::workers {
 /// is closed by the end.
 std::vector<std::string> words_in(std::string_view command);
 
+/// The names of what a program gets of our own environment: what programs and libraries are found
+/// by, and nothing else, so that a run depends on little. On these it does depend: with other
+/// values, Java and Node.js come to their first hold at another instant.
+std::vector<std::string> inherited_variables();
+
 /// What to start for a command. A script that isn't marked as executable is given to the
-/// interpreter of its kind. Of our own environment it gets what programs and libraries are found
-/// by, and nothing else, so that a run depends on little.
+/// interpreter of its kind.
 programs::Program program_of(std::string_view command);
 
 /// Whether a word of Lockstep's own command line names a program rather than a scenario's file: it

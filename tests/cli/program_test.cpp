@@ -31,6 +31,20 @@ TEST_F(Program, IsRunSavedAndReplayed) {
   EXPECT_EQ(lockstep_with({"replay", path("out")}).code, ExitCode::met);
 }
 
+TEST_F(Program, ThatIsReplayedInAnotherEnvironmentIsToldWhatItDependsOn) {
+  const std::string worker = file("worker.sh", "sleep \"$GEM_PATH\"\n" + std::string(both_at_once));
+  ::setenv("GEM_PATH", "1", 1);
+  lockstep_with({"run", worker, "--service", "none", "-o", path("loose"), "-q"});
+  lockstep_with({"run", "env GEM_PATH=1 sh " + worker, "--service", "none", "-o", path("fixed")});
+  ::setenv("GEM_PATH", "2", 1);
+  const Ran loose = lockstep_with({"replay", path("loose")});
+  const Ran fixed = lockstep_with({"replay", path("fixed")});
+  ::unsetenv("GEM_PATH");
+  EXPECT_EQ(loose.code, ExitCode::diverged);
+  EXPECT_THAT(loose.out, HasSubstr("GEM_PATH"));
+  EXPECT_EQ(fixed.code, ExitCode::met) << fixed.out << fixed.err;
+}
+
 TEST_F(Program, IsKeptInCi) {
   const std::string worker = file("worker.sh", both_at_once);
   const std::string checks =
