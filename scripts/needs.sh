@@ -129,7 +129,7 @@ install() {
   for row in "$@"; do printf '  %-20s %s\n' "${row%%|*}" "${row#*|}" >&2; done
   [[ $(id -u) == 0 ]] || command -v sudo >/dev/null ||
     cannot_install "this needs root, and there is no sudo" "${names[@]}"
-  mkdir -p "$root/build" && : >"$root/build/apt.log"
+  : >"$root/build/apt.log"
   if apt_knows "${names[@]}" && apt_install "${names[@]}"; then return; fi
   apt -o APT::Update::Error-Mode=any update ||
     cannot_install "packages are missing, and apt-get cannot reach the archive" "${names[@]}"
@@ -145,7 +145,14 @@ need() {
     return
   fi
   mapfile -t lacking < <(packages_in "$@" | missing)
-  [[ ${#lacking[@]} == 0 ]] || install "${lacking[@]}"
+  [[ ${#lacking[@]} -gt 0 ]] || return 0
+  # Two verbs may run at once, as in CI. apt-get waits for dpkg's lock, but not for that of its lists.
+  mkdir -p "$root/build"
+  {
+    flock 9
+    mapfile -t lacking < <(printf '%s\n' "${lacking[@]}" | missing)
+    [[ ${#lacking[@]} == 0 ]] || install "${lacking[@]}" 9>&-
+  } 9>"$root/build/apt.lock"
 }
 do_doctor() {
   local set row state

@@ -45,24 +45,18 @@ Scenario violating(const Bug& bug, std::uint64_t first = 1) {
 
 class Shrinks : public testing::TestWithParam<Bug> {};
 
-TEST_P(Shrinks, ToWhatLosesTheBugWithoutAnyOneFaultClientOrOperation) {
-  const Scenario found = violating(GetParam());
-  const auto shrunk = shrink(found);
+TEST_P(Shrinks, ToTwoClientsAndThreeFaultsAtMostOfWhichNothingCanGo) {
+  const auto shrunk = shrink(violating(GetParam()));
   ASSERT_TRUE(shrunk);
+  EXPECT_LE(shrunk->scenario.clients, 2) << shrunk->pattern;
+  EXPECT_LE(shrunk->scenario.faults.size(), 3u) << shrunk->pattern;
+  EXPECT_GE(shrunk->scenario.workload_settings.number("operations"), 1);
   EXPECT_TRUE(shrunk->minimal);
   EXPECT_EQ(pattern_in(shrunk->scenario, shrunk->property), shrunk->pattern);
   for (const Scenario& smaller : smaller_by_one(shrunk->scenario)) {
     EXPECT_NE(pattern_in(smaller, shrunk->property), shrunk->pattern)
         << smaller.clients << " clients, " << smaller.faults.size() << " faults";
   }
-}
-
-TEST_P(Shrinks, ToTwoClientsAndThreeFaultsAtMost) {
-  const auto shrunk = shrink(violating(GetParam()), {.property = {}});
-  ASSERT_TRUE(shrunk);
-  EXPECT_LE(shrunk->scenario.clients, 2) << shrunk->pattern;
-  EXPECT_LE(shrunk->scenario.faults.size(), 3u) << shrunk->pattern;
-  EXPECT_GE(shrunk->scenario.workload_settings.number("operations"), 1);
 }
 
 INSTANTIATE_TEST_SUITE_P(Zoo, Shrinks,

@@ -318,7 +318,7 @@ TEST(Ci, ANewProjectsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   EXPECT_THAT(met.text, HasSubstr("PASS     calm: 200 runs"));
   EXPECT_THAT(met.text, HasSubstr("PASS     gap: breaks as expected"));
   EXPECT_FALSE(std::filesystem::exists(folder / "corpus"));
-  shell("sed -i 's/\"violation\"/\"safe\", \"properties\": [\"belief-exclusion\"]/; s/500/20/' " +
+  shell("sed -i 's/\"violation\"/\"safe\", \"properties\": [\"belief-exclusion\"]/; s/500/5/' " +
         file);
   const Said broken = with_plugin("template_redis", "ci", file);
   EXPECT_EQ(broken.code, 1) << broken.text;
