@@ -226,7 +226,7 @@ class ServiceHistory {
       if (other == node.id()) continue;
       for (const auto& [from, to] : {std::pair(node.id(), other), std::pair(other, node.id())}) {
         world_.cut(from, to);
-        later(lasts, [this, from = from, to = to] { world_.mend(from, to); });
+        later(lasts, [this, from, to] { world_.mend(from, to); });
       }
     }
   }

@@ -56,8 +56,7 @@ TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {
   const std::regex macro("(?:^|\n)#define (\\w+)");
   std::vector<std::string> found;
   for (const auto& [path, source] : public_headers()) {
-    const auto check = [&, &path = path, &source = source](const std::regex& pattern,
-                                                           const auto& fits) {
+    const auto check = [&](const std::regex& pattern, const auto& fits) {
       for (std::sregex_iterator at(source.code.begin(), source.code.end(), pattern), end; at != end;
            ++at) {
         if (!fits((*at)[1].str())) found.push_back(path + ": " + (*at)[1].str());

@@ -208,7 +208,7 @@ TEST(Channel, SendingFailsOnlyOnceTheEndIsKnownHere) {
 // The script: what to do, and at which millisecond.
 void schedule(World& world, Node& a, Node& b, const std::vector<std::pair<int, int>>& script) {
   for (const auto& [what, ms] : script) {
-    world.call_at(at(Duration(1ms) * ms), [&world, &a, &b, what = what] {
+    world.call_at(at(Duration(1ms) * ms), [&world, &a, &b, what] {
       switch (what) {
         case 0: world.cut(a.id(), b.id()); break;
         case 1: world.mend(a.id(), b.id()); break;
