@@ -46,7 +46,9 @@ void prints(Env&) {
 }
 
 void leaks(Env&) {
-  for (;;) new std::vector<char>(1 << 24, 'x');
+  // Clang leaves out memory that nobody sees, and then the loop, which does nothing.
+  [[maybe_unused]] static const void* volatile seen = nullptr;
+  for (;;) seen = new std::vector<char>(1 << 24, 'x');
 }
 
 /// A datagram to itself at each step, for ever.
