@@ -2,6 +2,7 @@
 # What a run of a real program costs, beside what the program costs without Lockstep, in turns:
 # bench/workers.sh [BUILD [ROUNDS]]. Needs Debian's python3-redis and redis-server.
 set -euo pipefail
+shopt -s inherit_errexit
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 lockstep=$(realpath "${1:-$here/../build/release}")/lockstep
@@ -13,10 +14,9 @@ trap 'kill %1; rm -rf "$work"' EXIT
 export PATH=/usr/bin:$PATH
 TIMEFORMAT='%U %S'
 
-# seconds COMMAND...: its processor time, children included. A violation is a result, and so is a
-# run without a hold.
+# seconds COMMAND...: its processor time, children included.
 seconds() {
-  { time "$@" >said 2>&1 || [[ $? -le 2 ]] || { cat said >&3 && exit 1; }; } 3>&2 2>spent
+  { time "$@" >said 2>&1 || { cat said >&3 && exit 1; }; } 3>&2 2>spent
   awk '{ print $1 + $2 }' spent
 }
 
@@ -29,12 +29,16 @@ each() {
   awk "BEGIN { print ($many - $few) / ($2 - $1) }"
 }
 
+# A violation is a result; an undecided sweep has not made its runs.
 sweep() {
-  "$lockstep" sweep "$1" --clients 3 --faults gc-pause --workers 1 --no-shrink -q --runs "$2"
+  "$lockstep" sweep "$1" --clients 3 --faults gc-pause --workers 1 --no-shrink -q --runs "$2" ||
+    [[ $? == 1 ]]
 }
 
+# It holds no lock, so it is undecided.
 draw() {
-  "$lockstep" run "python3 -c 'import os; [os.urandom(8) for _ in range($1)]'" --clients 1 --service none
+  "$lockstep" run "python3 -c 'import os; [os.urandom(8) for _ in range($1)]'" --clients 1 --service none ||
+    [[ $? == 2 ]]
 }
 
 # The guide's worker without its two requests to the resource.

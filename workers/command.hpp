@@ -15,7 +15,7 @@ std::vector<std::string> words_in(std::string_view command);
 
 /// The names of what a program gets of our own environment: what programs and libraries are found
 /// by, and nothing else, so that a run depends on little. On these it does depend: with other
-/// values, Java and Node.js come to their first hold at another instant.
+/// values, Java and Node.js make a run with another digest.
 std::vector<std::string> inherited_variables();
 
 /// What to start for a command. A script that isn't marked as executable is given to the
