@@ -94,7 +94,7 @@ set_source_files_properties(cli/build.cpp cli/folder_server.cpp PROPERTIES
 lockstep_library(cli COLD DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)
 lockstep_uses_headers(cli CLI11::CLI11)
-# Boost.Beast takes twenty seconds otherwise.
+# Boost.Beast takes twice as long otherwise.
 set_source_files_properties(cli/folder_server.cpp PROPERTIES
   COMPILE_OPTIONS $<$<CONFIG:Release>:-O0> SKIP_PRECOMPILE_HEADERS ON)
 file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS scenarios/*.toml)

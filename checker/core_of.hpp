@@ -2,6 +2,7 @@
 // The reason for a violation: few operations that cannot be ordered, none of which can be spared.
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -9,6 +10,22 @@
 #include "checker/search.hpp"
 
 namespace lockstep {
+namespace detail {
+
+/// What the search for a core needs to know. It is the same for every model, and compiled once.
+struct CoreSought {
+  std::span<const std::size_t> sources;  // of each interval that may be in it, rising
+  std::size_t stuck = 0;                 // one of the sources
+  bool dropped_is_free = false;
+  /// What the intervals at these places of the sources are by themselves.
+  std::function<Status(const std::vector<std::size_t>&)> status_of;
+};
+
+/// Some of the sources, or none.
+std::vector<std::size_t> core_found(const CoreSought& sought,
+                                    const std::vector<std::size_t>& conflict);
+
+}  // namespace detail
 
 /// Shrinks a violation to a core: intervals that cannot be ordered by themselves, while without
 /// any one of them they can. What "without" means is the model's affair. Of a lock, an operation
@@ -36,74 +53,17 @@ class CoreOf {
       }
       sources_.push_back(i);
       intervals_.push_back(one);
-      if (i == stuck) place_of_stuck_ = intervals_.size() - 1;
     }
   }
 
   /// In the order of the calls; empty when none was found within what may be spent.
   Indices found(const Indices& conflict) {
-    std::optional<Indices> kept = beginning_with(conflict);
-    if (!kept || !shrink(*kept)) return {};
-    Indices core;
-    for (const auto i : *kept) core.push_back(sources_[i]);
-    return core;
+    const auto status_of = [this](const Indices& kept) { return judge_(left_of(kept)); };
+    return detail::core_found({sources_, stuck_, dropped_is_free, status_of}, conflict);
   }
 
  private:
   static constexpr bool dropped_is_free = requires { M::dropped_is_free; };
-  static constexpr std::size_t most = dropped_is_free ? 400 : 4000;
-
-  std::optional<Indices> beginning_with(const Indices& conflict) {
-    if constexpr (!dropped_is_free) {
-      Indices small{place_of_stuck_};
-      if (violated(small)) return small;
-      for (const auto i : conflict) {
-        const auto place = std::lower_bound(sources_.begin(), sources_.end(), i);
-        if (i != stuck_ && place != sources_.end() && *place == i) {
-          small.push_back(static_cast<std::size_t>(place - sources_.begin()));
-        }
-      }
-      std::stable_sort(small.begin(), small.end());
-      if (violated(small)) return small;
-    }
-    if (intervals_.size() > most) return std::nullopt;
-    Indices all(intervals_.size());
-    for (std::size_t i = 0; i < all.size(); ++i) all[i] = i;
-    if (!violated(all)) return std::nullopt;
-    return all;
-  }
-
-  // Drops what can be dropped: halves first, then one by one until nothing more can go. First so
-  // that the rest could be ordered but for what got stuck; if more can go then, without that.
-  bool shrink(Indices& kept) {
-    for (const bool guided : {true, false}) {
-      for (std::size_t size = kept.size() / 2; size > 1; size /= 2) drop(kept, size, guided);
-      while (drop(kept, 1, guided)) {
-      }
-    }
-    return !gave_up_;
-  }
-
-  bool drop(Indices& kept, std::size_t size, bool guided) {
-    bool dropped = false;
-    for (std::size_t i = 0; i < kept.size();) {
-      Indices less = kept;
-      const auto from = less.begin() + static_cast<std::ptrdiff_t>(i);
-      less.erase(from, from + static_cast<std::ptrdiff_t>(std::min(size, kept.size() - i)));
-      if (violated(less) && (!guided || only_stuck_is_too_much(less))) {
-        kept = std::move(less);
-        dropped = true;
-      } else {
-        i += size;
-      }
-    }
-    return dropped;
-  }
-
-  bool only_stuck_is_too_much(const Indices& kept) {
-    Indices others = kept;
-    return std::erase(others, place_of_stuck_) == 1 && !violated(others);
-  }
 
   Intervals left_of(const Indices& kept) const {
     Intervals left;
@@ -117,18 +77,11 @@ class CoreOf {
     for (const auto i : kept) left.push_back(intervals_[i]);
     return left;
   }
-  bool violated(const Indices& kept) {
-    const Status status = judge_(left_of(kept));
-    gave_up_ = gave_up_ || status == Status::unknown;
-    return status == Status::violated;
-  }
 
   std::size_t stuck_;
-  std::size_t place_of_stuck_ = 0;
   Judge judge_;
   Indices sources_;
   Intervals intervals_;  // up to the return that got stuck
-  bool gave_up_ = false;
 };
 
 }  // namespace lockstep

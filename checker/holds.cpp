@@ -8,6 +8,7 @@
 #include <map>
 
 #include "checker/linearizable.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -50,7 +51,7 @@ std::vector<CertainHold> certain_holds(const Operations& operations,
   const auto place = [&](std::size_t i) {
     return operations[i].f() == "release" ? operations[i].call : operations[i].ret;
   };
-  std::stable_sort(order.begin(), order.end(), [&](auto a, auto b) { return place(a) < place(b); });
+  sort_stably(order, [&](auto a, auto b) { return place(a) < place(b); });
   std::map<std::string, Owner> owners;
   for (const auto i : order) {
     const Operation& operation = operations[i];
@@ -72,8 +73,7 @@ std::vector<CertainHold> certain_holds(const Operations& operations,
     end_hold(owner, forever, std::nullopt);
     holds.insert(holds.end(), owner.holds.begin(), owner.holds.end());
   }
-  std::stable_sort(holds.begin(), holds.end(),
-                   [](const CertainHold& a, const CertainHold& b) { return a.from < b.from; });
+  sort_stably_by(holds, &CertainHold::from);
   return holds;
 }
 

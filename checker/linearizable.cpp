@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 
 std::vector<Partition> partitions_of(const Operations& operations) {
@@ -44,8 +46,8 @@ void explain_stuck(Finding& finding, const Operations& operations, const std::st
     if (concurrent || i == finding.order.back()) finding.conflict.push_back(i);
   }
   finding.conflict.push_back(*finding.stuck);
-  std::stable_sort(finding.conflict.begin(), finding.conflict.end(),
-                   [&](auto a, auto b) { return operations[a].ret < operations[b].ret; });
+  sort_stably(finding.conflict,
+              [&](auto a, auto b) { return operations[a].ret < operations[b].ret; });
   finding.explanation =
       fmt::format("no order explains {}: {}, {} is {}", describe(last), after(finding.order.size()),
                   finding.key.empty() ? "the object" : finding.key, state);
@@ -63,8 +65,8 @@ void explain_cycle(Finding& finding, const Operations& operations) {
       finding.conflict.push_back(op);
     }
   }
-  std::stable_sort(finding.conflict.begin(), finding.conflict.end(),
-                   [&](auto a, auto b) { return operations[a].ret < operations[b].ret; });
+  sort_stably(finding.conflict,
+              [&](auto a, auto b) { return operations[a].ret < operations[b].ret; });
 }
 
 }  // namespace lockstep

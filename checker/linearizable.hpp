@@ -5,11 +5,14 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "checker/by_key.hpp"
 #include "checker/core_of.hpp"
 #include "checker/model.hpp"
 #include "checker/monitors/monitor.hpp"
@@ -145,99 +148,37 @@ std::vector<std::size_t> core_of(const M& model,
   return CoreOf<M, decltype(status_of)>(intervals, found.stuck, status_of).found(found.conflict);
 }
 
-}  // namespace detail
-
-namespace detail {
-
-/// The operations on one key as the model reads them.
 template <ReadableModel M>
-struct Reading {
-  std::string key;
-  std::vector<std::size_t> indices;  // of the operations
-  Symbols symbols{};
-  M model;
-  std::vector<Interval<typename M::Input>> intervals{};
-  SearchResult found{};
+class ReadingOf final : public Reading {
+ public:
+  ReadingOf(const Terms& terms, std::size_t count) : model_(made<M>(terms)) {
+    intervals_.reserve(count);
+  }
+  static std::unique_ptr<Reading> begun(const Terms& terms, std::size_t count) {
+    return std::unique_ptr<Reading>(new ReadingOf(terms, count));
+  }
+
+  std::optional<std::string> read(const Operation& operation) override {
+    auto input = model_.read(operation, symbols_);
+    if (!input) return std::move(input.error());
+    intervals_.push_back({*input, operation.call, operation.ret});
+    return std::nullopt;
+  }
+  SearchResult judged(const Terms& terms) const override {
+    return judge<M>(model_, intervals_, terms);
+  }
+  std::string state(const SearchResult& found) override {
+    return state_after<M>(model_, intervals_, found, symbols_);
+  }
+  std::vector<std::size_t> core(const SearchResult& found) const override {
+    return core_of<M>(model_, intervals_, found);
+  }
+
+ private:
+  Symbols symbols_;
+  M model_;
+  std::vector<Interval<typename M::Input>> intervals_;
 };
-
-template <ReadableModel M>
-tl::expected<std::vector<Reading<M>>, HistoryError> readings_of(const Operations& operations,
-                                                                const Terms& terms) {
-  std::vector<Reading<M>> readings;
-  for (auto& [key, indices] : partitions_of(operations)) {
-    Reading<M>& reading =
-        readings.emplace_back(Reading<M>{key, std::move(indices), {}, made<M>(terms)});
-    reading.intervals.reserve(reading.indices.size());
-    for (const auto i : reading.indices) {
-      const Operation& operation = operations[i];
-      auto input = reading.model.read(operation, reading.symbols);
-      if (!input) return tl::unexpected(unreadable(operation, std::move(input.error())));
-      reading.intervals.push_back({*input, operation.call, operation.ret});
-    }
-  }
-  return readings;
-}
-
-/// Judges key by key. Where that takes long, each has a little first and then ever more, until
-/// one is violated or the budget is spent: the others need not be judged then.
-template <ReadableModel M>
-void judge_all(std::vector<Reading<M>>& readings, const Terms& terms) {
-  std::uint64_t steps = readings.size() == 1 ? terms.budget.steps : 10'000;
-  for (bool open = true; open; steps *= 8) {
-    Terms some = terms;
-    some.budget.steps = std::min(steps, terms.budget.steps);
-    const auto judge_one = [&](std::size_t i) {
-      Reading<M>& reading = readings[i];
-      if (reading.found.status != Status::unknown) return;
-      reading.found = judge<M>(reading.model, reading.intervals, some);
-    };
-    if (terms.spread && readings.size() > 1) {
-      terms.spread(readings.size(), judge_one);
-    } else {
-      for (std::size_t i = 0; i < readings.size(); ++i) judge_one(i);
-    }
-    const auto any = [&](Status status) {
-      return std::any_of(readings.begin(), readings.end(),
-                         [&](const auto& reading) { return reading.found.status == status; });
-    };
-    open = any(Status::unknown) && !any(Status::violated) && steps < terms.budget.steps;
-  }
-}
-
-template <ReadableModel M, bool owned>
-Finding told(Reading<M>& reading, const Operations& operations, const Terms& terms) {
-  const SearchResult& found = reading.found;
-  const std::vector<std::size_t>& indices = reading.indices;
-  Finding finding{.key = reading.key, .status = found.status, .steps = found.steps};
-  finding.order.reserve(found.order.size());
-  for (const auto i : found.order) finding.order.push_back(indices[i]);
-  if (found.stuck != SearchResult::nothing) finding.stuck = indices[found.stuck];
-  if (found.status == Status::unknown && !finding.stuck) {
-    finding.explanation = "the monitor of this model cannot tell";
-  } else if (found.status == Status::unknown) {
-    finding.explanation = fmt::format(
-        "the budget ran out after {} steps; {} of {} operations were in order, all that had "
-        "returned before {}",
-        found.steps, found.order.size(), indices.size(), describe(operations[*finding.stuck]));
-  } else if (found.status == Status::violated) {
-    for (const auto i : found.conflict) finding.conflict.push_back(indices[i]);
-    const bool held = owned && explain_holds(finding, operations, indices);
-    if constexpr (owned) {
-      finding.cycle = order_cycle(operations, indices, finding.conflict, has_tokens<M>);
-    }
-    if (!held) {
-      finding.conflict.clear();  // explain_stuck finds it anew
-      explain_stuck(finding, operations,
-                    state_after<M>(reading.model, reading.intervals, found, reading.symbols));
-      explain_cycle(finding, operations);
-    }
-    if (!terms.core) return finding;
-    for (const auto i : core_of<M>(reading.model, reading.intervals, found)) {
-      finding.core.push_back(indices[i]);
-    }
-  }
-  return finding;
-}
 
 }  // namespace detail
 
@@ -245,15 +186,9 @@ Finding told(Reading<M>& reading, const Operations& operations, const Terms& ter
 /// violation is first explained by who holds at once.
 template <ReadableModel M, bool owned = false>
 Judged linearizable(const Operations& operations, const Terms& terms) {
-  auto readings = detail::readings_of<M>(operations, terms);
-  if (!readings) return tl::unexpected(std::move(readings.error()));
-  detail::judge_all<M>(*readings, terms);
-  Judgement judgement;
-  for (detail::Reading<M>& reading : *readings) {
-    judgement.findings.push_back(detail::told<M, owned>(reading, operations, terms));
-    judgement.status = worse(judgement.status, reading.found.status);
-  }
-  return judgement;
+  return detail::judged_by_key(
+      operations, terms,
+      {.begun = detail::ReadingOf<M>::begun, .owned = owned, .has_tokens = detail::has_tokens<M>});
 }
 
 template <ReadableModel M>

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/digest.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -244,9 +245,9 @@ std::vector<const RunningHolds::Found*> RunningHolds::listed() const {
     return std::pair(locks_[one->lock].first, one->later.from);
   };
   const auto in_order = [&](const Found* a, const Found* b) { return place(a) < place(b); };
-  std::stable_sort(overlaps.begin(), overlaps.end(), in_order);
+  sort_stably(overlaps, in_order);
   if (overlaps.size() <= most_overlaps) return overlaps;
-  std::stable_sort(overlaps.begin(), overlaps.end(), [](const Found* a, const Found* b) {
+  sort_stably(overlaps, [](const Found* a, const Found* b) {
     return a->overlap.length() > b->overlap.length();
   });
   const auto rest = overlaps.begin() + most_overlaps;
@@ -254,7 +255,7 @@ std::vector<const RunningHolds::Found*> RunningHolds::listed() const {
     return a->overlap.margin < b->overlap.margin;
   });
   overlaps.resize(most_overlaps + 1);
-  std::stable_sort(overlaps.begin(), overlaps.end(), in_order);
+  sort_stably(overlaps, in_order);
   return overlaps;
 }
 

@@ -12,6 +12,7 @@
 
 #include "checker/hash_index.hpp"
 #include "checker/operation.hpp"
+#include "core/sorting.hpp"
 #include "core/verdict.hpp"
 
 namespace lockstep {
@@ -162,9 +163,7 @@ class Search {
       if (a_open != b_open) return b_open;
       return intervals_[a].call < intervals_[b].call;
     };
-    if (!std::is_sorted(source_.begin(), source_.end(), by_call)) {
-      std::stable_sort(source_.begin(), source_.end(), by_call);
-    }
+    sort_stably(source_, by_call);
     definite_ = 0;
     while (definite_ < count && intervals_[source_[definite_]].ret != forever) ++definite_;
     unexplained_ = definite_;

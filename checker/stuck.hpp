@@ -2,12 +2,23 @@
 // Where in a history a violation first shows, told by a monitor that judges beginnings of it.
 
 #include <algorithm>
+#include <functional>
 #include <vector>
 
 #include "checker/model.hpp"
 #include "checker/monitors/monitor.hpp"
 
 namespace lockstep {
+namespace detail {
+
+/// What the history is up to a place, with an order if a witness is wanted.
+using JudgedUpTo = std::function<Monitored(std::uint64_t place, bool witness)>;
+
+/// The part of stuck_after that is the same for every model. One place for each interval.
+SearchResult first_unexplained(std::span<const std::uint64_t> places_of_returns,
+                               const Monitored& found, const JudgedUpTo& judged);
+
+}  // namespace detail
 
 /// The intervals as far as they had come at this place: what returned later is open still, and
 /// what its return will tell (M::forget, where a model has it) is not known. The indices of the
@@ -32,14 +43,8 @@ auto beginning(std::span<const Interval<typename M::Input>> intervals, std::uint
 template <class M>
 SearchResult stuck_after(const M& model, std::span<const Interval<typename M::Input>> intervals,
                          const Monitored& found, const Terms& terms) {
-  std::vector<std::uint32_t> returns;  // the intervals that have one, in its order
-  for (std::uint32_t i = 0; i < intervals.size(); ++i) {
-    if (intervals[i].ret != forever) returns.push_back(i);
-  }
-  const auto place_of = [&](std::size_t i) { return intervals[returns[i]].ret; };
-  // house: places differ
-  std::sort(returns.begin(), returns.end(),
-            [&](auto a, auto b) { return intervals[a].ret < intervals[b].ret; });
+  std::vector<std::uint64_t> places_of_returns(intervals.size());
+  for (std::size_t i = 0; i < intervals.size(); ++i) places_of_returns[i] = intervals[i].ret;
   const auto judged = [&](std::uint64_t place, bool witness) {
     const auto early = beginning<M>(intervals, place);
     Monitored then = model.monitor(early, {.steps = terms.budget.steps, .witness = witness});
@@ -49,34 +54,7 @@ SearchResult stuck_after(const M& model, std::span<const Interval<typename M::In
     then.order = std::move(searched.order);
     return then;
   };
-  const auto violated = [&](std::size_t i) {
-    return judged(place_of(i), false).status == Status::violated;
-  };
-  const auto at = std::lower_bound(
-      returns.begin(), returns.end(), found.place,
-      [&](std::uint32_t i, std::uint64_t place) { return intervals[i].ret < place; });
-  auto last = static_cast<std::size_t>(at - returns.begin());
-  // What is called between two returns changes nothing about the first.
-  Monitored before = judged(place_of(last) - 1, true);
-  if (before.status == Status::violated || (!found.first_place && !violated(last))) {
-    std::size_t first = before.status == Status::violated ? 0 : last + 1;
-    if (before.status != Status::violated) last = returns.size();
-    --last;  // violated from here on, and no violation before first
-    while (first < last) {
-      const std::size_t middle = first + (last - first) / 2;
-      if (violated(middle)) {
-        last = middle;
-      } else {
-        first = middle + 1;
-      }
-    }
-    before = judged(place_of(last) - 1, true);
-  }
-  return {.status = Status::violated,
-          .order = std::move(before.order),
-          .stuck = returns[last],
-          .steps = found.steps,
-          .conflict = found.conflict};
+  return detail::first_unexplained(places_of_returns, found, judged);
 }
 
 }  // namespace lockstep

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "checker/holds.hpp"
+#include "core/sorting.hpp"
 #include "formats/clock_text.hpp"
 #include "formats/logs/lock_event.hpp"
 #include "reports/plain.hpp"
@@ -103,8 +104,7 @@ class Teller {
       nobody();
       return;
     }
-    std::stable_sort(worst.begin(), worst.end(),
-                     [](const Overlap& a, const Overlap& b) { return a.length() > b.length(); });
+    sort_stably(worst, [](const Overlap& a, const Overlap& b) { return a.length() > b.length(); });
     if (const std::vector<std::string> open = incident_.unsettled(); !open.empty()) {
       doubts(open);
       out_ << "as the files stand, ";

@@ -4,11 +4,16 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/http/empty_body.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -27,6 +32,9 @@ namespace beast = boost::beast;
 namespace fs = std::filesystem;
 namespace http = boost::beast::http;
 using asio::ip::tcp;
+using Executor = asio::io_context::executor_type;
+using Socket = asio::basic_stream_socket<tcp, Executor>;
+using Timer = asio::steady_timer::rebind_executor<Executor>::other;
 using Request = http::request<http::empty_body>;
 using Response = http::response<http::string_body>;
 
@@ -137,35 +145,58 @@ Response response_to(const Request& request, const std::string& folder, const st
 }
 
 /// One connection: request, answer, and again, until the other side goes or says nothing more.
+/// Beast's own streams and their reading would double what this file costs the compiler.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(tcp::socket socket, std::string folder, std::string host)
-      : stream_(std::move(socket)), folder_(std::move(folder)), host_(std::move(host)) {}
+  Session(Socket socket, std::string folder, std::string host)
+      : socket_(std::move(socket)),
+        patience_(socket_.get_executor()),
+        folder_(std::move(folder)),
+        host_(std::move(host)) {}
 
   void read() {
-    request_ = {};
-    stream_.expires_after(std::chrono::seconds(30));
-    http::async_read(stream_, buffer_, request_,
-                     [self = shared_from_this()](beast::error_code error, std::size_t) {
-                       if (!error) self->answer();
-                     });
+    parser_.emplace();
+    parser_->eager(true);
+    patience_.expires_after(std::chrono::seconds(30));
+    patience_.async_wait([self = weak_from_this()](beast::error_code error) {
+      if (const auto waiting = self.lock(); waiting && !error) waiting->socket_.close(error);
+    });
+    parse();
   }
 
  private:
+  void parse() {
+    beast::error_code problem = http::error::need_more;
+    if (!came_.empty()) came_.erase(0, parser_->put(asio::buffer(came_), problem));
+    if (parser_->is_done()) return answer();
+    if (problem && problem != http::error::need_more) return;
+    socket_.async_read_some(asio::buffer(piece_),
+                            [self = shared_from_this()](beast::error_code error, std::size_t size) {
+                              self->came_.append(self->piece_.data(), size);
+                              if (!error) self->parse();
+                            });
+  }
+
   void answer() {
-    response_ = response_to(request_, folder_, host_);
-    http::async_write(stream_, response_,
-                      [self = shared_from_this()](beast::error_code error, std::size_t) {
-                        if (!error && self->response_.keep_alive()) self->read();
+    const Response response = response_to(parser_->get(), folder_, host_);
+    std::ostringstream head;
+    head << response.base();
+    going_ = head.str() + response.body();
+    asio::async_write(socket_, asio::buffer(going_),
+                      [self = shared_from_this(), more = response.keep_alive()](
+                          beast::error_code error, std::size_t) {
+                        if (!error && more) self->read();
                       });
   }
 
-  beast::tcp_stream stream_;
-  beast::flat_buffer buffer_;
+  Socket socket_;
+  Timer patience_;
   std::string folder_;
   std::string host_;
-  Request request_;
-  Response response_;
+  std::array<char, 4096> piece_{};
+  std::string came_;  // and is not parsed yet
+  std::optional<http::request_parser<http::empty_body>> parser_;
+  std::string going_;
 };
 
 }  // namespace
@@ -198,7 +229,7 @@ struct FolderServer::Open {
       : folder(std::move(folder_)), acceptor(context, at), signals(context, SIGINT, SIGTERM) {}
 
   void accept() {
-    acceptor.async_accept([this](beast::error_code error, tcp::socket socket) {
+    acceptor.async_accept([this](beast::error_code error, Socket socket) {
       if (!error) std::make_shared<Session>(std::move(socket), folder, host())->read();
       if (acceptor.is_open()) accept();
     });
@@ -207,8 +238,8 @@ struct FolderServer::Open {
 
   std::string folder;
   asio::io_context context{1};
-  tcp::acceptor acceptor;
-  asio::signal_set signals;
+  asio::basic_socket_acceptor<tcp, Executor> acceptor;
+  asio::basic_signal_set<Executor> signals;
 };
 
 FolderServer::FolderServer(std::unique_ptr<Open> open) : open_(std::move(open)) {}

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "campaign/rows.hpp"
+#include "core/sorting.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {
@@ -30,8 +31,7 @@ std::string violations(const SweepResult& so_far) {
     if (count.violated > 0) kinds.emplace_back(count.violated, name);
   }
   if (kinds.empty()) return "no violation";
-  std::stable_sort(kinds.begin(), kinds.end(),
-                   [](const auto& a, const auto& b) { return a.first > b.first; });
+  sort_stably(kinds, [](const auto& a, const auto& b) { return a.first > b.first; });
   std::string text;
   for (std::size_t i = 0; i < std::min(kinds.size(), most_kinds); ++i) {
     text += fmt::format("{}{} {}", i == 0 ? "" : ", ", kinds[i].second,

@@ -13,6 +13,7 @@
 #include "cli/interrupt.hpp"
 #include "cli/progress.hpp"
 #include "cli/scenario_source.hpp"
+#include "core/sorting.hpp"
 #include "harness/strategies/strategy.hpp"
 #include "harness/usual_trials.hpp"
 #include "reports/plain.hpp"
@@ -219,9 +220,9 @@ void by_weight(std::vector<FailureRow>& failures) {
     const bool counts = one.promised || one.property.empty();  // without one, a bug ended the run
     return std::pair(counts, one.runs);
   };
-  std::stable_sort(
-      failures.begin(), failures.end(),
-      [&](const FailureRow& one, const FailureRow& other) { return weight(one) > weight(other); });
+  sort_stably(failures, [&](const FailureRow& one, const FailureRow& other) {
+    return weight(one) > weight(other);
+  });
 }
 
 Checked<void> check_strategy(const std::string& name) {

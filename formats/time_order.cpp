@@ -4,6 +4,8 @@
 #include <map>
 #include <numeric>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -54,9 +56,8 @@ void loosen(HistoryFile& file, std::size_t begin, std::size_t end) {
   std::iota(order.begin(), order.end(), begin);
   std::vector<std::pair<int, std::size_t>> ranks;
   for (const std::size_t i : order) ranks.push_back(rank(i));
-  std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-    return ranks[a - begin] < ranks[b - begin];
-  });
+  sort_stably(order,
+              [&](std::size_t a, std::size_t b) { return ranks[a - begin] < ranks[b - begin]; });
   arrange(file, order, begin);
 }
 
@@ -70,8 +71,7 @@ TimeOrder time_order_of(const History& history) {
   for (const Op& op : history) {
     times.push_back(op.time == WorldTime{} && !times.empty() ? times.back() : op.time);
   }
-  std::stable_sort(order.events.begin(), order.events.end(),
-                   [&](std::size_t a, std::size_t b) { return times[a] < times[b]; });
+  sort_stably(order.events, [&](std::size_t a, std::size_t b) { return times[a] < times[b]; });
   return order;
 }
 

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "backends/backend.hpp"
+#include "core/sorting.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
 
@@ -277,7 +278,7 @@ std::vector<Fault> next_faults(const Outcome& outcome, const std::vector<std::st
     const Fault& last = outcome.scenario.faults.back();
     std::erase_if(faults, [&](const Fault& fault) { return !placed_before(last, fault); });
   }
-  std::stable_sort(faults.begin(), faults.end(), placed_before);
+  sort_stably(faults, placed_before);
   return faults;
 }
 

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "core/toml.hpp"
 #include "harness/fault_class.hpp"
 #include "harness_embedded.hpp"
@@ -37,7 +38,7 @@ class VerdictsFile {
       in_order.emplace_back(std::string(lock.str()), node.as_table());
     }
     // The library keeps its tables by name; the file's order is the one meant for readers.
-    std::stable_sort(in_order.begin(), in_order.end(), [](const auto& a, const auto& b) {
+    sort_stably(in_order, [](const auto& a, const auto& b) {
       return a.second->source().begin.line < b.second->source().begin.line;
     });
     for (const auto& [lock, table] : in_order) rows.push_back(row_of(lock, *table));

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/digest.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -61,8 +62,7 @@ class Changes {
       if (span.to != never) put(span.to, StateChange::Kind::fault, -1, -1);
     }
     add_nodes();
-    std::stable_sort(all_.begin(), all_.end(),
-                     [](const StateChange& a, const StateChange& b) { return a.at < b.at; });
+    sort_stably_by(all_, &StateChange::at);
   }
   const std::vector<StateChange>& all() const { return all_; }
 

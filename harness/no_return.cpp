@@ -7,6 +7,7 @@
 
 #include "backends/backend.hpp"
 #include "core/random.hpp"
+#include "core/sorting.hpp"
 #include "harness/contained.hpp"
 #include "harness/witness_pattern.hpp"
 #include "reports/story.hpp"
@@ -54,7 +55,7 @@ std::vector<Event> events_before(const Outcome& outcome, WorldTime violated_at) 
     const char* what = event.access.write ? "writes" : "reads";
     add(event.at, fmt::format("{} {}", reports::client_name(record, event.process), what));
   }
-  std::ranges::stable_sort(events, {}, &Event::at);
+  sort_stably_by(events, &Event::at);
   const auto twice = std::ranges::unique(events, {}, &Event::at);
   events.erase(twice.begin(), twice.end());
   return events;
@@ -158,7 +159,7 @@ std::optional<NoReturn> point_of_no_return(const Scenario& scenario, const std::
   };
   if (jump > 0) {
     measure(place_of(result.chances[jump - 1]) + 1, place_of(result.chances[jump]));
-    std::ranges::stable_sort(result.chances, {}, &Chance::at);
+    sort_stably_by(result.chances, &Chance::at);
   }
   result.jump = highest_rise(result.chances);
   result.interrupted = futures.interrupted();

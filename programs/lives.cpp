@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/sorting.hpp"
 #include "programs/calls/futex.hpp"
 #include "programs/exec.hpp"
 #include "programs/kernel.hpp"
@@ -55,7 +56,7 @@ std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
     if (birth.stops_parent) caller->stopped_parent = &thread;
     heard.push_back(caller);
   }
-  std::stable_sort(heard.begin(), heard.end(), [&](const Thread* a, const Thread* b) {
+  sort_stably(heard, [&](const Thread* a, const Thread* b) {
     return (a == &thread) != (b == &thread) ? a == &thread : a->tid < b->tid;
   });
   return heard;

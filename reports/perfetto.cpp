@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "formats/json_writer.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
@@ -138,7 +139,7 @@ class Chart {
 
   /// Bars that overlap lie in lanes of their own, for a thread can show only what nests.
   static std::size_t lanes(std::vector<Slice>& slices) {
-    std::ranges::stable_sort(slices, {}, &Slice::from);
+    sort_stably_by(slices, &Slice::from);
     std::vector<WorldTime> busy;
     for (Slice& slice : slices) {
       const auto free = std::ranges::find_if(busy, [&](WorldTime to) { return to <= slice.from; });

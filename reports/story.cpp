@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/sorting.hpp"
 #include "core/violation.hpp"
 #include "reports/asked_lease.hpp"
 #include "reports/incident_facts.hpp"
@@ -86,7 +87,7 @@ void tell_witness(const Outcome& outcome, const Verdict& verdict, Story& story) 
     story.steps.push_back(fault_step(outcome.record, fault));
     ++told;
   }
-  std::ranges::stable_sort(story.steps, {}, &StoryStep::at);
+  sort_stably_by(story.steps, &StoryStep::at);
   find_decisive(story, why.decisive);
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checker/held_by_a_connection.hpp"
+#include "core/sorting.hpp"
 #include "reports/incident_facts.hpp"
 #include "reports/picture/lease_left.hpp"
 #include "reports/plain.hpp"
@@ -51,7 +52,7 @@ class Teller {
     add_lines(first_client_);
     if (second_client_ != first_client_) add_lines(second_client_);
     add_decisive(decisive);
-    std::ranges::stable_sort(steps_, {}, &StoryStep::at);
+    sort_stably_by(steps_, &StoryStep::at);
     return std::move(steps_);
   }
   WorldTime to() const { return to_; }

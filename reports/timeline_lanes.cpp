@@ -8,6 +8,8 @@
 #include <tuple>
 #include <utility>
 
+#include "core/sorting.hpp"
+
 namespace lockstep::reports {
 
 std::vector<GrantSpan> grant_spans(const Record& record) {
@@ -56,7 +58,7 @@ std::vector<WaitSpan> wait_spans(const Record& record) {
 std::vector<Overlap> overlaps(const Record& record) {
   std::vector<const Belief*> beliefs;
   for (const Belief& belief : record.beliefs) beliefs.push_back(&belief);
-  std::ranges::stable_sort(beliefs, {}, &Belief::from);
+  sort_stably_by(beliefs, &Belief::from);
   std::vector<Overlap> found;
   std::map<std::string, std::vector<const Belief*>> alive;
   for (const Belief* belief : beliefs) {
@@ -83,7 +85,7 @@ std::vector<bool> late_accesses(const Record& record) {
     if (belief.section != 0) holds.emplace(belief.section, &belief);
     of_lock[belief.lock].push_back(&belief);
   }
-  for (auto& [lock, list] : of_lock) std::ranges::stable_sort(list, {}, &Belief::from);
+  for (auto& [lock, list] : of_lock) sort_stably_by(list, &Belief::from);
   std::vector<bool> late;
   for (const ResourceEvent& event : record.resource) {
     const auto own = holds.find(event.access.section);

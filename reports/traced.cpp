@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/sorting.hpp"
 #include "reports/plain.hpp"
 #include "reports/story.hpp"
 
@@ -10,7 +11,7 @@ namespace lockstep::reports {
 
 Traced::Traced(const Outcome& outcome)
     : record_(outcome.record), trace_(outcome.trace), leaders_(lead_spans(outcome.trace)) {
-  std::ranges::stable_sort(leaders_, {}, &LeadSpan::from);
+  sort_stably_by(leaders_, &LeadSpan::from);
 }
 
 std::size_t Traced::entry_of(const LeadSpan& leader) const {

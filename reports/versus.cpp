@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/sorting.hpp"
 #include "formats/json_writer.hpp"
 #include "reports/html.hpp"
 #include "reports/plain.hpp"
@@ -200,7 +201,7 @@ std::vector<Happening> happenings(const Outcome& outcome) {
   const auto earlier = [](const Happening& one, const Happening& other) {
     return one.at < other.at;
   };
-  std::stable_sort(all.begin(), all.end(), earlier);
+  sort_stably(all, earlier);
   return all;
 }
 

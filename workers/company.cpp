@@ -9,6 +9,7 @@
 #include "backends/redis/server.hpp"
 #include "core/cut.hpp"
 #include "core/last_words.hpp"
+#include "core/sorting.hpp"
 #include "sim/world.hpp"
 #include "workers/command.hpp"
 #include "workers/http_resource.hpp"
@@ -151,8 +152,7 @@ void Company::leave(Record& record) {
     if (end == BeliefEnd::released) end = BeliefEnd::crashed;
   }
   record.nodes.insert(record.nodes.end(), failures_.begin(), failures_.end());
-  std::stable_sort(record.nodes.begin(), record.nodes.end(),
-                   [](const NodeSpan& a, const NodeSpan& b) { return a.from < b.from; });
+  sort_stably_by(record.nodes, &NodeSpan::from);
   if (programs_.undecided().empty()) programs_.give_up(why_nothing_happened(record));
 }
 

@@ -1,7 +1,8 @@
 #include "workloads/several.hpp"
 
-#include <algorithm>
 #include <numeric>
+
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -11,8 +12,7 @@ std::vector<std::size_t> order_of(const std::vector<std::string>& locks, bool or
   std::vector<std::size_t> order(locks.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   if (ordered) {
-    std::stable_sort(order.begin(), order.end(),
-                     [&](std::size_t a, std::size_t b) { return locks[a] < locks[b]; });
+    sort_stably(order, [&](std::size_t a, std::size_t b) { return locks[a] < locks[b]; });
   }
   return order;
 }

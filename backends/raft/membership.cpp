@@ -4,6 +4,7 @@
 
 #include "backends/raft/consensus.hpp"
 #include "backends/raft/encoding.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep::raft {
 
@@ -34,7 +35,7 @@ void Consensus::found() {
     configuration.voters.push_back(server);
     highest = std::max(highest, term);
   }
-  std::stable_sort(configuration.voters.begin(), configuration.voters.end());
+  sort_stably(configuration.voters);
   also_empty_.clear();
   Entry first;
   first.term = highest + 1;
@@ -84,7 +85,7 @@ void Consensus::promote_learners() {
     Configuration next = configuration();
     next.erase(peer.id);
     next.voters.push_back(peer.id);
-    std::stable_sort(next.voters.begin(), next.voters.end());
+    sort_stably(next.voters);
     return change(next);  // which changes peers_
   }
 }

@@ -11,6 +11,7 @@
 
 #include "checker/linearizable.hpp"
 #include "checker/monitors/monitor.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -58,7 +59,7 @@ struct Leader {
       return std::tuple(one.input.term, one.ret) < std::tuple(other.input.term, other.ret);
     };
     std::vector<std::size_t> sorted = told;
-    std::stable_sort(sorted.begin(), sorted.end(), by_term);
+    sort_stably(sorted, by_term);
     Monitored found{.status = Status::holds, .order = std::move(told)};
     std::size_t first = 0;  // of its term that says who leads
     for (std::size_t i = 1; i < sorted.size(); ++i) {

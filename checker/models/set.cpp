@@ -8,6 +8,7 @@
 
 #include "checker/interned.hpp"
 #include "checker/linearizable.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -57,7 +58,7 @@ struct GrowingSet {
     if (list == nullptr) return tl::unexpected(std::string("a read of a set has a list of values"));
     Values values;
     for (const OpValue& one : *list) values.push_back(symbols.of(one));
-    std::stable_sort(values.begin(), values.end());
+    sort_stably(values);
     values.erase(std::unique(values.begin(), values.end()), values.end());
     return Input{number(std::move(values)), SetVerb::read};
   }

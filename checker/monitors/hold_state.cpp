@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 
 HoldState::HoldState(std::span<const LockInterval> intervals, const HoldRules& rules, bool witness)
@@ -244,9 +246,7 @@ std::vector<std::size_t> HoldState::witness() {
     const bool passing = a.at % 4 == static_cast<std::uint64_t>(When::passing);
     return passing && intervals_[a.as].input.token < intervals_[b.as].input.token;
   };
-  if (!std::is_sorted(effects_.begin(), effects_.end(), before)) {
-    std::stable_sort(effects_.begin(), effects_.end(), before);
-  }
+  sort_stably(effects_, before);
   std::vector<std::size_t> order;
   order.reserve(effects_.size());
   for (const Effect& effect : effects_) order.push_back(effect.op);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checker/properties/verdicts.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -90,9 +91,7 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
   const Record& record = judged.record;
   std::vector<const Belief*> beliefs = beliefs_that_count(judged);
   const auto earlier = [](const Belief* a, const Belief* b) { return a->from < b->from; };
-  if (!std::is_sorted(beliefs.begin(), beliefs.end(), earlier)) {
-    std::stable_sort(beliefs.begin(), beliefs.end(), earlier);
-  }
+  sort_stably(beliefs, earlier);
   std::vector<const Belief*> active;
   const Belief* late = first_too_many(beliefs, judged.claims.permits, active);
   if (late == nullptr) return std::nullopt;

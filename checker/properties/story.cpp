@@ -8,6 +8,7 @@
 #include "core/time.hpp"
 
 #include "checker/held_by_a_connection.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -279,8 +280,7 @@ std::string Story::how_it_came(const Ledger& ledger, const Belief& stale, const 
 }
 
 std::vector<Evidence> Story::tell() && {
-  std::stable_sort(evidence_.begin(), evidence_.end(),
-                   [](const Evidence& a, const Evidence& b) { return a.at < b.at; });
+  sort_stably_by(evidence_, &Evidence::at);
   std::vector<Evidence> told;
   for (Evidence& next : evidence_) {
     const bool twice = std::any_of(told.begin(), told.end(), [&](const Evidence& e) {

@@ -7,6 +7,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep {
 namespace {
@@ -49,8 +50,7 @@ Verdict judge(const Case& judged) {
     if (grant != nullptr) all.push_back({grant, &belief});
   }
   if (all.empty()) return unknown(claimed, std::string(no_service_log));
-  std::stable_sort(all.begin(), all.end(),
-                   [](const Tokened& a, const Tokened& b) { return a.grant < b.grant; });
+  sort_stably_by(all, &Tokened::grant);
   std::vector<const Tokened*> highest;  // of each lock
   for (const Tokened& next : all) {
     const auto at = std::find_if(highest.begin(), highest.end(), [&](const Tokened* other) {

@@ -6,6 +6,8 @@
 #include <boost/graph/adjacency_list.hpp>
 #include <boost/graph/strong_components.hpp>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -25,12 +27,12 @@ std::vector<std::int64_t> find_cycle(std::span<const WaitsFor> edges) {
     processes.push_back(waiter);
     processes.push_back(holder);
   }
-  std::stable_sort(processes.begin(), processes.end());
+  sort_stably(processes);
   processes.erase(std::unique(processes.begin(), processes.end()), processes.end());
 
   Graph graph(processes.size());
   std::vector<WaitsFor> sorted(edges.begin(), edges.end());
-  std::stable_sort(sorted.begin(), sorted.end());
+  sort_stably(sorted);
   for (const auto& [waiter, holder] : sorted) {
     boost::add_edge(number_of(processes, waiter), number_of(processes, holder), graph);
   }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/sorting.hpp"
 #include "formats/letters.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/log_tokens.hpp"
@@ -96,14 +97,13 @@ LockLog read_hold_table(std::string_view text) {
   }
   if (!whole) log.doubts.emplace_back("not every row of the table tells when its hold began");
   // By their beginnings first, so that a hold which ends as the next begins is over by then.
-  std::ranges::stable_sort(holds, {},
-                           [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
+  sort_stably_by(holds, [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
   for (auto& hold : holds) {
     for (LockEvent& event : hold) {
       if (event.time != WorldTime{}) log.events.push_back(std::move(event));
     }
   }
-  std::ranges::stable_sort(log.events, {}, &LockEvent::time);
+  sort_stably_by(log.events, &LockEvent::time);
   return log;
 }
 

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "formats/logs/event_names.hpp"
 #include "formats/logs/told_together.hpp"
 
@@ -53,9 +54,7 @@ class Builder {
       return std::pair(event.time, event.act < LockAct::speaks);
     };
     const auto before = [&](const LockEvent& a, const LockEvent& b) { return order(a) < order(b); };
-    if (!std::is_sorted(log_.events.begin(), log_.events.end(), before)) {
-      std::stable_sort(log_.events.begin(), log_.events.end(), before);
-    }
+    sort_stably(log_.events, before);
     settle_releases(log_.events);
     for (const LockEvent& event : log_.events) {
       if (event.act >= LockAct::speaks) continue;

@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "core/sorting.hpp"
 #include "formats/logs/event_names.hpp"
 
 namespace lockstep {
@@ -17,7 +17,7 @@ void doubt_nested_holds(LockLog& log) {
     const bool of_a_hold = event.act == LockAct::takes || event.act == LockAct::lets_go;
     if (of_a_hold && event.who.empty() && !event.host.empty()) events.push_back(&event);
   }
-  std::ranges::stable_sort(events, {}, &LockEvent::time);
+  sort_stably_by(events, &LockEvent::time);
   struct Depth {
     std::size_t now = 0;
     bool nested = false;

@@ -9,6 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -65,9 +67,8 @@ class Calendar {
       by_file_[event.at.file].push_back(&event);
     }
     for (auto& [name, lines] : machines) {
-      std::stable_sort(lines.begin(), lines.end(), [](const LockEvent* a, const LockEvent* b) {
-        return a->at.byte < b->at.byte;
-      });
+      sort_stably(lines,
+                  [](const LockEvent* a, const LockEvent* b) { return a->at.byte < b->at.byte; });
       pass_midnight(lines);
     }
   }

@@ -1,9 +1,9 @@
 #include "formats/logs/postgres_entries.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "formats/logs/log_line.hpp"
 #include "formats/placed_json.hpp"
 #include "formats/table_rows.hpp"
@@ -107,7 +107,7 @@ std::vector<PostgresEntry> postgres_entries(std::string_view log) {
     }
   }
   const auto time_of = [](const PostgresEntry& entry) { return entry.time.ns; };
-  if (!std::ranges::is_sorted(entries, {}, time_of)) std::ranges::stable_sort(entries, {}, time_of);
+  sort_stably_by(entries, time_of);
   return entries;
 }
 

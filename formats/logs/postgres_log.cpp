@@ -4,11 +4,11 @@
 // shows two holders. Where its lines can't all be true of that queue, the answer is undecided.
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "core/sorting.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/lock_queue.hpp"
 #include "formats/logs/postgres_calls.hpp"
@@ -110,7 +110,7 @@ class Requests {
 /// The first session that had a lock, by its own lines, while another had it by its own.
 std::optional<std::string> contradiction_in(std::vector<Requests::CertainHold> holds,
                                             const PostgresCalls& log) {
-  std::ranges::stable_sort(holds, {}, [](const auto& hold) { return hold.from.time; });
+  sort_stably_by(holds, [](const auto& hold) { return hold.from.time; });
   std::map<std::string_view, const Requests::CertainHold*> longest;  // by lock
   for (const Requests::CertainHold& hold : holds) {
     const Requests::CertainHold*& before = longest.try_emplace(hold.from.key, &hold).first->second;
@@ -154,7 +154,7 @@ LockLog read_postgres_log(std::string_view text) {
                       call.event.who, call.event.key));
     }
   }
-  std::ranges::stable_sort(steps, {}, [](const Step& step) { return step.when->time; });
+  sort_stably_by(steps, [](const Step& step) { return step.when->time; });
   Requests requests(log);
   for (const auto& [call, when] : steps) {
     when == &call->event ? requests.hear(*call) : requests.give_up(*call, *when);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/sorting.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -235,8 +237,7 @@ std::optional<std::vector<LockEvent>> RegularHolds::kept() {
     if (lock.now != nullptr) keep(*lock.now);
   }
   for (auto& [name, party] : parties_) keep_ask(party);
-  std::stable_sort(kept_.begin(), kept_.end(),
-                   [](const LockEvent& a, const LockEvent& b) { return a.at.byte < b.at.byte; });
+  sort_stably(kept_, [](const LockEvent& a, const LockEvent& b) { return a.at.byte < b.at.byte; });
   return std::move(kept_);
 }
 

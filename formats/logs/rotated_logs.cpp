@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "core/sorting.hpp"
 #include "formats/logs/log_line.hpp"
 #include "formats/text_lines.hpp"
 
@@ -68,7 +69,7 @@ bool put_in_sequence(std::vector<LogPart>& parts) {
     if (!written) return false;
     times.emplace(part.file, *written);
   }
-  std::ranges::stable_sort(parts, {}, [&](const LogPart& part) { return times[part.file].from; });
+  sort_stably_by(parts, [&](const LogPart& part) { return times[part.file].from; });
   const auto at_once = [&](const LogPart& one, const LogPart& next) {
     return times[next.file].from < times[one.file].to;
   };

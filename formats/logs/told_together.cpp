@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "formats/logs/whole_names.hpp"
 
 namespace lockstep {
@@ -81,8 +82,7 @@ std::string_view label_of(const LockEvent& event) {
 /// lock or several.
 void settle_labels(LockLog& log, const Events& unnamed) {
   Events events = unnamed;
-  std::stable_sort(events.begin(), events.end(),
-                   [](const LockEvent* a, const LockEvent* b) { return a->time < b->time; });
+  sort_stably_by(events, &LockEvent::time);
   std::map<std::string_view, const LockEvent*> open;  // by host
   const LockEvent* one = nullptr;
   const LockEvent* other = nullptr;
@@ -112,8 +112,7 @@ void doubt_unnamed(LockLog& log) {
   for (LockEvent& event : log.events) {
     if (is_take(event) || is_release(event)) events.push_back(&event);
   }
-  std::stable_sort(events.begin(), events.end(),
-                   [](const LockEvent* a, const LockEvent* b) { return a->time < b->time; });
+  sort_stably_by(events, &LockEvent::time);
   std::array<std::map<std::string, const LockEvent*>, 2> open;  // by owner: unnamed, and named
   for (const LockEvent* event : events) {
     const std::string owner = owner_in(*event);
@@ -209,8 +208,7 @@ void settle_shared(LockLog& log) {
   for (LockEvent& event : log.events) {
     if (is_take(event) || is_release(event)) events.push_back(&event);
   }
-  std::stable_sort(events.begin(), events.end(),
-                   [](const LockEvent* a, const LockEvent* b) { return a->time < b->time; });
+  sort_stably_by(events, &LockEvent::time);
   for (const LockEvent* event : events) {
     auto& [readers, writers] = holders[event->key];
     std::set<std::string>& own = event->shared ? readers : writers;
@@ -280,8 +278,7 @@ void settle_hearsay(LockLog& log, const Events& events) {
       doubtful.push_back(event);
     }
   }
-  std::stable_sort(doubtful.begin(), doubtful.end(),
-                   [](const LockEvent* a, const LockEvent* b) { return a->time < b->time; });
+  sort_stably_by(doubtful, &LockEvent::time);
   std::map<std::pair<std::string, LockAct>, std::pair<WorldTime, std::string>> last;
   bool merged = false;
   for (LockEvent* event : doubtful) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/sorting.hpp"
 #include "reports/picture/steps.hpp"
 
 namespace lockstep::reports {
@@ -29,7 +30,7 @@ class QuietStory {
       add_hold(*next);
     }
     add_first_fault();
-    std::ranges::stable_sort(steps_, {}, &StoryStep::at);
+    sort_stably_by(steps_, &StoryStep::at);
     return std::move(steps_);
   }
 

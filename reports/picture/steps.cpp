@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "core/violation.hpp"
 #include "reports/gravity.hpp"
 #include "reports/picture/blockade.hpp"
@@ -55,7 +56,7 @@ class Steps {
     if (of == "bounded-wait") add_overtaking(record_, steps_);
     if (story && is_standstill(of)) add_standstill(outcome_.verdicts[story->verdict]);
     drop_what_comes_after();
-    std::ranges::stable_sort(steps_, {}, &StoryStep::at);
+    sort_stably_by(steps_, &StoryStep::at);
     return {std::move(steps_), decisive};
   }
 
@@ -388,7 +389,7 @@ class Steps {
   /// A client that is granted a lock, and hears of it after something else has happened, has got it
   /// once, not twice.
   void drop_old_grants() {
-    std::ranges::stable_sort(steps_, {}, &StoryStep::at);
+    sort_stably_by(steps_, &StoryStep::at);
     for (std::size_t i = 0; i < steps_.size();) {
       const ServiceEvent* grant = told_by(steps_[i], record_.service);
       const Belief* hold = grant != nullptr ? heard_of(*grant) : nullptr;

@@ -91,6 +91,15 @@ TEST_F(OpenFolder, ListensOnLoopbackAndAnswersItsOwnNameAlone) {
   EXPECT_THAT(ask("GET", "/timeline.html", "evil.example"), StartsWith("HTTP/1.1 403"));
   EXPECT_THAT(ask("POST", "/timeline.html", host), StartsWith("HTTP/1.1 405"));
   EXPECT_THAT(ask("GET", "/../secret.txt", host), StartsWith("HTTP/1.1 404"));
+  EXPECT_THAT(ask("HEAD", "/timeline.html", host), testing::EndsWith("Length: 10\r\n\r\n"));
+  // Two requests at once on one connection, the first of them longer than what is read at a time.
+  const std::string first = "GET /timeline.html HTTP/1.1\r\nCookie: " + std::string(6000, 'c') +
+                            "\r\nHost: " + host + "\r\n\r\n";
+  EXPECT_THAT(
+      exchanged(port, first + "GET /deep/scenario.toml HTTP/1.0\r\nHost: " + host + "\r\n\r\n"),
+      testing::AllOf(HasSubstr("<p>the run"), testing::EndsWith("seed = 1")));
+  EXPECT_EQ(ask("GET", "/" + std::string(20'000, 'a'), host), "") << "a head has 8 KB at most";
+  EXPECT_EQ(exchanged(port, "no request\r\n\r\n"), "");
   server->stop();
   serving.join();
 }

@@ -15,6 +15,7 @@
 #include "backends/zookeeper/locks/belief.hpp"
 #include "backends/zookeeper/locks/entry.hpp"
 #include "backends/zookeeper/locks/sequence.hpp"
+#include "core/sorting.hpp"
 
 namespace lockstep::zookeeper {
 namespace {
@@ -77,7 +78,7 @@ class TutorialLock final : public Lock {
     const auto listed = co_await ask(session, children(parent), nullptr);
     if (!listed) co_return fail(listed.error());
     std::vector<std::string> line = listed->answers.front().children;
-    std::stable_sort(line.begin(), line.end());
+    sort_stably(line);
     const auto own = std::find(line.begin(), line.end(), name_in(node.path));
     if (own == line.end()) co_return fail(ErrorCode::lost, "ValueError: not in list");
     if (own == line.begin()) co_return node;
