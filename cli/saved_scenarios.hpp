@@ -21,6 +21,8 @@ struct NamedScenario {
 /// All of them, by name, each followed by its sibling. Throws std::runtime_error, which says where,
 /// when a file that was built in is not as it should be.
 const std::vector<NamedScenario>& named_scenarios();
+/// Of those that are not fixed, without reading any.
+std::vector<std::string> names_of_bugs();
 /// Null when there is none of that name.
 const NamedScenario* find_named_scenario(std::string_view name);
 /// The bug whose scenario this is, to the last setting; null: none.

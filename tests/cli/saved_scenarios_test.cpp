@@ -12,9 +12,9 @@
 namespace lockstep {
 namespace {
 
-class SavedScenarios : public testing::TestWithParam<std::size_t> {
+class SavedScenarios : public testing::TestWithParam<std::string> {
  protected:
-  const NamedScenario& scenario() const { return named_scenarios()[GetParam()]; }
+  const NamedScenario& scenario() const { return *find_named_scenario(GetParam()); }
 };
 
 std::vector<std::string> violated_in(const Outcome& outcome) {
@@ -54,13 +54,29 @@ TEST_P(SavedScenarios, StayPreventedUnderOtherSeeds) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, SavedScenarios,
-                         testing::Range(std::size_t{0}, named_scenarios().size()),
+std::vector<std::string> bugs_and_siblings() {
+  std::vector<std::string> names;
+  for (const std::string& bug : names_of_bugs()) names.insert(names.end(), {bug, bug + "-fixed"});
+  return names;
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, SavedScenarios, testing::ValuesIn(bugs_and_siblings()),
                          [](const auto& test) {
-                           std::string name = named_scenarios()[test.param].name;
+                           std::string name = test.param;
                            std::replace(name.begin(), name.end(), '-', '_');
                            return name;
                          });
+
+TEST(SavedScenario, EachIsFoundByItsNameAndEachBugByItsScenario) {
+  std::vector<std::string> names;
+  for (const NamedScenario& saved : named_scenarios()) {
+    names.push_back(saved.name);
+    EXPECT_TRUE(find_named_scenario(saved.name)->scenario == saved.scenario) << saved.name;
+    EXPECT_TRUE(saved.fixed || known_bug_of(saved.scenario) != nullptr) << saved.name;
+  }
+  EXPECT_EQ(names, bugs_and_siblings());
+  EXPECT_EQ(find_named_scenario("write-after-pause-fix"), nullptr);
+}
 
 TEST(SavedScenario, RunsByItsName) {
   EXPECT_EQ(lockstep_with({"run", "write-after-pause"}).code, ExitCode::violation);

@@ -16,21 +16,15 @@ namespace {
 
 using tests::StoryOf;
 
-std::vector<const NamedScenario*> those_that_break() {
-  std::vector<const NamedScenario*> found;
-  for (const NamedScenario& saved : named_scenarios()) {
-    if (!saved.fixed) found.push_back(&saved);
-  }
-  return found;
-}
-
-class SavedStories : public ::testing::TestWithParam<const NamedScenario*> {
+class SavedStories : public ::testing::TestWithParam<std::string> {
  protected:
+  static const NamedScenario& bug() { return *find_named_scenario(GetParam()); }
+
   void SetUp() override {
     RunOptions options;
     options.trace = true;
-    outcome = run(GetParam()->scenario, options);
-    outcome.kept_for = GetParam()->about.violates;
+    outcome = run(bug().scenario, options);
+    outcome.kept_for = bug().about.violates;
     std::optional<reports::Story> told = reports::first_violation(outcome);
     if (!told) FAIL() << "nothing is violated";
     story = std::move(*told);
@@ -41,7 +35,7 @@ class SavedStories : public ::testing::TestWithParam<const NamedScenario*> {
 
 TEST_P(SavedStories, AreOfWhatTheirScenarioIsKeptFor) {
   const std::string& told = outcome.verdicts.at(story.verdict).property;
-  EXPECT_THAT(GetParam()->about.violates, ::testing::Contains(told));
+  EXPECT_THAT(bug().about.violates, ::testing::Contains(told));
 }
 
 TEST_P(SavedStories, AreTrue) {
@@ -60,7 +54,7 @@ TEST_P(SavedStories, AdviseWhatHelps) {
   for (const reports::Advice& advice : story.advice) {
     if (advice.flag.empty()) continue;
     ASSERT_EQ(advice.flag, "--resource RP2") << "a flag that this test can't try";
-    Scenario fenced = GetParam()->scenario;
+    Scenario fenced = bug().scenario;
     fenced.resource = ResourcePolicy::fence_all;
     // It refuses what comes too late. A job that is done twice in time it can't know.
     const std::vector<std::string> violated = reports::violated_by(run(fenced));
@@ -69,9 +63,9 @@ TEST_P(SavedStories, AdviseWhatHelps) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, SavedStories, ::testing::ValuesIn(those_that_break()),
+INSTANTIATE_TEST_SUITE_P(Each, SavedStories, ::testing::ValuesIn(names_of_bugs()),
                          [](const auto& test) {
-                           std::string name = test.param->name;
+                           std::string name = test.param;
                            std::ranges::replace(name, '-', '_');
                            return name;
                          });

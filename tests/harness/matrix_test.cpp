@@ -20,6 +20,8 @@ TEST_P(EveryRow, AgreesWithWhatIsKnown) {
   MatrixOptions options;
   options.locks = {GetParam()};
   options.quiet = 40;
+  options.workers =
+      1;  // ctest fills the cores, and a second one would make runs that are not needed
   const auto cells = measure_matrix(options, [](const MatrixCell&) {});
   EXPECT_EQ(cells.size(), matrix_columns().size());
   for (const MatrixCell& cell : cells) {

@@ -1,59 +1,82 @@
 // What could make two runs of one scenario differ, and what to use instead.
-#include <regex>
+#include <regex.h>
+
+#include <memory>
+#include <stdexcept>
 
 #include "tests/house/house.hpp"
 
 namespace lockstep::house {
 namespace {
 
+/// A POSIX extended expression, with glibc's \b, \s and \w. Each line of the heart meets each of
+/// them, for which std::regex takes a quarter of a minute.
+class Pattern {
+ public:
+  explicit Pattern(const char* text) {
+    auto made = std::make_unique<regex_t>();
+    if (::regcomp(made.get(), text, REG_EXTENDED) != 0) throw std::invalid_argument(text);
+    compiled_.reset(made.release(), [](regex_t* compiled) {
+      ::regfree(compiled);
+      delete compiled;
+    });
+  }
+
+  /// The first match; empty where there is none.
+  std::string in(const std::string& line) const {
+    regmatch_t match{};
+    if (::regexec(compiled_.get(), line.c_str(), 1, &match, 0) != 0) return "";
+    return {line.begin() + match.rm_so, line.begin() + match.rm_eo};
+  }
+
+ private:
+  std::shared_ptr<regex_t> compiled_;
+};
+
 struct Ban {
-  std::regex pattern;
+  Pattern pattern;
   const char* instead;
 };
 
-std::regex compiled(const char* pattern) {
-  return std::regex(pattern, std::regex::ECMAScript | std::regex::optimize);
-}
-
 const std::vector<Ban>& bans() {
   static const std::vector<Ban> all = {
-      {compiled(R"((std|boost)::unordered_\w+|[<]unordered_\w+[>])"),
+      {Pattern(R"((std|boost)::unordered_\w+|[<]unordered_\w+[>])"),
        "std::map or a sorted vector: the order of a hash table differs between libraries"},
-      {compiled(R"(\b(system_clock|steady_clock|high_resolution_clock|utc_clock)\b)"),
+      {Pattern(R"(\b(system_clock|steady_clock|high_resolution_clock|utc_clock)\b)"),
        "the clocks of Env; World alone knows the true time"},
-      {compiled(R"(\b(gettimeofday|clock_gettime|localtime\w*|gmtime\w*)\b|\bstd::time\b|)"
-                R"(\btime\s*\(\s*(NULL|nullptr|0|&))"),
+      {Pattern(R"(\b(gettimeofday|clock_gettime|localtime\w*|gmtime\w*)\b|\bstd::time\b|)"
+               R"(\btime\s*\(\s*(NULL|nullptr|0|&))"),
        "the clocks of Env; World alone knows the true time"},
-      {compiled(R"(\b(random_device|mt19937\w*|minstd_rand\w*|default_random_engine)\b)"),
+      {Pattern(R"(\b(random_device|mt19937\w*|minstd_rand\w*|default_random_engine)\b)"),
        "a random stream of core/: engines are state, and state is not a pure function"},
-      {compiled(R"(\b\w+_distribution\b|std::(shuffle|sample)\b|)"
-                R"(\b(s?rand|arc4random\w*)\s*\(|[<]random[>])"),
+      {Pattern(R"(\b\w+_distribution\b|std::(shuffle|sample)\b|)"
+               R"(\b(s?rand|arc4random\w*)\s*\(|[<]random[>])"),
        "a random stream of core/: std distributions differ between libraries"},
-      {compiled(R"(std::(thread|jthread|async|mutex|shared_mutex|atomic\w*|future|this_thread)\b|)"
-                R"(std::condition_variable\w*|\bthread_local\b)"),
+      {Pattern(R"(std::(thread|jthread|async|mutex|shared_mutex|atomic\w*|future|this_thread)\b|)"
+               R"(std::condition_variable\w*|\bthread_local\b)"),
        "Env's tasks and sleep; threads belong to the searches of harness/"},
-      {compiled(R"([<](thread|mutex|atomic|future|condition_variable|shared_mutex|stop_token)[>])"),
+      {Pattern(R"([<](thread|mutex|atomic|future|condition_variable|shared_mutex|stop_token)[>])"),
        "Env's tasks and sleep; threads belong to the searches of harness/"},
-      {compiled(R"(\b(secure_)?getenv\s*\(|\bstd::(i|o)?fstream\b|\bfopen\s*\(|)"
-                R"([<](fstream|filesystem)[>])"),
+      {Pattern(R"(\b(secure_)?getenv\s*\(|\bstd::(i|o)?fstream\b|\bfopen\s*\(|)"
+               R"([<](fstream|filesystem)[>])"),
        "a field of Scenario; files and the environment belong to cli/ and campaign/"},
-      {compiled(R"(\bstd::(cout|cerr|clog|cin)\b|[<]iostream[>]|(^|[^\w.:>])printf\s*\()"),
+      {Pattern(R"(\bstd::(cout|cerr|clog|cin)\b|[<]iostream[>]|(^|[^[:alnum:]_.:>])printf\s*\()"),
        "a returned value; telling belongs to reports/ and cli/"},
-      {compiled(R"(\bgoogle::protobuf\b|\bprotobuf::)"),
+      {Pattern(R"(\bgoogle::protobuf\b|\bprotobuf::)"),
        "the types of core/; Protocol Buffers belong to the one file that reads and writes them"},
-      {compiled(R"(\bstd::locale\b|\bsetlocale\b|[<]locale[>]|\bstd::(tolower|toupper)\b)"),
+      {Pattern(R"(\bstd::locale\b|\bsetlocale\b|[<]locale[>]|\bstd::(tolower|toupper)\b)"),
        "explicit ASCII: the locale is global state"},
-      {compiled(R"(std::(multi)?(set|map)\s*<\s*(const\s+)?[\w:]+\s*\*)"),
+      {Pattern(R"(std::(multi)?(set|map)\s*<\s*(const\s+)?(\w|:)+\s*\*)"),
        "an id as the key: addresses differ from run to run and are reused"},
-      {compiled(R"(std::(less|greater)\s*<\s*(const\s+)?[\w:]+\s*\*|)"
-                R"(std::hash\s*<|[<]typeindex[>])"),
+      {Pattern(R"(std::(less|greater)\s*<\s*(const\s+)?(\w|:)+\s*\*|)"
+               R"(std::hash\s*<|[<]typeindex[>])"),
        "the digest of core/, or an id: std::hash and addresses differ between runs and libraries"},
-      {compiled(R"(\breinterpret_cast\s*<\s*(std::)?u?intptr_t)"),
+      {Pattern(R"(\breinterpret_cast\s*<\s*(std::)?u?intptr_t)"),
        "an id: addresses differ from run to run"},
-      {compiled(R"(\bstd::(ranges::)?(sort|partial_sort|nth_element|unstable_\w+)\b|)"
-                R"(\bstd::(ranges::)?(make|push|pop)_heap\b|\bstd::priority_queue\b)"),
-       "std::stable_sort, or name the total order in a `// house:` comment: ties fall differently"},
-      {compiled(R"(\b(double|float)\b)"),
+      {Pattern(R"(\bstd::(ranges::)?(sort|partial_sort|nth_element|unstable_\w+)\b|)"
+               R"(\bstd::(ranges::)?(make|push|pop)_heap\b|\bstd::priority_queue\b)"),
+       "sort_stably, or name the total order in a `// house:` comment: ties fall differently"},
+      {Pattern(R"(\b(double|float)\b)"),
        "integers (nanoseconds, parts per million): floating point differs between builds"},
   };
   return all;
@@ -61,10 +84,10 @@ const std::vector<Ban>& bans() {
 
 // `f(rng.next(), rng.next())`: gcc evaluates arguments right to left, clang left to right. Braces
 // are ordered in both, so only parentheses count. A call that is handed the stream draws, too.
-const std::regex& draw() {
-  static const std::regex pattern =
-      compiled(R"((\.|->)(next|below|between|scale_between|chance|pick|token)\s*\(|)"
-               R"([(,]\s*random_?\s*[,)])");
+const Pattern& draw() {
+  static const Pattern pattern(
+      R"((\.|->)(next|below|between|scale_between|chance|pick|token)\s*\(|)"
+      R"([(,]\s*random_?\s*[,)])");
   return pattern;
 }
 
@@ -92,7 +115,7 @@ int arguments_that_draw(const std::string& code, std::size_t open) {
     if (c == ';') return 0;  // the header of a for, or a lambda's body
     if (!ends) continue;
     const std::string argument = code.substr(start, i - start);
-    drawing += std::regex_search(argument, draw()) ? 1 : 0;
+    drawing += draw().in(argument).empty() ? 0 : 1;
     start = i + 1;
   }
   return drawing;
@@ -137,12 +160,12 @@ std::vector<Finding> check_bans(const Source& source) {
   const auto text = lines_of(source.text);
   const auto code = lines_of(source.code);
   for (std::size_t i = 0; i < code.size(); ++i) {
+    const std::string line(code[i]);
     for (const auto& ban : bans()) {
-      std::match_results<std::string_view::const_iterator> match;
-      if (!std::regex_search(code[i].begin(), code[i].end(), match, ban.pattern)) continue;
-      if (excused(text, i)) continue;
+      const std::string match = ban.pattern.in(line);
+      if (match.empty() || excused(text, i)) continue;
       findings.push_back({source.path, static_cast<int>(i) + 1,
-                          "`" + match.str() + "` is banned in the heart; use " + ban.instead});
+                          "`" + match + "` is banned in the heart; use " + ban.instead});
     }
   }
   for (Finding& finding : check_draws(source)) findings.push_back(std::move(finding));

@@ -31,14 +31,15 @@ std::string seeds(int first, int runs) {
 }
 
 TEST(ManyRuns, AreEachTheRunThatIsMadeAlone) {
+  const Said twin = sweep("redis-twin" + seeds(1, 120) + " -j 2");
+  const Said last_twin = sweep("redis-twin" + seeds(120, 1));
   for (const std::string lock : {"tires", "tires-on-the-heap", "knows-a-text", "leaks"}) {
     const Said all = sweep(lock + seeds(1, 120) + " -j 1");
-    const Said twin = sweep("redis-twin" + seeds(1, 120) + " -j 2");
     EXPECT_EQ(told(all, "runs"), "120") << all.text;
     EXPECT_EQ(told(all, "diverged"), "0") << all.text;
     EXPECT_EQ(told(all, "digest"), told(twin, "digest")) << lock;
     const Said last = sweep(lock + seeds(120, 1));
-    EXPECT_EQ(told(last, "digest"), told(sweep("redis-twin" + seeds(120, 1)), "digest")) << lock;
+    EXPECT_EQ(told(last, "digest"), told(last_twin, "digest")) << lock;
   }
 }
 
