@@ -49,13 +49,14 @@ Finding finding_of(OfKey& of_key, const Operations& operations, const Terms& ter
   finding.order.reserve(found.order.size());
   for (const auto i : found.order) finding.order.push_back(indices[i]);
   if (found.stuck != SearchResult::nothing) finding.stuck = indices[found.stuck];
-  if (found.status == Status::unknown && !finding.stuck) {
+  if (found.status == Status::unknown && found.stuck == SearchResult::nothing) {
     finding.explanation = "the monitor of this model cannot tell";
   } else if (found.status == Status::unknown) {
     finding.explanation = fmt::format(
         "the budget ran out after {} steps; {} of {} operations were in order, all that had "
         "returned before {}",
-        found.steps, found.order.size(), indices.size(), describe(operations[*finding.stuck]));
+        found.steps, found.order.size(), indices.size(),
+        describe(operations[indices[found.stuck]]));
   } else if (found.status == Status::violated) {
     for (const auto i : found.conflict) finding.conflict.push_back(indices[i]);
     const bool held = kind.owned && explain_holds(finding, operations, indices);

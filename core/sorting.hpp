@@ -36,6 +36,7 @@ void sort_stably(Items& items, const Less& less = {}) {
   // Each place takes the item that belongs there, which frees another, until the circle is closed.
   for (std::size_t first = 0; first < from.size(); ++first) {
     if (from[first] == first) continue;
+    // NOLINTNEXTLINE(misc-const-correctness): it is moved from, which numbers do not show
     typename Items::value_type lifted = std::move(items[first]);
     std::size_t place = first;
     for (; from[place] != first; place = std::exchange(from[place], place)) {

@@ -24,13 +24,28 @@ files_since() {
   } | grep -v '^tests/released/' || true
 }
 
-# not_yet_tidied <file...>: clang-tidy takes three seconds a file, so it leaves out those that are as
-# they were at the commit in .ci/tidied, which has passed CI. With other checks, it leaves out none.
-not_yet_tidied() {
-  local tidied changed
+# What was added, changed or deleted since the commit in .ci/tidied, which has passed CI. Fails
+# where the clone lacks that commit.
+changed_since_tidied() {
+  local tidied
   tidied=$(<.ci/tidied)
-  if git diff --quiet "$tidied" -- .clang-tidy 2>/dev/null; then
-    changed=$(git -c core.quotePath=false diff --name-only "$tidied" && files_since "$tidied")
+  git -c core.quotePath=false diff --name-only --no-renames "$tidied" -- 2>/dev/null &&
+    files_since "$tidied"
+}
+
+# The linters of JavaScript come by npm, which is 349 packages of Debian. A script's types depend on
+# other scripts, so all of them are read again, or none.
+scripts_are_as_tidied() {
+  local changed
+  changed=$(changed_since_tidied) &&
+    ! grep -qE '\.([cm]?js|ts)$|(^|/)package(-lock)?\.json$' <<<"$changed"
+}
+
+# not_yet_tidied <file...>: clang-tidy takes three seconds a file, so it leaves out those that are as
+# they were at that commit. With other checks, it leaves out none.
+not_yet_tidied() {
+  local changed
+  if changed=$(changed_since_tidied) && ! grep -qx '\.clang-tidy' <<<"$changed"; then
     printf '%s\n' "$@" | grep -xF -e "$changed" | grep . || true
   elif [[ $# -gt 0 ]]; then
     printf '%s\n' "$@"
@@ -90,7 +105,8 @@ lint_new() {
       python) python+=("$file") ;;
     esac
   done
-  local untidied
+  local untidied unchanged_scripts=0
+  if scripts_are_as_tidied; then unchanged_scripts=${#javascript[@]} javascript=(); fi
   mapfile -t untidied < <(not_yet_tidied "${cpp[@]}")
   # Only what has something to look at is installed.
   [[ ${#cpp[@]} == 0 ]] || sets+=(format)
@@ -102,10 +118,14 @@ lint_new() {
   check shellcheck shellcheck -- "${shell[@]}"
   check flake8 flake8 --max-line-length=100 -- "${python[@]}"
   check mypy types_of_python -- "${python[@]}"
-  [[ ${#javascript[@]} == 0 ]] || javascript_linters
-  check ESLint "$root/build/lint/javascript/node_modules/.bin/eslint" --max-warnings=0 \
-    -c build/lint/javascript/eslint.config.js -- "${javascript[@]}"
-  check "TypeScript's checkJs" node build/lint/javascript/types.js -- "${javascript[@]}"
+  if [[ $unchanged_scripts -gt 0 ]]; then
+    say "  ESLint and checkJs: $unchanged_scripts files are as they passed them at $(cut -c-7 .ci/tidied)"
+  else
+    [[ ${#javascript[@]} == 0 ]] || javascript_linters
+    check ESLint "$root/build/lint/javascript/node_modules/.bin/eslint" --max-warnings=0 \
+      -c build/lint/javascript/eslint.config.js -- "${javascript[@]}"
+    check "TypeScript's checkJs" node build/lint/javascript/types.js -- "${javascript[@]}"
+  fi
   check clang-format clang-format-19 --dry-run --Werror -- "${cpp[@]}"
   [[ ${#untidied[@]} == "${#cpp[@]}" ]] ||
     say "  $((${#cpp[@]} - ${#untidied[@]})) of these are as clang-tidy passed them at $(cut -c-7 .ci/tidied)"

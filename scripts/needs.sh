@@ -107,8 +107,11 @@ apt() {
     >>"$root/build/apt.log" 2>&1 </dev/null
 }
 
+# A machine of CI is thrown away, so dpkg need not wait for its disk after each package.
 apt_install() {
-  apt install -y --no-install-recommends "$@"
+  local hasty=()
+  [[ ${CI:-} != true ]] || hasty=(-o DPkg::Options::=--force-unsafe-io)
+  apt "${hasty[@]}" install -y --no-install-recommends "$@"
 }
 
 # apt's lists know every one of these packages.

@@ -110,5 +110,17 @@ for one in "${faults[@]}"; do
 done
 ! grep older_ said || { echo "files of the last release are held against new checks" && failed=yes; }
 [[ $failed == no ]] || { cat said && exit 1; }
+
+# Scripts are read again after a change of any of them, or of their packages, and not before.
+# shellcheck disable=SC2034  # the sourced script uses root
+scripts_are_read() { (root=$PWD && source scripts/lint_new.sh && ! scripts_are_as_tidied); }
+git add . && git commit -qm 'all passed' && git rev-parse HEAD >.ci/tidied
+! scripts_are_read || { echo "scripts that passed are read again" && exit 1; }
+for file in new.mjs reports/tale/tell.js scripts/javascript/package-lock.json .ci/tidied; do
+  echo >"$file"
+  scripts_are_read || { echo "a change of $file goes unread" && exit 1; }
+  git clean -qf && git checkout -q . && git rev-parse HEAD >.ci/tidied
+done
+
 echo "found: ${#faults[@]} faults of ${#faults[@]}"
 [[ ${#absent[@]} == 0 ]] || { echo "skipped: no ${absent[*]} here" && exit 77; }
