@@ -6,8 +6,8 @@ function(lockstep_library folder)
   cmake_parse_arguments(arg "FLAGS;COLD" "" "DEPENDS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-  if(arg_COLD AND groups_first_bytes GREATER 280000)
-    set(groups_first_bytes 280000)  # these come last, and one core would end the build alone
+  if(arg_COLD AND groups_first_bytes GREATER 220000)
+    set(groups_first_bytes 220000)  # these come last, and one core would end the build alone
   endif()
   lockstep_grouped_by_heat(sources ${folder})
   if(sources)
