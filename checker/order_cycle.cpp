@@ -150,7 +150,7 @@ std::string describe(const OrderStep& step, const Operations& operations) {
     why = fmt::format("token {} comes before token {}", lower, higher);
   } else if (step.kind == OrderKind::real_time) {
     why = "the one had returned when the other was called";
-    if (step.after.end && !step.after.release) why = "it came";
+    if (step.after.end && !step.after.release) why = "all that happened was before that";
   } else {
     why = fmt::format("{} had acquired before {} {}, and their holds exclude each other",
                       owner_of(before), owner_of(after), "let go");

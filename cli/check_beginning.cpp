@@ -89,7 +89,7 @@ std::string hint_of_beginning(const CheckCase& checked, const Judgement& judgeme
   if (judgement.status != Status::violated || checked.request.initial) return {};
   if (is_lock(checked.model)) {
     if (!may_begin_held(checked.file().history)) return {};
-    return "somebody releases before anybody acquired: if the lock was held when the recording "
+    return "somebody releases what it has not acquired: if it held the lock when the recording "
            "began, add --initial unknown";
   }
   if (!has_values(checked.model)) return {};

@@ -96,9 +96,48 @@ Checked<const Model*> model_for(HistoryFile& file) {
     file.places = std::move(rest.places);
     return find_model("owner-mutex");
   }
+  const bool compares =
+      std::any_of(other, file.history.end(), [](const Op& op) { return op.f == "cas"; });
   return wrong_usage(fmt::format("what should this be? It has operations such as {}",
                                  reports::printable(other->f)),
-                     {}, "add --model register, or another of: lockstep list models");
+                     {},
+                     fmt::format("add --model {}register, or another of: lockstep list models",
+                                 compares ? "cas-" : ""));
+}
+
+/// Does the model read this event, as a history by itself?
+bool reads(const Model& model, const Op& op) {
+  History alone{op, op};
+  alone[0].type = OpType::invoke;
+  alone[1].type = OpType::ok;
+  const auto operations = operations_of(alone);
+  return operations && !operations->empty() &&
+         model.check(*operations, {.permits = 1, .witness = false, .core = false}).has_value();
+}
+
+/// A plug-in's model may have "enter" or "lock" for operations of its own. One that reads any name
+/// does not show by that which it knows.
+std::function<bool(const Op&)> understood_by(const Model* model) {
+  if (model == nullptr) return {};
+  return [model](const Op& op) {
+    Op nameless = op;
+    nameless.f = "?";
+    return reads(*model, op) && !reads(*model, nameless);
+  };
+}
+
+/// The models take 0 for no token, but a counter that began anew gives it, too.
+void tell_lacking_tokens(HistoryFile& file) {
+  const auto operations = operations_of(file.history);
+  if (!operations) return;
+  const auto lacking =
+      std::count_if(operations->begin(), operations->end(), [](const Operation& one) {
+        return one.outcome() == OpType::ok && one.f() == "acquire" && one.token() == 0;
+      });
+  if (lacking == 0) return;
+  add_note(file, fmt::format("{} came back without a token, or with 0, which is taken for none: "
+                             "only the other tokens are compared",
+                             reports::counted(static_cast<std::uint64_t>(lacking), "acquire")));
 }
 
 /// Is nothing asked of the files but whether two held a lock at once?
@@ -214,7 +253,10 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
   if (!gaps) return complain(gaps.error());
   const Checked<std::vector<OwnField>> fields = own_fields_of(request);
   if (!fields) return complain(fields.error());
-  const ReadingTerms terms{.recording = {.keyed = request.keyed, .unit = *unit, .gaps = *gaps},
+  const ReadingTerms terms{.recording = {.keyed = request.keyed,
+                                         .unit = *unit,
+                                         .gaps = *gaps,
+                                         .is_understood = understood_by(model)},
                            .lines = std::move(*lines),
                            .code_page = request.encoding,
                            .in_brief = !all && can_be_brief(request, model),
@@ -235,6 +277,7 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
                     {whole_file, "a lease is judged by times, and this history has none",
                      "record when each call and each reply was, or judge it as owner-mutex"});
   }
+  if (model->name.ends_with("fenced-mutex")) tell_lacking_tokens(recorded->file);
   const LeftOut& left_out = recorded->left_out;
   const Passed passed{left_out.events, left_out.operations, left_out.holds};
   return CheckCase{request, *model, std::move(*recorded), passed, {}};

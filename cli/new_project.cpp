@@ -184,7 +184,7 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
     return Sources{templates::fault_cpp, templates::fault_test_cpp, templates::fault_checks_json};
   }
   if (what == "model") {
-    return Sources{templates::model_cpp, templates::model_test_cpp, {}};
+    return Sources{templates::model_cpp, templates::model_test_cpp, {}, templates::model_readme_md};
   }
   if (what != "lock") {
     const std::string near = did_you_mean(what, {"lock", "program", "workload", "fault", "model"});

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <map>
+#include <set>
 
 #include "formats/independent_keys.hpp"
 #include "formats/letters.hpp"
@@ -54,8 +55,20 @@ void find_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
                              name));
 }
 
-void name_operations(HistoryFile& file) {
-  std::map<std::string, std::string> meanings;
+/// The names that the model knows, each as its own meaning. The first call of one is asked about,
+/// and the first reply, for either may be the one with the value.
+std::map<std::string, std::string> own_names(const History& history, const RecordingTerms& terms) {
+  std::map<std::string, std::string> names;
+  if (!terms.is_understood) return names;
+  std::set<std::pair<std::string_view, OpType>> asked;
+  for (const Op& op : history) {
+    if (asked.emplace(op.f, op.type).second && terms.is_understood(op)) names.emplace(op.f, op.f);
+  }
+  return names;
+}
+
+void name_operations(HistoryFile& file, const RecordingTerms& terms) {
+  std::map<std::string, std::string> meanings = own_names(file.history, terms);
   for (Op& op : file.history) {
     if (op.f == "acquire" || op.f == "release" || op.process == nemesis_process) continue;
     const auto [meaning, is_new] = meanings.try_emplace(op.f);
@@ -156,7 +169,7 @@ std::optional<std::size_t> first_earlier(const History& history) {
 FileResult<void> settle(HistoryFile& file, const RecordingTerms& terms) {
   if (const FileResult<void> split = split_keys(file, terms.keyed); !split) return split;
   find_unit(file, terms.unit);
-  name_operations(file);
+  name_operations(file, terms);
   refuse_tries(file);
   join_numbers(file);
   const bool replies = only_replies(file.history);

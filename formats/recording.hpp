@@ -4,6 +4,7 @@
 // something is noted in it.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,11 +19,13 @@ struct RecordingTerms {
   std::optional<std::int64_t> unit{};  // of times: so many nanoseconds each
   GapTerms gaps{};                     // of each file by itself
   bool in_order = true;                // events that stand out of the order of their times move
+  /// Whether the model takes an event as it stands. Its name is not taken for another one then.
+  std::function<bool(const Op&)> is_understood{};
 };
 
 /// - values that can't be anything but [key value] are split;
 /// - times that look like milliseconds since 1970 are taken for such;
-/// - lock and unlock are acquire and release, in whatever case;
+/// - lock and unlock are acquire and release, in whatever case, unless the model knows them;
 /// - an acquire or a release that returned false did not happen;
 /// - a number that stands as text elsewhere is the same number;
 /// - where no call is recorded at all, each reply has had its call at its own time;

@@ -36,7 +36,7 @@ struct Turnstile {
     return tl::unexpected("a turnstile has enter and leave, not \"" + operation.f() + "\"");
   }
   static std::string describe(const State& state, const Symbols&) {
-    return state.inside ? "somebody is inside" : "empty";
+    return state.inside ? "occupied" : "empty";
   }
 };
 

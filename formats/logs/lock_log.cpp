@@ -14,6 +14,7 @@
 #include "formats/logs/line_shapes.hpp"
 #include "formats/logs/lock_words.hpp"
 #include "formats/logs/log_line.hpp"
+#include "formats/logs/newest_first.hpp"
 #include "formats/logs/record_fields.hpp"
 #include "formats/logs/store_answers.hpp"
 #include "formats/logs/whole_names.hpp"
@@ -384,6 +385,7 @@ LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patter
   LogReader reader(patterns, words, fields);
   read_all(text, !patterns.empty(), reader);
   LockLog log = std::move(reader.log());
+  turn_if_newest_first(log);
   LastLines last(log.events);
   if (!last.are_needed()) return log;
   reader.listen_for(last);

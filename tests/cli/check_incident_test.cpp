@@ -61,6 +61,39 @@ TEST_F(CheckIncident, WhatTwoHostsWroteDownInOneSecondHasNoOrder) {
   EXPECT_EQ(check({one, log("api-2", "04", "05")}).code, ExitCode::met);
 }
 
+TEST_F(CheckIncident, ALogWithItsNewestLineFirstGetsTheVerdictOfTheSameLogInOrder) {
+  const auto verdict = [&](const std::vector<std::string>& lines) {
+    std::string text;
+    for (const std::string& line : lines) text += "2026-12-04 10:00:0" + line + " lock orders\n";
+    return check({file("app.log", text)}).code;
+  };
+  const auto both_ways = [&](std::vector<std::string> lines) {
+    const ExitCode in_order = verdict(lines);
+    std::reverse(lines.begin(), lines.end());
+    EXPECT_EQ(verdict(lines), in_order) << lines[1];
+    return in_order;
+  };
+  EXPECT_EQ(both_ways({"1 [w1] acquired", "2 [w2] acquired", "2 [w1] released", "4 [w2] released"}),
+            ExitCode::undecided);
+  EXPECT_EQ(both_ways({"1 [w1] acquired", "2 [w1] released", "2 [w2] acquired", "4 [w2] released"}),
+            ExitCode::met);
+  EXPECT_EQ(both_ways({"1 [w1] acquired", "1 [w1] released", "2 [w2] acquired", "2 [w2] released"}),
+            ExitCode::met);
+  // Sorted by falling times, with equal ones as they came.
+  EXPECT_EQ(verdict({"2 [w2] acquired", "2 [w2] released", "1 [w1] acquired", "1 [w1] released"}),
+            ExitCode::met);
+}
+
+TEST_F(CheckIncident, AGrantWhoseTokenIsZeroIsToldAsOneThatWasNotCompared) {
+  const std::string rows =
+      "process,type,f,token\n1,invoke,acquire,\n1,ok,acquire,5\n1,invoke,release,\n"
+      "1,ok,release,\n2,invoke,acquire,\n2,ok,acquire,";
+  const std::string told = "1 acquire came back without a token, or with 0";
+  EXPECT_THAT(check({"-m", "fenced-mutex", file("zero.csv", rows + "0\n")}).out, HasSubstr(told));
+  EXPECT_THAT(check({"-m", "fenced-mutex", file("six.csv", rows + "6\n")}).out,
+              testing::Not(HasSubstr("without a token")));
+}
+
 TEST_F(CheckIncident, MessagesBetweenHostsSayHowFarTheirClocksAreApart) {
   const auto log = [&](const std::string& host, const std::string& from, const std::string& to,
                        const std::string& messages) {

@@ -50,6 +50,20 @@ TEST(PlugIn, AWorkloadAFaultAndAModelAreAddedToo) {
   EXPECT_THAT(with_plugin("template_model", "list", "models").text, HasSubstr("my-lock"));
 }
 
+TEST(PlugIn, AModelKeepsTheNamesOfItsOperationsThoughLocksHaveThemToo) {
+  const std::string file = testing::TempDir() + "/lockstep-turnstile.csv";
+  const auto check = [&](const std::string& rows) {
+    shell("printf '%s\\n' process,type,f 1,invoke,enter 1,ok,enter " + rows + " >" + file);
+    return with_plugin("template_model", "check", "--model my-lock " + file);
+  };
+  const Said left = check("1,invoke,leave 1,ok,leave");
+  EXPECT_EQ(left.code, 0) << left.text;
+  const Said both = check("2,invoke,enter 2,ok,enter");
+  EXPECT_EQ(both.code, 1) << both.text;
+  EXPECT_THAT(both.text, HasSubstr("is occupied"));
+  std::filesystem::remove(file);
+}
+
 TEST(PlugIn, ASweepGivesTheSameDigestWithAnyNumberOfWorkers) {
   const std::string line = std::string("my-lock --runs 40 --json") + pauses;
   const auto digest = [](const Said& said) {
