@@ -9,7 +9,6 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/write.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
@@ -144,6 +143,16 @@ Response response_to(const Request& request, const std::string& folder, const st
   return response;
 }
 
+/// To what is no request, has a head beyond Beast's 8 KB, or has a body.
+Response refusal() {
+  Response response(http::status::bad_request, 11);
+  response.set(http::field::content_type, "text/plain; charset=utf-8");
+  response.keep_alive(false);
+  response.body() = "only GET and HEAD, with a head of 8 KB at most and no body\n";
+  response.prepare_payload();
+  return response;
+}
+
 /// One connection: request, answer, and again, until the other side goes or says nothing more.
 /// Beast's own streams and their reading would double what this file costs the compiler.
 class Session : public std::enable_shared_from_this<Session> {
@@ -157,19 +166,24 @@ class Session : public std::enable_shared_from_this<Session> {
   void read() {
     parser_.emplace();
     parser_->eager(true);
-    patience_.expires_after(std::chrono::seconds(30));
-    patience_.async_wait([self = weak_from_this()](beast::error_code error) {
-      if (const auto waiting = self.lock(); waiting && !error) waiting->socket_.close(error);
-    });
+    be_patient();
     parse();
   }
 
  private:
+  /// A request has half a minute, and so has each piece of an answer.
+  void be_patient() {
+    patience_.expires_after(std::chrono::seconds(30));
+    patience_.async_wait([self = weak_from_this()](beast::error_code error) {
+      if (const auto waiting = self.lock(); waiting && !error) waiting->socket_.close(error);
+    });
+  }
+
   void parse() {
     beast::error_code problem = http::error::need_more;
     if (!came_.empty()) came_.erase(0, parser_->put(asio::buffer(came_), problem));
-    if (parser_->is_done()) return answer();
-    if (problem && problem != http::error::need_more) return;
+    if (parser_->is_done()) return answer(response_to(parser_->get(), folder_, host_));
+    if (problem && problem != http::error::need_more) return answer(refusal());
     socket_.async_read_some(asio::buffer(piece_),
                             [self = shared_from_this()](beast::error_code error, std::size_t size) {
                               self->came_.append(self->piece_.data(), size);
@@ -177,16 +191,27 @@ class Session : public std::enable_shared_from_this<Session> {
                             });
   }
 
-  void answer() {
-    const Response response = response_to(parser_->get(), folder_, host_);
+  void answer(Response response) {
     std::ostringstream head;
     head << response.base();
-    going_ = head.str() + response.body();
-    asio::async_write(socket_, asio::buffer(going_),
-                      [self = shared_from_this(), more = response.keep_alive()](
-                          beast::error_code error, std::size_t) {
-                        if (!error && more) self->read();
-                      });
+    head_ = head.str();
+    body_ = std::move(response.body());
+    write(0, response.keep_alive());
+  }
+
+  void write(std::size_t sent, bool more) {
+    if (sent == head_.size() + body_.size()) {
+      std::string().swap(body_);
+      if (more) read();
+      return;
+    }
+    be_patient();
+    const std::array rest{asio::buffer(head_) + sent,
+                          asio::buffer(body_) + (sent - std::min(sent, head_.size()))};
+    socket_.async_write_some(
+        rest, [self = shared_from_this(), sent, more](beast::error_code error, std::size_t size) {
+          if (!error) self->write(sent + size, more);
+        });
   }
 
   Socket socket_;
@@ -196,7 +221,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::array<char, 4096> piece_{};
   std::string came_;  // and is not parsed yet
   std::optional<http::request_parser<http::empty_body>> parser_;
-  std::string going_;
+  std::string head_;  // of the answer that is on its way
+  std::string body_;
 };
 
 }  // namespace
@@ -219,9 +245,12 @@ Served serve(const std::string& folder, const std::string& target) {
   if (!fs::is_regular_file(file, problem)) return absent;
   std::ifstream stream(file, std::ios::binary);
   if (!stream) return absent;
-  std::ostringstream content;
-  content << stream.rdbuf();
-  return {200, type_of(file), content.str()};
+  const std::uintmax_t size = fs::file_size(file, problem);
+  if (problem) return absent;
+  std::string content(size, '\0');
+  stream.read(content.data(), static_cast<std::streamsize>(size));
+  content.resize(static_cast<std::size_t>(stream.gcount()));
+  return {200, type_of(file), std::move(content)};
 }
 
 struct FolderServer::Open {

@@ -98,8 +98,11 @@ TEST_F(OpenFolder, ListensOnLoopbackAndAnswersItsOwnNameAlone) {
   EXPECT_THAT(
       exchanged(port, first + "GET /deep/scenario.toml HTTP/1.0\r\nHost: " + host + "\r\n\r\n"),
       testing::AllOf(HasSubstr("<p>the run"), testing::EndsWith("seed = 1")));
-  EXPECT_EQ(ask("GET", "/" + std::string(20'000, 'a'), host), "") << "a head has 8 KB at most";
-  EXPECT_EQ(exchanged(port, "no request\r\n\r\n"), "");
+  EXPECT_THAT(exchanged(port, "no request\r\n\r\n"), StartsWith("HTTP/1.1 400"));
+  const std::string large =
+      std::string(9'000'000, 'x') + "end";  // more than a socket takes at once
+  file("served/large.txt", large);
+  EXPECT_TRUE(ask("GET", "/large.txt", host).ends_with("\r\n\r\n" + large));
   server->stop();
   serving.join();
 }
