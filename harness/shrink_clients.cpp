@@ -74,6 +74,7 @@ bool keep_without(Shrinking& shrinking, std::int64_t client) {
   if (shrinking.keep_with_luck(fewer)) return true;
   const Scenario sooner = with_first_occurrences(fewer);
   if (sooner != fewer && shrinking.keep_with_luck(sooner)) return true;
+  if (fewer.clients == 1) return false;  // who is alone meets nobody, however busy
   if (shrinking.keep_with_luck(busier(fewer))) return true;
   if (shrinking.keep_with_luck(without_end(fewer), 4)) return true;
   if (shrinking.keep_with_luck(without_end(busier(fewer)), 4)) return true;
@@ -114,7 +115,8 @@ bool reductions::fewer_operations(Shrinking& shrinking) {
     Scenario fewer = shrinking.smallest();
     fewer.workload_settings.put("operations", operations);
     if (shrinking.keep_with_luck(fewer)) return true;
-    if (shrinking.keep_with_luck(with_first_occurrences(fewer))) return true;
+    const Scenario sooner = with_first_occurrences(fewer);
+    if (sooner != fewer && shrinking.keep_with_luck(sooner)) return true;
   }
   return false;
 }

@@ -76,7 +76,7 @@ Scenario without_fault(const Scenario& scenario, std::size_t fault) {
 
 bool reductions::fewer_faults(Shrinking& shrinking) {
   bool any = false;
-  if (!shrinking.smallest().faults.empty()) {
+  if (shrinking.smallest().faults.size() > 1) {
     Scenario calm = shrinking.smallest();
     calm.faults.clear();
     any = shrinking.keep_with_luck(calm);

@@ -70,6 +70,14 @@ INSTANTIATE_TEST_SUITE_P(Zoo, Shrinks,
                                          Bug{"k8s-lease", "G"}, Bug{"dynamodb-no-check", "G"},
                                          Bug{"zk-ephemeral", "G"}));
 
+/// Two holders take two clients: a long hunt for a run of one would be most of the work.
+TEST(Shrink, SpendsLittleOnTryingOneClient) {
+  const auto shrunk = shrink(violating({"redis-setpx", "G"}), {.property = "belief-exclusion"});
+  ASSERT_TRUE(shrunk);
+  EXPECT_EQ(shrunk->scenario.clients, 2);
+  EXPECT_LT(shrunk->runs, 800u);
+}
+
 /// Three clients, when one thing goes at a time.
 Scenario of_three_clients() {
   return aimed_scenario(*find_backend("pg-session-pooler"), *find_fault_class("C"),
