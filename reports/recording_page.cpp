@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 
-#include <nlohmann/json.hpp>
 #include <stdexcept>
 
 #include "formats/gzip.hpp"
@@ -41,30 +40,6 @@ std::string head_of(const RecordingTold& told) {
   return html + "</header>\n";
 }
 
-/// What the chart is given of a run, with the words of a recording.
-std::string data_of(const RecordingTold& told) {
-  nlohmann::ordered_json data = nlohmann::ordered_json::parse(timeline_data(told.outcome));
-  data["name"] = told.names;
-  data["headline"] = told.answer;
-  data["about"] = told.notes;
-  data["command"] = told.command;
-  data["scenario"] = "";
-  if (!data["story"].is_null()) {  // why, and what helps, is known of runs alone
-    data["story"]["why"] = data["story"]["harm"] = "";
-    data["story"]["advice"] = nlohmann::ordered_json::array();
-  }
-  std::string text;
-  for (const char c : data.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)) {
-    switch (c) {
-      case '<': text += "\\u003c"; break;
-      case '>': text += "\\u003e"; break;
-      case '&': text += "\\u0026"; break;
-      default: text += c;
-    }
-  }
-  return text;
-}
-
 /// The same page with these words in the place of others, which it must have.
 std::string page_with(std::string page,
                       const std::vector<std::pair<std::string_view, std::string_view>>& changes) {
@@ -79,7 +54,8 @@ std::string page_with(std::string page,
 }  // namespace
 
 std::string recording_page(const RecordingTold& told) {
-  std::string data = data_of(told);
+  std::string data =
+      timeline_data(told.outcome, {told.names, told.answer, told.notes, told.command});
   const bool large = data.size() > largest_plain_data;
   if (large) data = base64(gzipped(data));
   const Background background;

@@ -33,8 +33,17 @@ class Numbering {
 
 class Page {
  public:
-  explicit Page(const Outcome& outcome)
-      : outcome_(outcome), record_(outcome.record), traced_(outcome) {}
+  Page(const Outcome& outcome, const TimelineHeading* recorded)
+      : outcome_(outcome),
+        recorded_(recorded),
+        record_(outcome.record),
+        traced_(outcome),
+        story_(first_violation(outcome)) {
+    if (story_ && recorded != nullptr) {
+      story_->why = story_->harm = "";
+      story_->advice.clear();
+    }
+  }
 
   std::string write() {
     json_.object();
@@ -68,34 +77,37 @@ class Page {
     }
   }
 
-  void write_head() {
+  TimelineHeading heading_of_run(Status worst) const {
     const Scenario& scenario = outcome_.scenario;
+    TimelineHeading heading;
+    heading.name = fmt::format("{}, seed {}", scenario.lock, scenario.seed);
+    heading.headline = story_ ? story_->headline : "nothing was violated in this run";
+    if (!story_ && worst == Status::unknown)
+      heading.headline = "some properties could not be decided";
+    const Duration lease = lease_of(outcome_);
+    const std::string terms = lease > Duration::zero() ? " with a lease of " + brief(lease) : "";
+    const auto clients = static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0));
+    heading.about = {fmt::format("{}{} · workload {} · {} · resource {}: {}", scenario.lock, terms,
+                                 scenario.workload, counted(clients, "client"),
+                                 name_of(scenario.resource), meaning_of(scenario.resource)),
+                     fmt::format("seed {} · {} s simulated · {} · {} · digest {:016x}",
+                                 scenario.seed, to_text(WorldTime(outcome_.stats.simulated)),
+                                 counted(outcome_.stats.events, "event"),
+                                 counted(outcome_.stats.messages, "message"), outcome_.digest)};
+    heading.command = "lockstep run scenario.toml";
+    return heading;
+  }
+
+  void write_head() {
     Status worst = Status::holds;
     const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
     if (outcome_.verdicts.empty() || cut) worst = Status::unknown;
     for (const Verdict& verdict : outcome_.verdicts) worst = lockstep::worse(worst, verdict.status);
-    const auto story = first_violation(outcome_);
-    std::string headline = story ? story->headline : "nothing was violated in this run";
-    if (!story && worst == Status::unknown) headline = "some properties could not be decided";
-    json_.field("worst", name_of(worst)).field("headline", headline);
-    json_.field("name", fmt::format("{}, seed {}", scenario.lock, scenario.seed));
-    const Duration lease = lease_of(outcome_);
-    const std::string terms = lease > Duration::zero() ? " with a lease of " + brief(lease) : "";
-    json_.field(
-        "about",
-        std::vector<std::string>{
-            fmt::format(
-                "{}{} · workload {} · {} · resource {}: {}", scenario.lock, terms,
-                scenario.workload,
-                counted(static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0)),
-                        "client"),
-                name_of(scenario.resource), meaning_of(scenario.resource)),
-            fmt::format("seed {} · {} s simulated · {} · {} · digest {:016x}", scenario.seed,
-                        to_text(WorldTime(outcome_.stats.simulated)),
-                        counted(outcome_.stats.events, "event"),
-                        counted(outcome_.stats.messages, "message"), outcome_.digest)});
-    json_.field("scenario", write_scenario(scenario));
-    json_.field("command", "lockstep run scenario.toml").field("lease", lease.count());
+    const TimelineHeading heading = recorded_ != nullptr ? *recorded_ : heading_of_run(worst);
+    json_.field("worst", name_of(worst)).field("headline", heading.headline);
+    json_.field("name", heading.name).field("about", heading.about);
+    json_.field("scenario", recorded_ != nullptr ? "" : write_scenario(outcome_.scenario));
+    json_.field("command", heading.command).field("lease", lease_of(outcome_).count());
     time("ended", record_.ended_at);
     json_.key("verdicts").array();
     for (const Verdict& verdict : outcome_.verdicts) {
@@ -124,7 +136,6 @@ class Page {
 
   void write_story() {
     json_.key("story");
-    story_ = first_violation(outcome_);
     if (!story_) {
       json_.null();
       return;
@@ -378,6 +389,7 @@ class Page {
   }
 
   const Outcome& outcome_;
+  const TimelineHeading* recorded_;  // null: it is a run
   const Record& record_;
   Traced traced_;
   std::optional<Story> story_;
@@ -386,13 +398,11 @@ class Page {
   Numbering texts_;
 };
 
-}  // namespace
-
 // '<', '>' and '&' can stand only inside the strings of a JSON document, where an escape may stand
 // for them.
-std::string timeline_data(const Outcome& outcome) {
+std::string safe_in_a_script(const std::string& json) {
   std::string out;
-  for (const char c : Page(outcome).write()) {
+  for (const char c : json) {
     switch (c) {
       case '<': out += "\\u003c"; break;
       case '>': out += "\\u003e"; break;
@@ -401,6 +411,16 @@ std::string timeline_data(const Outcome& outcome) {
     }
   }
   return out;
+}
+
+}  // namespace
+
+std::string timeline_data(const Outcome& outcome) {
+  return safe_in_a_script(Page(outcome, nullptr).write());
+}
+
+std::string timeline_data(const Outcome& recorded, const TimelineHeading& heading) {
+  return safe_in_a_script(Page(recorded, &heading).write());
 }
 
 }  // namespace lockstep::reports
