@@ -137,6 +137,7 @@ Response response_to(const Request& request, const std::string& folder, const st
   }
   response.result(served.status);
   response.set(http::field::content_type, served.type);
+  if (!served.location.empty()) response.set(http::field::location, served.location);
   response.body() = std::move(served.body);
   response.prepare_payload();
   if (request.method() == http::verb::head) response.body().clear();
@@ -236,7 +237,10 @@ Served serve(const std::string& folder, const std::string& target) {
   if (!inside(folder, file)) return absent;
   std::error_code problem;
   if (fs::is_directory(file, problem)) {
-    if (!path->ends_with('/')) return absent;
+    if (!path->ends_with('/')) {  // without it, the links of its page would lead beside the folder
+      const std::string raw = target.substr(0, target.find_first_of("?#"));
+      return {302, absent.type, "", "." + raw.substr(raw.rfind('/')) + "/"};
+    }
     const fs::path index = file / "index.html";
     if (!fs::exists(index, problem)) return {200, "text/html; charset=utf-8", list_of(file, *path)};
     if (!inside(folder, index)) return absent;

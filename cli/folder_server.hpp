@@ -17,6 +17,7 @@ struct Served {
   unsigned status = 404;
   std::string type = "text/plain; charset=utf-8";
   std::string body;
+  std::string location{};  // of a folder that was named without its last slash
 };
 Served serve(const std::string& folder, const std::string& target);
 

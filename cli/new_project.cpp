@@ -124,6 +124,10 @@ std::string filled(std::string_view text, const std::string& what, const std::st
   replace_all(out, "my_lock::", in_snake_case(own) + "::");
   replace_all(out, "MyLock", type_name(own));
   if (!faults.empty()) replace_all(out, "gc-pause", faults);
+  if (what != "lock") {
+    replace_all(out, "lockstep run --plugin build/libmy_lock.so my-lock\nlockstep_add_plugin",
+                "README.md tells how to use it\nlockstep_add_plugin");
+  }
   replace_all(out, "my-lock", name);
   replace_all(out, "my_lock", snake);
   return out;

@@ -115,9 +115,11 @@ Checked<Scenario> starting_point(const std::string& word) {
   if (find_backend(word) == nullptr) {
     if (const NamedScenario* known = find_named_scenario(word)) return known->scenario;
     std::vector<std::string> names = names_in(all_backends());
+    const bool like_a_lock = !did_you_mean(word, names).empty();
     for (const NamedScenario& known : named_scenarios()) names.push_back(known.name);
-    return wrong_usage(fmt::format("there is no lock \"{}\"", word), {},
-                       lock_meant_by(word, names));
+    return wrong_usage(fmt::format("there is no lock \"{}\"{}", word,
+                                   like_a_lock ? "" : ", and no saved scenario of that name"),
+                       {}, lock_meant_by(word, names));
   }
   Scenario scenario;
   scenario.lock = word;

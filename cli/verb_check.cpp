@@ -127,6 +127,11 @@ Totals totals_of(const Incident& incident, const Judgement& judgement) {
           judgement.findings.size() + passed.locks};
 }
 
+/// A failed operation took no effect, so a history of nothing else is in order whatever the lock
+/// did.
+constexpr std::string_view all_failed =
+    "no operation took effect, so this says nothing of the lock or the data";
+
 void tell(const Incident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
@@ -146,6 +151,7 @@ void tell(const Incident& incident, const Judgement& judgement, VerbContext cont
   for (const std::string& note : checked.file().notes) {
     out << fmt::format("  {}\n", reports::printable(note));
   }
+  if (all.locks == 0) out << fmt::format("  {}\n", all_failed);
   if (const std::string hint = hint_of_beginning(checked, judgement); !hint.empty()) {
     out << fmt::format("  {}\n", reports::printable(hint));
   }
@@ -218,6 +224,7 @@ void tell_json(const Incident& incident, const Judgement& judgement, VerbContext
   const std::vector<std::string> open = incident.unsettled();
   notes.insert(notes.begin(), open.begin(), open.end());
   notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());
+  if (totals_of(incident, judgement).locks == 0) notes.emplace_back(all_failed);
   json.field("notes", notes);
   write_overlaps(json, incident);
   json.end();
@@ -250,7 +257,8 @@ Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
 Checked<void> keep(const Incident& incident, const Judgement& judgement, VerbContext context) {
   if (incident.holdings.holds == 0) {
     return wrong_usage("a page shows who held a lock, and here nobody did",
-                       "-o " + incident.checked.request.output);
+                       "-o " + incident.checked.request.output,
+                       "leave out -o for the verdict in words");
   }
   std::ostringstream words;
   Terminal paper{.out = words, .err = words};

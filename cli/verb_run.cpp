@@ -1,10 +1,13 @@
 // lockstep run: one scenario, judged.
+#include <fmt/core.h>
+
 #include "cli/exports.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "harness/plug_in.hpp"
 #include "reports/outcome_json.hpp"
+#include "reports/plain.hpp"
 #include "reports/text.hpp"
 
 namespace lockstep {
@@ -20,6 +23,23 @@ void add_trace(TimedOutcome& timed, const Bounds& bounds) {
   if (kept || code_of(outcome, false) != ExitCode::violation) return;
   if (outcome.stats.events > most_events || needs_plug_in(outcome.scenario)) return;
   outcome = timed_run(outcome.scenario, true, bounds).outcome;
+}
+
+/// The exit code goes by what the lock promises, which is not always what a saved scenario is
+/// about.
+std::string why_this_code(const NamedScenario& saved, ExitCode code) {
+  if (!saved.fixed && code == ExitCode::met) {
+    return fmt::format(
+        "The bug shows: it breaks {}. The exit code is 0, for this lock does not promise that.",
+        reports::listed(saved.about.violates));
+  }
+  if (saved.fixed && code == ExitCode::violation) {
+    return fmt::format(
+        "The fix works: it keeps {}. The exit code is 1, for another promise of the lock is "
+        "broken.",
+        reports::listed(saved.about.prevents));
+  }
+  return {};
 }
 
 }  // namespace
@@ -55,6 +75,8 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     if (!kept) return complain(kept.error());
     if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
   }
+  const bool expected = request.expect == "violation";
+  const ExitCode code = code_of(timed.outcome, expected);
   if (context.json) {
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);
   } else {
@@ -67,8 +89,12 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     }
     if (keep) text.replay = context.command("replay", request.output);
     terminal.out << reports::tell(timed.outcome, text);
+    if (saved != nullptr && saved->scenario == scenario && !expected) {
+      const std::string why = why_this_code(*saved, code);
+      if (!why.empty()) terminal.out << "\n" << reports::wrapped(why, 0) << "\n";
+    }
   }
-  return code_of(timed.outcome, request.expect == "violation");
+  return code;
 }
 
 }  // namespace lockstep

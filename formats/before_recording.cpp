@@ -1,5 +1,7 @@
 #include "formats/before_recording.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -23,6 +25,10 @@ OpValue seen_by(const Op& reply) {
 /// An operation that was over before the first event.
 void put_before(HistoryFile& file, std::vector<Op> operations) {
   if (operations.empty()) return;
+  add_note(file,
+           fmt::format("the counts include {} for what was so before the recording",
+                       operations.size() == 1 ? "1 operation"
+                                              : fmt::format("{} operations", operations.size())));
   std::int64_t process = 0;
   for (const Op& op : file.history) process = std::max(process, op.process);
   History history;

@@ -26,6 +26,22 @@ TEST_F(Check, AHistoryThatHoldsExitsWith0) {
   EXPECT_EQ(ran.err, "");
 }
 
+TEST_F(Check, AHistoryInWhichAllFailedIsSaidToShowNothing) {
+  const std::string call = "{:process 0 :type :invoke :f :acquire}\n";
+  EXPECT_THAT(check(file("failed.edn", call + "{:process 0 :type :fail :f :acquire}")).out,
+              HasSubstr("says nothing"));
+  EXPECT_THAT(check(file("held.edn", call + "{:process 0 :type :ok :f :acquire}")).out,
+              testing::Not(HasSubstr("says nothing")));
+}
+
+TEST_F(Check, WhatIsAssumedBeforeTheRecordingIsNamedInTheCounts) {
+  const std::string name = file("h.edn",
+                                "{:process 0 :type :invoke :f :read}\n"
+                                "{:process 0 :type :ok :f :read :value 3}");
+  EXPECT_THAT(lockstep_with({"check", "--model", "register", "--initial", "3", name}).out,
+              HasSubstr("the counts include 1 operation for what was so before"));
+}
+
 TEST_F(Check, TwoHoldersAreAViolationNamedWithTheirPlaces) {
   const Ran ran = check(file("h.edn",
                              "{:process 0 :type :invoke :f :acquire}\n"

@@ -55,6 +55,11 @@ TEST_F(OpenFolder, ServesItsFilesByTheirKind) {
   EXPECT_EQ(get("/absent.html").status, 404u);
 }
 
+TEST_F(OpenFolder, AFolderWithoutItsLastSlashLeadsToTheOneWithIt) {
+  EXPECT_EQ(get("/deep?x").status, 302u);
+  EXPECT_EQ(get("/deep?x").location, "./deep/");
+}
+
 TEST_F(OpenFolder, ListsWhatIsThereWhereThereIsNoIndex) {
   EXPECT_THAT(get("/").body, HasSubstr("href=\"timeline.html\""));
   EXPECT_THAT(get("/").body, Not(HasSubstr("hidden")));

@@ -84,7 +84,20 @@ TEST_F(Run, AnExpectedViolationThatIsNotFoundExitsWith1) {
   EXPECT_EQ(run({"--expect", "violation"}).code, ExitCode::violation);
 }
 
+TEST_F(Run, ASavedScenarioSaysWhyItsExitCodeIsNotThatOfItsBug) {
+  const Ran bug = lockstep_with({"run", "ninety-second-packet"});
+  EXPECT_EQ(bug.code, ExitCode::met);
+  EXPECT_THAT(bug.out, HasSubstr("The bug shows: it breaks effect-exclusion"));
+  const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
+  EXPECT_EQ(fixed.code, ExitCode::violation);
+  EXPECT_THAT(fixed.out, HasSubstr("The fix works: it keeps effect-exclusion"));
+  EXPECT_THAT(lockstep_with({"run", "write-after-pause"}).out,
+              testing::Not(HasSubstr("exit code")));
+}
+
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {
+  EXPECT_THAT(lockstep_with({"run", "write-after-pauze"}).err,
+              HasSubstr("and no saved scenario of that name\n  did you mean \"write-after-pause"));
   EXPECT_THAT(lockstep_with({"run", "redis-setpz"}).err,
               HasSubstr("there is no lock \"redis-setpz\"\n  did you mean \"redis-setp"));
   EXPECT_EQ(usage_error({"--faults", "gc_pauze"}),
