@@ -38,7 +38,7 @@ changed_since_tidied() {
 scripts_are_as_tidied() {
   local changed
   changed=$(changed_since_tidied) &&
-    ! grep -qE '\.([cm]?js|ts)$|(^|/)package(-lock)?\.json$' <<<"$changed"
+    ! grep -qE '\.([cm]?js|ts)$|(^|/)package(-lock)?\.json$|^scripts/lint_new\.sh$' <<<"$changed"
 }
 
 # not_yet_tidied <file...>: clang-tidy takes three seconds a file, so it leaves out those that are as
