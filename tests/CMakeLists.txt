@@ -7,7 +7,15 @@ include(GoogleTest)
 function(lockstep_compiled_as_tests target)
   target_compile_options(${target} PRIVATE $<IF:$<CXX_COMPILER_ID:GNU>,$<$<CONFIG:Release>:-Og>,-O0>)
   lockstep_precompiled(${target} FLAGS tests HEADERS ${precompiled_for_tests})
+  if(NOT target STREQUAL lockstep_generators)
+    target_link_libraries(${target} PRIVATE lockstep_generators)
+  endif()
 endfunction()
+
+add_library(lockstep_generators STATIC generators/compiled_once.cpp)
+target_link_libraries(lockstep_generators PRIVATE lockstep::core lockstep_compiler GTest::gmock
+  rapidcheck rapidcheck_gtest)
+lockstep_compiled_as_tests(lockstep_generators)
 
 # lockstep_test(<folder> DEPENDS <targets>...): one test program per folder of tests/.
 function(lockstep_test folder)

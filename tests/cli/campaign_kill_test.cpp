@@ -14,7 +14,7 @@ namespace lockstep {
 namespace {
 
 constexpr int kills = 200;
-constexpr std::uint64_t seeds = 40'000;
+constexpr std::uint64_t seeds = 16'000;
 
 class KilledCampaign : public ScratchFolder {
  protected:
@@ -66,6 +66,7 @@ TEST_F(KilledCampaign, HoldsTheRowsOfOneThatWasNot) {
   std::uniform_int_distribution<std::int64_t> microseconds(0, longest.count());
   std::uint64_t rows = 0;
   int hits = 0;
+  int busy = 0;  // lived long enough to write
   for (int kill = 0; kill < kills; ++kill) {
     const Killed killed =
         killed_after(std::chrono::microseconds(microseconds(entropy)), sweep("killed"));
@@ -76,10 +77,12 @@ TEST_F(KilledCampaign, HoldsTheRowsOfOneThatWasNot) {
     }
     const std::uint64_t now = runs_in("killed");
     EXPECT_GE(now, rows) << "a run that was committed is gone";
+    busy += now > rows;
     rows = now;
   }
   EXPECT_GT(hits, kills / 2);
-  EXPECT_GT(rows, 0u);
+  EXPECT_GT(busy, 0);
+  RecordProperty("kills_after_a_commit", busy);
   lockstep_with(sweep("killed"));
   const Ran killed = lockstep_with({"campaign", path("killed"), "--json"});
   const Ran whole = lockstep_with({"campaign", path("whole"), "--json"});

@@ -16,6 +16,7 @@ list(APPEND plugins mischief lasting slips unrenewed)
 set_target_properties(${plugins} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/plugins)
 foreach(plugin IN LISTS plugins)
   target_link_libraries(${plugin}_objects PRIVATE lockstep_compiler)
+  lockstep_precompiled(${plugin}_objects FLAGS plug_ins)
 endforeach()
 
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)

@@ -49,7 +49,8 @@ foreach(project IN LISTS PROJECTS)
   file(WRITE ${source}/core/time.hpp "#error \"this is not Lockstep's\"\n")
   must(${CMAKE_COMMAND} -S ${source} -B ${source}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX}
     -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_CXX_COMPILER_LAUNCHER=${LAUNCHER}
-    "-DCMAKE_CXX_FLAGS=${FLAGS} -Wall -Wextra -Werror -I${source}")
+    "-DCMAKE_CXX_FLAGS=${FLAGS} -Wall -Wextra -Werror -I${source}"
+    -DCMAKE_CXX_FLAGS_RELEASE=-Og)  # the quickest to compile; tests/pages builds as a reader does
   must(${CMAKE_COMMAND} --build ${source}/build)
   must(${CMAKE_CTEST_COMMAND} --test-dir ${source}/build --output-on-failure)
   if(EXISTS ${source}/lockstep.json)

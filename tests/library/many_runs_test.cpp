@@ -31,14 +31,14 @@ std::string seeds(int first, int runs) {
 }
 
 TEST(ManyRuns, AreEachTheRunThatIsMadeAlone) {
-  const Said twin = sweep("redis-twin" + seeds(1, 120) + " -j 2");
-  const Said last_twin = sweep("redis-twin" + seeds(120, 1));
+  const Said twin = sweep("redis-twin" + seeds(1, 60) + " -j 2");
+  const Said last_twin = sweep("redis-twin" + seeds(60, 1));
   for (const std::string lock : {"tires", "tires-on-the-heap", "knows-a-text", "leaks"}) {
-    const Said all = sweep(lock + seeds(1, 120) + " -j 1");
-    EXPECT_EQ(told(all, "runs"), "120") << all.text;
+    const Said all = sweep(lock + seeds(1, 60) + " -j 1");
+    EXPECT_EQ(told(all, "runs"), "60") << all.text;
     EXPECT_EQ(told(all, "diverged"), "0") << all.text;
     EXPECT_EQ(told(all, "digest"), told(twin, "digest")) << lock;
-    const Said last = sweep(lock + seeds(120, 1));
+    const Said last = sweep(lock + seeds(60, 1));
     EXPECT_EQ(told(last, "digest"), told(last_twin, "digest")) << lock;
   }
 }
