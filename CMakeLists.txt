@@ -78,7 +78,7 @@ target_link_libraries(lockstep_formats PRIVATE ZLIB::ZLIB)
 lockstep_uses_headers(formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 file(GLOB lesson_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS lessons/*.toml)
 lockstep_embed(formats lockstep::lesson_files ${lesson_files})
-lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
+lockstep_library(reports COLD DEPENDS lockstep::core lockstep::checker lockstep::formats)
 lockstep_embed(reports lockstep::reports::embedded ${report_files})
 lockstep_library(harness DEPENDS lockstep::core lockstep::sim lockstep::backends
   lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
@@ -91,7 +91,7 @@ lockstep_library(campaign COLD DEPENDS lockstep::core SQLite::SQLite3)
 # The digest of all sources, which is new after each edit; and Boost.Beast.
 set_source_files_properties(cli/build.cpp cli/folder_server.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
-lockstep_library(cli COLD DEPENDS lockstep::campaign lockstep::harness lockstep::formats
+lockstep_library(cli COLD LAST DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)
 lockstep_uses_headers(cli CLI11::CLI11)
 # Boost.Beast takes twice as long otherwise.

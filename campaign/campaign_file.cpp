@@ -14,7 +14,7 @@ namespace {
 using namespace campaign_tables;
 namespace fs = std::filesystem;
 
-tl::unexpected<CampaignError> refuse(CampaignError error) {
+tl::unexpected<CampaignError> refusal_of(CampaignError error) {
   return tl::unexpected<CampaignError>(std::move(error));
 }
 
@@ -29,9 +29,9 @@ auto guarded(Work work) -> CampaignResult<decltype(work())> {
       return work();
     }
   } catch (const SqliteFailure& failure) {
-    return refuse(told(failure));
+    return refusal_of(told(failure));
   } catch (const CampaignError& error) {
-    return refuse(error);
+    return refusal_of(error);
   }
 }
 
@@ -131,7 +131,7 @@ CampaignResult<CampaignFile> CampaignFile::take_up(const std::string& path,
 CampaignResult<CampaignFile> CampaignFile::look_into(const std::string& path) {
   std::error_code absent;
   if (!fs::is_regular_file(path, absent)) {
-    return refuse({CampaignError::Kind::unusable, "there is no such file", ""});
+    return refusal_of({CampaignError::Kind::unusable, "there is no such file", ""});
   }
   return guarded([&] {
     auto open = std::make_unique<Open>(path, SQLITE_OPEN_READWRITE);

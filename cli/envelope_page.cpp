@@ -14,31 +14,33 @@
 namespace lockstep {
 namespace {
 
-constexpr int left = 90;
-constexpr int top = 20;
-constexpr int wide = 800;
-constexpr int high = 480;
+constexpr int left_margin = 90;
+constexpr int top_margin = 20;
+constexpr int chart_width = 800;
+constexpr int chart_height = 480;
 
 /// A column as rectangles, one a stretch, and a title that a pointer shows.
 std::string bars_of(const EnvelopeReport& report, std::size_t place) {
   const Envelope& envelope = report.envelope;
   const EnvelopeColumn& column = envelope.columns[place];
   const Axis& axis = envelope.y;
-  const double width = static_cast<double>(wide) / static_cast<double>(report.options.columns);
-  const double x = left + width * static_cast<double>(place);
+  const double width =
+      static_cast<double>(chart_width) / static_cast<double>(report.options.columns);
+  const double x = left_margin + width * static_cast<double>(place);
   const auto height_of = [&](std::int64_t y) {
-    return high * static_cast<double>(y - axis.low) / static_cast<double>(axis.high - axis.low);
+    return chart_height * static_cast<double>(y - axis.low) /
+           static_cast<double>(axis.high - axis.low);
   };
   const auto bar = [&](std::string_view sort, double from, double to) {
     return fmt::format(R"(<rect class="{}" x="{:.2f}" y="{:.2f}" width="{:.2f}" height="{:.2f}"/>)",
-                       sort, x, top + high - to, width, to - from);
+                       sort, x, top_margin + chart_height - to, width, to - from);
   };
   std::string text = "<g><title>" + reports::escaped(line_of(envelope, column)) + "</title>" +
-                     bar("between", 0, high);
+                     bar("between", 0, chart_height);
   for (const Stretch& stretch : column.stretches) {
     // A point alone is drawn two units high, so that it is seen.
     const double from = std::max(0.0, height_of(stretch.from) - 1);
-    const double to = std::min<double>(high, height_of(stretch.to) + 1);
+    const double to = std::min<double>(chart_height, height_of(stretch.to) + 1);
     text += bar(name_of(stretch.state), from, to);
   }
   return text + "</g>\n";
@@ -47,16 +49,18 @@ std::string bars_of(const EnvelopeReport& report, std::size_t place) {
 std::string ticks_of(const Envelope& envelope) {
   std::string text;
   for (int i = 0; i <= 4; ++i) {
-    text += fmt::format(R"(<text x="{}" y="{}" text-anchor="end">{}</text>)", left - 8,
-                        top + high - high * i / 4 + 4, envelope.y.told(envelope.y.at(i, 4)));
+    text += fmt::format(R"(<text x="{}" y="{}" text-anchor="end">{}</text>)", left_margin - 8,
+                        top_margin + chart_height - chart_height * i / 4 + 4,
+                        envelope.y.told(envelope.y.at(i, 4)));
     text += fmt::format(R"(<text x="{}" y="{}" text-anchor="middle">{}</text>)",
-                        left + wide * i / 4, top + high + 20, envelope.x.told(envelope.x.at(i, 4)));
+                        left_margin + chart_width * i / 4, top_margin + chart_height + 20,
+                        envelope.x.told(envelope.x.at(i, 4)));
     text += '\n';
   }
   return text;
 }
 
-constexpr const char* style =
+constexpr const char* envelope_style =
     "text{font-size:13px;fill:currentColor}svg{display:block;width:100%;min-width:34rem;height:"
     "auto}"
     ".safe{fill:#8fc7a3}.unsafe{fill:url(#unsafe)}.between{fill:url(#between)}.refused{fill:#"
@@ -64,7 +68,7 @@ constexpr const char* style =
     ".undecided{fill:url(#undecided)}pre{overflow:auto;background:var(--wash);padding:.7rem}";
 
 // What tells the areas apart for those who do not see the colours.
-constexpr const char* patterns =
+constexpr const char* svg_patterns =
     "<defs><pattern id=\"unsafe\" width=\"8\" height=\"8\" patternUnits=\"userSpaceOnUse\">"
     "<path d=\"M0 0h8v8h-8z\" fill=\"#c8503c\"/><path d=\"M-1 9L9 -1M-1 1L1 -1M7 9L9 7\" "
     "stroke=\"#5c150a\" stroke-width=\"1.5\"/></pattern><pattern id=\"between\" width=\"6\" "
@@ -146,20 +150,22 @@ std::string page_of(const EnvelopeReport& report) {
       "<style>{}</style>\n</head>\n<body>\n<main>\n<p class=\"origin\"><b>Lockstep</b> <span>{} a "
       "point"
       "</span> <span>{}</span></p>\n<h1>How much {} takes</h1>\n<p class=\"lead\">{}</p>\n",
-      style, reports::counted(report.options.seeds, "run"), escaped(report.options.property),
-      escaped(report.base.lock), escaped(lead_of(report)));
+      envelope_style, reports::counted(report.options.seeds, "run"),
+      escaped(report.options.property), escaped(report.base.lock), escaped(lead_of(report)));
   for (const std::string& note : notes_on(report)) page += "<p>" + escaped(note) + "</p>\n";
   if (envelope.interrupted) page += "<p>It was interrupted: the rest was not measured.</p>\n";
   page += fmt::format(
       "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"The picture\">\n<svg "
       "viewBox=\"0 0 {} "
       "{}\" role=\"img\" aria-label=\"{} up, {} to the right\">\n",
-      left + wide + 40, top + high + 50, escaped(envelope.y.name), escaped(envelope.x.name));
-  page += patterns;
+      left_margin + chart_width + 40, top_margin + chart_height + 50, escaped(envelope.y.name),
+      escaped(envelope.x.name));
+  page += svg_patterns;
   for (std::size_t i = 0; i < envelope.columns.size(); ++i) page += bars_of(report, i);
   page += ticks_of(envelope);
-  page += fmt::format(R"(<text x="{}" y="{}" text-anchor="middle">{}</text>)", left + wide / 2,
-                      top + high + 42, escaped(envelope.x.name));
+  page += fmt::format(R"(<text x="{}" y="{}" text-anchor="middle">{}</text>)",
+                      left_margin + chart_width / 2, top_margin + chart_height + 42,
+                      escaped(envelope.x.name));
   page += fmt::format(
       "<text x=\"8\" y=\"14\">{}</text>\n</svg>\n</div>\n<p class=\"small\">Plain green: safe. "
       "Hatched red: it "

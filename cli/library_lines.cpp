@@ -20,7 +20,7 @@ struct Word {
   std::string_view meaning;
 };
 
-constexpr Word words[] = {
+constexpr Word cell_words[] = {
     {LibraryResult::excludes, "ok", "excluded in all runs"},
     {LibraryResult::stands_still, "stuck", "nobody gets the lock any more"},
     {LibraryResult::two_held, "two", "two held at once, and no update was lost"},
@@ -38,8 +38,8 @@ bool any_cell(const LibraryTable& table, const auto& condition) {
 }
 
 std::string short_word(const LibraryCell& cell) {
-  const auto* const known = std::ranges::find(words, cell.result, &Word::result);
-  if (known == std::end(words)) return {};
+  const auto* const known = std::ranges::find(cell_words, cell.result, &Word::result);
+  if (known == std::end(cell_words)) return {};
   return std::string(known->word) + (has_fault_of_its_own(cell) ? "!" : "");
 }
 
@@ -70,7 +70,7 @@ void tell_library(const LibraryRow& row, Terminal& terminal) {
 
 void tell_meaning(const LibraryTable& table, Terminal& terminal) {
   terminal.out << "\n";
-  for (const Word& word : words) {
+  for (const Word& word : cell_words) {
     if (any_cell(table, [&](const LibraryCell& cell) { return cell.result == word.result; })) {
       terminal.out << fmt::format("  {:<6} {}\n", word.word, word.meaning);
     }

@@ -12,8 +12,8 @@ using reports::Answerable;
 using reports::LibraryResult;
 using workers::Lifetime;
 
-constexpr Duration lease = 10s;  // of all programs in libraries/
-constexpr int short_work = 2;    // seconds
+constexpr Duration library_lease = 10s;  // of all programs in libraries/
+constexpr int short_work = 2;            // seconds
 
 /// Whoever hears of its loss while it works may yet finish first, so the runs differ: 12 to 14 s in
 /// the usual three, and the lease is over in all.
@@ -34,15 +34,15 @@ Fault in_hold(std::string kind, std::vector<std::string> targets, Duration lasts
   return fault;
 }
 
-void nothing(Scenario&, Random&) {}
+void aim_nothing(Scenario&, Random&) {}
 
-void pause(Scenario& scenario, Random& random) {
-  scenario.faults.push_back(in_hold("gc-pause", {"self"}, lease * 3 / 2, random));
+void aim_pause(Scenario& scenario, Random& random) {
+  scenario.faults.push_back(in_hold("gc-pause", {"self"}, library_lease * 3 / 2, random));
 }
 
-void jump(Scenario& scenario, Random& random) {
+void aim_jump(Scenario& scenario, Random& random) {
   Fault fault = in_hold("clock-jump", node_names(scenario).servers, {}, random);
-  fault.amount = lease.count();
+  fault.amount = library_lease.count();
   scenario.faults.push_back(std::move(fault));
 }
 
@@ -54,8 +54,8 @@ void empty_disk(Scenario& scenario, Random& random) {
   scenario.faults.push_back(in_hold("state-loss", node_names(scenario).servers, 500ms, random));
 }
 
-void cut(Scenario& scenario, Random& random) {
-  Fault fault = in_hold("partition", {"self"}, lease * 3 / 2, random);
+void aim_cut(Scenario& scenario, Random& random) {
+  Fault fault = in_hold("partition", {"self"}, library_lease * 3 / 2, random);
   for (const std::string& server : node_names(scenario).servers) fault.targets.push_back(server);
   fault.detail = "pair";
   scenario.faults.push_back(std::move(fault));
@@ -79,7 +79,7 @@ void bad_network(Scenario& scenario, Random&) {
   }
 }
 
-void crash(Scenario& scenario, Random& random) {
+void aim_crash(Scenario& scenario, Random& random) {
   scenario.faults.push_back(in_hold("crash", {"self"}, 1s, random));
 }
 
@@ -125,15 +125,15 @@ Remedy of_crash(Lifetime lifetime) {
 
 const std::vector<LibraryTrial>& library_trials() {
   static const std::vector<LibraryTrial> trials{
-      {"none", "nothing happens", false, false, nothing, of_library},
-      {"pause", "the holder stands still for 15 s", false, false, pause, of_nobody},
-      {"work", "the work takes longer than the lease", false, true, nothing, of_work},
-      {"clock", "the server's clock jumps 10 s ahead", true, false, jump, of_clock},
+      {"none", "nothing happens", false, false, aim_nothing, of_library},
+      {"pause", "the holder stands still for 15 s", false, false, aim_pause, of_nobody},
+      {"work", "the work takes longer than the lease", false, true, aim_nothing, of_work},
+      {"clock", "the server's clock jumps 10 s ahead", true, false, aim_jump, of_clock},
       {"restart", "the server is killed, and starts again", true, true, restart, of_restart},
       {"disk", "the server comes back with an empty disk", true, true, empty_disk, of_disk},
-      {"cut", "the holder can't reach the server for 15 s", true, true, cut, of_cut},
+      {"cut", "the holder can't reach the server for 15 s", true, true, aim_cut, of_cut},
       {"network", "messages are lost or late", true, false, bad_network, of_library},
-      {"crash", "the holder is killed, and starts again", false, false, crash, of_crash}};
+      {"crash", "the holder is killed, and starts again", false, false, aim_crash, of_crash}};
   return trials;
 }
 
@@ -151,7 +151,7 @@ Scenario trial_of(const workers::Library& library, const LibraryTrial& trial, st
   scenario.lock = scenario.workload = worker_lock;
   scenario.lock_settings.put("command", library.command(is_long ? long_work(seed) : short_work));
   scenario.lock_settings.put("service", library.service);
-  scenario.lock_settings.put("lease", lease);
+  scenario.lock_settings.put("lease", library_lease);
   scenario.clients = 2;
   scenario.duration = 50s;
   scenario.seed = seed;
@@ -163,7 +163,7 @@ Scenario trial_of(const workers::Library& library, const LibraryTrial& trial, st
 
 namespace {
 
-const Verdict* violated(const Outcome& outcome, std::string_view property) {
+const Verdict* violated_verdict(const Outcome& outcome, std::string_view property) {
   for (const Verdict& verdict : outcome.verdicts) {
     if (verdict.property == property && verdict.status == Status::violated) return &verdict;
   }
@@ -216,9 +216,9 @@ reports::LibraryCell judged(const Outcome& outcome) {
     cell.sentence = "nobody held the lock long enough to be struck";
     return cell;
   }
-  const Verdict* const two = violated(outcome, "belief-exclusion");
-  const Verdict* const lost = violated(outcome, "no-lost-update");
-  const Verdict* const still = violated(outcome, "deadlock-freedom");
+  const Verdict* const two = violated_verdict(outcome, "belief-exclusion");
+  const Verdict* const lost = violated_verdict(outcome, "no-lost-update");
+  const Verdict* const still = violated_verdict(outcome, "deadlock-freedom");
   cell.result = lost    ? LibraryResult::update_lost
                 : two   ? LibraryResult::two_held
                 : still ? LibraryResult::stands_still

@@ -25,7 +25,7 @@ std::string rough(Duration length) {
   return fmt::format("{} days", reports::grouped(static_cast<std::uint64_t>(seconds / 86'400)));
 }
 
-std::string violations(const SweepResult& so_far) {
+std::string violations_so_far(const SweepResult& so_far) {
   std::vector<std::pair<std::uint64_t, std::string>> kinds;
   for (const auto& [name, count] : so_far.properties) {
     if (count.violated > 0) kinds.emplace_back(count.violated, name);
@@ -41,7 +41,8 @@ std::string violations(const SweepResult& so_far) {
   return text;
 }
 
-std::optional<Duration> left(const SweepResult& so_far, const ProgressGoal& goal, Duration passed) {
+std::optional<Duration> time_left(const SweepResult& so_far, const ProgressGoal& goal,
+                                  Duration passed) {
   std::optional<Duration> left;
   if (goal.budget) left = std::max(*goal.budget - passed, Duration::zero());
   if (so_far.runs == 0 || goal.runs >= without_end) return left;
@@ -85,9 +86,10 @@ std::string Progress::line(const SweepResult& so_far, const ProgressGoal& goal, 
     const auto ms = static_cast<std::uint64_t>(passed / 1ms);
     text += fmt::format(", {} runs/s", reports::grouped(so_far.runs * 1000 / ms));
   }
-  text += fmt::format(", {} simulated, {}", rough(so_far.simulated), violations(so_far));
+  text += fmt::format(", {} simulated, {}", rough(so_far.simulated), violations_so_far(so_far));
   if (so_far.states > 0) text += fmt::format(", {} states", reports::grouped(so_far.states));
-  if (const auto rest = left(so_far, goal, passed)) text += fmt::format(", {} left", rough(*rest));
+  if (const auto rest = time_left(so_far, goal, passed))
+    text += fmt::format(", {} left", rough(*rest));
   return text;
 }
 

@@ -1,13 +1,13 @@
-# lockstep_library(<folder> [FLAGS | COLD] DEPENDS <targets>...): the static library lockstep::<folder> of all
+# lockstep_library(<folder> [FLAGS | COLD] [LAST] DEPENDS <targets>...): the static library lockstep::<folder> of all
 # sources below <folder>/ but main.cpp. Adding a file to a folder needs no line here. FLAGS: it is to
 # be compiled otherwise than the rest. COLD: little time is spent in it, so it gets the
-# level that compiles fastest.
+# level that compiles fastest. LAST: nothing is left to compile beside it.
 function(lockstep_library folder)
-  cmake_parse_arguments(arg "FLAGS;COLD" "" "DEPENDS" ${ARGN})
+  cmake_parse_arguments(arg "FLAGS;COLD;LAST" "" "DEPENDS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-  if(arg_COLD AND groups_first_bytes GREATER 220000)
-    set(groups_first_bytes 220000)  # these come last, and one core would end the build alone
+  if(arg_LAST AND groups_first_bytes GREATER 230000)
+    set(groups_first_bytes 230000)  # else one core would end the build alone
   endif()
   lockstep_grouped_by_heat(sources ${folder})
   if(sources)

@@ -173,8 +173,24 @@ function(groups_mentions out text names)
   endforeach()
 endfunction()
 
+# Leaves of a text without comments what stands in its unnamed namespaces.
+function(groups_unnamed variable)
+  set(rest "${${variable}}")
+  set(unnamed "")
+  string(FIND "${rest}" "\nnamespace {\n" begin)
+  while(NOT begin EQUAL -1)
+    math(EXPR begin "${begin} + 12")
+    string(SUBSTRING "${rest}" ${begin} -1 rest)
+    string(FIND "${rest}" "\n}  \n" end)
+    string(SUBSTRING "${rest}" 0 ${end} one)
+    string(APPEND unnamed "${one}")
+    string(FIND "${rest}" "\nnamespace {\n" begin)
+  endwhile()
+  set(${variable} "${unnamed}" PARENT_SCOPE)
+endfunction()
+
 # text_of_<source>: without comments, and without what CMake's lists would trip over.
-# And what is declared in its unnamed namespace, by the layout of the house.
+# And what is declared in its unnamed namespaces, by the layout of the house.
 macro(groups_read source)
   if(NOT DEFINED text_of_${source})
     file(READ ${source} text)
@@ -185,19 +201,21 @@ macro(groups_read source)
     set(space "${CMAKE_MATCH_1}")
     set(names "")
     set(borrowed "")
-    string(FIND "${text}" "\nnamespace {\n" begin)
-    if(NOT begin EQUAL -1)
-      string(SUBSTRING "${text}" ${begin} -1 text)
-      string(FIND "${text}" "\n}  \n" end)
-      string(SUBSTRING "${text}" 0 ${end} text)
+    groups_unnamed(text)
+    if(text)
       string(REGEX MATCHALL "\n[A-Za-z][^\n(={|]*[ &*>][A-Za-z0-9_]+ *[(={|]" names "${text}")
-      list(FILTER names EXCLUDE REGEX "^\n(struct|class|enum) ")  # whose last name is that of a base
+      list(FILTER names EXCLUDE REGEX "^\n(struct|class|enum) .*[^(]$")  # its last name is a base's
+      list(FILTER names EXCLUDE REGEX "^\n(local|if|namespace fs) ")  # Lua's; and what all borrow
       string(REGEX MATCHALL "\n[a-z_]+ *[(]" broken_lines "${text}")
       string(REGEX MATCHALL "\n(struct|class|enum class|enum) [A-Za-z0-9_]+" types "${text}")
+      list(REMOVE_ITEM types "\nstruct stat")  # the system's, as what a function returns
       list(APPEND names ${broken_lines})
       list(TRANSFORM names REPLACE " *[(={|]$" "")
       string(REGEX MATCHALL "\nusing [a-z_:]*::[A-Za-z0-9_]+" borrowed "${text}")
       list(TRANSFORM borrowed REPLACE "^.*::" "")
+      if(text MATCHES "\nnamespace fs ")
+        list(APPEND borrowed fs)
+      endif()
       list(APPEND names ${types})
       list(TRANSFORM names REPLACE "^.*[^A-Za-z0-9_]([A-Za-z0-9_]+)$" "\\1")
       list(REMOVE_DUPLICATES names)

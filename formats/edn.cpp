@@ -8,11 +8,11 @@
 namespace lockstep {
 namespace {
 
-constexpr int deepest = 100;
+constexpr int deepest_edn = 100;
 constexpr std::size_t most_parts = 1'000'000;
 constexpr std::size_t longest_token = 10'000;
 
-bool is_blank(char c) {
+bool is_edn_space(char c) {
   return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == ',';
 }
 
@@ -25,7 +25,7 @@ bool is_token(char c) {
          std::string_view(".*+!-_?$%&=<>:#/'|").find(c) != std::string_view::npos;
 }
 
-bool is_digit(char c) {
+bool is_edn_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
@@ -63,7 +63,7 @@ bool is_decimal(std::string_view text) {
   std::size_t i = 0;
   const auto digits = [&] {
     const std::size_t from = i;
-    while (i < text.size() && is_digit(text[i])) ++i;
+    while (i < text.size() && is_edn_digit(text[i])) ++i;
     return i > from;
   };
   if (i < text.size() && (text[i] == '+' || text[i] == '-')) ++i;
@@ -125,14 +125,14 @@ void EdnReader::advance() {
 
 FileResult<void> EdnReader::skip_blanks(int depth) {
   while (!at_end()) {
-    if (is_blank(peek())) {
+    if (is_edn_space(peek())) {
       advance();
     } else if (peek() == ';') {
       while (!at_end() && peek() != '\n') ++pos_;
     } else if (text_.substr(pos_, 2) == "#_") {
       const Place at = here();
       pos_ += 2;
-      if (depth >= deepest) return misread(at, "#_ stands too deep here");
+      if (depth >= deepest_edn) return misread(at, "#_ stands too deep here");
       if (FileResult<void> blanks = skip_blanks(depth + 1); !blanks) return blanks;
       if (at_end()) return misread(at, "expected a value after #_");
       if (FileResult<Edn> ignored = value(depth + 1); !ignored) return misread(ignored.error());
@@ -144,8 +144,8 @@ FileResult<void> EdnReader::skip_blanks(int depth) {
 }
 
 FileResult<Edn> EdnReader::value(int depth) {
-  if (depth >= deepest) {
-    return misread(here(), fmt::format("values are nested deeper than {} levels", deepest));
+  if (depth >= deepest_edn) {
+    return misread(here(), fmt::format("values are nested deeper than {} levels", deepest_edn));
   }
   if (++parts_ > most_parts) {
     return misread(here(), fmt::format("one value with more than {} parts", most_parts));
@@ -169,7 +169,7 @@ FileResult<Edn> EdnReader::dispatch(int depth) {
   advance();
   if (!at_end() && peek() == '{') return sequence('}', depth);
   const std::string tag = at_end() ? "" : token();
-  if (tag.empty() || tag[0] == '#' || tag[0] == ':' || is_digit(tag[0])) {
+  if (tag.empty() || tag[0] == '#' || tag[0] == ':' || is_edn_digit(tag[0])) {
     return misread(at, "expected #{, #_ or a tag after '#'");
   }
   if (FileResult<void> blanks = skip_blanks(depth + 1); !blanks) return misread(blanks.error());
@@ -225,7 +225,7 @@ FileResult<Edn> EdnReader::character() {
       {"tab", '\t'},     {"formfeed", '\f'}, {"backspace", '\b'}};
   const Place at = here();
   ++pos_;
-  if (at_end() || is_blank(peek())) return misread(at, "expected a character after '\\'");
+  if (at_end() || is_edn_space(peek())) return misread(at, "expected a character after '\\'");
   std::string text(1, peek());
   advance();
   while (!at_end() && is_token(peek()) && text.size() <= longest_token) {
@@ -261,7 +261,8 @@ FileResult<Edn> EdnReader::atom() {
         at, fmt::format("a word of {} letters; the limit is {}", text.size(), longest_token));
   }
   const bool sign = text[0] == '+' || text[0] == '-';
-  if (is_digit(text[0]) || (sign && text.size() > 1 && is_digit(text[1]))) return number(text, at);
+  if (is_edn_digit(text[0]) || (sign && text.size() > 1 && is_edn_digit(text[1])))
+    return number(text, at);
   if (text == "nil") return Edn{Edn::Nil{}, at};
   if (text == "true" || text == "false") return Edn{text == "true", at};
   if (text[0] != ':') return Edn{Edn::Symbol{std::move(text)}, at};

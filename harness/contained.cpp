@@ -239,7 +239,7 @@ Outcome contained_run(const Scenario& scenario, const Bounds& bounds, const RunO
 
 namespace {
 
-RunOptions bounded(RunOptions options, const Bounds& bounds) {
+RunOptions within_bounds(RunOptions options, const Bounds& bounds) {
   if (bounds.events != 0) options.event_limit = bounds.events;
   return options;
 }
@@ -258,20 +258,20 @@ bool has_guests(const Scenario& scenario) {
 }
 
 /// Of the seeds of a sweep of real programs, one in so many is run twice.
-constexpr std::uint64_t twice_one_in = 16;
+constexpr std::uint64_t run_twice_one_in = 16;
 
 }  // namespace
 
 Outcome run_by_origin(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
   if (needs_plug_in(scenario)) return contained_run(scenario, bounds, options);
-  if (has_guests(scenario) && scenario.seed % twice_one_in == 1) {
-    return run_twice(scenario, bounded(options, bounds));
+  if (has_guests(scenario) && scenario.seed % run_twice_one_in == 1) {
+    return run_twice(scenario, within_bounds(options, bounds));
   }
-  return run(scenario, bounded(options, bounds));
+  return run(scenario, within_bounds(options, bounds));
 }
 
 Outcome watched_run(const Scenario& scenario, const RunOptions& asked, const Bounds& bounds) {
-  RunOptions options = bounded(asked, bounds);
+  RunOptions options = within_bounds(asked, bounds);
   const bool is_shrinking = !options.property.empty();
   if (has_guests(scenario) && !is_shrinking) return run_twice(scenario, options);
   if (!needs_plug_in(scenario)) return run(scenario, options);

@@ -82,7 +82,7 @@ void add_fault(Scenario& scenario, const Axis& axis, std::int64_t value, Random 
   scenario.faults.push_back(std::move(fault));
 }
 
-void put(Scenario& scenario, const Axis& axis, std::int64_t value, std::uint64_t purpose) {
+void put_on_axis(Scenario& scenario, const Axis& axis, std::int64_t value, std::uint64_t purpose) {
   if (!axis.fault.empty()) {
     add_fault(scenario, axis, value, Random(scenario.seed, "envelope").fork(purpose));
     return;
@@ -96,7 +96,7 @@ void put(Scenario& scenario, const Axis& axis, std::int64_t value, std::uint64_t
   }
 }
 
-struct Point {
+struct PlanePoint {
   std::int64_t y = 0;
   PointState state{};
   std::uint64_t seed = 0;
@@ -122,11 +122,11 @@ class EnvelopeSearch {
       : base_(base), options_(options), result_(result) {}
 
   /// The points of a column in order, enough of them that neighbours which differ are a step apart.
-  std::vector<Point> column(std::int64_t x) {
-    std::vector<Point> points;
+  std::vector<PlanePoint> column(std::int64_t x) {
+    std::vector<PlanePoint> points;
     const std::int64_t stride = options_.steps / options_.coarse;
     for (std::int64_t place = 0; place <= options_.steps; place += stride) {
-      Point point = measure(x, place);
+      PlanePoint point = measure(x, place);
       if (place > 0) bisect(x, place - stride, points.back(), place, point, points);
       points.push_back(std::move(point));
     }
@@ -139,13 +139,13 @@ class EnvelopeSearch {
 
  private:
   /// Adds what lies between two points, when they differ.
-  void bisect(std::int64_t x, std::int64_t from, Point low, std::int64_t to, const Point& high,
-              std::vector<Point>& points) {
-    std::vector<Point> above;
-    const Point* upper = &high;
+  void bisect(std::int64_t x, std::int64_t from, PlanePoint low, std::int64_t to,
+              const PlanePoint& high, std::vector<PlanePoint>& points) {
+    std::vector<PlanePoint> above;
+    const PlanePoint* upper = &high;
     while (low.state != upper->state && to - from > 1 && !interrupted()) {
       const std::int64_t middle = (from + to) / 2;
-      Point point = measure(x, middle);
+      PlanePoint point = measure(x, middle);
       if (point.state == low.state) {
         from = middle;
         low = point;
@@ -160,8 +160,8 @@ class EnvelopeSearch {
                   std::make_move_iterator(above.rend()));
   }
 
-  Point measure(std::int64_t x, std::int64_t place) {
-    Point point;
+  PlanePoint measure(std::int64_t x, std::int64_t place) {
+    PlanePoint point;
     point.y = result_.y.at(place, options_.steps);
     Met met;
     // The seed that broke a neighbour is the likeliest to break here.
@@ -244,11 +244,11 @@ class EnvelopeSearch {
   std::uint64_t last_seed_ = base_.seed;
 };
 
-EnvelopeColumn stretches_of(std::int64_t x, const std::vector<Point>& points) {
+EnvelopeColumn stretches_of(std::int64_t x, const std::vector<PlanePoint>& points) {
   EnvelopeColumn column;
   column.x = x;
   std::vector<Stretch>& all = column.stretches;
-  for (const Point& point : points) {
+  for (const PlanePoint& point : points) {
     if (all.empty() || all.back().state != point.state) {
       all.push_back({point.state, point.y, point.y, point.seed, point.seed, point.why});
     } else {
@@ -358,8 +358,8 @@ Scenario scenario_at(const Scenario& base, const Axis& x, std::int64_t x_value, 
                      std::int64_t y_value, std::uint64_t seed) {
   Scenario scenario = base;
   scenario.seed = seed;
-  put(scenario, x, x_value, 1);
-  put(scenario, y, y_value, 2);
+  put_on_axis(scenario, x, x_value, 1);
+  put_on_axis(scenario, y, y_value, 2);
   return scenario;
 }
 
@@ -409,7 +409,7 @@ Envelope envelope_of(const Scenario& base, const Axis& x, const Axis& y,
   EnvelopeSearch search(base, options, result);
   const std::int64_t parts = std::max<std::int64_t>(options.columns - 1, 1);
   for (std::int64_t i = 0; i < options.columns; ++i) {
-    const std::vector<Point> points = search.column(x.at(i, parts));
+    const std::vector<PlanePoint> points = search.column(x.at(i, parts));
     if (search.interrupted()) break;
     result.columns.push_back(stretches_of(x.at(i, parts), points));
   }

@@ -24,7 +24,7 @@ enum Doing : std::int64_t { idle, asking, holding, releasing, reading, wrote };
 /// Some more than this are as good as this many.
 constexpr std::int64_t many = 2;
 
-std::uint64_t bits(std::int64_t count) {
+std::uint64_t bits_of_count(std::int64_t count) {
   return static_cast<std::uint64_t>(std::clamp<std::int64_t>(count, -1, many) + 1);
 }
 
@@ -36,8 +36,8 @@ struct Client {
   std::int64_t node = 0;  // 0 up, 1 paused, 2 gone
 
   std::uint64_t hash() const {
-    return bits(beliefs) | bits(grants) << 2 | static_cast<std::uint64_t>(doing) << 4 |
-           static_cast<std::uint64_t>(node) << 8;
+    return bits_of_count(beliefs) | bits_of_count(grants) << 2 |
+           static_cast<std::uint64_t>(doing) << 4 | static_cast<std::uint64_t>(node) << 8;
   }
 };
 

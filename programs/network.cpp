@@ -54,7 +54,7 @@ struct stat status_of(const Descriptor& file) {
   return status;
 }
 
-void watch(const Descriptor& wires, Socket& socket, std::uint32_t events) {
+void watch_socket(const Descriptor& wires, Socket& socket, std::uint32_t events) {
   epoll_event event{events, {.ptr = &socket}};
   if (::epoll_ctl(wires.number(), EPOLL_CTL_MOD, socket.wire.number(), &event) != 0) {
     ::epoll_ctl(wires.number(), EPOLL_CTL_ADD, socket.wire.number(), &event);
@@ -89,7 +89,7 @@ Socket& Network::make(Descriptor& theirs, bool datagrams) {
   socket.inode = status_of(theirs).st_ino;
   socket.datagrams = datagrams;
   // Its end is told; more is heard of a stream once it is connected.
-  watch(wires_, socket, datagrams ? std::uint32_t{EPOLLIN} : 0u);
+  watch_socket(wires_, socket, datagrams ? std::uint32_t{EPOLLIN} : 0u);
   if (datagrams && !datagrams_.frame()) {
     datagrams_ = receive_datagrams();
     datagrams_.frame().resume();
@@ -145,7 +145,7 @@ Task<void> Network::welcome(std::uint16_t port) {
     socket.peer = {ip, socket.connection->ports().from};
     socket.family = listener->family;
     socket.settled = true;
-    watch(wires_, socket, EPOLLIN);
+    watch_socket(wires_, socket, EPOLLIN);
     listener->backlog.push_back(&socket);
     (void)::send(listener->wire.number(), "!", 1, MSG_NOSIGNAL);
     socket.life = pump(socket);
@@ -213,7 +213,7 @@ void Network::settle(Socket& socket, int failure) {
     set_buffer(socket.connecting.number(), buffer_size);
     socket.connecting.close();
   }
-  watch(wires_, socket, EPOLLIN);
+  watch_socket(wires_, socket, EPOLLIN);
   kernel_.look();
 }
 
@@ -341,7 +341,7 @@ void Network::carry() {
         socket.connection->close_by_reset();  // it had left something unread
       }
       send_written(socket, ended);
-      if (ended) watch(wires_, socket, 0);
+      if (ended) watch_socket(wires_, socket, 0);
     }
   }
   std::erase_if(sockets_, [](const auto& socket) { return socket->over; });

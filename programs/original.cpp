@@ -24,7 +24,7 @@ namespace lockstep::programs {
 namespace {
 
 /// Waits until the traced process stops; false when it is gone.
-bool await_stop(int pid) {
+bool await_stopped(int pid) {
   int status = 0;
   while (::waitpid(pid, &status, __WALL) < 0) {
     if (errno != EINTR) return false;
@@ -62,10 +62,10 @@ int fork_of(int pid, int listener, const user_regs_struct& at_call) {
   unsigned long copy = 0;
   const bool made = ::ptrace(PTRACE_SETREGS, pid, nullptr, &fork) == 0 &&
                     ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 && let_pass(listener) &&
-                    await_stop(pid) && ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
-                    ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr) == 0 && await_stop(pid) &&
+                    await_stopped(pid) && ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
+                    ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr) == 0 && await_stopped(pid) &&
                     ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call) == 0 && copy != 0 &&
-                    await_stop(static_cast<int>(copy)) &&
+                    await_stopped(static_cast<int>(copy)) &&
                     ::ptrace(PTRACE_SETREGS, copy, nullptr, &at_call) == 0;
   return made ? static_cast<int>(copy) : -1;
 }
@@ -86,7 +86,7 @@ std::vector<Memory> heaps_of(int pid) {
   return heaps;
 }
 
-std::ptrdiff_t entries_of(const std::string& folder) {
+std::ptrdiff_t count_entries(const std::string& folder) {
   std::error_code gone;
   return std::distance(std::filesystem::directory_iterator(folder, gone), {});
 }
@@ -107,7 +107,7 @@ std::unique_ptr<Original> Original::take(int listener, seccomp_notif& call) {
   nothing.id = call.id;
   answer(listener, nothing);
   user_regs_struct at_call{};
-  if (!await_stop(pid) || ::ptrace(PTRACE_GETREGS, pid, nullptr, &at_call) != 0) return nullptr;
+  if (!await_stopped(pid) || ::ptrace(PTRACE_GETREGS, pid, nullptr, &at_call) != 0) return nullptr;
   constexpr int length_of_syscall = 2;
   at_call.rip -= length_of_syscall;
   at_call.rax = static_cast<std::uint64_t>(call.data.nr);
@@ -122,7 +122,7 @@ std::unique_ptr<Original> Original::take(int listener, seccomp_notif& call) {
 
 Original::~Original() {
   ::kill(pid_, SIGKILL);
-  while (await_stop(pid_)) ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
+  while (await_stopped(pid_)) ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
 }
 
 /// Makes a stopped process do a syscall about that memory, and leaves it where it stood.
@@ -139,7 +139,7 @@ bool Original::make_call(int pid, long number, const Memory& memory, std::uint64
   ::ptrace(PTRACE_SETREGS, pid, nullptr, &call);
   for (int stop = 0; stop < 2; ++stop) {  // where the syscall begins, and where it ends
     ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr);
-    (void)await_stop(pid);
+    (void)await_stopped(pid);
   }
   ::ptrace(PTRACE_GETREGS, pid, nullptr, &call);
   ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call_);
@@ -190,7 +190,8 @@ bool Original::copy(Random& random) const {
 bool is_copied_whole(int pid) {
   const std::string process = "/proc/" + std::to_string(pid);
   constexpr int standard = 3;
-  if (entries_of(process + "/task") != 1 || entries_of(process + "/fd") != standard) return false;
+  if (count_entries(process + "/task") != 1 || count_entries(process + "/fd") != standard)
+    return false;
   std::ifstream maps(process + "/smaps");
   bool is_clocks = false;
   for (std::string line; std::getline(maps, line);) {

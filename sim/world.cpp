@@ -11,7 +11,7 @@ constexpr std::uint64_t call_kind = std::uint64_t{0xb1} << 56;
 constexpr std::uint64_t flight_kind = std::uint64_t{0xb2} << 56;
 constexpr std::uint64_t watch_kind = std::uint64_t{0xb3} << 56;
 
-std::string describe(const Frame& frame) {
+std::string describe_frame(const Frame& frame) {
   return frame ? frame->describe() : "nothing";
 }
 }  // namespace
@@ -44,7 +44,7 @@ struct World::Flight {
     Node& host = world.node(flight->to);
     if (world.tracing()) {
       world.set_cause(world.trace(TraceKind::receive, host, flight->datagram.from,
-                                  describe(flight->datagram.frame), flight->cause,
+                                  describe_frame(flight->datagram.frame), flight->cause,
                                   flight->datagram.frame));
     }
     host.deliver_datagram(std::move(flight->datagram));
@@ -155,7 +155,7 @@ void World::send_datagram(Node& from, NodeId to, Frame frame) {
   if (frame) digest_.fold(frame->fingerprint());
   count_message();
   std::uint32_t sent = 0;
-  if (tracing()) sent = trace(TraceKind::send, from, to, describe(frame), cause_, frame);
+  if (tracing()) sent = trace(TraceKind::send, from, to, describe_frame(frame), cause_, frame);
   const Link::Copies copies = link(from.id(), to).datagram_arrivals(now_);
   if (copies.count == 0 && tracing()) trace(TraceKind::lose, from, to, "lost", sent);
   for (int i = 0; i < copies.count; ++i) {

@@ -12,7 +12,7 @@ Duration grace_in(const Settings& settings) {
 }
 
 /// The part of a lease on which a client counts, when clocks may drift.
-Duration conservative(Duration length, const Settings& settings) {
+Duration conservative_length(Duration length, const Settings& settings) {
   return length - length / 1'000'000 * settings.number("drift_allowance");
 }
 
@@ -35,7 +35,7 @@ Task<Result<void>> ClientSession::open(SteadyTime give_up) {
     const auto reply = co_await ask(request, give_up);
     if (reply && reply->status == Status::ok) {
       id_ = reply->session;
-      until_ = sent + conservative(length_, settings_);
+      until_ = sent + conservative_length(length_, settings_);
       if (safe()) co_return Result<void>();
     }
     // A session that was opened all the same will expire by itself.
@@ -107,7 +107,7 @@ void ClientSession::lose() {
 
 void ClientSession::renew(SteadyTime sent, const Reply& reply) {
   const Duration granted = length_ + Duration(reply.held_back);
-  until_ = std::max(until_, sent + conservative(granted, settings_));
+  until_ = std::max(until_, sent + conservative_length(granted, settings_));
   if (heeds_lease_ && !lock_.empty()) {
     env_.note(BeliefExtended{lock_, owner_, Deadline(until_)});
   }

@@ -6,18 +6,18 @@
 namespace lockstep::consul {
 namespace {
 
-raft::LeaderClientOptions options_of(const LockOptions& options) {
+raft::LeaderClientOptions leader_options_of(const LockOptions& options) {
   const Duration session = options.settings.duration("session");
   return raft::leader_client_options(options.settings, session);
 }
 
 raft::LeaderClientOptions without_timeout(const LockOptions& options) {
-  raft::LeaderClientOptions all = options_of(options);
+  raft::LeaderClientOptions all = leader_options_of(options);
   all.request_timeout = Duration::zero();
   return all;
 }
 
-Task<Result<Reply>> reply_in(Task<Result<Frame>> call) {
+Task<Result<Reply>> awaited_reply(Task<Result<Frame>> call) {
   const auto frame = co_await std::move(call);
   if (!frame) co_return fail(frame.error());
   const auto* reply = content_of<Reply>(*frame);
@@ -28,11 +28,11 @@ Task<Result<Reply>> reply_in(Task<Result<Frame>> call) {
 }  // namespace
 
 Client::Client(Env& env, const LockOptions& options)
-    : calls_(env, options.servers, options_of(options)),
+    : calls_(env, options.servers, leader_options_of(options)),
       queries_(env, options.servers, without_timeout(options)) {}
 
 Task<Result<Reply>> Client::call(Request request, SteadyTime give_up) {
-  return reply_in(calls_.call(make_frame(std::move(request)), give_up));
+  return awaited_reply(calls_.call(make_frame(std::move(request)), give_up));
 }
 
 Task<Result<Reply>> Client::get(std::string key, std::uint64_t seen, Duration wait,
@@ -43,7 +43,7 @@ Task<Result<Reply>> Client::get(std::string key, std::uint64_t seen, Duration wa
   request.index = seen;
   request.length = wait.count();
   raft::LeaderClient& calls = wait > Duration::zero() ? queries_ : calls_;
-  return reply_in(calls.call(make_frame(std::move(request)), give_up));
+  return awaited_reply(calls.call(make_frame(std::move(request)), give_up));
 }
 
 Request transaction(std::vector<Operation> operations) {

@@ -16,7 +16,7 @@ struct Cases : F... {
 template <class... F>
 Cases(F...) -> Cases<F...>;
 
-std::string_view name_of(Target target) {
+std::string_view target_name(Target target) {
   switch (target) {
     case Target::create_revision: return "create";
     case Target::mod_revision: return "mod";
@@ -37,7 +37,7 @@ std::string_view sign_of(Relation relation) {
   return "?";
 }
 
-std::string told(const Operation& operation) {
+std::string in_words(const Operation& operation) {
   return std::visit(Cases{
                         [](const Range& range) {
                           std::string text = "get " + range.span.describe();
@@ -57,30 +57,30 @@ std::string told(const Operation& operation) {
                     operation);
 }
 
-std::string told(const std::vector<Operation>& operations) {
+std::string in_words(const std::vector<Operation>& operations) {
   std::string text;
   for (const Operation& operation : operations) {
     if (!text.empty()) text += ", ";
-    text += told(operation);
+    text += in_words(operation);
   }
   return text;
 }
 
-std::string told(const Txn& txn) {
-  if (txn.compares.empty()) return told(txn.success);
+std::string in_words(const Txn& txn) {
+  if (txn.compares.empty()) return in_words(txn.success);
   std::string text = "if";
   for (const Compare& compare : txn.compares) {
     const bool of_text = compare.target == Target::value;
-    text += fmt::format(" {}({}) {} {}", name_of(compare.target), compare.key,
+    text += fmt::format(" {}({}) {} {}", target_name(compare.target), compare.key,
                         sign_of(compare.relation),
                         of_text ? compare.text : std::to_string(compare.number));
   }
-  text += " then " + told(txn.success);
-  if (!txn.failure.empty()) text += " else " + told(txn.failure);
+  text += " then " + in_words(txn.success);
+  if (!txn.failure.empty()) text += " else " + in_words(txn.failure);
   return text;
 }
 
-std::string told(const KeyValue& kv) {
+std::string in_words(const KeyValue& kv) {
   return fmt::format("{}='{}' ({}/{}/{})", kv.key, kv.value, kv.create_revision, kv.mod_revision,
                      kv.version);
 }
@@ -122,8 +122,8 @@ void Request::fold(Digest& digest) const {
 std::string Request::describe() const {
   return std::visit(
       Cases{
-          [](const Txn& txn) { return told(txn); },
-          [](const Range& range) { return told(Operation(range)); },
+          [](const Txn& txn) { return in_words(txn); },
+          [](const Range& range) { return in_words(Operation(range)); },
           [](const LeaseGrant& grant) {
             return fmt::format("lease grant {} for {} ms", hex(grant.id), grant.ttl_ms);
           },
@@ -170,10 +170,10 @@ std::string Response::describe() const {
   if (lease != 0) text += fmt::format(" lease {} for {} ms", hex(lease), ttl_ms);
   for (const OperationResult& result : results) {
     text += fmt::format(", {} keys", result.count);
-    for (const KeyValue& kv : result.kvs) text += " " + told(kv);
+    for (const KeyValue& kv : result.kvs) text += " " + in_words(kv);
   }
   for (const Event& event : events) {
-    text += event.deleted ? ", deleted " + event.kv.key : ", put " + told(event.kv);
+    text += event.deleted ? ", deleted " + event.kv.key : ", put " + in_words(event.kv);
   }
   return text;
 }

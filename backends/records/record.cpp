@@ -15,7 +15,7 @@ void fold_fields(Digest& digest, const Fields& fields) {
   }
 }
 
-std::string_view name_of(Action action) {
+std::string_view action_name(Action action) {
   switch (action) {
     case Action::get: return "get";
     case Action::put: return "put";
@@ -25,7 +25,7 @@ std::string_view name_of(Action action) {
   return "?";
 }
 
-std::string to_text(const Condition& condition) {
+std::string condition_text(const Condition& condition) {
   std::string text;
   if (condition.absent) text += " if absent";
   if (condition.version) text += fmt::format(" if version is {}", *condition.version);
@@ -69,9 +69,9 @@ void Request::fold(Digest& digest) const {
 }
 
 std::string Request::describe() const {
-  std::string line = fmt::format("{} {}", name_of(action), key);
+  std::string line = fmt::format("{} {}", action_name(action), key);
   if (!fields.empty()) line += " " + to_text(fields);
-  line += to_text(condition);
+  line += condition_text(condition);
   if (lease > Duration::zero()) line += ", leased for " + lockstep::to_text(lease);
   if (!reason.empty()) line += fmt::format(" ({})", reason);
   return line;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view network = "10.0.";
 
-std::size_t count(const Settings& settings, std::string_view name) {
+std::size_t count_setting(const Settings& settings, std::string_view name) {
   return static_cast<std::size_t>(std::max<std::int64_t>(settings.number(name), 0));
 }
 
@@ -39,8 +39,8 @@ std::string master_name(std::size_t group) {
 
 Deployment::Deployment(std::vector<NodeId> servers, const Settings& settings)
     : servers_(std::move(servers)),
-      replicas_(count(settings, "replicas")),
-      sentinels_(replicas_ > 0 ? count(settings, "sentinels") : 0),
+      replicas_(count_setting(settings, "replicas")),
+      sentinels_(replicas_ > 0 ? count_setting(settings, "sentinels") : 0),
       groups_((servers_.size() - sentinels_) / (replicas_ + 1)) {}
 
 std::vector<NodeId> Deployment::members(std::size_t group) const {
@@ -58,9 +58,9 @@ std::vector<NodeId> Deployment::sentinels() const {
 NodeCounts node_counts(const Settings& settings, std::int64_t masters) {
   NodeCounts counts;
   counts.masters = masters;
-  counts.replicas = masters * static_cast<std::int64_t>(count(settings, "replicas"));
+  counts.replicas = masters * static_cast<std::int64_t>(count_setting(settings, "replicas"));
   if (counts.replicas > 0) {
-    counts.sentinels = static_cast<std::int64_t>(count(settings, "sentinels"));
+    counts.sentinels = static_cast<std::int64_t>(count_setting(settings, "sentinels"));
   }
   return counts;
 }

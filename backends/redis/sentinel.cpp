@@ -13,12 +13,12 @@ namespace {
 
 constexpr std::string_view state_file = "sentinel.conf";
 
-std::uint64_t number(const std::string& word) {
+std::uint64_t number_in_word(const std::string& word) {
   return static_cast<std::uint64_t>(parse_integer(word).value_or(0));
 }
 
 /// The words of a line, which are separated by single spaces.
-Words words_of(std::string_view line) {
+Words words_of_line(std::string_view line) {
   Words words;
   while (!line.empty()) {
     const std::size_t end = std::min(line.find(' '), line.size());
@@ -82,14 +82,14 @@ Task<void> Sentinel::save() {
 Task<void> Sentinel::load() {
   const auto line = co_await env_.disk().read(std::string(state_file));
   if (!line || line->empty()) co_return;
-  const Words words = words_of(*line);
+  const Words words = words_of_line(*line);
   if (words.size() != 1 + 4 * groups_.size()) co_return;
-  epoch_ = number(words[0]);
+  epoch_ = number_in_word(words[0]);
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     WatchedGroup& group = groups_[i];
     group.master = node_at(words[1 + 4 * i]).value_or(group.master);
-    group.config_epoch = number(words[2 + 4 * i]);
-    group.voted_epoch = number(words[3 + 4 * i]);
+    group.config_epoch = number_in_word(words[2 + 4 * i]);
+    group.voted_epoch = number_in_word(words[3 + 4 * i]);
     group.voted_for = node_at(words[4 + 4 * i]).value_or(no_node);
   }
   saved_ = promises();
@@ -122,7 +122,7 @@ Reply Sentinel::tell_master(const std::string& name) const {
 
 /// SENTINEL VOTE master epoch candidate. Answers for whom we have voted, and in which epoch.
 Reply Sentinel::vote(const Words& words) {
-  const std::uint64_t epoch = number(words[3]);
+  const std::uint64_t epoch = number_in_word(words[3]);
   const auto candidate = node_at(words[4]);
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     if (words[2] != master_name(i) || !candidate) continue;
@@ -152,11 +152,11 @@ Words Sentinel::greeting() const {
 
 void Sentinel::hear(const Words& words) {
   const std::size_t peer = place_of(node_at(words[2]).value_or(no_node));
-  epoch_ = std::max(epoch_, number(words[3]));
+  epoch_ = std::max(epoch_, number_in_word(words[3]));
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     WatchedGroup& group = groups_[i];
     const auto master = node_at(words[4 + 3 * i]);
-    const std::uint64_t config_epoch = number(words[5 + 3 * i]);
+    const std::uint64_t config_epoch = number_in_word(words[5 + 3 * i]);
     if (master && config_epoch > group.config_epoch) {
       group.master = *master;
       group.config_epoch = config_epoch;
@@ -216,7 +216,7 @@ Task<void> Sentinel::greet(std::size_t peer) {
 
 namespace {
 
-Task<void> converse(std::shared_ptr<Sentinel> sentinel, ConnectionPtr connection) {
+Task<void> converse_as_sentinel(std::shared_ptr<Sentinel> sentinel, ConnectionPtr connection) {
   for (;;) {
     const auto frame = co_await connection->receive();
     if (!frame) break;
@@ -230,7 +230,7 @@ Task<void> converse(std::shared_ptr<Sentinel> sentinel, ConnectionPtr connection
 }
 
 // Tasks that own their Sentinel.
-Task<void> watching(std::shared_ptr<Sentinel> sentinel, std::size_t group, std::size_t server) {
+Task<void> watch_server(std::shared_ptr<Sentinel> sentinel, std::size_t group, std::size_t server) {
   co_await sentinel->watch(group, server);
 }
 Task<void> greeting_of(std::shared_ptr<Sentinel> sentinel, std::size_t peer) {
@@ -247,7 +247,7 @@ Task<void> serve_sentinel(Env& env, ServerOptions options) {
   co_await sentinel->load();
   for (std::size_t group = 0; group < sentinel->groups(); ++group) {
     for (std::size_t server = 0; server < sentinel->servers(group); ++server) {
-      env.spawn(watching(sentinel, group, server));
+      env.spawn(watch_server(sentinel, group, server));
     }
     env.spawn(guarding(sentinel, group));
   }
@@ -256,7 +256,7 @@ Task<void> serve_sentinel(Env& env, ServerOptions options) {
   }
   for (;;) {
     auto connection = co_await env.accept();
-    env.spawn(converse(sentinel, std::move(connection)));
+    env.spawn(converse_as_sentinel(sentinel, std::move(connection)));
   }
 }
 

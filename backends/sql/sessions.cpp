@@ -5,7 +5,7 @@
 namespace lockstep::sql {
 namespace {
 
-DatabaseOptions options_of(Env& env, const Settings& settings) {
+DatabaseOptions database_options_of(Env& env, const Settings& settings) {
   DatabaseOptions options;
   options.deadlock_timeout = settings.duration("deadlock_timeout");
   // A server that starts again must not give old numbers to new sessions.
@@ -14,14 +14,14 @@ DatabaseOptions options_of(Env& env, const Settings& settings) {
   return options;
 }
 
-std::int64_t number_in(const Columns& columns, const std::string& name) {
+std::int64_t column_as_number(const Columns& columns, const std::string& name) {
   const auto at = columns.find(name);
   if (at == columns.end()) return 0;
   const auto* number = std::get_if<std::int64_t>(&at->second);
   return number == nullptr ? 0 : *number;
 }
 
-std::string text_of(const Columns& columns) {
+std::string columns_as_text(const Columns& columns) {
   std::string text;
   for (const auto& [name, value] : columns) text += name + "=" + to_text(value) + "\n";
   return text;
@@ -30,7 +30,9 @@ std::string text_of(const Columns& columns) {
 }  // namespace
 
 Sessions::Sessions(Env& env, const Settings& settings)
-    : env_(env), keepalive_(settings.duration("keepalive")), database_(options_of(env, settings)) {
+    : env_(env),
+      keepalive_(settings.duration("keepalive")),
+      database_(database_options_of(env, settings)) {
   database_.observe_locks([this](const HoldChange& change) { tell(change); });
   database_.observe_rows([this](const RowAccess& access) { tell(access); });
 }
@@ -140,7 +142,7 @@ void Sessions::tell_recovered(const std::string& table) {
   for (const auto& [key, columns] : database_.rows_of(table)) {
     KeyChange note;
     note.key = table + ":" + key;
-    note.after = text_of(columns);
+    note.after = columns_as_text(columns);
     note.cause = ChangeCause::restart;
     env_.note(note);
   }
@@ -152,15 +154,15 @@ void Sessions::tell(const RowAccess& access) {
     note.resource = access.key;
     note.by = client_of(access.session);
     note.write = access.write;
-    note.value = number_in(*access.columns, "value");
-    note.version = static_cast<std::uint64_t>(number_in(*access.columns, "version"));
+    note.value = column_as_number(*access.columns, "value");
+    note.version = static_cast<std::uint64_t>(column_as_number(*access.columns, "version"));
     note.based_on = access.based_on;
     env_.note(note);
   } else if (access.write) {
     KeyChange note;
     note.key = access.table + ":" + access.key;
-    if (access.before != nullptr) note.before = text_of(*access.before);
-    note.after = text_of(*access.columns);
+    if (access.before != nullptr) note.before = columns_as_text(*access.before);
+    note.after = columns_as_text(*access.columns);
     note.cause = ChangeCause::command;
     note.by = client_of(access.session);
     env_.note(note);

@@ -15,9 +15,9 @@ std::int64_t number_in(const Op& op) {
 }
 
 /// Goes through the history, and gives each process its turns.
-class Turns {
+class TurnsTaken {
  public:
-  explicit Turns(const Record& record) {
+  explicit TurnsTaken(const Record& record) {
     for (const Belief& belief : record.beliefs) by_op_.insert({belief.op, &belief});
     for (const Op& op : record.history) take(op);
     for (const ResourceEvent& event : record.resource) take(event);
@@ -112,7 +112,7 @@ std::int64_t Transfer::moved(std::size_t account, WorldTime at, std::int64_t ope
 }
 
 std::vector<Transfer> transfers_of(const Record& record) {
-  return Turns(record).transfers();
+  return TurnsTaken(record).transfers();
 }
 
 void Balances::write(const ResourceAccess& access) {

@@ -14,11 +14,11 @@
 namespace lockstep {
 namespace {
 
-bool is_blank(char c) {
+bool is_gap(char c) {
   return c == ' ' || c == '\t';
 }
 
-bool is_letter(char c) {
+bool is_name_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 }
 
@@ -71,7 +71,7 @@ class LinePattern::Match {
         return line_.substr(at).starts_with(one.text) && matches(piece + 1, at + one.text.size());
       case Kind::blanks: {
         const std::size_t end = std::min(line_.find_first_not_of(" \t", at), line_.size());
-        return (end > at || at == 0 || is_blank(line_[at - 1])) && matches(piece + 1, end);
+        return (end > at || at == 0 || is_gap(line_[at - 1])) && matches(piece + 1, end);
       }
       case Kind::anything:
         for (std::size_t end = at; end <= line_.size(); ++end) {
@@ -88,9 +88,9 @@ class LinePattern::Match {
       }
       case Kind::act: {
         std::size_t end = at;
-        while (end < line_.size() && is_letter(line_[end])) ++end;
+        while (end < line_.size() && is_name_letter(line_[end])) ++end;
         const auto act = lock_act_named(line_.substr(at, end - at));
-        const bool begins = at == 0 || !is_letter(line_[at - 1]);
+        const bool begins = at == 0 || !is_name_letter(line_[at - 1]);
         if (!begins || !act || !matches(piece + 1, end)) return false;
         told_.event.act = *act;
         return true;
@@ -106,7 +106,7 @@ class LinePattern::Match {
         bounded && at > 0 &&
         std::string_view("\"'`([{<").find(line_[at - 1]) != std::string_view::npos;
     for (std::size_t end = at; end < line_.size();) {
-      if (is_blank(line_[end]) && !enclosed) break;
+      if (is_gap(line_[end]) && !enclosed) break;
       ++end;
       if (bounded && matches(piece + 1, end)) return take(pieces_[piece].kind, at, end);
     }
@@ -163,11 +163,11 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
     } else if (rest.starts_with(".*")) {
       pattern.pieces_.push_back({Kind::anything});
       at += 2;
-    } else if (is_blank(rest[0])) {
+    } else if (is_gap(rest[0])) {
       pattern.pieces_.push_back({Kind::blanks});
       at += std::min(rest.find_first_not_of(" \t"), rest.size());
-    } else if (rest[0] == '{' && rest.find('}') != std::string_view::npos && is_letter(rest[1]) &&
-               rest.find_first_of(" \":") > rest.find('}')) {
+    } else if (rest[0] == '{' && rest.find('}') != std::string_view::npos &&
+               is_name_letter(rest[1]) && rest.find_first_of(" \":") > rest.find('}')) {
       return tl::unexpected(fmt::format(
           "{} is not known: there are {{time}}, {{host}}, {{who}}, {{key}}, {{token}} and {{act}}",
           rest.substr(0, rest.find('}') + 1)));
@@ -203,7 +203,7 @@ std::optional<LinePattern> LinePattern::for_any_act() const {
   for (const bool noun : {false, true}) {  // "lock acquired" says it in its second word
     for (Piece& piece : wider.pieces_) {
       const bool word = piece.kind == Kind::text &&
-                        std::all_of(piece.text.begin(), piece.text.end(), is_letter) &&
+                        std::all_of(piece.text.begin(), piece.text.end(), is_name_letter) &&
                         (lock_word(piece.text) == LockWord::lock) == noun &&
                         lock_act_named(piece.text) == act_;
       if (!word) continue;

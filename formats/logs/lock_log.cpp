@@ -26,9 +26,9 @@ namespace lockstep {
 namespace {
 
 constexpr std::size_t beginning_bytes = 65536;
-constexpr std::size_t longest_line = 1 << 20;
+constexpr std::size_t longest_log_line = 1 << 20;
 constexpr std::size_t head_bytes = 200;
-constexpr std::size_t piece = 1 << 20;  // of a long file, read at once
+constexpr std::size_t piece_bytes = 1 << 20;  // of a long file, read at once
 
 /// .NET's console indents a message below its head; java.util.logging puts the level before it.
 bool continues_an_entry(std::string_view line) {
@@ -45,7 +45,7 @@ class LogReader {
 
   void line(const PlacedText& line) {
     if (columns_ != nullptr) return row(line);
-    if (line.text.size() > longest_line) return;
+    if (line.text.size() > longest_log_line) return;
     if (line.text.starts_with("    ") && add_field(line.text)) return;
     may_go_on_ = false;
     if (last_ != nullptr) return entry(read_log_line(line.text, line.at), line.text);
@@ -82,7 +82,7 @@ class LogReader {
 
   /// Of a long list in JSON.
   void object(const PlacedText& object) {
-    left_ = left_ && object.text.size() <= longest_line;
+    left_ = left_ && object.text.size() <= longest_log_line;
     by_its_shape(object, [&] { return read_json_record(object); });
   }
 
@@ -265,7 +265,7 @@ void read_export(std::string_view text, const ExportColumns& columns, LogReader&
   }
 }
 
-void read_all(std::string_view text, bool by_patterns, LogReader& reader) {
+void read_whole_log(std::string_view text, bool by_patterns, LogReader& reader) {
   const auto hear = [&](const LogRecord& entry, std::string_view fields) {
     reader.entry(entry, fields);
   };
@@ -313,13 +313,13 @@ bool read_lines(const std::filesystem::path& path, Place at, LogReader& reader) 
   std::string text;
   std::size_t rest = 0;  // of a line that goes on
   for (bool over = false; !over;) {
-    text.resize(rest + piece);
-    in.read(text.data() + rest, static_cast<std::streamsize>(piece));
+    text.resize(rest + piece_bytes);
+    in.read(text.data() + rest, static_cast<std::streamsize>(piece_bytes));
     over = in.gcount() == 0;
     text.resize(rest + static_cast<std::size_t>(in.gcount()));
     const std::size_t whole = over ? text.size() : text.rfind('\n') + 1;
     const std::string_view lines_here = std::string_view(text).substr(0, whole);
-    if (plain_lines(lines_here) || text.size() - whole > 64 * piece) return false;
+    if (plain_lines(lines_here) || text.size() - whole > 64 * piece_bytes) return false;
     TextLines lines(lines_here);
     std::size_t count = 0;
     while (std::optional<PlacedText> line = lines.next()) {
@@ -344,8 +344,8 @@ bool read_objects(const std::filesystem::path& path, Place at, LogReader& reader
   std::string text;
   while (true) {
     const std::size_t rest = text.size();  // of an object that goes on
-    text.resize(rest + piece);
-    in.read(text.data() + rest, static_cast<std::streamsize>(piece));
+    text.resize(rest + piece_bytes);
+    in.read(text.data() + rest, static_cast<std::streamsize>(piece_bytes));
     text.resize(rest + static_cast<std::size_t>(in.gcount()));
     JsonObjects objects(text, at);
     std::size_t whole = 0;
@@ -357,7 +357,7 @@ bool read_objects(const std::filesystem::path& path, Place at, LogReader& reader
       at = objects.here();
     }
     const bool plain = !plain_lines(std::string_view(text).substr(0, whole));
-    if (!plain || !reader.are_left() || text.size() - whole > 2 * piece) return false;
+    if (!plain || !reader.are_left() || text.size() - whole > 2 * piece_bytes) return false;
     if (in.gcount() == 0) return object.has_value();
     text.erase(0, whole);
   }
@@ -383,13 +383,13 @@ LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patter
   const LogKind* kind = patterns.empty() ? log_kind_of(text) : nullptr;
   if (kind != nullptr) return kind->read(text);
   LogReader reader(patterns, words, fields);
-  read_all(text, !patterns.empty(), reader);
+  read_whole_log(text, !patterns.empty(), reader);
   LockLog log = std::move(reader.log());
   turn_if_newest_first(log);
   LastLines last(log.events);
   if (!last.are_needed()) return log;
   reader.listen_for(last);
-  read_all(text, !patterns.empty(), reader);
+  read_whole_log(text, !patterns.empty(), reader);
   for (LockEvent& event : last.events()) log.events.push_back(std::move(event));
   return log;
 }

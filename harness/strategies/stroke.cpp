@@ -15,13 +15,13 @@ Duration lease_in(const Scenario& scenario) {
   return cluster_of(scenario).lease;
 }
 
-void add(Scenario& scenario, Fault fault, const Trigger& when) {
+void add_aimed(Scenario& scenario, Fault fault, const Trigger& when) {
   fault.when = when;
   scenario.faults.push_back(std::move(fault));
 }
 
 /// The primary, a group's leader or another member, or as many of a quorum's servers as matter.
-std::vector<std::string> prey(const Scenario& scenario, const Backend& backend, Random& random) {
+std::vector<std::string> prey_of(const Scenario& scenario, const Backend& backend, Random& random) {
   std::vector<std::string> servers = aim::granting_servers(scenario, backend);
   if (backend.replicated) {
     const std::uint64_t who = random.below(4);
@@ -38,10 +38,10 @@ std::vector<std::string> prey(const Scenario& scenario, const Backend& backend, 
 
 void strike_servers(Scenario& scenario, const Backend& backend, const Trigger& when, Random& random,
                     const Fault& fault) {
-  for (const std::string& server : prey(scenario, backend, random)) {
+  for (const std::string& server : prey_of(scenario, backend, random)) {
     Fault one = fault;
     one.targets = {server};
-    add(scenario, std::move(one), when);
+    add_aimed(scenario, std::move(one), when);
   }
 }
 
@@ -52,10 +52,10 @@ Trigger soon(const Scenario& scenario, const Trigger& when, Random& random) {
   return later;
 }
 
-void pause_client(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
+void pause_one_client(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   const Duration lease = lease_in(scenario);
-  add(scenario, fault_of("gc-pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2)),
-      when);
+  add_aimed(scenario,
+            fault_of("gc-pause", {"self"}, random.between(lease * 21 / 20, lease * 5 / 2)), when);
 }
 
 void pause_servers(Scenario& scenario, const Backend& backend, const Trigger& when,
@@ -65,11 +65,11 @@ void pause_servers(Scenario& scenario, const Backend& backend, const Trigger& wh
   strike_servers(scenario, backend, when, random, fault);
 }
 
-void crash_client(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
+void crash_one_client(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   Fault fault = fault_of("crash", {"self"});
   if (random.below(2) == 0) fault.lasts = random.scale_between(10ms, lease_in(scenario) * 2);
   const Trigger then = soon(scenario, when, random);
-  add(scenario, std::move(fault), then);
+  add_aimed(scenario, std::move(fault), then);
 }
 
 template <const char* const& kind>
@@ -78,7 +78,7 @@ void down_servers(Scenario& scenario, const Backend& backend, const Trigger& whe
   const Trigger then = soon(scenario, when, random);
   strike_servers(scenario, backend, then, random, fault_of(kind, {}, down));
 }
-constexpr const char* crash = "crash";
+constexpr const char* crash_kind = "crash";
 constexpr const char* power_loss = "power-loss";
 constexpr const char* state_loss = "state-loss";
 
@@ -98,7 +98,7 @@ void servers_jump(Scenario& scenario, const Backend& backend, const Trigger& whe
   strike_servers(scenario, backend, when, random, fault);
 }
 
-void client_jumps(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
+void one_client_jumps(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   const Duration lease = lease_in(scenario);
   Fault fault = fault_of("clock-jump", {"self"});
   const Duration by = random.scale_between(lease / 16, lease * 3);
@@ -109,14 +109,14 @@ void client_jumps(Scenario& scenario, const Backend&, const Trigger& when, Rando
     const std::vector<std::string> clients = node_names(scenario).clients;
     fault.targets = {random.pick(clients)};
   }
-  add(scenario, std::move(fault), when);
+  add_aimed(scenario, std::move(fault), when);
 }
 
 void servers_drift(Scenario& scenario, const Backend&, const Trigger& when, Random& random) {
   for (const std::string& server : node_names(scenario).servers) {
     Fault fault = fault_of("clock-drift", {server});
     fault.amount = random.between(300'000'000, 1'000'000'000);
-    add(scenario, std::move(fault), when);
+    add_aimed(scenario, std::move(fault), when);
   }
 }
 
@@ -125,7 +125,7 @@ void clients_drift(Scenario& scenario, const Backend&, const Trigger& when, Rand
   for (std::size_t i = 0; i < clients.size(); i += 2) {
     Fault fault = fault_of("clock-drift", {clients[i]});
     fault.amount = random.between(300'000'000, 1'000'000'000);
-    add(scenario, std::move(fault), when);
+    add_aimed(scenario, std::move(fault), when);
   }
 }
 
@@ -136,7 +136,7 @@ void cut_client(Scenario& scenario, const Backend& backend, const Trigger& when,
     fault.targets.push_back(std::move(server));
   }
   fault.detail = "pair";
-  add(scenario, std::move(fault), when);
+  add_aimed(scenario, std::move(fault), when);
 }
 
 /// What a quorum of servers answers, or is asked, is cut, from `into_cut` on.
@@ -148,7 +148,7 @@ void cut_one_way(Scenario& scenario, const Backend& backend, const Trigger& when
     Fault fault = fault_of("partition", {server, "self"}, lasts);
     if (!replies) std::swap(fault.targets[0], fault.targets[1]);
     fault.detail = "pair-one-way";
-    add(scenario, std::move(fault), when);
+    add_aimed(scenario, std::move(fault), when);
   }
 }
 
@@ -170,7 +170,7 @@ void cut_primary(Scenario& scenario, const Backend& backend, const Trigger& when
     fault.targets = servers;
     fault.detail = "pair";
   }
-  add(scenario, std::move(fault), when);
+  add_aimed(scenario, std::move(fault), when);
 }
 
 /// The network falls apart, between the servers too: in two, with a bridge between the sides, into
@@ -184,7 +184,7 @@ void cut_network(Scenario& scenario, const Backend&, const Trigger& when, Random
   static constexpr std::string_view shapes[] = {"bridge", "ring", "pair", "pair-one-way", "", ""};
   fault.detail = shapes[random.below(6)];
   if (fault.detail == "bridge" || fault.detail == "ring") {
-    return add(scenario, std::move(fault), when);
+    return add_aimed(scenario, std::move(fault), when);
   }
   std::vector<std::string> others = names.servers;
   others.insert(others.end(), names.clients.begin(), names.clients.end());
@@ -193,7 +193,7 @@ void cut_network(Scenario& scenario, const Backend&, const Trigger& when, Random
   const auto most = std::max<std::int64_t>(std::ssize(others) - 1, 1);
   others.resize(static_cast<std::size_t>(random.between(1, most)));
   fault.targets.insert(fault.targets.end(), others.begin(), others.end());
-  add(scenario, std::move(fault), when);
+  add_aimed(scenario, std::move(fault), when);
 }
 
 /// What is sent just now comes after the lease, one way or the other.
@@ -207,7 +207,7 @@ void delay_servers(Scenario& scenario, const Backend& backend, const Trigger& wh
     if (!replies) std::swap(fault.targets[0], fault.targets[1]);
     fault.detail = "one-way";
     fault.amount = late;
-    add(scenario, std::move(fault), when);
+    add_aimed(scenario, std::move(fault), when);
   }
 }
 
@@ -222,7 +222,7 @@ void slow_replies(Scenario& scenario, const Backend& backend, const Trigger& whe
     Fault fault = fault_of("delay", {server, "self"}, lasts);
     fault.detail = "one-way";
     fault.amount = late;
-    add(scenario, std::move(fault), then);
+    add_aimed(scenario, std::move(fault), then);
   }
 }
 
@@ -233,7 +233,7 @@ void delay_effect(Scenario& scenario, const Backend& backend, const Trigger& whe
   Fault fault = fault_of("delay", {"self", resources.front()}, lease / 20);
   fault.detail = "one-way";
   fault.amount = random.between(lease * 12 / 5, lease * 5).count();
-  add(scenario, std::move(fault), when);
+  add_aimed(scenario, std::move(fault), when);
 }
 
 /// The same trouble on every path between a client and a server.
@@ -243,7 +243,7 @@ void on_all_paths(Scenario& scenario, const Trigger& when, const Fault& fault) {
     for (const std::string& server : names.servers) {
       Fault one = fault;
       one.targets = {client, server};
-      add(scenario, std::move(one), when);
+      add_aimed(scenario, std::move(one), when);
     }
   }
 }
@@ -268,7 +268,7 @@ void lose_next(Scenario& scenario, const Backend& backend, const Trigger& when, 
   for (const std::string& server : aim::most_servers(scenario, backend, random)) {
     Fault fault = fault_of("loss", {"self", server}, lasts);
     fault.amount = 900'000;
-    add(scenario, std::move(fault), when);
+    add_aimed(scenario, std::move(fault), when);
   }
 }
 
@@ -278,18 +278,18 @@ void odd_datagrams(Scenario& scenario, const Backend&, const Trigger& when, Rand
   fault.amount = random.between(50'000, 500'000);
   on_all_paths(scenario, when, fault);
 }
-constexpr const char* duplicate = "duplicate";
-constexpr const char* reorder = "reorder";
+constexpr const char* duplicate_kind = "duplicate";
+constexpr const char* reorder_kind = "reorder";
 
 const Blow all_blows[] = {
-    {"gc-pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_client},
+    {"gc-pause", "the client", false, {0, 82, 55, 85, 52, 53, 21}, pause_one_client},
     {"gc-pause", "servers", false, {4, 4, 6, 5, 4, 6, 3}, pause_servers},
-    {"crash", "the client", false, {3, 3, 3, 1, 1, 3, 3}, crash_client},
-    {"crash", "servers", false, {19, 44, 39, 1, 4, 4, 15}, down_servers<crash>},
+    {"crash", "the client", false, {3, 3, 3, 1, 1, 3, 3}, crash_one_client},
+    {"crash", "servers", false, {19, 44, 39, 1, 4, 4, 15}, down_servers<crash_kind>},
     {"power-loss", "servers", false, {23, 33, 46, 6, 5, 6, 8}, down_servers<power_loss>},
     {"state-loss", "servers", false, {15, 42, 38, 6, 6, 8, 18}, down_servers<state_loss>},
     {"clock-jump", "servers", false, {4, 21, 29, 1, 0, 2, 8}, servers_jump},
-    {"clock-jump", "a client", false, {5, 3, 5, 5, 4, 5, 2}, client_jumps},
+    {"clock-jump", "a client", false, {5, 3, 5, 5, 4, 5, 2}, one_client_jumps},
     {"clock-drift", "servers", true, {10}, servers_drift},
     {"clock-drift", "every second client", true, {3}, clients_drift},
     {"partition", "the client and the servers", false, {0, 11, 11, 4, 3, 3, 6}, cut_client},
@@ -303,8 +303,8 @@ const Blow all_blows[] = {
     {"delay", "all paths", true, {1}, slow_paths},
     {"loss", "all paths", true, {16}, lossy_paths},
     {"loss", "the next messages", false, {4, 10, 9, 6, 5, 6, 5}, lose_next},
-    {"duplicate", "all paths", true, {1}, odd_datagrams<duplicate>},
-    {"reorder", "all paths", true, {1}, odd_datagrams<reorder>},
+    {"duplicate", "all paths", true, {1}, odd_datagrams<duplicate_kind>},
+    {"reorder", "all paths", true, {1}, odd_datagrams<reorder_kind>},
 };
 
 }  // namespace

@@ -13,7 +13,7 @@
 namespace lockstep::programs {
 namespace {
 
-constexpr std::size_t most_bytes = 65'536;
+constexpr std::size_t largest_datagram = 65'536;
 
 std::vector<iovec> parts_at(const Thread& thread, std::uint64_t at, std::uint64_t count) {
   std::vector<iovec> parts(std::min<std::uint64_t>(count, 1024));
@@ -54,7 +54,7 @@ void tell_sender(const Thread& thread, const Socket& socket, const Address& send
 }  // namespace
 
 Reply take_datagram(const Thread& thread, Socket& socket, const Descriptor& file) {
-  std::string bytes(most_bytes, '\0');
+  std::string bytes(largest_datagram, '\0');
   const bool peeks = (flags_of(thread) & MSG_PEEK) != 0;
   const ssize_t got =
       ::recv(file.number(), bytes.data(), bytes.size(), MSG_DONTWAIT | (peeks ? MSG_PEEK : 0));
@@ -77,7 +77,7 @@ Reply sendto(Kernel& kernel, Thread& thread) {
   Socket* const socket = kernel.network().find(thread.borrow(thread.integer(0)));
   const std::optional<Address> to = read_address(thread, thread.argument(4));
   if (!socket || !socket->datagrams || !to) return by_kernel;
-  std::string bytes(std::min<std::uint64_t>(thread.argument(2), most_bytes), '\0');
+  std::string bytes(std::min<std::uint64_t>(thread.argument(2), largest_datagram), '\0');
   thread.read(thread.argument(1), bytes.data(), bytes.size());
   const std::int64_t size = std::ssize(bytes);
   kernel.network().post(*socket, *to, std::move(bytes));
@@ -94,7 +94,7 @@ Reply sendmsg(Kernel& kernel, Thread& thread) {
   std::string bytes;
   for (const iovec& part :
        parts_at(thread, reinterpret_cast<std::uint64_t>(message.msg_iov), message.msg_iovlen)) {
-    std::string more(std::min(part.iov_len, most_bytes), '\0');
+    std::string more(std::min(part.iov_len, largest_datagram), '\0');
     thread.read(reinterpret_cast<std::uint64_t>(part.iov_base), more.data(), more.size());
     bytes += more;
   }

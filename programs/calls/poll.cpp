@@ -84,7 +84,7 @@ void Watch::read_timeout(Kernel& kernel, const Thread& thread) {
   }
 }
 
-std::optional<Reply> look(Kernel& kernel, Thread& thread) {
+std::optional<Reply> look_at_polled(Kernel& kernel, Thread& thread) {
   Watch watch(kernel, thread);
   if (kernel.clocks().passed(watch.until())) return by_kernel;  // it only looks
   // See Kernel::until: an epoll with a signalfd is not to be looked at from here.
@@ -110,7 +110,7 @@ Task<Reply> await_ready(Kernel& kernel, Thread& thread) {
 
 #define LOCKSTEP_DEFINE(name)                                       \
   std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) { \
-    return look(kernel, thread);                                    \
+    return look_at_polled(kernel, thread);                          \
   }                                                                 \
   Task<Reply> name(Kernel& kernel, Thread& thread) {                \
     return await_ready(kernel, thread);                             \

@@ -38,8 +38,8 @@ Reply reply_when_ready(const Thread& thread, Socket* socket, const Descriptor& f
 }
 
 /// `file`: a double of what the thread reads from. `socket`: what that turns out to be.
-std::optional<Reply> look(Kernel& kernel, const Thread& thread, const Descriptor& file,
-                          Socket*& socket) {
+std::optional<Reply> look_for_data(Kernel& kernel, const Thread& thread, const Descriptor& file,
+                                   Socket*& socket) {
   struct stat status{};
   if (!file || ::fstat(file.number(), &status) != 0) return by_kernel;
   if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) return by_kernel;
@@ -55,7 +55,7 @@ std::optional<Reply> look(Kernel& kernel, const Thread& thread, const Descriptor
 Task<Reply> await_data(Kernel& kernel, Thread& thread) {
   const Descriptor file = thread.borrow(thread.integer(0));
   Socket* socket = nullptr;
-  const std::optional<Reply> at_once = look(kernel, thread, file, socket);
+  const std::optional<Reply> at_once = look_for_data(kernel, thread, file, socket);
   if (at_once) co_return *at_once;
   Deadline deadline = never;
   if (socket && socket->patience > 0s) deadline = kernel.clocks().after(socket->patience);
@@ -66,13 +66,13 @@ Task<Reply> await_data(Kernel& kernel, Thread& thread) {
 
 }  // namespace
 
-#define LOCKSTEP_DEFINE(name)                                              \
-  std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) {        \
-    Socket* socket = nullptr;                                              \
-    return look(kernel, thread, thread.borrow(thread.integer(0)), socket); \
-  }                                                                        \
-  Task<Reply> name(Kernel& kernel, Thread& thread) {                       \
-    return await_data(kernel, thread);                                     \
+#define LOCKSTEP_DEFINE(name)                                                       \
+  std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) {                 \
+    Socket* socket = nullptr;                                                       \
+    return look_for_data(kernel, thread, thread.borrow(thread.integer(0)), socket); \
+  }                                                                                 \
+  Task<Reply> name(Kernel& kernel, Thread& thread) {                                \
+    return await_data(kernel, thread);                                              \
   }
 LOCKSTEP_DEFINE(read)
 LOCKSTEP_DEFINE(readv)

@@ -71,6 +71,7 @@ int a();
 int b();
 extern const int c;
 extern const int d;
+int g();
 int e();
 int f();
 namespace inner { constexpr int common = 10; }
@@ -80,7 +81,7 @@ cat >main.cpp <<'END'
 #include "parts/parts.hpp"
 extern "C" int printf(const char*, ...);
 using namespace lockstep;
-int main() { printf("%d %d %d %d %d %d", a(), b(), c, d, e(), f()); }
+int main() { printf("%d %d %d %d %d %d %d", a(), b(), c, d, e(), f(), g()); }
 END
 entry e 6
 entry f 7
@@ -88,9 +89,12 @@ part a 1 $'int a() {\n  return own();\n}'
 part b 2 $'int b() {\n  return own() * 100 + __LINE__;\n}'
 part c 3 'const int c = own();'
 part d 4 'const int d = own();'
+# Its `own` stands in its second unnamed namespace.
+part g 9 $'int g() {\n  return own();\n}'
+sed -i '4s/.*/namespace {\n\nstruct First {};\n\n}  \/\/ namespace\n\n&/' parts/g.cpp
 cmake -S . -B build -G Ninja -DCMAKE_CXX_COMPILER="$compiler" >/dev/null
 
-claim "Each has its own, and its lines" "$(built_and_run)" "1 213 3 4 16 17"
+claim "Each has its own, and its lines" "$(built_and_run)" "1 213 3 4 16 17 9"
 claim "Who needs a name outside of functions is kept from all who mention it" "$(members)" "a b e f"
 
 # edit NAME VALUE UNTOUCHED...: the others are later than the groups, by any clock of a file system.
@@ -101,9 +105,9 @@ edit() {
 }
 
 edit a 5
-claim "An edit is not hidden by a copy" "$(built_and_run)" "5 213 3 4 16 17"
+claim "An edit is not hidden by a copy" "$(built_and_run)" "5 213 3 4 16 17 9"
 claim "Where all is new, as after a checkout, the group stays" "$(members)" "a b e f"
 
-edit a 8 parts/[b-f].cpp
-claim "An edit is compiled" "$(built_and_run)" "8 213 3 4 16 17"
+edit a 8 parts/[b-g].cpp
+claim "An edit is compiled" "$(built_and_run)" "8 213 3 4 16 17 9"
 claim "Who was edited is compiled alone" "$(members)" "b e f"

@@ -26,23 +26,24 @@
 namespace lockstep::consul {
 namespace {
 
-std::string lock_key(const std::string& name) {
+std::string kv_key_of_lock(const std::string& name) {
   return "lock:" + name;
 }
-std::string resource_key(const std::string& name) {
+std::string kv_key_of_resource(const std::string& name) {
   return "resource:" + name;
 }
 
 /// Asks again and again whether the session still holds the key: a blocking query, whose error
 /// counts as a loss (MonitorRetries is 0).
-Task<void> monitor(std::shared_ptr<HeldSession> session, std::shared_ptr<Hold> hold) {
+Task<void> monitor_lock(std::shared_ptr<HeldSession> session, std::shared_ptr<Hold> hold) {
   Env& env = session->env;
   const Duration wait = session->length * 10;
   const Duration patience = session->length / 20;
   std::uint64_t seen = 0;
   while (!hold->over) {
     const SteadyTime give_up = env.steady_now() + patience;
-    const auto reply = co_await session->client->get(lock_key(hold->lock), seen, wait, give_up);
+    const auto reply =
+        co_await session->client->get(kv_key_of_lock(hold->lock), seen, wait, give_up);
     if (hold->over) co_return;
     const bool ours = reply.has_value() && reply->entries.front() &&
                       reply->entries.front()->session == hold->session;
@@ -89,7 +90,7 @@ Task<Result<void>> ApiLock::ready_session(SteadyTime give_up) {
 Task<Result<Lease>> ApiLock::acquire(std::string name, Duration patience) {
   const SteadyTime give_up = env_.steady_now() + patience;
   const Duration pause = std::max<Duration>(session_length_ / 40, 1ms);
-  const std::string key = lock_key(name);
+  const std::string key = kv_key_of_lock(name);
   if (session_ && !session_->over) env_.spawn(destroyed(session_));
   session_.reset();
   seen_ = 0;
@@ -143,7 +144,7 @@ Lease ApiLock::hold(std::string name, const Entry& entry) {
   hold_->lock = name;
   hold_->owner = owner_text(entry);
   hold_->session = entry.session;
-  env_.spawn(monitor(session_, hold_));
+  env_.spawn(monitor_lock(session_, hold_));
   Lease lease;
   lease.lock = std::move(name);
   lease.owner = hold_->owner;
@@ -155,7 +156,7 @@ Lease ApiLock::hold(std::string name, const Entry& entry) {
 Task<Result<void>> ApiLock::release(Lease lease) {
   if (!hold_ || hold_->owner != lease.owner) co_return fail(ErrorCode::lost);
   hold_->over = true;
-  const auto released = co_await let_go(lock_key(lease.lock));
+  const auto released = co_await let_go(kv_key_of_lock(lease.lock));
   env_.spawn(destroyed(session_));
   co_return released;
 }
@@ -188,7 +189,7 @@ bool ApiLock::still_held(const Lease& lease) const {
 Task<Result<StoredValue>> ApiLock::guarded(Lease lease, Operation effect) {
   if (!hold_ || hold_->owner != lease.owner) co_return fail(ErrorCode::lost);
   std::vector<Operation> operations;
-  operations.push_back(operation(Verb::check_session, lock_key(lease.lock), hold_->session));
+  operations.push_back(operation(Verb::check_session, kv_key_of_lock(lease.lock), hold_->session));
   operations.push_back(std::move(effect));
   const SteadyTime until = env_.steady_now() + session_length_ / 4;
   const auto reply = co_await client_.call(transaction(std::move(operations)), until);
@@ -204,18 +205,18 @@ Task<Result<StoredValue>> ApiLock::guarded(Lease lease, Operation effect) {
 }
 
 Task<Result<StoredValue>> ApiLock::guarded_read(Lease lease, std::string resource) {
-  return guarded(std::move(lease), operation(Verb::get, resource_key(resource), 0));
+  return guarded(std::move(lease), operation(Verb::get, kv_key_of_resource(resource), 0));
 }
 
 Task<Result<StoredValue>> ApiLock::guarded_write(Lease lease, std::string resource,
                                                  std::int64_t value) {
   const std::string text = std::to_string(value);
-  return guarded(std::move(lease), operation(Verb::set, resource_key(resource), 0, text));
+  return guarded(std::move(lease), operation(Verb::set, kv_key_of_resource(resource), 0, text));
 }
 
 namespace {
 
-std::unique_ptr<Lock> make_lock(Env& client, LockOptions options) {
+std::unique_ptr<Lock> make_api_lock(Env& client, LockOptions options) {
   return std::make_unique<ApiLock>(client, std::move(options));
 }
 
@@ -227,14 +228,14 @@ namespace lockstep {
 Backend backends::consul_lock() {
   Backend lock = consul::entry({"consul-lock", "consul-api-lock whose effects Consul itself checks",
                                 "hashicorp/vault#23013; hashicorp/consul, api/lock.go"});
-  lock.connect = consul::make_lock;
+  lock.connect = consul::make_api_lock;
   return lock;
 }
 
 Backend backends::consul_api_lock() {
   Backend lock = consul::entry({"consul-api-lock", "a key that a session locks, and a query tells",
                                 "hashicorp/consul, api/lock.go; hashicorp/consul#18271"});
-  lock.connect = consul::make_lock;
+  lock.connect = consul::make_api_lock;
   lock.retells = {{"Consul", "1", "api.Lock, which `consul lock` uses"}};
   return lock;
 }
@@ -243,7 +244,7 @@ Backend backends::consul_no_lock_delay() {
   Backend lock = consul::entry({"consul-no-lock-delay", "consul-api-lock with a lock delay of 0",
                                 "hashicorp/consul, documentation of sessions"},
                                {{"delays", false, "a session's end closes its keys for a while"}});
-  lock.connect = consul::make_lock;
+  lock.connect = consul::make_api_lock;
   return lock;
 }
 
@@ -253,7 +254,7 @@ Backend backends::consul_delete_behaviour() {
                      "hashicorp/consul, documentation of sessions"},
                     {{"behaviour", std::string("delete"), "of the keys of a session that ends"},
                      {"token", std::string("lock-index"), "what serves as fencing token"}});
-  lock.connect = consul::make_lock;
+  lock.connect = consul::make_api_lock;
   return lock;
 }
 

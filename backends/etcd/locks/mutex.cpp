@@ -22,7 +22,7 @@ namespace {
 
 constexpr LeaseId everybodys_lease = 0x694d71ddacfda227;
 
-std::string resource_key(const std::string& resource) {
+std::string guarded_key(const std::string& resource) {
   return "resource:" + resource;
 }
 
@@ -279,7 +279,7 @@ bool Mutex::still_held(const Lease&) const {
 Task<Result<StoredValue>> Mutex::guarded_read(Lease lease, std::string resource) {
   Txn txn;
   txn.compares.push_back(still_ours(lease));
-  txn.success.push_back(Range(KeySpan(resource_key(resource))));
+  txn.success.push_back(Range(KeySpan(guarded_key(resource))));
   Request request(std::move(txn));
   const auto read = co_await client_->call(std::move(request));
   if (!read) co_return fail(read.error());
@@ -291,8 +291,8 @@ Task<Result<StoredValue>> Mutex::guarded_write(Lease lease, std::string resource
                                                std::int64_t value) {
   Txn txn;
   txn.compares.push_back(still_ours(lease));
-  txn.success.push_back(Put(resource_key(resource), std::to_string(value)));
-  txn.success.push_back(Range(KeySpan(resource_key(resource))));
+  txn.success.push_back(Put(guarded_key(resource), std::to_string(value)));
+  txn.success.push_back(Range(KeySpan(guarded_key(resource))));
   Request request(std::move(txn));
   const auto written = co_await client_->call(std::move(request));
   if (!written) co_return fail(written.error());
@@ -304,7 +304,7 @@ Task<Result<void>> Mutex::guarded_write_all(std::vector<GuardedWrite> writes) {
   Txn txn;
   for (const GuardedWrite& write : writes) {
     txn.compares.push_back(still_ours(write.lease));
-    txn.success.push_back(Put(resource_key(write.resource), std::to_string(write.value)));
+    txn.success.push_back(Put(guarded_key(write.resource), std::to_string(write.value)));
   }
   Request request(std::move(txn));
   const auto written = co_await client_->call(std::move(request));

@@ -26,11 +26,11 @@
 namespace lockstep::records {
 namespace {
 
-constexpr std::string_view owner_field = "ownerName";
+constexpr std::string_view owner_attribute = "ownerName";
 constexpr std::string_view version_field = "recordVersionNumber";
 
 Fields fields_of(const std::string& owner, const std::string& version, Duration lease) {
-  return {{std::string(owner_field), owner},
+  return {{std::string(owner_attribute), owner},
           {std::string(version_field), version},
           {"leaseDuration", ms_text(lease)}};
 }
@@ -54,14 +54,14 @@ bool is_over(const LockItem& item) {
 }
 
 /// The lookup time moves, and with it the end of the lease.
-void extend(LockItem& item, SteadyTime lookup) {
+void extend_item(LockItem& item, SteadyTime lookup) {
   item.until = lookup + item.settings.duration("lease");
   if (item.rules.checks_expiry && !item.stopped) {
     item.env.note(BeliefExtended{item.lock, item.owner, Deadline(item.until)});
   }
 }
 
-void lose(LockItem& item) {
+void lose_item(LockItem& item) {
   item.lost = true;
   if (item.rules.checks_expiry) item.env.note(BeliefLost{item.lock, item.owner});
 }
@@ -87,12 +87,12 @@ Task<bool> beat(std::shared_ptr<LockItem> item) {
   if (is_over(*item)) co_return false;
   const bool unavailable = answer && answer->status == Status::unavailable;
   if (unavailable) item->sent = in_doubt;
-  if (unavailable && item->rules.holds_on_503) extend(*item, item->env.steady_now());
+  if (unavailable && item->rules.holds_on_503) extend_item(*item, item->env.steady_now());
   if (!answer || unavailable) co_return true;  // logged; the next heartbeat may do better
   if (answer->status != Status::ok) co_return false;
   item->version = next;
   item->sent.clear();
-  extend(*item, lookup);
+  extend_item(*item, lookup);
   co_return true;
 }
 
@@ -111,7 +111,7 @@ Task<void> heartbeats(std::shared_ptr<LockItem> item) {
     item->beating = false;
     if (item->stopped && !outlives_release) co_return;
     if (!ours) {
-      lose(*item);
+      lose_item(*item);
       co_return;
     }
     co_await item->env.step("renewed");
@@ -237,12 +237,12 @@ constexpr LockItemRules without_check{.checks_expiry = false};
 constexpr LockItemRules held_on_503{.holds_on_503 = true};
 
 template <const LockItemRules& rules>
-std::unique_ptr<Lock> make_lock(Env& client, LockOptions options) {
+std::unique_ptr<Lock> make_dynamodb_lock(Env& client, LockOptions options) {
   return std::make_unique<DynamoDbLock>(client, std::move(options), rules);
 }
 
-void interpret(const KeyChange& change, std::vector<GrantNote>& out) {
-  interpret_record(change, owner_field, out);
+void interpret_item(const KeyChange& change, std::vector<GrantNote>& out) {
+  interpret_record(change, owner_attribute, out);
 }
 
 Backend lock_item(EntryText text) {
@@ -255,8 +255,8 @@ Backend lock_item(EntryText text) {
           {"heartbeat_after_release", false, "heartbeats recreate the item and outlive a release"},
       });
   lock.claims.checks_lease = true;
-  lock.interpret = interpret;
-  lock.connect = make_lock<as_documented>;
+  lock.interpret = interpret_item;
+  lock.connect = make_dynamodb_lock<as_documented>;
   return lock;
 }
 
@@ -278,7 +278,7 @@ Backend backends::dynamodb_no_check() {
                                      "dynamodb-lock whose application never asks isExpired",
                                      "awslabs/amazon-dynamodb-lock-client#1"});
   lock.claims.checks_lease = false;
-  lock.connect = records::make_lock<records::without_check>;
+  lock.connect = records::make_dynamodb_lock<records::without_check>;
   lock.retells = {{"amazon-dynamodb-lock-client", "1", "LockItem, without isExpired"}};
   return lock;
 }
@@ -287,7 +287,7 @@ Backend backends::dynamodb_hold_on_503() {
   Backend lock = records::lock_item({"dynamodb-hold-on-503",
                                      "dynamodb-lock that a 503 prolongs for its owner alone",
                                      "amazon-dynamodb-lock-client, holdLockOnServiceUnavailable"});
-  lock.connect = records::make_lock<records::held_on_503>;
+  lock.connect = records::make_dynamodb_lock<records::held_on_503>;
   lock.retells = {{"amazon-dynamodb-lock-client", "1", "withHoldLockOnServiceUnavailable"}};
   return lock;
 }

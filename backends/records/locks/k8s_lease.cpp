@@ -32,7 +32,7 @@ namespace {
 
 constexpr std::string_view holder_field = "holderIdentity";
 
-std::int64_t number_in(const std::string& text) {
+std::int64_t number_in_field(const std::string& text) {
   std::int64_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
@@ -43,17 +43,18 @@ Duration jittered(Env& env, Duration period) {
   return period + env.random().between(Duration(0), period * 6 / 5);
 }
 
-void lose(Elector& elector, Leadership& leading) {
+void lose_leadership(Elector& elector, Leadership& leading) {
   leading.lost = true;
   elector.env.note(BeliefLost{leading.name, elector.identity()});
 }
 
 /// The context of one round of tries: it ends with its deadline, whatever a try waits for.
-Task<void> give_round_up(std::shared_ptr<Elector> elector, std::shared_ptr<Leadership> leading) {
+Task<void> give_up_the_round(std::shared_ptr<Elector> elector,
+                             std::shared_ptr<Leadership> leading) {
   const SteadyTime deadline = *leading->until;
   co_await elector->env.sleep_until(deadline);
   const bool same_round = leading->until && *leading->until == deadline;
-  if (same_round && !leading->stopped && !leading->lost) lose(*elector, *leading);
+  if (same_round && !leading->stopped && !leading->lost) lose_leadership(*elector, *leading);
 }
 
 /// Renews every retry period until stopped, or until a round of tries is over without success.
@@ -65,7 +66,7 @@ Task<void> renew_in_rounds(std::shared_ptr<Elector> elector, std::shared_ptr<Lea
     if (over()) co_return;
     if (!leading->until) {
       leading->until = env.steady_now() + elector->renew_deadline;
-      if (elector->watches_deadline) env.spawn(give_round_up(elector, leading));
+      if (elector->watches_deadline) env.spawn(give_up_the_round(elector, leading));
     }
     co_await env.step("renewing");
     if (over()) co_return;
@@ -73,7 +74,7 @@ Task<void> renew_in_rounds(std::shared_ptr<Elector> elector, std::shared_ptr<Lea
     if (over()) co_return;
     leading->named = led || led.error().code != ErrorCode::lost;
     if (!led && env.steady_now() >= *leading->until) {
-      lose(*elector, *leading);
+      lose_leadership(*elector, *leading);
       co_return;
     }
     if (!led) continue;
@@ -92,14 +93,14 @@ Task<void> renew_carefully(std::shared_ptr<Elector> elector, std::shared_ptr<Lea
     if (leading->stopped) co_return;
     const bool over = elector->watches_deadline && env.steady_now() >= *leading->until;
     if (over) {
-      lose(*elector, *leading);
+      lose_leadership(*elector, *leading);
       co_return;
     }
     auto led = co_await elector->try_acquire_or_renew(leading->name, Elector::Wanted::only_if_ours);
     if (leading->stopped) co_return;
     const bool late = env.steady_now() >= *leading->until;
     if (late || (!led && led.error().code == ErrorCode::lost)) {
-      lose(*elector, *leading);
+      lose_leadership(*elector, *leading);
       co_return;
     }
     if (!led) continue;
@@ -147,10 +148,10 @@ void Elector::observe(const Record& record) {
 
 bool Elector::still_valid(const Record& record) const {
   const Duration recorded =
-      std::chrono::milliseconds(number_in(record.field("leaseDurationMilliseconds")));
+      std::chrono::milliseconds(number_in_field(record.field("leaseDurationMilliseconds")));
   const Duration length = own_duration_ ? lease : recorded;
   if (rules.compares_renew_time) {
-    const std::int64_t renewed = number_in(record.field("renewTime"));
+    const std::int64_t renewed = number_in_field(record.field("renewTime"));
     return millis(env.wall_now()) < millis(WallTime(std::chrono::milliseconds(renewed)) + length);
   }
   return env.steady_now() < observed_.at + length;
@@ -159,7 +160,7 @@ bool Elector::still_valid(const Record& record) const {
 Request Elector::update_of(const std::string& name, const Record& current) const {
   const bool ours = current.field(holder_field) == identity_;
   const std::string now = std::to_string(millis(env.wall_now()));
-  std::int64_t transitions = number_in(current.field("leaseTransitions"));
+  std::int64_t transitions = number_in_field(current.field("leaseTransitions"));
   if (!ours && current.version != 0) ++transitions;
   Request request;
   request.action = Action::put;
@@ -290,11 +291,11 @@ std::unique_ptr<Lock> elect(Env& client, LockOptions options) {
   return std::make_unique<K8sLease>(client, std::move(options), rules);
 }
 
-void interpret(const KeyChange& change, std::vector<GrantNote>& out) {
+void interpret_lease(const KeyChange& change, std::vector<GrantNote>& out) {
   interpret_record(change, holder_field, out);
 }
 
-Backend election(EntryText text) {
+Backend election_entry(EntryText text) {
   Backend lock = entry(
       text, 15s,
       {
@@ -305,7 +306,7 @@ Backend election(EntryText text) {
           {"careful", false, "its deadline counts from the last renewal that succeeded"},
       });
   lock.claims.ordered_token = true;
-  lock.interpret = interpret;
+  lock.interpret = interpret_lease;
   lock.connect = elect<as_client_go>;
   return lock;
 }
@@ -316,25 +317,25 @@ Backend election(EntryText text) {
 namespace lockstep {
 
 Backend backends::k8s_lease() {
-  Backend lock = records::election(
+  Backend lock = records::election_entry(
       {"k8s-lease", "leader election on a Kubernetes Lease", "client-go, tools/leaderelection"});
   lock.retells = {{"client-go", "all", "tools/leaderelection, LeaderElector"}};
   return lock;
 }
 
 Backend backends::k8s_lease_renewtime() {
-  Backend lock =
-      records::election({"k8s-lease-renewtime",
-                         "k8s-lease whose candidates compare renewTime with their own wall clocks",
-                         "kubernetes/client-go#448"});
+  Backend lock = records::election_entry(
+      {"k8s-lease-renewtime",
+       "k8s-lease whose candidates compare renewTime with their own wall clocks",
+       "kubernetes/client-go#448"});
   lock.connect = records::elect<records::by_renew_time>;
   return lock;
 }
 
 Backend backends::k8s_release_on_cancel() {
-  Backend lock = records::election({"k8s-release-on-cancel",
-                                    "k8s-lease that releases before its work has stopped",
-                                    "kubernetes/kubernetes#139504, #71490"});
+  Backend lock = records::election_entry({"k8s-release-on-cancel",
+                                          "k8s-lease that releases before its work has stopped",
+                                          "kubernetes/kubernetes#139504, #71490"});
   lock.parameters.push_back({"cancel_within", Duration(0),
                              "a context is cancelled so long after a grant at most; 0: a lease"});
   lock.connect = records::elect<records::release_on_cancel>;

@@ -7,10 +7,10 @@
 namespace lockstep::sql {
 namespace {
 
-constexpr std::string_view lock_prefix = "lock:";
+constexpr std::string_view lock_name_prefix = "lock:";
 constexpr std::string_view queue_prefix = "queue:";
 
-std::vector<Parameter> parameters_with(std::initializer_list<Parameter> own) {
+std::vector<Parameter> sql_parameters_with(std::initializer_list<Parameter> own) {
   std::vector<Parameter> all{
       {"request_timeout", Duration(1s), "how long a client waits for an answer; 0: for ever"},
       {"connect_timeout", Duration(1s), "how long a client waits for a connection"},
@@ -38,7 +38,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.summary = text.summary;
   backend.source = text.source;
   backend.claims.fifo = true;
-  backend.parameters = parameters_with(own);
+  backend.parameters = sql_parameters_with(own);
   backend.lease = "keepalive";
   backend.one_handle = true;  // and so one session, for all locks of a client
   backend.server_names = deployment;
@@ -51,8 +51,8 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
 }
 
 void interpret_holds(const KeyChange& change, std::vector<GrantNote>& out) {
-  if (!change.key.starts_with(lock_prefix)) return;
-  const std::string lock = change.key.substr(lock_prefix.size());
+  if (!change.key.starts_with(lock_name_prefix)) return;
+  const std::string lock = change.key.substr(lock_name_prefix.size());
   const bool over = change.cause == ChangeCause::expired;
   const GrantChange end = over ? GrantChange::expired : GrantChange::released;
   if (change.before) out.push_back({lock, end, *change.before});
@@ -68,7 +68,7 @@ void interpret_queue(const KeyChange& change, std::vector<QueueNote>& out) {
 
 namespace {
 
-Fault fault_of(std::string kind, std::vector<std::string> targets, Duration lasts) {
+Fault sql_fault_of(std::string kind, std::vector<std::string> targets, Duration lasts) {
   Fault fault;
   fault.kind = std::move(kind);
   fault.targets = std::move(targets);
@@ -86,12 +86,12 @@ void depose(Scenario& scenario, Random& random, bool synchronous) {
   scenario.workload_settings.put("work_max", scale);
   const std::vector<std::string> servers = server_names(backend, scenario.lock_settings);
   if (!synchronous) {
-    Fault cut = fault_of("partition", {servers[0], servers[1]}, scale);
+    Fault cut = sql_fault_of("partition", {servers[0], servers[1]}, scale);
     cut.detail = "pair";
     scenario.faults.push_back(std::move(cut));
   }
   const std::string kind = random.below(2) == 0 ? "crash" : "power-loss";
-  Fault death = fault_of(kind, {servers[0]}, scale);
+  Fault death = sql_fault_of(kind, {servers[0]}, scale);
   death.when.after = random.between(Duration(0), scale / 4);
   scenario.faults.push_back(std::move(death));
 }

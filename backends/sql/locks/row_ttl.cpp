@@ -26,8 +26,8 @@
 namespace lockstep::sql {
 namespace {
 
-constexpr std::string_view table = "shedlock";
-constexpr std::string_view host = "app-server";
+constexpr std::string_view shedlock_table = "shedlock";
+constexpr std::string_view same_host = "app-server";
 
 Assignment assign(std::string column, Expression value) {
   Assignment assignment;
@@ -35,7 +35,7 @@ Assignment assign(std::string column, Expression value) {
   assignment.value = std::move(value);
   return assignment;
 }
-Condition where(std::string column, Comparison comparison, Expression right) {
+Condition where_column(std::string column, Comparison comparison, Expression right) {
   Condition condition;
   condition.column = std::move(column);
   condition.comparison = comparison;
@@ -43,7 +43,7 @@ Condition where(std::string column, Comparison comparison, Expression right) {
   return condition;
 }
 
-std::int64_t number_in(const Columns& columns, const std::string& name) {
+std::int64_t number_in_column(const Columns& columns, const std::string& name) {
   const auto at = columns.find(name);
   const auto* number = at == columns.end() ? nullptr : std::get_if<std::int64_t>(&at->second);
   return number == nullptr ? 0 : *number;
@@ -74,14 +74,15 @@ Statement RowTtlLock::take(const std::string& name) const {
   const Assignment owner = assign("owner", literal(owner_));
   const Assignment until = assign("until", now(lease_));
   std::vector<Condition> if_over;
-  if (!rules_.looks_first) if_over.push_back(where("until", Comparison::less_or_equal, now()));
-  return insert_row(std::string(table), name, {owner, until, assign("token", literal(1))},
+  if (!rules_.looks_first)
+    if_over.push_back(where_column("until", Comparison::less_or_equal, now()));
+  return insert_row(std::string(shedlock_table), name, {owner, until, assign("token", literal(1))},
                     {owner, until, assign("token", column("token", 1))}, std::move(if_over));
 }
 
 Task<Result<void>> RowTtlLock::look(std::string name) {
-  Statement select = select_row(std::string(table), std::move(name));
-  select.where.push_back(where("until", Comparison::greater, now()));
+  Statement select = select_row(std::string(shedlock_table), std::move(name));
+  select.where.push_back(where_column("until", Comparison::greater, now()));
   const auto seen = co_await ask(std::move(select));
   if (!seen) co_return fail(ErrorCode::refused, "nothing but a SELECT was sent");
   if (!seen->rows.empty()) co_return fail(ErrorCode::held);
@@ -131,7 +132,7 @@ Task<Result<Lease>> RowTtlLock::attempt(std::string name) {
     if (!free) co_return fail(free.error());
     co_await env_.step("seen-free");
   }
-  owner_ = rules_.host_owns ? std::string(host) : env_.name() + "-" + env_.random().token();
+  owner_ = rules_.host_owns ? std::string(same_host) : env_.name() + "-" + env_.random().token();
   taken_at_ = env_.steady_now();
   Statement taking = take(name);
   const auto answer = co_await ask(std::move(taking));
@@ -145,7 +146,8 @@ Task<Result<Lease>> RowTtlLock::attempt(std::string name) {
   }
   if (answer->rows.empty()) co_return fail(ErrorCode::held);
   Lease lease;
-  const auto count = static_cast<std::uint64_t>(number_in(answer->rows.front().columns, "token"));
+  const auto count =
+      static_cast<std::uint64_t>(number_in_column(answer->rows.front().columns, "token"));
   lease.lock = std::move(name);
   lease.owner = grant_name(owner_, count);
   const bool ordered = rules_.clock != RowRules::Clock::client && !rules_.host_owns;
@@ -166,9 +168,10 @@ Task<Result<void>> RowTtlLock::release(Lease lease) {
   free.push_back(assign("until", now(std::max<Duration>(rest, Duration(0)))));
   free.push_back(assign("owner", literal(std::string())));
   std::vector<Condition> ours;
-  if (!rules_.releases_by_name) ours.push_back(where("owner", Comparison::equal, literal(owner_)));
-  Statement update =
-      update_row(std::string(table), std::move(lease.lock), std::move(free), std::move(ours));
+  if (!rules_.releases_by_name)
+    ours.push_back(where_column("owner", Comparison::equal, literal(owner_)));
+  Statement update = update_row(std::string(shedlock_table), std::move(lease.lock), std::move(free),
+                                std::move(ours));
   const auto answer = co_await ask(std::move(update));
   if (!answer) co_return fail(answer.error());
   if (answer->number != 1) co_return fail(ErrorCode::lost, "the row names another owner, or none");
@@ -220,7 +223,7 @@ std::string grant_in(const std::optional<std::string>& row) {
 
 /// A release empties the owner; an owner that another one replaces was taken to be over.
 void interpret_row(const KeyChange& change, std::vector<GrantNote>& out) {
-  const std::string prefix = std::string(table) + ":";
+  const std::string prefix = std::string(shedlock_table) + ":";
   if (!change.key.starts_with(prefix)) return;
   const std::string lock = change.key.substr(prefix.size());
   const std::string before = grant_in(change.before);
@@ -242,7 +245,7 @@ Duration row_bound(const Settings& settings) {
          1s;
 }
 
-Backend row(EntryText text) {
+Backend row_entry(EntryText text) {
   Backend lock = entry(
       text,
       {
@@ -269,9 +272,9 @@ Backend row(EntryText text) {
 namespace lockstep {
 
 Backend backends::row_ttl_dbtime() {
-  Backend lock =
-      sql::row({"row-ttl-dbtime", "a row with an expiry by the database's clock, and a deadline",
-                "ShedLock, usingDbTime, with a deadline of its own"});
+  Backend lock = sql::row_entry({"row-ttl-dbtime",
+                                 "a row with an expiry by the database's clock, and a deadline",
+                                 "ShedLock, usingDbTime, with a deadline of its own"});
   lock.claims.checks_lease = true;
   lock.claims.ordered_token = true;
   lock.connect = sql::make_row<sql::with_database_time>;
@@ -279,8 +282,9 @@ Backend backends::row_ttl_dbtime() {
 }
 
 Backend backends::row_ttl_clienttime() {
-  Backend lock = sql::row({"row-ttl-clienttime", "a row with an expiry by the application's clock",
-                           "spring-integration, DefaultLockRepository"});
+  Backend lock =
+      sql::row_entry({"row-ttl-clienttime", "a row with an expiry by the application's clock",
+                      "spring-integration, DefaultLockRepository"});
   lock.retells = {{"Spring Integration", "6.4 on", "JdbcLockRegistry, DefaultLockRepository"},
                   {"ShedLock", "7.0.0 on, by the application's clock", "JdbcTemplateLockProvider"}};
   lock.clients_time_leases = true;
@@ -289,9 +293,9 @@ Backend backends::row_ttl_clienttime() {
 }
 
 Backend backends::row_ttl_by_name() {
-  Backend lock =
-      sql::row({"row-ttl-by-name", "row-ttl-clienttime whose release frees the row, whoever has it",
-                "ShedLock, SqlStatementsSource.getUnlockStatement"});
+  Backend lock = sql::row_entry({"row-ttl-by-name",
+                                 "row-ttl-clienttime whose release frees the row, whoever has it",
+                                 "ShedLock, SqlStatementsSource.getUnlockStatement"});
   lock.retells = {{"ShedLock", "to 6.x", "JdbcTemplateLockProvider, JdbcLockProvider"},
                   {"ShedLock", "all", "MongoLockProvider"},
                   {"agenda", "2 to 5", "findAndLockNextJob and saveJob"}};
@@ -301,9 +305,9 @@ Backend backends::row_ttl_by_name() {
 }
 
 Backend backends::row_ttl_txntime() {
-  Backend lock = sql::row({"row-ttl-txntime",
-                           "a row with an expiry by now(), in a transaction that began earlier",
-                           "PostgreSQL manual, 9.9.5 Current Date/Time"});
+  Backend lock = sql::row_entry(
+      {"row-ttl-txntime", "a row with an expiry by now(), in a transaction that began earlier",
+       "PostgreSQL manual, 9.9.5 Current Date/Time"});
   lock.claims.ordered_token = true;
   lock.connect = sql::make_row<sql::with_transaction_time>;
   return lock;
@@ -311,8 +315,8 @@ Backend backends::row_ttl_txntime() {
 
 Backend backends::row_owner_host() {
   Backend lock =
-      sql::row({"row-owner-host", "row-ttl-dbtime without a deadline, owned by a host name",
-                "ShedLock, default of lockedBy"});
+      sql::row_entry({"row-owner-host", "row-ttl-dbtime without a deadline, owned by a host name",
+                      "ShedLock, default of lockedBy"});
   lock.retells = {{"ShedLock", "7.0.0 on, usingDbTime", "JdbcTemplateLockProvider"}};
   lock.connect = sql::make_row<sql::owned_by_host>;
   return lock;
@@ -320,8 +324,8 @@ Backend backends::row_owner_host() {
 
 Backend backends::row_look_then_take() {
   Backend lock =
-      sql::row({"row-look-then-take", "row-ttl-dbtime in two statements: look, then take",
-                "HangfireIO/Hangfire#1674, SQLite storage"});
+      sql::row_entry({"row-look-then-take", "row-ttl-dbtime in two statements: look, then take",
+                      "HangfireIO/Hangfire#1674, SQLite storage"});
   lock.retells = {{"Hangfire", "SQLite storage", "SQLiteDistributedLock"}};
   lock.claims.checks_lease = true;
   lock.steps = {"seen-free"};

@@ -104,14 +104,10 @@ Task<Result<Zxid>> EphemeralLock::mine(std::string name, SessionId session) {
   co_return node.stat.czxid;
 }
 
-namespace {
-
-Task<bool> gone(ClientPtr client, SessionId session, WatchPtr watch) {
+Task<bool> await_gone(ClientPtr client, SessionId session, WatchPtr watch) {
   while (!watch->event && client->session() == session) co_await watch->changed.wait();
   co_return true;
 }
-
-}  // namespace
 
 /// False when patience ran out.
 Task<bool> EphemeralLock::wait_for_release(std::string name, SessionId session, Deadline until) {
@@ -119,7 +115,7 @@ Task<bool> EphemeralLock::wait_for_release(std::string name, SessionId session, 
   const auto seen = co_await client_->insist(session, exists(node_of(name)), watch);
   if (!seen || seen->code == Code::no_node) co_return true;
   co_await env_.step("watching");
-  const auto woken = co_await within(env_, until, gone(client_, session, watch));
+  const auto woken = co_await within(env_, until, await_gone(client_, session, watch));
   co_return woken.has_value();
 }
 

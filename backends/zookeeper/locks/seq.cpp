@@ -30,7 +30,7 @@ constexpr SequenceRules event_any{.rechecks = false, .any_event_wakes = true, .a
 constexpr SequenceRules token_seq{.token_is_sequence = true, .removes_parent = true};
 
 template <const SequenceRules& rules>
-std::unique_ptr<Lock> make(Env& client, LockOptions options) {
+std::unique_ptr<Lock> make_seq(Env& client, LockOptions options) {
   return std::make_unique<SequenceLock>(client, std::move(options), rules);
 }
 
@@ -41,7 +41,7 @@ Backend sequence_entry(EntryText text) {
   lock.claims.fifo = true;
   // Who is told by its ensemble is told too late to be stopped in time.
   lock.claims.checks_lease = rules.stops == Stops::at_suspended_time;
-  lock.connect = make<rules>;
+  lock.connect = make_seq<rules>;
   return lock;
 }
 

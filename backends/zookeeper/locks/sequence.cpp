@@ -14,11 +14,11 @@ namespace {
 constexpr std::string_view reader_mark = "__READ__";
 constexpr std::string_view writer_mark = "-lock-";
 
-bool is_reader(std::string_view name) {
+bool names_a_reader(std::string_view name) {
   return name.find(reader_mark) != std::string_view::npos;
 }
 
-ClientOptions options_of(const LockOptions& options, const SequenceRules& rules) {
+ClientOptions client_options_of(const LockOptions& options, const SequenceRules& rules) {
   ClientOptions client = client_options(options.settings);
   client.declares_loss = rules.declares_loss;
   client.rearms_watches = options.settings.flag("rearm_watches");
@@ -61,7 +61,7 @@ SequenceLock::SequenceLock(Env& env, LockOptions options, SequenceRules rules)
       belief_(std::make_shared<Belief>(env, rules.stops)),
       standing_(std::make_shared<Place>()),
       guid_(env.random().token()) {
-  ClientOptions own = options_of(options, rules);
+  ClientOptions own = client_options_of(options, rules);
   client_ = Client::start(env, options.servers, own);
   if (slips_.resets_after > Duration::zero()) reset_when_back(slips_.resets_after);
   belief_->listen(*client_);
@@ -173,7 +173,7 @@ std::optional<std::string> SequenceLock::predecessor(const std::vector<std::stri
                                                      const std::string& own, bool shared) const {
   std::optional<std::string> last;
   for (const std::string& other : line) {
-    if (other == own || (shared && is_reader(other))) continue;
+    if (other == own || (shared && names_a_reader(other))) continue;
     const bool counts = before(other, own) || (shared && rules_.reads_wait_for_all_writers);
     if (counts && (!last || before(*last, other))) last = other;
   }
