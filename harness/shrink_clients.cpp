@@ -69,16 +69,20 @@ bool is_special(const Scenario& scenario, std::int64_t client) {
          std::ranges::any_of(scenario.faults, names);
 }
 
+bool keep_meeting_more(Shrinking& shrinking, const Scenario& fewer) {
+  return shrinking.keep_with_luck(busier(fewer)) ||
+         shrinking.keep_with_luck(without_end(fewer), 4) ||
+         shrinking.keep_with_luck(without_end(busier(fewer)), 4) ||
+         shrinking.keep_with_luck(without_end(busier(busier(fewer))), 4);
+}
+
 bool keep_without(Shrinking& shrinking, std::int64_t client) {
   Scenario fewer = without_client(shrinking.smallest(), client);
   if (shrinking.keep_with_luck(fewer)) return true;
   const Scenario sooner = with_first_occurrences(fewer);
   if (sooner != fewer && shrinking.keep_with_luck(sooner)) return true;
-  if (fewer.clients == 1) return false;  // who is alone meets nobody, however busy
-  if (shrinking.keep_with_luck(busier(fewer))) return true;
-  if (shrinking.keep_with_luck(without_end(fewer), 4)) return true;
-  if (shrinking.keep_with_luck(without_end(busier(fewer)), 4)) return true;
-  if (shrinking.keep_with_luck(without_end(busier(busier(fewer))), 4)) return true;
+  // Who is alone meets nobody, however busy.
+  if (fewer.clients > 1 && keep_meeting_more(shrinking, fewer)) return true;
   return lower_permits(fewer) && shrinking.keep_with_luck(fewer);
 }
 

@@ -20,6 +20,11 @@ TEST_F(ShrinkVerb, ASavedBugIsToldMinimalWithItsThresholds) {
             ExitCode::met);
 }
 
+TEST_F(ShrinkVerb, TheSecondClientOfASemaphoreGoesWithItsPermit) {
+  EXPECT_THAT(lockstep_with({"shrink", "semaphore-leak"}).out,
+              HasSubstr("shrunk    1 client, 1 fault"));
+}
+
 TEST_F(ShrinkVerb, WhatViolatesNothingCannotBeShrunk) {
   const Ran calm = lockstep_with({"run", "redis-setpx", "-d", "2s", "-o", path("calm")});
   ASSERT_EQ(calm.code, ExitCode::met);
