@@ -127,10 +127,17 @@ Totals totals_of(const Incident& incident, const Judgement& judgement) {
           judgement.findings.size() + passed.locks};
 }
 
-/// A failed operation took no effect, so a history of nothing else is in order whatever the lock
-/// did.
-constexpr std::string_view all_failed =
-    "no operation took effect, so this says nothing of the lock or the data";
+constexpr std::string_view none_succeeded =
+    "no operation is known to have succeeded, so this says nothing of the lock or the data";
+
+/// What failed, or may never have happened, can be ordered whatever the lock did.
+bool shows_nothing(const Incident& incident) {
+  const CheckCase& checked = incident.checked;
+  if (checked.running) return checked.running->locks == 0;
+  return checked.passed.operations == 0 &&
+         std::ranges::none_of(incident.operations,
+                              [](const Operation& one) { return one.outcome() == OpType::ok; });
+}
 
 void tell(const Incident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
@@ -151,7 +158,7 @@ void tell(const Incident& incident, const Judgement& judgement, VerbContext cont
   for (const std::string& note : checked.file().notes) {
     out << fmt::format("  {}\n", reports::printable(note));
   }
-  if (all.locks == 0) out << fmt::format("  {}\n", all_failed);
+  if (shows_nothing(incident)) out << fmt::format("  {}\n", none_succeeded);
   if (const std::string hint = hint_of_beginning(checked, judgement); !hint.empty()) {
     out << fmt::format("  {}\n", reports::printable(hint));
   }
@@ -224,7 +231,7 @@ void tell_json(const Incident& incident, const Judgement& judgement, VerbContext
   const std::vector<std::string> open = incident.unsettled();
   notes.insert(notes.begin(), open.begin(), open.end());
   notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());
-  if (totals_of(incident, judgement).locks == 0) notes.emplace_back(all_failed);
+  if (shows_nothing(incident)) notes.emplace_back(none_succeeded);
   json.field("notes", notes);
   write_overlaps(json, incident);
   json.end();

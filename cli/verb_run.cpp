@@ -1,6 +1,8 @@
 // lockstep run: one scenario, judged.
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "cli/exports.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
@@ -27,13 +29,18 @@ void add_trace(TimedOutcome& timed, const Bounds& bounds) {
 
 /// The exit code goes by what the lock promises, which is not always what a saved scenario is
 /// about.
-std::string why_this_code(const NamedScenario& saved, ExitCode code) {
-  if (!saved.fixed && code == ExitCode::met) {
+std::string why_this_code(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
+  const auto all_are = [&](Status status, const std::vector<std::string>& properties) {
+    return std::ranges::none_of(outcome.verdicts, [&](const Verdict& verdict) {
+      return verdict.status != status && std::ranges::count(properties, verdict.property) > 0;
+    });
+  };
+  if (!saved.fixed && code == ExitCode::met && all_are(Status::violated, saved.about.violates)) {
     return fmt::format(
         "The bug shows: it breaks {}. The exit code is 0, for this lock does not promise that.",
         reports::listed(saved.about.violates));
   }
-  if (saved.fixed && code == ExitCode::violation) {
+  if (saved.fixed && code == ExitCode::violation && all_are(Status::holds, saved.about.prevents)) {
     return fmt::format(
         "The fix works: it keeps {}. The exit code is 1, for another promise of the lock is "
         "broken.",
@@ -90,7 +97,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     if (keep) text.replay = context.command("replay", request.output);
     terminal.out << reports::tell(timed.outcome, text);
     if (saved != nullptr && saved->scenario == scenario && !expected) {
-      const std::string why = why_this_code(*saved, code);
+      const std::string why = why_this_code(*saved, timed.outcome, code);
       if (!why.empty()) terminal.out << "\n" << reports::wrapped(why, 0) << "\n";
     }
   }

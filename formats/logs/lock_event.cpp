@@ -440,8 +440,8 @@ class Builder {
       const bool of_named = key.empty() && owners.size() > 1;  // "lock released" is of one of them
       if (count.first > 0 || count.second < 2 || of_named) continue;
       log_.doubts.push_back(fmt::format(
-          "no line says that anybody took {}, only that it was let go: if a word of the lines says "
-          "it, add --word 'WORD=acquired'",
+          "no line says that anybody took {}, only that it was let go or refused: if a word of the "
+          "lines says it, add --word 'WORD=acquired'",
           key.empty() ? "the lock" : key));
       return;
     }

@@ -26,10 +26,11 @@ TEST_F(Check, AHistoryThatHoldsExitsWith0) {
   EXPECT_EQ(ran.err, "");
 }
 
-TEST_F(Check, AHistoryInWhichAllFailedIsSaidToShowNothing) {
+TEST_F(Check, AHistoryInWhichNothingSucceededIsSaidToShowNothing) {
   const std::string call = "{:process 0 :type :invoke :f :acquire}\n";
   EXPECT_THAT(check(file("failed.edn", call + "{:process 0 :type :fail :f :acquire}")).out,
               HasSubstr("says nothing"));
+  EXPECT_THAT(check(file("open.edn", call)).out, HasSubstr("says nothing"));
   EXPECT_THAT(check(file("held.edn", call + "{:process 0 :type :ok :f :acquire}")).out,
               testing::Not(HasSubstr("says nothing")));
 }

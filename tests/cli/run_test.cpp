@@ -95,6 +95,12 @@ TEST_F(Run, ASavedScenarioSaysWhyItsExitCodeIsNotThatOfItsBug) {
               testing::Not(HasSubstr("exit code")));
 }
 
+TEST_F(Run, AFixIsNotSaidToWorkWhereThatIsUndecided) {
+  const Ran cut = lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290"});
+  EXPECT_EQ(cut.code, ExitCode::violation);
+  EXPECT_THAT(cut.out, testing::Not(HasSubstr("The fix works")));
+}
+
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {
   EXPECT_THAT(lockstep_with({"run", "write-after-pauze"}).err,
               HasSubstr("and no saved scenario of that name\n  did you mean \"write-after-pause"));
