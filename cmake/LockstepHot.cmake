@@ -20,6 +20,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release"
   list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE flags_usual)
   list(TRANSFORM costly_passes PREPEND -f OUTPUT_VARIABLE flags_hot)
   set(flags_cold -Og)
+  # A test's own code runs once: without these passes of -Og it compiles in a twentieth less.
+  set(costly_passes tree-ccp tree-forwprop tree-fre tree-copy-prop tree-dominator-opts
+    forward-propagate cprop-registers guess-branch-probability ipa-pure-const ipa-reference
+    ipa-profile tree-coalesce-vars tree-ter combine-stack-adjustments compare-elim shrink-wrap
+    split-wide-types tree-sink tree-slsr reorder-blocks lifetime-dse dce dse)
+  list(TRANSFORM costly_passes PREPEND -fno- OUTPUT_VARIABLE flags_tests)
   # And these of -O2 take a fifth of its time, for less than a hundredth of a run's instructions.
   set(costly_passes schedule-insns2 tree-vectorize gcse tree-pre code-hoisting tree-vrp ipa-icf
     expensive-optimizations tree-tail-merge crossjumping rerun-cse-after-loop cse-follow-jumps ipa-vrp
