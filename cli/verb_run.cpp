@@ -31,8 +31,10 @@ void add_trace(TimedOutcome& timed, const Bounds& bounds) {
 /// about.
 std::string why_this_code(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
   const auto all_are = [&](Status status, const std::vector<std::string>& properties) {
-    return std::ranges::none_of(outcome.verdicts, [&](const Verdict& verdict) {
-      return verdict.status != status && std::ranges::count(properties, verdict.property) > 0;
+    return std::ranges::all_of(properties, [&](const std::string& property) {
+      return std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
+        return verdict.property == property && verdict.status == status;
+      });
     });
   };
   if (!saved.fixed && code == ExitCode::met && all_are(Status::violated, saved.about.violates)) {
