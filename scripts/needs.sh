@@ -107,16 +107,17 @@ apt() {
     >>"$root/build/apt.log" 2>&1 </dev/null
 }
 
-# A machine of CI is thrown away, so dpkg need not wait for its disk after each package.
+# dpkg waits for the disk after each file, so that a power cut can't leave an empty one in the place
+# of one that worked (dpkg(1), --force-unsafe-io). Where nothing is replaced, once at the end will do,
+# and a machine of CI is thrown away. Fails at once where apt's lists lack a package.
 apt_install() {
-  local hasty=()
-  [[ ${CI:-} != true ]] || hasty=(-o DPkg::Options::=--force-unsafe-io)
-  apt "${hasty[@]}" install -y --no-install-recommends "$@"
-}
-
-# apt's lists know every one of these packages.
-apt_knows() {
-  [[ $(apt-cache policy "$@" 2>/dev/null | grep -c '^  Candidate: [^(]') == "$#" ]]
+  local plan
+  plan=$(apt-get -s install --no-install-recommends "$@" 2>>"$root/build/apt.log") || return
+  if [[ ${CI:-} != true ]] && grep -qE '^(Remv |Inst [^ ]+ \[)' <<<"$plan"; then
+    apt install -y --no-install-recommends "$@"
+  else
+    apt -o DPkg::Options::=--force-unsafe-io install -y --no-install-recommends "$@" && sync -f /usr
+  fi
 }
 
 cannot_install() {
@@ -133,7 +134,8 @@ install() {
   [[ $(id -u) == 0 ]] || command -v sudo >/dev/null ||
     cannot_install "this needs root, and there is no sudo" "${names[@]}"
   : >"$root/build/apt.log"
-  if apt_knows "${names[@]}" && apt_install "${names[@]}"; then return; fi
+  if apt_install "${names[@]}"; then return; fi
+  : >"$root/build/apt.log"
   apt -o APT::Update::Error-Mode=any update ||
     cannot_install "packages are missing, and apt-get cannot reach the archive" "${names[@]}"
   apt_install "${names[@]}" ||
