@@ -12,7 +12,7 @@ function(lockstep_compiled_as_tests target)
   endif()
 endfunction()
 
-add_library(lockstep_generators STATIC generators/compiled_once.cpp)
+add_library(lockstep_generators STATIC generators/compiled_once.cpp generators/enlisted.cpp)
 target_link_libraries(lockstep_generators PRIVATE lockstep::core lockstep_compiler GTest::gmock
   rapidcheck rapidcheck_gtest)
 lockstep_compiled_as_tests(lockstep_generators)
