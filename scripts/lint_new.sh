@@ -134,11 +134,21 @@ lint_new() {
     die "new files have findings of $(printf '%s, ' "${found[@]}" | sed 's/, $//')"
 }
 
-# One at a time: scripts without an ending all count as the module __main__, and two that share a cache
-# at once may read what the other has half written.
+# A folder at a time: two modules of one name can't be read together, and scripts without an ending all
+# count as __main__. Two runs that share a cache at once may read what the other has half written.
 types_of_python() {
-  printf '%s\0' "$@" | xargs -0 -n 1 mypy --strict --ignore-missing-imports \
-    --disable-error-code=import --follow-imports=silent --no-error-summary --cache-dir=build/lint/mypy
+  local file together status=0
+  local -A lists=()
+  for file in "$@"; do
+    [[ $file == *.py ]] && together=$(dirname "$file")/ || together=$file
+    lists[$together]+=$file$'\n'
+  done
+  for together in "${!lists[@]}"; do
+    printf '%s' "${lists[$together]}" | xargs -d '\n' mypy --strict --ignore-missing-imports \
+      --disable-error-code=import --follow-imports=silent --no-error-summary \
+      --cache-dir=build/lint/mypy || status=1
+  done
+  return "$status"
 }
 
 # Installed beside the build, so that the sources stay as they are.
