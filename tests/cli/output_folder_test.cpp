@@ -115,6 +115,17 @@ TEST_F(NewProject, MayBeCalledByAWordOfTheLanguageOrItsLibrary) {
   EXPECT_THAT(content(path("class/class.cpp")), HasSubstr("class ClassLock final : public Lock"));
 }
 
+TEST_F(NewProject, IsSaidToBeRunAsALockOnlyWhereItIsOne) {
+  const auto build_file_of = [&](const std::string& what) {
+    EXPECT_EQ(lockstep_with({"new", what, "mine", "-o", path(what), "-q"}).code, ExitCode::met);
+    return content(path(what + "/CMakeLists.txt"));
+  };
+  EXPECT_THAT(build_file_of("lock"), HasSubstr("lockstep run --plugin build/libmine.so mine\n"));
+  for (const char* what : {"fault", "workload", "model"}) {
+    EXPECT_THAT(build_file_of(what), testing::Not(HasSubstr("lockstep run"))) << what;
+  }
+}
+
 TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {
   EXPECT_EQ(lockstep_with({"new", "lock", "mine", "-o", path("mine"), "-q"}).code, ExitCode::met);
   const std::string told = lockstep_with({"--version"}).out;  // lockstep 0.1.0+...
