@@ -8,6 +8,7 @@
 #include "checker/property.hpp"
 #include "driver.hpp"
 #include "harness/run.hpp"
+#include "tests/generators/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -43,7 +44,7 @@ TEST_P(SavedScenarios, ShowTheirBugAndTheirSiblingsDoNot) {
 TEST_P(SavedScenarios, StayPreventedUnderOtherSeeds) {
   const NamedScenario& saved = scenario();
   if (!saved.fixed) return;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::sample_of(10, 20); ++seed) {
     Scenario other = saved.scenario;
     other.seed = seed;
     const std::vector<std::string> violated = violated_in(run(other));

@@ -8,6 +8,7 @@
 #include "harness/expected_verdicts.hpp"
 #include "harness/fault_class.hpp"
 #include "harness/run.hpp"
+#include "tests/generators/sample.hpp"
 
 namespace lockstep {
 namespace {
@@ -19,7 +20,7 @@ class EveryRow : public testing::TestWithParam<std::string> {};
 TEST_P(EveryRow, AgreesWithWhatIsKnown) {
   MatrixOptions options;
   options.locks = {GetParam()};
-  options.quiet = 40;
+  options.quiet = tests::sample_of(16, 40);
   options.workers =
       1;  // ctest fills the cores, and a second one would make runs that are not needed
   const auto cells = measure_matrix(options, [](const MatrixCell&) {});

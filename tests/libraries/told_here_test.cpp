@@ -8,6 +8,7 @@
 #include "cli/library_trial.hpp"
 #include "harness/fault_class.hpp"
 #include "harness/run.hpp"
+#include "tests/generators/sample.hpp"
 #include "tests/programs/possible.hpp"
 #include "workers/worker_lock.hpp"
 
@@ -15,7 +16,7 @@ namespace lockstep {
 namespace {
 
 constexpr Duration lease = 10s;
-constexpr int seeds = 2;
+const std::uint64_t seeds = tests::sample_of(1, 2);
 
 workers::Library redis_py() {
   const auto all = workers::libraries_in(LOCKSTEP_SOURCE_DIR "/libraries");
@@ -117,7 +118,7 @@ TEST_F(ToldHere, EachColumnOfTheMatrixBreaksBothOrNeither) {
           aimed_scenario(backend, fault, ResourcePolicy::none, seed, circumstances);
       const bool breaks = result_of(scenario) == reports::LibraryResult::update_lost;
       told |= breaks;
-      if (real || (!breaks && seed > 2)) continue;
+      if (real || (!breaks && seed > seeds)) continue;
       tries += breaks ? 1 : 0;
       real = result_of(with_the_real_one(scenario, library)) == reports::LibraryResult::update_lost;
     }
