@@ -28,6 +28,9 @@ function(lockstep_precompiled target)
   else()
     set_property(GLOBAL PROPERTY lockstep_precompiled_${arg_FLAGS} ${target})
     target_precompile_headers(${target} PRIVATE ${precompiled_for_all} ${arg_HEADERS})
+    # CMake gives its list of them the date of the first, so a longer list would go unnoticed.
+    set_property(SOURCE ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx
+      APPEND PROPERTY OBJECT_DEPENDS ${CMAKE_CURRENT_FUNCTION_LIST_FILE})
   endif()
   if(LOCKSTEP_CCACHE)  # which then reads what was parsed, too: its manual, "Precompiled headers"
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
