@@ -21,14 +21,15 @@ struct Ground {
   std::string_view name;
   std::string_view file;    // of templates/
   std::string_view faults;  // that find its gap
+  std::string_view broken;  // by its gap alone: what is never promised breaks without it, too
 };
 constexpr Ground known_grounds[] = {
-    {"redis", templates::lock_on_redis_cpp, "gc-pause"},
-    {"zookeeper", templates::lock_on_zookeeper_cpp, "gc-pause"},
-    {"etcd", templates::lock_on_etcd_cpp, "gc-pause"},
-    {"sql", templates::lock_on_sql_cpp, "crash"},
-    {"raft", templates::lock_on_raft_cpp, "gc-pause"},
-    {"own-server", templates::lock_on_own_server_cpp, "crash"},
+    {"redis", templates::lock_on_redis_cpp, "gc-pause", "release-rights"},
+    {"zookeeper", templates::lock_on_zookeeper_cpp, "gc-pause", "belief-exclusion"},
+    {"etcd", templates::lock_on_etcd_cpp, "gc-pause", "belief-exclusion"},
+    {"sql", templates::lock_on_sql_cpp, "crash", "effect-exclusion"},
+    {"raft", templates::lock_on_raft_cpp, "gc-pause", "belief-exclusion"},
+    {"own-server", templates::lock_on_own_server_cpp, "crash", "belief-exclusion"},
 };
 
 const Ground* find_ground(const std::string& name) {
@@ -235,7 +236,9 @@ Checked<std::vector<OutputFile>> new_project(const std::string& what, const std:
       {".github/workflows/lockstep.yml", fill(ci_file(sources->checks))},
       {".gitignore", "/build/\n/out/\n"},
   };
-  if (!sources->checks.empty()) files.push_back({"lockstep.json", fill(sources->checks)});
+  std::string checks(sources->checks);
+  if (what == "lock") replace_all(checks, "release-rights", std::string(find_ground(on)->broken));
+  if (!checks.empty()) files.push_back({"lockstep.json", fill(checks)});
   return files;
 }
 

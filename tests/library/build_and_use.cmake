@@ -2,7 +2,7 @@
 # look at the sources: cmake -DPREFIX= -DWORK= -DCOMPILER= -DLAUNCHER= -DFLAGS= -DPROJECTS= -P this.
 # A project is a folder, or "new:<arguments of lockstep new>". One that is the same as an earlier one,
 # as most of what a release had are today, is built once.
-cmake_minimum_required(VERSION 3.25)  # IN_LIST
+cmake_minimum_required(VERSION 3.25)
 
 function(must)
   execute_process(COMMAND ${ARGN} RESULT_VARIABLE code OUTPUT_VARIABLE said ERROR_VARIABLE said
@@ -16,13 +16,21 @@ endfunction()
 # What it is made of, whatever it is called.
 function(content_of source out)
   set(content "")
-  file(GLOB files ${source}/*.cpp ${source}/*.hpp ${source}/CMakeLists.txt ${source}/lockstep.json)
+  file(GLOB files ${source}/*.cpp ${source}/*.hpp ${source}/CMakeLists.txt)
   foreach(file IN LISTS files)
     file(SHA256 ${file} hash)
     get_filename_component(name ${file} NAME)
     string(APPEND content "${name} ${hash} ")
   endforeach()
   set(${out} "${content}" PARENT_SCOPE)
+endfunction()
+
+# The checks of a project, with the plug-in that was built in a tree.
+function(check source tree)
+  if(EXISTS ${source}/lockstep.json)
+    file(GLOB plugin ${tree}/*.so)
+    must(${PREFIX}/bin/lockstep ci --plugin ${plugin} ${source}/lockstep.json)
+  endif()
 endfunction()
 
 file(REMOVE_RECURSE ${WORK})
@@ -40,11 +48,15 @@ foreach(project IN LISTS PROJECTS)
     file(COPY ${project}/ DESTINATION ${source})  # away from our sources
   endif()
   content_of(${source} content)
-  if(content IN_LIST built)
-    message(STATUS "${name}: as one before")
+  list(FIND built "${content}" twin)
+  if(NOT twin EQUAL -1)
+    list(GET trees ${twin} tree)
+    check(${source} ${tree})
+    message(STATUS "${name}: built as one before")
     continue()
   endif()
   list(APPEND built ${content})
+  list(APPEND trees ${source}/build)
   # A header of the project's own that has the name of one of ours.
   file(WRITE ${source}/core/time.hpp "#error \"this is not Lockstep's\"\n")
   must(${CMAKE_COMMAND} -S ${source} -B ${source}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX}
@@ -53,9 +65,6 @@ foreach(project IN LISTS PROJECTS)
     -DCMAKE_CXX_FLAGS_RELEASE=-Og)  # the quickest to compile; tests/pages builds as a reader does
   must(${CMAKE_COMMAND} --build ${source}/build)
   must(${CMAKE_CTEST_COMMAND} --test-dir ${source}/build --output-on-failure)
-  if(EXISTS ${source}/lockstep.json)
-    file(GLOB plugin ${source}/build/*.so)
-    must(${PREFIX}/bin/lockstep ci --plugin ${plugin} ${source}/lockstep.json)
-  endif()
+  check(${source} ${source}/build)
   message(STATUS "${name}: built and tested")
 endforeach()

@@ -332,8 +332,13 @@ TEST(Ci, ANewProjectsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   EXPECT_THAT(met.text, HasSubstr("PASS     calm: 200 runs"));
   EXPECT_THAT(met.text, HasSubstr("PASS     gap: breaks as expected"));
   EXPECT_FALSE(std::filesystem::exists(folder / "corpus"));
-  shell("sed -i 's/\"violation\"/\"safe\", \"properties\": [\"belief-exclusion\"]/; s/500/5/' " +
-        file);
+  // redis-setpx is this lock with its gap closed, and promises as little of late writes.
+  const std::string closed = (folder / "closed.json").string();
+  shell("sed 's/my-lock/redis-setpx/; s/[25]00/30/' " + file + " > " + closed);
+  const Said mended = with_plugin("template_redis", "ci", closed);
+  EXPECT_EQ(mended.code, 1) << mended.text;
+  EXPECT_THAT(mended.text, HasSubstr("FAIL     gap"));
+  shell("sed -i 's/\"violation\"/\"safe\"/; s/release-rights/belief-exclusion/; s/500/5/' " + file);
   const Said broken = with_plugin("template_redis", "ci", file);
   EXPECT_EQ(broken.code, 1) << broken.text;
   EXPECT_THAT(broken.text, HasSubstr("FAIL     gap: belief-exclusion is violated in"));
