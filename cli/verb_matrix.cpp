@@ -6,6 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "cli/interrupt.hpp"
+#include "cli/matrix_key.hpp"
 #include "cli/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
@@ -145,6 +146,7 @@ reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRe
                            cell.group,
                            {}});
     }
+    page.rows.back().guards_its_data |= cell.resource == ResourcePolicy::same_store;
     page.rows.back().cells.push_back({cell.observed, cell.expected, cell.why, cell.agrees,
                                       cell.effect_violations > 0, cell.enough, cell.runs,
                                       cell.overlapping_runs, timeline_of(cell)});
@@ -238,6 +240,7 @@ Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext contex
   if (context.json) {
     terminal.out << json;
   } else {
+    if (!terminal.quiet) terminal.out << matrix_key(cells);
     tell_differences(cells, interrupted, terminal);
   }
   return code_of(cells, interrupted);

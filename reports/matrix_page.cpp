@@ -68,6 +68,37 @@ constexpr Sign signs[] = {{Gravity::fine, "·", "holds"},
                           {Gravity::stuck, "∞", "nobody gets the lock again"},
                           {Gravity::harm, "×", "the data was harmed"}};
 
+Sign sign_of(Gravity gravity) {
+  return *std::ranges::find(signs, gravity, &Sign::gravity);
+}
+
+/// The columns of tokens have codes of their own, and may have two: "ok, Rn Fo: F".
+Sign sign_of_tokens(const MatrixPageCell& cell) {
+  const std::string_view codes = cell.observed;
+  const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
+  if (cell.harm || seen('f') || seen('F')) return sign_of(Gravity::harm);
+  if (seen('d')) return {Gravity::doubt, "", "a rightful holder is refused"};
+  return sign_of(Gravity::fine);
+}
+
+/// To serve in no order is no failure.
+Sign sign_of_order(const MatrixPageCell& cell) {
+  if (cell.observed == "no") return {Gravity::fine, "<small>any</small>", " order"};
+  return {Gravity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
+}
+
+bool is_about_tokens(const MatrixPageColumn& column) {
+  return column.code.starts_with("RP");
+}
+bool is_about_order(const MatrixPageColumn& column) {
+  return column.code == "FIFO";
+}
+
+Sign sign_of(const MatrixPageColumn& column, const MatrixPageCell& cell) {
+  if (is_about_tokens(column)) return sign_of_tokens(cell);
+  return is_about_order(column) ? sign_of_order(cell) : sign_of(gravity_of(cell));
+}
+
 std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
                     const MatrixPageCell& cell) {
   if (!is_measured(cell)) return "<td></td>";
@@ -78,7 +109,7 @@ std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
   } else if (!cell.enough) {
     mark += "?";
   }
-  const Sign& sign = *std::ranges::find(signs, gravity_of(cell), &Sign::gravity);
+  const Sign sign = sign_of(column, cell);
   std::string text = fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
                                  name_of(sign.gravity), sign.shown,
                                  mark.empty() ? mark : "<sup>" + mark + "</sup>", sign.said);
@@ -96,6 +127,7 @@ std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
 enum class Use : std::uint8_t {
   anything,
   what_may_wait,
+  what_its_store_guards,
   what_checks_tokens,
   what_may_be_done_twice
 };
@@ -109,11 +141,15 @@ constexpr Tier tiers[] = {
     {Use::anything, "For anything", "Nothing went wrong in any test.", "held in every test"},
     {Use::what_may_wait, "For work that may wait for ever",
      "It excludes, but after some faults nobody gets the lock again.", "may stay locked for ever"},
+    {Use::what_its_store_guards, "For data in the lock's own store",
+     "The store checks the lock as it writes, and so takes no write of a client that has lost it.",
+     "need data in their own store"},
     {Use::what_checks_tokens, "For data that refuses old tokens",
      "Two clients may believe at once; data that checks the tokens takes no late write.",
      "need data that checks tokens"},
     {Use::what_may_be_done_twice, "For work that may be done twice",
-     "Two clients may believe at once, and nothing stops the late one.", "let two in"},
+     "Two clients may believe at once, and no test showed that the late one is always stopped.",
+     "let two in"},
 };
 
 Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
@@ -122,14 +158,19 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
   bool checked = false;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const MatrixPageCell& cell = row.cells[i];
-    const std::string& code = matrix.columns[i].code;
-    if (code == "RP2") checked = cell.observed == ".";
-    if (code == "RP1" || code == "RP2" || code == "FIFO") continue;
+    const MatrixPageColumn& column = matrix.columns[i];
+    if (column.code == "RP2") {
+      // Where the sources say otherwise, runs that found nothing are no reason to recommend it.
+      checked = is_measured(cell) && cell.enough && cell.why.empty() &&
+                sign_of_tokens(cell).gravity == Gravity::fine;
+    }
+    if (is_about_tokens(column) || is_about_order(column)) continue;
     worst = std::max(worst, gravity_of(cell));
-    two = two || cell.observed.find_first_of("Vvb") != std::string::npos;
+    two = two || cell.observed.find_first_of("Vv") != std::string::npos;
   }
   if (two || worst == Gravity::harm)
     return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
+  if (row.guards_its_data) return Use::what_its_store_guards;
   return worst == Gravity::fine ? Use::anything : Use::what_may_wait;
 }
 

@@ -32,6 +32,7 @@ struct MatrixPageRow {
   std::string source;
   std::string group;
   std::vector<MatrixPageCell> cells;  // in the order of the columns
+  bool guards_its_data = false;       // it was measured with the data in the lock's own store
 };
 
 struct MatrixPage {

@@ -154,6 +154,17 @@ TEST(MatrixColumns, AreHeadedByWordsAndNotByWhatExplainsThem) {
   }
 }
 
+TEST_F(Pages, TheMeasuredMatrixGivesEachLockItsDue) {
+  const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
+                                 "G,RP2", "--runs", "4", "-o", path("matrix")});
+  EXPECT_THAT(content(path("matrix/index.html")),
+              HasSubstr("Of 3 locks, 1 need data in their own store, 1 need data that checks "
+                        "tokens and 1 let two in."));
+  EXPECT_THAT(ran.out, HasSubstr("  G     client pause longer than the lease\n"));
+  EXPECT_THAT(ran.out, HasSubstr("  ok    no update is lost\n"));
+  EXPECT_THAT(ran.out, Not(HasSubstr("nobody gets"))) << "only what the table shows is explained";
+}
+
 TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
   const std::string name = "money-vanishes-politely";
   for (const Ran& ran :

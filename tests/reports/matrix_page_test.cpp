@@ -57,12 +57,34 @@ TEST(MatrixPage, SaysWhatEachLockIsGoodFor) {
   matrix.columns.push_back({"RP2", "a resource that checks tokens on reads, too"});
   matrix.rows[0].cells.push_back(cell("-", "-"));
   EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
-  matrix.rows[0].cells[2] = cell(".", ".");
+  matrix.rows[0].cells[2] = cell("ok, Rn Fo: F", "ok, Rn Fo: F");
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
+  matrix.rows[0].cells[2] = cell("ok", "ok");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 need data that checks tokens."));
+  matrix.rows[0].cells[2].enough = false;
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
   matrix.rows[0].cells[0] = cell("L", "L");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 may stay locked for ever."));
   matrix.rows[0].cells[0] = cell(".", ".");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 held in every test."));
+  matrix.rows[0].guards_its_data = true;
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 need data in their own store."));
+}
+
+TEST(MatrixPage, ReadsTheColumnsOfTokensAndOfOrderByTheirOwnCodes) {
+  const auto page_with = [](const std::string& column, const std::string& code) {
+    MatrixPage matrix = small_matrix();
+    matrix.columns = {{column, ""}};
+    matrix.rows[0].cells = {cell(code, code)};
+    return matrix_page(matrix);
+  };
+  EXPECT_THAT(page_with("RP2", "ok"), HasSubstr(">holds</span>"));
+  EXPECT_THAT(page_with("RP2", "ok, Fo: ok"), HasSubstr(">holds</span>"));
+  EXPECT_THAT(page_with("RP2", "ok, Fo: F"), HasSubstr(">the data was harmed</span>"));
+  EXPECT_THAT(page_with("RP1", "f"), HasSubstr(">the data was harmed</span>"));
+  EXPECT_THAT(page_with("RP1", "d"), HasSubstr(">a rightful holder is refused</span>"));
+  EXPECT_THAT(page_with("FIFO", "yes"), HasSubstr("\"cell fine\"><small>1st<"));
+  EXPECT_THAT(page_with("FIFO", "no"), HasSubstr("\"cell fine\"><small>any<"));
 }
 
 TEST(MatrixPage, MarksWhatDiffersWhatIsUnsureAndWhatIsExplained) {
