@@ -22,7 +22,9 @@ fetch_lua() {
   options=(-q -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
     -o "Dir::State::Lists=$work/lists" -o "APT::Sandbox::User=$(id -un)")
   (cd "$work" && apt-get "${options[@]}" update && apt-get "${options[@]}" source lua5.1) >"$work/log" 2>&1 ||
-    die "apt-get cannot fetch the source of lua5.1: see build/playground/apt/log"
+    die "apt-get cannot fetch the source of lua5.1 (all its words are in build/playground/apt/log):
+  $(grep -m 1 '^E:' "$work/log")
+  Debian's source of it, unpacked as build/playground/lua, is taken instead."
   mv "$work"/lua5.1-*/ "$1/lua"
   rm -r "$work/lists"
 }
