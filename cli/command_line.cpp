@@ -217,7 +217,8 @@ class Grammar {
     CLI::App& sub = add("versus", "two locks in the same universe, side by side", versus_);
     sub.add_option("A", versus_.a, "a lock, with settings of its own: redlock:lease=3s")
         ->required();
-    sub.add_option("B", versus_.b, "the other: redis-fence:lease=30s,resource=RP2")->required();
+    sub.add_option("B", versus_.b, "the other: redis-fence-atomic:lease=30s,resource=RP2")
+        ->required();
     sub.add_option("--scenario", versus_.file,
                    "a saved scenario or a file: its faults, its clients, its seed; not its lock");
     add_circumstances(sub, versus_.scenario);

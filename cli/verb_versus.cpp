@@ -48,7 +48,10 @@ Checked<ExitCode> versus(const VersusRequest& request, VerbContext context) {
   }
   terminal.out << (context.json ? reports::versus_json(a, b) : reports::versus_text(a, b));
   const bool failed = !before.failure.empty() || !after.failure.empty();
-  return failed ? ExitCode::internal : ExitCode::met;
+  if (failed) return ExitCode::internal;
+  // A violation is what one comes to see; a side of which nothing is known compares with nothing.
+  const auto open = [](const Outcome& side) { return code_of(side, false) == ExitCode::undecided; };
+  return open(before) || open(after) ? ExitCode::undecided : ExitCode::met;
 }
 
 }  // namespace lockstep

@@ -95,7 +95,8 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
     const std::string faults = counted(outcome.stats.faults_in_hold, "fault");
     return fmt::format("{} held through {} that met a hold: {}", here->property, faults, sentence);
   }
-  return "Nothing was violated.";
+  const Upshot told = upshot(outcome);
+  return told.undecided ? told.title + ": " + with_stop(told.text) : "Nothing was violated.";
 }
 
 std::string circumstances(const Scenario& scenario) {

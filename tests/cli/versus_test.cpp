@@ -1,5 +1,6 @@
 // versus: the same universe for two locks, told in three forms.
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "tests/cli/driver.hpp"
 
@@ -33,6 +34,27 @@ TEST(Versus, EachSideSaysWhyItBrokeOrHowItHeld) {
   EXPECT_THAT(ran.out, HasSubstr("refused"));
   const Ran calm = lockstep_with({"versus", "redis-setpx", "redlock", "--duration", "5s"});
   EXPECT_THAT(calm.out, HasSubstr("A  Nothing was violated.\nB  Nothing was violated.\n"));
+}
+
+TEST(Versus, RunsThatWereCutShortAreUndecided) {
+  const Ran ran = lockstep_with(
+      {"versus", "redis-setpx", "redlock", "--faults", "gc-pause", "--max-events", "200"});
+  EXPECT_EQ(ran.code, ExitCode::undecided);
+  EXPECT_THAT(ran.out, HasSubstr("B  Not decided: "));
+  EXPECT_THAT(ran.out, testing::Not(HasSubstr("Nothing was violated")));
+}
+
+TEST(Versus, TheSidesThatTheHelpShowsCanBeRun) {
+  for (const std::string verb : {"versus", "compare"}) {
+    std::istringstream help(lockstep_with({verb, "--help"}).out);
+    std::vector<std::string> sides;
+    for (std::string word; help >> word;) {
+      if (word.find(":lease=") != std::string::npos) sides.push_back(word);
+    }
+    ASSERT_EQ(sides.size(), 2u) << verb;
+    const Ran ran = lockstep_with({"versus", sides[0], sides[1], "--duration", "5s"});
+    EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  }
 }
 
 TEST(Versus, ALockAgainstItselfIsAlike) {
