@@ -109,23 +109,29 @@ std::string lead_of(const EnvelopeReport& report) {
     });
   };
   const std::string what = "that " + reports::violation_in_words(report.options.property);
+  const bool open = envelope.undecided() || envelope.interrupted;
   if (!seen(PointState::unsafe)) {
-    return seen(PointState::safe) ? "Safe everywhere here: it never happened " + what + "."
-                                  : "Nothing is known: no run was decided.";
+    if (!seen(PointState::safe)) return "Nothing is known: no point was decided.";
+    if (open) return "Not decided everywhere. Where it was, it never happened " + what + ".";
+    return "Safe everywhere here: it never happened " + what + ".";
   }
-  if (!seen(PointState::safe)) return "Safe nowhere here: everywhere it happened " + what + ".";
+  if (!seen(PointState::safe)) {
+    if (open) return "Not decided everywhere. Where it was, it happened " + what + ".";
+    return "Safe nowhere here: everywhere it happened " + what + ".";
+  }
   std::vector<Line> lines;
   for (const EnvelopeColumn& column : envelope.columns) {
     const std::vector<EnvelopeLine> found = lines_of(column);
     if (!found.empty()) lines.push_back({column.x, found.front()});
   }
-  if (lines.empty()) return "Safe in some columns, and in others not.";
+  if (lines.empty()) return "Safe at some points, and at others not.";
   const std::string& x = envelope.x.name;
   const std::string& y = envelope.y.name;
   const bool above = lines.front().at.safe > lines.front().at.unsafe;
   const std::int64_t step =
       (envelope.y.high - envelope.y.low) / std::max<std::int64_t>(report.options.steps, 1);
-  if (const auto margin = margin_of(envelope, lines, step)) {
+  // A rule speaks of all points, so it takes a verdict of each.
+  if (const auto margin = margin_of(envelope, lines, step); margin && !open) {
     return fmt::format("Safe where the {} is {} than the {}, by {} or more.", y,
                        above ? "longer" : "shorter", x, envelope.y.told(*margin));
   }
@@ -137,7 +143,7 @@ std::string lead_of(const EnvelopeReport& report) {
   if (lines.size() > 1) {
     text += fmt::format("; at {}, {}", envelope.x.told(lines.back().x), told(lines.back()));
   }
-  return text + ".";
+  return text + (open ? ". Not every point was decided." : ".");
 }
 
 }  // namespace

@@ -12,8 +12,10 @@
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
 #include "harness/expected_verdicts.hpp"
+#include "harness/fault_class.hpp"
 #include "harness/matrix.hpp"
 #include "harness/run.hpp"
+#include "reports/gravity.hpp"
 #include "reports/matrix_page.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
@@ -123,6 +125,13 @@ std::string source_of(const Backend& lock, const MatrixCell& cell) {
   return libraries.empty() ? cell.source : fmt::format("{}; {}", cell.source, libraries);
 }
 
+/// A cell is as grave as the page that it links to, which knows of more harms than a cell counts.
+bool did_harm(const MatrixCell& cell) {
+  if (cell.effect_violations > 0) return true;
+  if (!cell.scenario || find_fault_class(cell.fault) == nullptr) return false;
+  return !reports::worst_harm(reports::violated_by(run(*cell.scenario))).empty();
+}
+
 reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRequest& request,
                             bool interrupted) {
   reports::MatrixPage page;
@@ -134,6 +143,7 @@ reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRe
                   chosen("--faults", request.faults), request.quiet_only ? " --quiet-only" : "");
   page.interrupted = interrupted;
   const std::vector<const MatrixColumn*> columns = chosen_columns(request);
+  page.lacks_columns = columns.size() < matrix_columns().size();
   for (const MatrixColumn* column : columns)
     page.columns.push_back({column->code, column->summary});
   for (const MatrixCell& cell : cells) {
@@ -148,8 +158,8 @@ reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRe
     }
     page.rows.back().guards_its_data |= cell.resource == ResourcePolicy::same_store;
     page.rows.back().cells.push_back({cell.observed, cell.expected, cell.why, cell.agrees,
-                                      cell.effect_violations > 0, cell.enough, cell.runs,
-                                      cell.overlapping_runs, timeline_of(cell)});
+                                      did_harm(cell), cell.enough, cell.runs, cell.overlapping_runs,
+                                      timeline_of(cell)});
   }
   return page;
 }

@@ -129,7 +129,8 @@ enum class Use : std::uint8_t {
   what_may_wait,
   what_its_store_guards,
   what_checks_tokens,
-  what_may_be_done_twice
+  what_may_be_done_twice,
+  not_known
 };
 struct Tier {
   Use use;
@@ -146,11 +147,22 @@ constexpr Tier tiers[] = {
      "need data in their own store"},
     {Use::what_checks_tokens, "For data that refuses old tokens",
      "Two clients may believe at once; data that checks the tokens takes no late write.",
-     "need data that checks tokens"},
+     "let two in and need data that checks tokens"},
     {Use::what_may_be_done_twice, "For work that may be done twice",
      "Two clients may believe at once, and no test showed that the late one is always stopped.",
-     "let two in"},
+     "let two in with nothing shown to stop the late one"},
+    {Use::not_known, "Not tested enough to say",
+     "No two were in at once, but tests were left out, or their faults met too few holds.",
+     "not tested enough to say"},
 };
+
+bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
+  const auto tells = [](const MatrixPageCell& cell) {
+    return !cell.observed.empty() && cell.enough;
+  };
+  return !matrix.lacks_columns && row.cells.size() == matrix.columns.size() &&
+         std::ranges::all_of(row.cells, tells);
+}
 
 Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
   Gravity worst = Gravity::fine;
@@ -170,6 +182,8 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
   }
   if (two || worst == Gravity::harm)
     return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
+  // One run can show that a lock lets two in; that it does not takes all tests.
+  if (!is_tested_whole(row, matrix)) return Use::not_known;
   if (row.guards_its_data) return Use::what_its_store_guards;
   return worst == Gravity::fine ? Use::anything : Use::what_may_wait;
 }

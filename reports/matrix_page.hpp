@@ -40,6 +40,7 @@ struct MatrixPage {
   std::vector<MatrixPageColumn> columns;
   std::vector<MatrixPageRow> rows;
   bool interrupted = false;
+  bool lacks_columns = false;  // only some of the faults were asked for
 };
 
 /// One self-contained file of HTML; the same matrix gives the same bytes.

@@ -115,6 +115,17 @@ TEST_F(Pages, AnEnvelopeSaysWhereTheLockIsSafe) {
               HasSubstr("<p class=\"lead\">Safe where the lease is longer than the pause, by "));
 }
 
+TEST_F(Pages, AnEnvelopeSaysNothingOfEverywhereWhilePointsAreUndecided) {
+  for (const std::string cut : {"--duration=1ms", "--max-events=100"}) {
+    const Ran ran =
+        lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
+                       "--columns", "5", "--seeds", "3", cut, "-o", path("open")});
+    EXPECT_EQ(ran.code, ExitCode::undecided) << cut;
+    EXPECT_THAT(content(path("open/envelope.html")),
+                HasSubstr("<p class=\"lead\">Not decided everywhere."));
+  }
+}
+
 TEST_F(Pages, ASavedScenarioIsToldWithItsSourceItsQuestionAndItsFix) {
   const Ran ran = lockstep_with(
       {"run", "write-after-pause", "--expect", "violation", "-q", "-o", path("saved")});
@@ -154,12 +165,18 @@ TEST(MatrixColumns, AreHeadedByWordsAndNotByWhatExplainsThem) {
   }
 }
 
+TEST_F(Pages, ACellOfTheMatrixIsAsGraveAsItsPage) {
+  lockstep_with({"matrix", "--locks", "sem-zset-lua", "--faults", "J+", "-o", path("matrix")});
+  ASSERT_THAT(content(path("matrix/cell.sem-zset-lua.J+.html")), HasSubstr("class=\"tag harm\""));
+  EXPECT_THAT(content(path("matrix/index.html")), HasSubstr("J+.html\"><i class=\"cell harm\">"));
+}
+
 TEST_F(Pages, TheMeasuredMatrixGivesEachLockItsDue) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
                                  "G,RP2", "--runs", "4", "-o", path("matrix")});
   EXPECT_THAT(content(path("matrix/index.html")),
-              HasSubstr("Of 3 locks, 1 need data in their own store, 1 need data that checks "
-                        "tokens and 1 let two in."));
+              HasSubstr("Of 3 locks, 1 let two in and need data that checks tokens, 1 let two in "
+                        "with nothing shown to stop the late one and 1 not tested enough to say."));
   EXPECT_THAT(ran.out, HasSubstr("  G     client pause longer than the lease\n"));
   EXPECT_THAT(ran.out, HasSubstr("  ok    no update is lost\n"));
   EXPECT_THAT(ran.out, Not(HasSubstr("nobody gets"))) << "only what the table shows is explained";

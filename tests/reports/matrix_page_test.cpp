@@ -56,19 +56,35 @@ TEST(MatrixPage, SaysWhatEachLockIsGoodFor) {
   MatrixPage matrix = small_matrix();
   matrix.columns.push_back({"RP2", "a resource that checks tokens on reads, too"});
   matrix.rows[0].cells.push_back(cell("-", "-"));
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
   matrix.rows[0].cells[2] = cell("ok, Rn Fo: F", "ok, Rn Fo: F");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
   matrix.rows[0].cells[2] = cell("ok", "ok");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 need data that checks tokens."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 let two in and need data that checks tokens."));
   matrix.rows[0].cells[2].enough = false;
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
+  matrix.rows[0].cells[2].enough = true;
   matrix.rows[0].cells[0] = cell("L", "L");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 may stay locked for ever."));
   matrix.rows[0].cells[0] = cell(".", ".");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 held in every test."));
   matrix.rows[0].guards_its_data = true;
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 need data in their own store."));
+}
+
+TEST(MatrixPage, RecommendsNoLockThatWasTestedInPart) {
+  MatrixPage whole = small_matrix();
+  whole.rows[0].cells[0] = cell(".", ".");
+  ASSERT_THAT(matrix_page(whole), HasSubstr("For anything"));
+  std::vector<MatrixPage> parts(4, whole);
+  parts[0].lacks_columns = true;
+  parts[1].rows[0].cells.pop_back();
+  parts[2].rows[0].cells[1] = cell("", "V");
+  parts[3].rows[0].cells[1].enough = false;
+  for (const MatrixPage& part : parts) {
+    EXPECT_THAT(matrix_page(part), HasSubstr("Of 1 lock, 1 not tested enough to say."));
+    EXPECT_THAT(matrix_page(part), Not(HasSubstr("For anything")));
+  }
 }
 
 TEST(MatrixPage, ReadsTheColumnsOfTokensAndOfOrderByTheirOwnCodes) {
