@@ -86,21 +86,25 @@ class Reasoner {
     const Op* sent = facts_.sending_of(*write);
     const bool knew = first_.end == BeliefEnd::told || first_.end == BeliefEnd::deadline;
     if (sent != nullptr && knew && first_.to < sent->time && never_asks()) return ignored(*sent);
-    const bool in_time = sent != nullptr && ended_ != nullptr && sent->time < ended_->at;
-    if (in_time) {
-      const bool lease = ended_->change == GrantChange::expired;
-      return Reason{
-          Assumption::delivered_in_time, source_of(record_.resource, *write),
-          fmt::format("{} sent its {} at {} s, in time, but it arrived only at {} s, "
-                      "after {}. No check that a client makes before it sends can see "
-                      "that.",
-                      holder_, write->access.write ? "write" : "read", to_text(sent->time),
-                      to_text(write->at), lease ? "the lease was over" : "the grant had ended")};
-    }
+    if (const auto late = sent_in_time()) return *late;
     if (const FaultSpan* pause = facts_.pause_between(first_.from, write->at)) {
       return Reason{Assumption::awake_holder, source(*pause), asleep(*pause)};
     }
     return std::nullopt;
+  }
+
+  /// What came too late had left the holder while its grant lived.
+  std::optional<Reason> sent_in_time() const {
+    const ResourceEvent* late = facts_.late_access();
+    const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
+    if (sent == nullptr || ended_ == nullptr || sent->time >= ended_->at) return std::nullopt;
+    const bool lease = ended_->change == GrantChange::expired;
+    return Reason{
+        Assumption::delivered_in_time, source_of(record_.resource, *late),
+        fmt::format("{} sent its {} at {} s, in time, but it arrived only at {} s, after {}. No "
+                    "check that a client makes before it sends can see that.",
+                    holder_, late->access.write ? "write" : "read", to_text(sent->time),
+                    to_text(late->at), lease ? "the lease was over" : "the grant had ended")};
   }
 
   bool never_asks() const {
@@ -265,6 +269,7 @@ class Reasoner {
                           "kept it from its servers.",
                           traced_.doer(*ended_), holder_, to_text(ended_->at), holder_)};
     }
+    if (const auto late = sent_in_time()) return *late;  // it only waited for the answer
     const std::string awaited = awaited_at_the_end(record_, incident_);
     // Of a row or a record nobody notices that its time is over before the next one asks.
     const bool noticed_late =

@@ -169,9 +169,17 @@ class Explainer {
     const ResourceEvent* late = facts_.late_access();
     const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
     if (sent == nullptr) return "";
-    return fmt::format("a {} of {} was on its way for {}, and its {} ended meanwhile",
+    return fmt::format("a {} of {} was on its way for {}, and {} meanwhile",
                        late->access.write ? "write" : "read", first_, spoken(late->at - sent->time),
-                       its_lease());
+                       how_its_grant_ended());
+  }
+
+  std::string how_its_grant_ended() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr || end->change == GrantChange::expired)
+      return "its " + its_lease() + " ended";
+    const bool own = end->change == GrantChange::released && end->by == incident_.first->process;
+    return own ? first_ + " gave the lock back" : first_ + " lost the lock";
   }
 
   std::string did_not_hear() const {
@@ -189,7 +197,7 @@ class Explainer {
             listed(leaders), first_, left);
       }
       return fmt::format(
-          "{} could reach only {}, which did not lead any more, and did not hear "
+          "{} could reach only {}, which did not lead, and did not hear "
           "that its lock was gone",
           first_, left);
     }
@@ -202,14 +210,22 @@ class Explainer {
   /// The servers of a group that a partition left its holder, if none of them led; else empty.
   std::string left_with(const FaultSpan& fault) const {
     if (fault.kind != "partition" || incident_.ended == nullptr) return "";
-    const auto struck = [&](const std::string& node) {
-      return std::ranges::find(fault.targets, node) != fault.targets.end();
+    const auto names = [](const FaultSpan& one, const std::string& node) {
+      return std::ranges::find(one.targets, node) != one.targets.end();
     };
     const LedSpan* leader = nullptr;
     for (const LedSpan& span : record_.leaders) {
       if (span.from <= incident_.ended->at) leader = &span;
     }
-    if (leader == nullptr || !struck(first_) || !struck(leader->server)) return "";
+    if (leader == nullptr || !names(fault, first_) || !names(fault, leader->server)) return "";
+    // Other partitions may have cut it from the rest at the same time.
+    const auto struck = [&](const std::string& server) {
+      return std::ranges::any_of(record_.faults, [&](const FaultSpan& other) {
+        const bool meanwhile = other.from <= fault.to && fault.from <= other.to;
+        return other.kind == "partition" && meanwhile && names(other, first_) &&
+               names(other, server);
+      });
+    };
     std::vector<std::string> left = servers_of(record_);
     std::erase_if(left, struck);
     return listed(left);

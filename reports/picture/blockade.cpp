@@ -170,17 +170,23 @@ class Investigation {
     return true;
   }
 
-  std::string never_heard() {
+  /// What may have kept the news of its grant from the holder.
+  std::string_view hindrance() const {
     const NodeSpan* away = out_of_action(record_, holder_, grant_->at);
-    const bool cut = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
-      const bool network =
-          fault.kind == "partition" || fault.kind == "loss" || fault.kind == "delay";
-      return network && fault.from <= grant_->at && fault.to >= grant_->at &&
-             std::ranges::find(fault.targets, holder_) != fault.targets.end();
-    });
-    const std::string_view why = away != nullptr && away->state == "paused" ? " while it was paused"
-                                 : cut ? " while it was cut off"
-                                       : "";
+    if (away != nullptr && away->state == "paused") return " while it was paused";
+    const auto under = [&](std::string_view kind) {
+      return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+        return fault.kind == kind && fault.from <= grant_->at && fault.to >= grant_->at &&
+               std::ranges::find(fault.targets, holder_) != fault.targets.end();
+      });
+    };
+    if (under("partition")) return " while it was cut off";
+    if (under("loss")) return " while its messages were being lost";
+    return under("delay") ? " while its messages were slow" : "";
+  }
+
+  std::string never_heard() {
+    const std::string_view why = hindrance();
     if (gave_up()) {
       return fmt::format(
           "{} was granted the lock{}, gave up waiting without hearing of it, and never gives it "
