@@ -43,6 +43,10 @@ std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
   if (backend->claims.readers && result.shared_holds == 0) {
     gaps.emplace_back("nobody read: the lock was only taken for writing");
   }
+  const bool lost = count_of(result, "no-lost-update").violated > 0;
+  if (lost && backend->claims.guarded_store && base.resource != ResourcePolicy::same_store) {
+    gaps.emplace_back("data in the lock's own store, which this lock can guard: --resource RP4");
+  }
   if (draws_usual_trials(sweep.options)) {
     const TrialNames names = usual_trials_of(base);
     if (!names.left_out.empty()) {

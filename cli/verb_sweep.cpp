@@ -90,6 +90,10 @@ Checked<void> keep(const SweepRequest& request, const FinishedSweep& sweep,
   std::vector<OutputFile> files;
   if (const auto seed = seed_to_keep(sweep.result)) {
     const Scenario found = *kept_scenario(sweep.result, *seed);
+    if (request.shrink && !terminal.quiet) {
+      terminal.err << "shrinking seed " << *seed << " (--no-shrink keeps it as it is)\n"
+                   << std::flush;
+    }
     const auto shrunk = request.shrink ? shrink_run(found, shrinking) : std::nullopt;
     if (shrunk) {
       files = files_of(*shrunk);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "backends/backend.hpp"
+#include "core/violation.hpp"
 #include "harness/contained.hpp"
 #include "harness/run.hpp"
 
@@ -33,6 +35,12 @@ std::string text_of(const Outcome& outcome, std::size_t fault) {
 bool gives_tokens(const Outcome& outcome) {
   return std::ranges::any_of(outcome.record.beliefs,
                              [](const Belief& belief) { return belief.token != 0; });
+}
+
+bool can_guard_what_was_lost(const Outcome& outcome) {
+  const Backend* lock = find_backend(outcome.scenario.lock);
+  return lock != nullptr && lock->claims.guarded_store &&
+         violation_of(outcome, "no-lost-update") != nullptr;
 }
 
 /// What the resource refused first, in words.
@@ -74,6 +82,10 @@ std::vector<Alternative> alternatives(const Outcome& outcome) {
     fenced.resource = ResourcePolicy::fence_all;
     found.push_back({"with a resource that refuses old fencing tokens, on reads and writes",
                      std::move(fenced)});
+  } else if (!checks && can_guard_what_was_lost(outcome)) {
+    Scenario guarded = scenario;
+    guarded.resource = ResourcePolicy::same_store;
+    found.push_back({"with the data in the lock's own store (--resource RP4)", std::move(guarded)});
   }
   return found;
 }

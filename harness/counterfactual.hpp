@@ -18,7 +18,8 @@ struct Alternative {
 };
 
 /// What may be tried for this outcome: to leave out a fault, all faults, and to let the resource
-/// check tokens where the lock gives some. None when nothing was violated.
+/// check tokens where the lock gives some, or else the lock's own store guard the data. None when
+/// nothing was violated.
 std::vector<Alternative> alternatives(const Outcome& outcome);
 
 /// Runs each, and says how it differs.

@@ -19,8 +19,9 @@ std::string head_of(const SweepSummary& sweep) {
   std::string text = fmt::format("{}, {}, {} s simulated.", counted(sweep.runs, "run"),
                                  seeds_told(sweep), to_text(WorldTime(sweep.simulated)));
   if (sweep.with_faults) {
-    text += fmt::format(" In {} a fault met a hold; the others say little of the faults.",
-                        counted(sweep.overlapping_runs, "run"));
+    const bool others = sweep.overlapping_runs < sweep.runs;
+    text += fmt::format(" In {} a fault met a hold{}.", counted(sweep.overlapping_runs, "run"),
+                        others ? "; the others say little of the faults" : "");
   }
   if (!sweep.untested.empty()) text += fmt::format(" Warning: {}.", sweep.untested);
   if (sweep.interrupted) text += " It was interrupted: this is what was complete.";
@@ -37,14 +38,20 @@ Gravity severity_of(const SweepProperty& one) {
   return one.violated == 0 ? Gravity::fine : gravity_of(std::vector{one.property});
 }
 
-/// The worst that was seen, and of each degree what was seen most.
+/// Of two harms the worse one, of anything else what was seen more often.
+bool tells_more(const SweepProperty& one, const SweepProperty& other) {
+  const std::string worst = worst_harm({one.property, other.property});
+  return worst.empty() ? one.violated > other.violated : worst == one.property;
+}
+
+/// The worst that was seen, and one thing of each degree.
 std::string lead_of(const SweepSummary& sweep) {
   std::string lead;
   for (const Gravity gravity : {Gravity::harm, Gravity::stuck, Gravity::doubt}) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
       if (severity_of(one) != gravity) continue;
-      if (most == nullptr || one.violated > most->violated) most = &one;
+      if (most == nullptr || tells_more(one, *most)) most = &one;
     }
     if (most == nullptr) continue;
     lead += fmt::format("In {} of {}, {}. ", grouped(most->violated), counted(sweep.runs, "run"),

@@ -108,6 +108,19 @@ TEST_F(Sweep, ItsPageHasCommandsThatMakeThePagesThatItNames) {
   EXPECT_EQ(sweep().code, ExitCode::met) << "what the commands made is replaced with the rest";
 }
 
+TEST_F(Sweep, ALockThatCanGuardItsDataIsToldSoWhereUpdatesAreLost) {
+  const auto said = [&](const std::string& resource) {
+    return lockstep_with({"sweep", "pg-xact", "--runs", "20", "--resource", resource, "--no-shrink",
+                          "-o", path(resource)})
+        .out;
+  };
+  EXPECT_THAT(said("RP0"), HasSubstr("untested  data in the lock's own store"));
+  lockstep_with({"run", path("RP0/scenario.toml"), "-o", path("one")});
+  EXPECT_THAT(content(path("one/timeline.html")),
+              HasSubstr("(--resource RP4). <em class=\"tag fine\">then no"));
+  EXPECT_THAT(said("RP4"), HasSubstr("PASS     no-lost-update"));
+}
+
 TEST_F(Sweep, CtrlCKeepsAndPrintsWhatWasFound) {
   std::ostringstream out;
   CtrlCAtTheFirstWord buffer;

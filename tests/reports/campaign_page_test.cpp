@@ -38,6 +38,21 @@ TEST(CampaignPage, SaysTheWorstFirst) {
                       "lost</em>. In 31 of 200 runs, <em class=\"tag doubt\">two clients believe"));
 }
 
+TEST(CampaignPage, ALostUpdateComesBeforeTheOverlapThatLedToIt) {
+  CampaignPage page = campaign();
+  page.sweep.properties.insert(page.sweep.properties.begin(),
+                               {.property = "effect-exclusion", .holds = 180, .violated = 20});
+  EXPECT_THAT(campaign_page(page),
+              HasSubstr("In 10 of 200 runs, <em class=\"tag harm\">an update"));
+}
+
+TEST(CampaignPage, SpeaksOfRunsThatNoFaultMetOnlyWhereThereAreSome) {
+  CampaignPage page = campaign();
+  EXPECT_THAT(campaign_page(page), Not(HasSubstr("the others")));
+  page.sweep.overlapping_runs = 150;
+  EXPECT_THAT(campaign_page(page), HasSubstr("the others say little"));
+}
+
 TEST(CampaignPage, WhatWasNotTestedIsNoPass) {
   CampaignPage page = campaign();
   page.sweep.properties = {{.property = "service-exclusion", .holds = 200}};
