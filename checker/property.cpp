@@ -21,6 +21,11 @@ const Property* find_property(std::string_view name) {
   return nullptr;
 }
 
+bool only_measures(std::string_view name, bool claimed) {
+  const Property* known = find_property(name);
+  return known != nullptr && (known->figure || (known->figure_unless_claimed && !claimed));
+}
+
 std::string why_never_judged(std::string_view name) {
   const std::string_view needs = find_property(name)->needs;
   return fmt::format("{} is never judged here{}{}", name, needs.empty() ? "" : ": it needs ",

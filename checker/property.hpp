@@ -25,6 +25,7 @@ struct Property {
   std::string_view needs{};  // where it applies: "the workload job"; empty: everywhere
   bool (*applies)(const Case&);
   Verdict (*judge)(const Case&);
+  bool figure_unless_claimed = false;  // of a lock that does not promise it, it only measures
 };
 
 // The table of contents: one line per property, in the order in which `lockstep list` shows them.
@@ -66,6 +67,9 @@ inline bool always(const Case&) {
 const std::vector<Property>& all_properties();
 /// Null when there is none of that name.
 const Property* find_property(std::string_view name);
+
+/// That it "holds" does not say that what it measures never happened.
+bool only_measures(std::string_view name, bool claimed);
 /// "job-once is never judged here: it needs the workload job". Needs a known name.
 std::string why_never_judged(std::string_view name);
 

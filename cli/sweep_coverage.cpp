@@ -38,7 +38,8 @@ std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
   }
   if (result.takeovers == 0) {
     gaps.push_back("nobody took over from a holder that had lost the lock: " +
-                   why_nobody_took_over(base, *backend));
+                   (result.given_up > 0 ? "runs gave up before their end"
+                                        : why_nobody_took_over(base, *backend)));
   }
   if (backend->claims.readers && result.shared_holds == 0) {
     gaps.emplace_back("nobody read: the lock was only taken for writing");

@@ -35,6 +35,7 @@ std::string odds_text(const FinishedSweep& sweep, const PropertyCount& count) {
     if (tested == 0 || count.holds < result.runs) return "";
     return percent(odds_of(0, tested)) + " at 95 %";
   }
+  if (count.unknown > 0) return "";  // each undecided run may be one more
   return fmt::format("{}, {}", percent(odds_of(count.violated, result.runs)),
                      per_million(hazard_of(count), "holds"));
 }

@@ -9,7 +9,9 @@
 #include "cli/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "core/violation.hpp"
+#include "formats/detect.hpp"
 #include "formats/json_writer.hpp"
+#include "formats/saved_outcome.hpp"
 #include "reports/outcome_json.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
@@ -41,6 +43,14 @@ std::string steps_before(const Outcome& outcome) {
   return text;
 }
 
+/// A run that was saved as cut short is told as far as it went. A scenario alone has no bounds.
+Bounds bounds_of_folder(const std::filesystem::path& run) {
+  const FileResult<std::string> content = read_file((run / "outcome.json").string());
+  if (!content) return {};
+  const FileResult<SavedOutcome> saved = read_saved_outcome(*content);
+  return {.events = saved ? saved->event_limit : 0};
+}
+
 SavedRun as_saved_run(const NamedScenario& named) {
   SavedRun saved;
   saved.scenario = named.scenario;
@@ -62,7 +72,7 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
       std::filesystem::exists(request.run, absent) ? nullptr : find_named_scenario(request.run);
   const Checked<SavedRun> saved = named != nullptr ? as_saved_run(*named) : load_run(request.run);
   if (!saved) return complain(saved.error());
-  TimedOutcome timed = timed_run(saved->scenario, true);
+  TimedOutcome timed = timed_run(saved->scenario, true, bounds_of_folder(request.run));
   const NamedScenario* bug =
       named != nullptr && !named->fixed ? named : known_bug_of(saved->scenario);
   if (bug != nullptr) timed.outcome.kept_for = bug->about.violates;

@@ -209,7 +209,8 @@ void tell_differences(const std::vector<MatrixCell>& cells, bool interrupted, Te
 ExitCode code_of(const std::vector<MatrixCell>& cells, bool interrupted) {
   if (interrupted) return ExitCode::interrupted;
   bool differs = false;
-  bool unsure = false;
+  bool unsure =
+      std::ranges::all_of(cells, [](const MatrixCell& cell) { return cell.observed.empty(); });
   for (const MatrixCell& cell : cells) {
     if (cell.failures > 0) return ExitCode::internal;
     differs |= !cell.agrees;

@@ -134,7 +134,7 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   if (!saved) return complain(saved.error());
   const Checked<SavedOutcome> before = load_outcome(*saved);
   if (!before) return complain(before.error());
-  const TimedOutcome now = timed_run(saved->scenario, false);
+  const TimedOutcome now = timed_run(saved->scenario, false, {.events = before->event_limit});
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
   (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
   if (!now.outcome.failure.empty()) return ExitCode::internal;

@@ -45,6 +45,18 @@ std::optional<Checkpoint> checkpoint_from(const json& value) {
   return Checkpoint{events->get<std::uint64_t>(), *digits};
 }
 
+/// Of "gave up after 600 events", as sim::GaveUp says it; 0 of anything else.
+std::uint64_t event_limit_from(const json& gave_up) {
+  constexpr std::string_view words = "gave up after ";
+  if (!gave_up.is_string()) return 0;
+  const auto& text = gave_up.get_ref<const std::string&>();
+  std::uint64_t events = 0;
+  if (text.starts_with(words) && text.ends_with(" events")) {
+    std::from_chars(text.data() + words.size(), text.data() + text.size(), events);
+  }
+  return events;
+}
+
 }  // namespace
 
 FileResult<SavedOutcome> read_saved_outcome(std::string_view text) {
@@ -62,6 +74,7 @@ FileResult<SavedOutcome> read_saved_outcome(std::string_view text) {
   if (!digest) return misread(place_of(text, "digest"), "expected digest: 16 hexadecimal digits");
   SavedOutcome saved;
   saved.digest = *digest;
+  saved.event_limit = event_limit_from(document.value("gave_up", json()));
   for (const json& item : document.value("checkpoints", json::array())) {
     const std::optional<Checkpoint> checkpoint = checkpoint_from(item);
     if (!checkpoint) {

@@ -191,12 +191,21 @@ class EnvelopeSearch {
       point.why = why;
       if (does_not_apply(outcome)) return point;  // nor with any other seed
     }
-    const std::string_view untested = met.nothing();
+    std::string untested(met.nothing());
+    if (untested.empty()) untested = outlasts_the_run(result_.x, x);
+    if (untested.empty()) untested = outlasts_the_run(result_.y, point.y);
     if (point.state == PointState::safe && !untested.empty()) {
       point.state = PointState::undecided;
       point.why = untested;
     }
     return point;
+  }
+
+  /// Faults are healed when a run's duration is over, so such a one is never as long as it says.
+  std::string outlasts_the_run(const Axis& axis, std::int64_t value) const {
+    if (axis.fault.empty() || !axis.length || Duration(value) <= base_.duration) return {};
+    return fmt::format("the {} is longer than a run of {}: give a longer --duration", axis.name,
+                       to_text(base_.duration));
   }
 
   Outcome run_one(const Scenario& scenario) {
@@ -234,6 +243,9 @@ class EnvelopeSearch {
     }
     if (!outcome.diverged.empty()) return fmt::format("seed {}: two runs of it differ", seed);
     const Verdict& verdict = outcome.verdicts.front();
+    if (only_measures(verdict.property, verdict.claimed)) {
+      return verdict.property + " is only a figure here, which no run can pass";
+    }
     if (verdict.status == Status::holds) return {};
     return fmt::format("seed {}: {}", seed, verdict.explanation);
   }

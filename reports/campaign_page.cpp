@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checker/property.hpp"
 #include "reports/gravity.hpp"
 #include "reports/html.hpp"
 #include "reports/plain.hpp"
@@ -24,6 +25,7 @@ std::string head_of(const SweepSummary& sweep) {
                         others ? "; the others say little of the faults" : "");
   }
   if (!sweep.untested.empty()) text += fmt::format(" Warning: {}.", sweep.untested);
+  for (const std::string& gap : sweep.gaps) text += fmt::format(" Not tested: {}.", gap);
   if (sweep.interrupted) text += " It was interrupted: this is what was complete.";
   for (const auto& [count, what] :
        {std::pair(sweep.failures, "ended by a bug"), std::pair(sweep.given_up, "given up"),
@@ -93,6 +95,7 @@ std::string rows_of(const SweepSummary& sweep) {
     bool first = true;
     for (const SweepProperty& one : sweep.properties) {
       if (question_of(one.property) != question) continue;
+      if (one.violated == 0 && only_measures(one.property, one.claimed)) continue;
       if (std::exchange(first, false)) {
         rows +=
             fmt::format("<tr class=\"group\"><th colspan=\"4\" scope=\"rowgroup\">{}</th></tr>\n",

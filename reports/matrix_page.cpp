@@ -144,16 +144,15 @@ constexpr Tier tiers[] = {
      "It excludes, but after some faults nobody gets the lock again.", "may stay locked for ever"},
     {Use::what_its_store_guards, "For data in the lock's own store",
      "The store checks the lock as it writes, and so takes no write of a client that has lost it.",
-     "need data in their own store"},
+     "guarded only data in the lock's own store"},
     {Use::what_checks_tokens, "For data that refuses old tokens",
-     "Two clients may believe at once; data that checks the tokens takes no late write.",
-     "let two in and need data that checks tokens"},
+     "Two clients may overlap; data that checks the tokens takes no late write.",
+     "let two in and left it to tokens to stop the late one"},
     {Use::what_may_be_done_twice, "For work that may be done twice",
-     "Two clients may believe at once, and no test showed that the late one is always stopped.",
+     "Two clients may overlap, and no test showed that the late one is always stopped.",
      "let two in with nothing shown to stop the late one"},
     {Use::not_known, "Not tested enough to say",
-     "No two were in at once, but tests were left out, or their faults met too few holds.",
-     "not tested enough to say"},
+     "Tests were left out, or their faults met too few holds.", "had too few tests to say"},
 };
 
 bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
@@ -278,8 +277,8 @@ std::string summary_of(const MatrixPage& matrix) {
       runs += cell.runs;
     }
   }
-  return fmt::format("{} cells, {} runs: {} cells are as expected, {} are not.{}", cells,
-                     grouped(runs), agreeing, cells - agreeing,
+  return fmt::format("{}, {}: {} as expected, {} not.{}", counted(cells, "cell"),
+                     counted(runs, "run"), agreeing, cells - agreeing,
                      matrix.interrupted ? " It was interrupted: the rest was not measured." : "");
 }
 

@@ -465,7 +465,7 @@ std::vector<Advice> advice(const Outcome& outcome, const Incident& incident) {
   const bool tokens = first != 0 && second != 0 && first != second && rise;
   // Who believed wrongly would do so again, whatever a resource checks.
   if (gravity_of(violated_by(outcome)) != Gravity::harm) {
-    if (!tokens) return {};
+    if (!tokens || !outcome.failure.empty() || !outcome.gave_up.empty()) return {};
     return {
         {"no update was lost this time; a resource that refuses old fencing tokens sees to it that "
          "none ever is"}};
@@ -491,7 +491,8 @@ std::string harm(const Outcome& outcome, const Incident& incident) {
     if (event.access.section != incident.first->section || event.at < granted) continue;
     (event.access.accepted ? accepted : refused) = true;
   }
-  if (accepted || !refused) return {};
+  const bool whole = outcome.failure.empty() && outcome.gave_up.empty();
+  if (accepted || !refused || !whole) return {};
   return "The resource refused what came too late: two held the lock, and no harm was done.";
 }
 

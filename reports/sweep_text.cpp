@@ -1,5 +1,6 @@
 // Many runs summed up on a terminal: how often each property broke, and which seed shows it.
 #include "reports/sweep_text.hpp"
+#include "checker/property.hpp"
 
 #include <fmt/core.h>
 
@@ -25,6 +26,7 @@ std::string outcome_of(const SweepProperty& property, const SweepSummary& sweep)
                                        counted(judged, "run"))
                          : fmt::format("{} of {}", grouped(property.holds), counted(runs, "run"));
   }
+  if (property.violated == 0 && property.unknown > 0) text = "held in " + text;
   if (!property.odds.empty() && (property.violated > 0 || sweep.untested.empty())) {
     text += (property.violated > 0 ? "; " : "; violations ") + property.odds;
   }
@@ -51,7 +53,7 @@ void add_properties(std::string& out, const Ink& ink, const SweepSummary& sweep)
     bool first = true;
     for (const SweepProperty& property : sweep.properties) {
       // What one run measured says nothing of all.
-      if (is_figure(property.property) && property.violated == 0) continue;
+      if (only_measures(property.property, property.claimed) && property.violated == 0) continue;
       if (question_of(property.property) != question) continue;
       if (first) {
         out += fmt::format("\n{}  {}\n", ink.bold(name_of(question)), meaning_of(question));

@@ -57,6 +57,10 @@ class Judge {
       return {Gravity::doubt, false, capitalised(violation_in_words(verdict.property)),
               joined(why.cause, why.effect)};
     }
+    if (!outcome_.failure.empty() || !outcome_.gave_up.empty()) {
+      return {Gravity::doubt, false, "Two clients believed that they had the lock",
+              joined(why.cause, why.effect) + " The run ended early: harm may have followed."};
+    }
     if (!story->harm.empty() && is_finished_from_the_journal()) {
       return {Gravity::fine, false, "Saved by the journal",
               joined(why.cause, "its write was refused") +
@@ -142,11 +146,13 @@ class Judge {
       return {Gravity::fine, true, "Nothing was tested", "No client ever had the lock."};
     }
     const std::uint64_t met = outcome_.stats.faults_in_hold;
+    const std::string faults = met > 0                  ? "through " + counted(met, "fault")
+                               : record_.faults.empty() ? "met by no fault"
+                                                        : "with no fault while one had it";
     return {Gravity::fine, false, "Nothing went wrong",
             fmt::format("{} had the lock {}, {}, and every check held.",
                         counted(record_.processes.size(), "client"),
-                        counted(record_.beliefs.size(), "time"),
-                        met == 0 ? "met by no fault" : "through " + counted(met, "fault"))};
+                        counted(record_.beliefs.size(), "time"), faults)};
   }
 
   const Outcome& outcome_;

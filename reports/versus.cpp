@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checker/property.hpp"
 #include "core/sorting.hpp"
 #include "formats/json_writer.hpp"
 #include "reports/html.hpp"
@@ -12,6 +13,7 @@
 #include "reports/story.hpp"
 #include "reports/upshot.hpp"
 #include "reports/violation_words.hpp"
+#include "reports/warnings.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -43,8 +45,14 @@ std::string sentence(const std::optional<Parting>& parting) {
   return fmt::format("The first {} alike, {}; then they part.", alike, apart);
 }
 
+bool is_a_figure(const Verdict* verdict) {
+  return verdict != nullptr && verdict->status == Status::holds &&
+         only_measures(verdict->property, verdict->claimed);
+}
+
 std::string_view word_of(const Verdict* verdict) {
   if (verdict == nullptr) return "-";
+  if (is_a_figure(verdict)) return "figure";
   if (verdict->status == Status::holds) return "PASS";
   if (verdict->status == Status::unknown) return "UNKNOWN";
   return verdict->claimed ? "FAIL" : "FAIL (not promised)";
@@ -99,6 +107,16 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
   return told.undecided ? told.title + ": " + with_stop(told.text) : "Nothing was violated.";
 }
 
+/// What a side that broke nothing was not tested by.
+std::string warnings_of(char side, const Outcome& outcome) {
+  std::string text;
+  if (first_violation(outcome)) return text;
+  for (const std::string& doubt : warnings(outcome)) {
+    text += fmt::format("warning  {}  {}\n", side, wrapped(printable(doubt), 12));
+  }
+  return text;
+}
+
 std::string circumstances(const Scenario& scenario) {
   return fmt::format(
       "{}, {}, {}, seed {}, {}", scenario.workload, name_of(scenario.resource),
@@ -133,6 +151,7 @@ void add_side(JsonWriter& json, const char* name, const VersusSide& side) {
 /// Whether that went wrong in a run, as a cell of the page.
 std::string cell_of(const Verdict* verdict) {
   if (verdict == nullptr) return "not asked";
+  if (is_a_figure(verdict)) return escaped(verdict->explanation);
   switch (verdict->status) {
     case Status::holds: return "no";
     case Status::unknown: return "not decided";
@@ -146,11 +165,13 @@ std::string rows_of(const Outcome& a, const Outcome& b) {
   for (const std::string& name : properties_of(a, b)) {
     const std::string left = cell_of(verdict_on(a, name));
     const std::string right = cell_of(verdict_on(b, name));
+    const bool alike =
+        left == right || (is_a_figure(verdict_on(a, name)) && is_a_figure(verdict_on(b, name)));
     rows += fmt::format(
         "<tr{}><th scope=\"row\">{} <code "
         "class=\"small\">{}</code></th><td>{}</td><td>{}</td></tr>\n",
-        left == right ? "" : " class=\"differs\"", escaped(violation_in_words(name)), escaped(name),
-        left, right);
+        alike ? "" : " class=\"differs\"", escaped(violation_in_words(name)), escaped(name), left,
+        right);
   }
   return rows;
 }
@@ -236,9 +257,10 @@ std::string versus_text(const VersusSide& a, const VersusSide& b) {
     text += fmt::format("{:<20} {:<20} {}\n", name, word_of(verdict_on(a.outcome, name)),
                         word_of(verdict_on(b.outcome, name)));
   }
-  return text + fmt::format("\nA  {}\nB  {}\n",
-                            wrapped(printable(account_of(a.outcome, b.outcome)), 3),
-                            wrapped(printable(account_of(b.outcome, a.outcome)), 3));
+  text += fmt::format("\nA  {}\nB  {}\n", wrapped(printable(account_of(a.outcome, b.outcome)), 3),
+                      wrapped(printable(account_of(b.outcome, a.outcome)), 3));
+  const std::string doubts = warnings_of('A', a.outcome) + warnings_of('B', b.outcome);
+  return doubts.empty() ? text : text + "\n" + doubts;
 }
 
 std::string versus_json(const VersusSide& a, const VersusSide& b) {

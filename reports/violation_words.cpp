@@ -12,6 +12,8 @@ struct Row {
 constexpr Row rows[] = {
     {"belief-exclusion", "two clients believe that they have the lock"},
     {"loss-detection", "a client does not learn that its lock is gone"},
+    {"needless-loss", "a client gives up a lock that it still has"},
+    {"recovery", "nobody has the lock for a while after its holder died"},
     {"service-exclusion", "the service grants the lock twice"},
     {"token-order", "a newer holder gets an older token"},
     {"linearizable", "the service contradicts itself"},

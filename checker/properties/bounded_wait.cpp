@@ -140,7 +140,8 @@ Property properties::bounded_wait() {
           .summary = "how often a waiting client is overtaken; never, where the lock is fair",
           .question = Question::progress,
           .applies = always,
-          .judge = judge};
+          .judge = judge,
+          .figure_unless_claimed = true};
 }
 
 }  // namespace lockstep

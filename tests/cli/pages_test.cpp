@@ -174,9 +174,10 @@ TEST_F(Pages, ACellOfTheMatrixIsAsGraveAsItsPage) {
 TEST_F(Pages, TheMeasuredMatrixGivesEachLockItsDue) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
                                  "G,RP2", "--runs", "4", "-o", path("matrix")});
-  EXPECT_THAT(content(path("matrix/index.html")),
-              HasSubstr("Of 3 locks, 1 let two in and need data that checks tokens, 1 let two in "
-                        "with nothing shown to stop the late one and 1 not tested enough to say."));
+  EXPECT_THAT(
+      content(path("matrix/index.html")),
+      HasSubstr("Of 3 locks, 1 let two in and left it to tokens to stop the late one, 1 let two in "
+                "with nothing shown to stop the late one and 1 had too few tests to say."));
   EXPECT_THAT(ran.out, HasSubstr("  G     client pause longer than the lease\n"));
   EXPECT_THAT(ran.out, HasSubstr("  ok    no update is lost\n"));
   EXPECT_THAT(ran.out, Not(HasSubstr("nobody gets"))) << "only what the table shows is explained";

@@ -31,6 +31,16 @@ TEST_F(Replay, ASavedRunIsTheSameAgain) {
   EXPECT_THAT(ran.out, StartsWith("the same run: digest "));
 }
 
+TEST_F(Replay, ARunThatWasCutShortIsReplayedAndExplainedAsFarAsItWent) {
+  lockstep_with(
+      {"run", "zk-seq", "--faults", "gc-pause", "--max-events", "600", "-o", path("cut")});
+  const Ran again = lockstep_with({"replay", path("cut")});
+  EXPECT_EQ(again.code, ExitCode::met) << again.out;
+  EXPECT_THAT(lockstep_with({"explain", path("cut")}).out, testing::HasSubstr("gave up after 600"));
+  EXPECT_THAT(lockstep_with({"explain", path("cut/scenario.toml")}).out,
+              testing::Not(testing::HasSubstr("gave up after")));
+}
+
 TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {
   saved();
   edit("run/scenario.toml", "seed = 1\n", "seed = 2\n");

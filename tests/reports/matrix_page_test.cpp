@@ -32,7 +32,7 @@ MatrixPage small_matrix() {
 TEST(MatrixPage, LinksACellThatBreaksToItsCounterexample) {
   const std::string page = matrix_page(small_matrix());
   EXPECT_THAT(page, HasSubstr("<a href=\"cell.redis-setpx.G.html\"><i class=\"cell doubt\">"));
-  EXPECT_THAT(page, HasSubstr("2 cells are as expected, 0 are not"));
+  EXPECT_THAT(page, HasSubstr("2 cells, 20 runs: 2 as expected, 0 not"));
   EXPECT_THAT(page, Not(HasSubstr("class=\"differs\"")));
 }
 
@@ -60,7 +60,7 @@ TEST(MatrixPage, SaysWhatEachLockIsGoodFor) {
   matrix.rows[0].cells[2] = cell("ok, Rn Fo: F", "ok, Rn Fo: F");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
   matrix.rows[0].cells[2] = cell("ok", "ok");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 let two in and need data that checks tokens."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 let two in and left it to tokens"));
   matrix.rows[0].cells[2].enough = false;
   EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
   matrix.rows[0].cells[2].enough = true;
@@ -69,7 +69,7 @@ TEST(MatrixPage, SaysWhatEachLockIsGoodFor) {
   matrix.rows[0].cells[0] = cell(".", ".");
   EXPECT_THAT(matrix_page(matrix), HasSubstr("1 held in every test."));
   matrix.rows[0].guards_its_data = true;
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 need data in their own store."));
+  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 guarded only data in the lock"));
 }
 
 TEST(MatrixPage, RecommendsNoLockThatWasTestedInPart) {
@@ -82,7 +82,7 @@ TEST(MatrixPage, RecommendsNoLockThatWasTestedInPart) {
   parts[2].rows[0].cells[1] = cell("", "V");
   parts[3].rows[0].cells[1].enough = false;
   for (const MatrixPage& part : parts) {
-    EXPECT_THAT(matrix_page(part), HasSubstr("Of 1 lock, 1 not tested enough to say."));
+    EXPECT_THAT(matrix_page(part), HasSubstr("Of 1 lock, 1 had too few tests to say."));
     EXPECT_THAT(matrix_page(part), Not(HasSubstr("For anything")));
   }
 }
@@ -113,7 +113,7 @@ TEST(MatrixPage, MarksWhatDiffersWhatIsUnsureAndWhatIsExplained) {
   EXPECT_THAT(page, HasSubstr("<sup>!</sup>"));
   EXPECT_THAT(page, HasSubstr("<sup>*?</sup>"));
   EXPECT_THAT(page, HasSubstr("<strong>redis-setpx/C</strong>: a reason of ours"));
-  EXPECT_THAT(page, HasSubstr("0 cells are as expected, 2 are not"));
+  EXPECT_THAT(page, HasSubstr("0 as expected, 2 not"));
 }
 
 TEST(MatrixPage, SaysWhenItWasInterrupted) {
