@@ -24,7 +24,7 @@ fetch_lua() {
   (cd "$work" && apt-get "${options[@]}" update && apt-get "${options[@]}" source lua5.1) >"$work/log" 2>&1 ||
     die "apt-get cannot fetch the source of lua5.1 (all its words are in build/playground/apt/log):
   $(grep -m 1 '^E:' "$work/log")
-  Debian's source of it, unpacked as build/playground/lua, is taken instead."
+  To go on, unpack Debian's source of it as build/playground/lua."
   mv "$work"/lua5.1-*/ "$1/lua"
   rm -r "$work/lists"
 }
