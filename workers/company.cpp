@@ -5,14 +5,13 @@
 #include <algorithm>
 
 #include "backends/redis/as_typed.hpp"
-#include "backends/redis/client_bytes.hpp"
-#include "backends/redis/server.hpp"
 #include "core/cut.hpp"
 #include "core/last_words.hpp"
 #include "core/sorting.hpp"
 #include "sim/world.hpp"
 #include "workers/command.hpp"
 #include "workers/http_resource.hpp"
+#include "workers/simulated_redis.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -21,19 +20,6 @@ namespace {
 /// each time, until the program has been of use.
 constexpr Duration first_restart = 1s;
 constexpr Duration longest_until_restart = 16s;
-
-struct RedisConnection final : programs::Codec {
-  Frame take(std::string& bytes) override { return client.take(bytes); }
-  std::string bytes_of(const Frame& frame) override { return client.bytes_of(frame); }
-  redis::ClientBytes client;
-};
-
-Task<void> serve_redis(Env& env) {
-  ServerOptions options;
-  options.settings = Settings(redis::server_parameters());
-  options.servers = {env.id()};
-  return redis::serve(env, std::move(options));
-}
 
 constexpr std::size_t longest_text = 300;  // that a trace keeps of what is said, in bytes
 
@@ -74,7 +60,7 @@ void Company::introduce_services() {
   const auto introduce = [this](const std::string& name, NodeId node) {
     programs::Host known{name, node};
     if (service_.command.empty()) {
-      known.codec = [](Env&) { return std::make_unique<RedisConnection>(); };
+      known.codec = [this](Env& client) { return make_redis_codec(programs_, client); };
     }
     programs_.add_host(std::move(known));
   };
@@ -84,7 +70,7 @@ void Company::introduce_services() {
 
 Task<void> Company::serve(Env& server, std::size_t) {
   if (service_.command.empty()) {
-    co_await serve_redis(server);
+    co_await serve_simulated_redis(server);
     co_return;
   }
   programs::Program program = program_of(service_.command);
