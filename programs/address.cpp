@@ -24,8 +24,8 @@ std::optional<Address> read_address(const Thread& thread, std::uint64_t at) {
   if (four.sin_family != AF_INET6) return std::nullopt;
   const auto six = thread.peek<sockaddr_in6>(at);
   const std::uint16_t port = ntohs(six.sin6_port);
-  if (IN6_IS_ADDR_UNSPECIFIED(&six.sin6_addr)) return Address{any_ip, port};
-  if (IN6_IS_ADDR_LOOPBACK(&six.sin6_addr)) return Address{loopback_ip, port};
+  if (IN6_IS_ADDR_UNSPECIFIED(&six.sin6_addr)) return Address{any_ip, port, true};
+  if (IN6_IS_ADDR_LOOPBACK(&six.sin6_addr)) return Address{loopback_ip, port, true};
   if (!IN6_IS_ADDR_V4MAPPED(&six.sin6_addr)) return std::nullopt;
   std::uint32_t ip = 0;
   std::memcpy(&ip, &six.sin6_addr.s6_addr[12], sizeof ip);
@@ -49,7 +49,7 @@ void write_address(const Thread& thread, std::uint64_t at, std::uint64_t size_at
   if (family == AF_INET) return give(out4);
   out6.sin6_family = AF_INET6;
   out6.sin6_port = htons(address.port);
-  if (address.ip == loopback_ip) {
+  if (address.is_ipv6 && address.ip == loopback_ip) {
     out6.sin6_addr = in6addr_loopback;
   } else if (address.ip != any_ip) {
     out6.sin6_addr.s6_addr[10] = out6.sin6_addr.s6_addr[11] = 0xff;

@@ -15,11 +15,16 @@ namespace lockstep::programs {
 struct Address {
   std::uint32_t ip = 0;
   std::uint16_t port = 0;
+  bool is_ipv6 = false;  // :: or ::1, which `ip` represents by its IPv4 counterpart
   bool operator==(const Address&) const = default;
 };
 
 constexpr std::uint32_t any_ip = 0;
 constexpr std::uint32_t loopback_ip = 0x7f000001;
+
+constexpr bool is_loopback(std::uint32_t ip) {
+  return ip >> 24 == 127;
+}
 
 /// 10.0.0.1 for the first node of a World, and so on.
 constexpr std::uint32_t ip_of(NodeId node) {

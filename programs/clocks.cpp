@@ -43,6 +43,11 @@ Deadline Clocks::when(clockid_t clock, Duration reading) const {
   return SteadyTime(reading - uptime);
 }
 
+SteadyTime Clocks::on_steady_clock(const Deadline& deadline) const {
+  const auto* const wall = std::get_if<WallTime>(&deadline);
+  return wall ? env_.steady_now() + (*wall - env_.wall_now()) : std::get<SteadyTime>(deadline);
+}
+
 bool Clocks::passed(const Deadline& deadline) const {
   if (const auto* wall = std::get_if<WallTime>(&deadline)) return env_.wall_now() >= *wall;
   return env_.steady_now() >= std::get<SteadyTime>(deadline);

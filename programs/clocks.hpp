@@ -49,6 +49,8 @@ class Clocks {
   /// In `length` from now.
   Deadline after(Duration length) const { return env_.steady_now() + length; }
   bool passed(const Deadline& deadline) const;
+  /// When the deadline passes, unless the wall clock is set before then.
+  SteadyTime on_steady_clock(const Deadline& deadline) const;
 
   static bool is_wall(clockid_t clock);
 

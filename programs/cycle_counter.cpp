@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "programs/descriptor.hpp"
+#include "programs/memory_map.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -24,15 +25,6 @@ constexpr Reading readings[] = {{"\x0f\x31\x48\xc1\xe2\x20"sv, "\x31\xc0"sv},
                                 {"\x0f\x31\xeb"sv, "\x31\xc0"sv},
                                 {"\x0f\x01\xf9\x48\xc1\xe2\x20"sv, "\x31\xc0\x90"sv}};
 
-/// Go's linker writes the build's id near the beginning, as text or as an ELF note of owner "Go".
-bool is_go(const std::string& process) {
-  std::string head(8192, '\0');
-  std::ifstream file(process + "/exe", std::ios::binary);
-  file.read(head.data(), std::ssize(head));
-  return head.find("\xff Go build ID: \""sv) != std::string::npos ||
-         head.find("\4\0\0\0Go\0\0"sv) != std::string::npos;
-}
-
 void patch(const Descriptor& memory, std::uint64_t from, std::uint64_t to) {
   std::string text(to - from, '\0');
   const ssize_t got = ::pread(memory.number(), text.data(), text.size(), static_cast<off_t>(from));
@@ -48,17 +40,21 @@ void patch(const Descriptor& memory, std::uint64_t from, std::uint64_t to) {
 
 }  // namespace
 
+/// Go's linker writes the build's id near the beginning, as text or as an ELF note of owner "Go".
+bool is_go_executable(const std::string& path) {
+  std::string head(8192, '\0');
+  std::ifstream file(path, std::ios::binary);
+  file.read(head.data(), std::ssize(head));
+  return head.find("\xff Go build ID: \""sv) != std::string::npos ||
+         head.find("\4\0\0\0Go\0\0"sv) != std::string::npos;
+}
+
 void hide_cycle_counter(int pid) {
   const std::string process = "/proc/" + std::to_string(pid);
-  if (!is_go(process)) return;
-  std::ifstream maps(process + "/maps");
+  if (!is_go_executable(process + "/exe")) return;
   const Descriptor memory(::open((process + "/mem").c_str(), O_RDWR | O_CLOEXEC));
-  for (std::string line; std::getline(maps, line);) {
-    if (line.find(" r-xp ") == std::string::npos || line.find('/') == std::string::npos) continue;
-    std::size_t end = 0;
-    const std::uint64_t from = std::stoull(line, &end, 16);
-    const std::uint64_t to = std::stoull(line.substr(end + 1), nullptr, 16);
-    patch(memory, from, to);
+  for (const Mapping& code : memory_map(pid)) {
+    if (code.permissions == "r-xp" && code.is_file()) patch(memory, code.begin, code.end);
   }
 }
 

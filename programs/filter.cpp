@@ -3,13 +3,17 @@
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/seccomp.h>
+#include <linux/sockios.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <utility>
 
 #include "programs/calls/call.hpp"
+#include "programs/launch.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -22,8 +26,14 @@ constexpr Refused refused[] = {
     // Programs fall back to what we know.
     {SYS_io_uring_setup, ENOSYS},
     {SYS_recvmmsg, ENOSYS},
-    {SYS_sync, 0},  // of the whole machine, which others use
-    {SYS_syncfs, 0},
+    {SYS_io_setup, ENOSYS},
+    {SYS_openat2, ENOSYS},
+    {SYS_execveat, ENOSYS},
+    {SYS_pidfd_send_signal, ENOSYS},
+    {SYS_copy_file_range, ENOSYS},
+    {SYS_splice, EINVAL},  // Go falls back after this error only.
+    {SYS_tee, EINVAL},
+    {SYS_vmsplice, EINVAL},
     {SYS_rseq, ENOSYS},  // it tells on which processor a thread runs
     // The machine is not theirs, though we may run as root.
     {SYS_clock_settime, EPERM},
@@ -37,29 +47,34 @@ constexpr Refused refused[] = {
     {SYS_finit_module, EPERM},
     {SYS_bpf, EPERM},
     {SYS_ptrace, EPERM},
+    {SYS_perf_event_open, EPERM},
+    {SYS_add_key, EPERM},  // Keyrings belong to the user, not to a namespace.
+    {SYS_keyctl, EPERM},
+    {SYS_request_key, EPERM},
     {SYS_sched_setaffinity, 0},  // it has one processor: ours
 };
 
-/// Some calls are ours only if one argument has one of two values, or neither.
-struct Only {
+/// The last syscall of Linux 6.1. Later ones, and those of the x32 ABI, are unknown here.
+constexpr std::uint32_t last_known_call = 450;
+
+/// Some calls come to us only if the bits `mask` of one argument have one of `values`.
+struct Condition {
   int number;
   int argument;
-  std::uint32_t first;
-  std::uint32_t second;
-  bool except = false;
-};
-constexpr Only conditions[] = {
-    {SYS_write, 0, 1, 2},  // to standard output and error; other files are written to all the time
-    {SYS_writev, 0, 1, 2},
-    {SYS_fcntl, 1, F_SETLKW, F_OFD_SETLKW},
-    {SYS_sendto, 4, 0, 0, true},  // without an address it is as a write
+  std::uint32_t mask;
+  std::vector<std::uint32_t> values;
 };
 
-const Only* condition_of(int number) {
-  for (const Only& each : conditions) {
-    if (each.number == number) return &each;
-  }
-  return nullptr;
+const Condition* condition_of(int number) {
+  static const std::vector<Condition> conditions = {
+      {SYS_fcntl, 1, ~0u, {F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK, F_OFD_SETLK, F_OFD_SETLKW}},
+      {SYS_ioctl, 1, ~0xffu, {SIOCGIFNAME & ~0xffu}},
+      // Lockstep itself maps the time page with MAP_FIXED_NOREPLACE (exec.cpp).
+      {SYS_mmap, 3, MAP_SHARED | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, {MAP_SHARED}},
+      {SYS_sendmmsg, 3, launch_message_flag, {0}},
+  };
+  const auto found = std::ranges::find(conditions, number, &Condition::number);
+  return found == conditions.end() ? nullptr : &*found;
 }
 
 class Code {
@@ -74,6 +89,13 @@ class Code {
   void unless(std::uint32_t value) {
     lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0));
   }
+  /// The next line applies when it is greater than `value`.
+  void when_above(std::uint32_t value) {
+    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, value, 0, 1));
+  }
+  void keep_bits(std::uint32_t mask) {
+    lines_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask));
+  }
   std::vector<sock_filter> take() { return std::move(lines_); }
 
  private:
@@ -83,23 +105,30 @@ class Code {
 
 }  // namespace
 
-std::vector<sock_filter> make_filter(bool has_disk) {
+std::vector<sock_filter> make_filter() {
   Code code;
   code.load(offsetof(seccomp_data, arch));
   code.unless(AUDIT_ARCH_X86_64);
   code.give(SECCOMP_RET_USER_NOTIF);  // a program of 32 bits: it is told of, and no further
   code.load(offsetof(seccomp_data, nr));
+  code.when_above(last_known_call);
+  code.give(SECCOMP_RET_ERRNO | ENOSYS);
   for (const Call& call : all_calls()) {
-    if (call.if_diskless && has_disk) continue;
-    const Only* const only = condition_of(call.number);
-    code.when(static_cast<std::uint32_t>(call.number), only ? 5 : 1);
-    if (only) {
-      code.load(offsetof(seccomp_data, args) + static_cast<std::size_t>(only->argument) * 8);
-      code.unless(only->first);
-      code.when(only->second);
+    const Condition* const only = condition_of(call.number);
+    if (only == nullptr) {
+      code.when(static_cast<std::uint32_t>(call.number));
+      code.give(SECCOMP_RET_USER_NOTIF);
+      continue;
     }
-    code.give(only && only->except ? SECCOMP_RET_ALLOW : SECCOMP_RET_USER_NOTIF);
-    if (only) code.give(only->except ? SECCOMP_RET_USER_NOTIF : SECCOMP_RET_ALLOW);
+    code.when(static_cast<std::uint32_t>(call.number),
+              static_cast<std::uint8_t>(3 + 2 * only->values.size()));
+    code.load(offsetof(seccomp_data, args) + static_cast<std::size_t>(only->argument) * 8);
+    code.keep_bits(only->mask);
+    for (const std::uint32_t value : only->values) {
+      code.when(value);
+      code.give(SECCOMP_RET_USER_NOTIF);
+    }
+    code.give(SECCOMP_RET_ALLOW);
   }
   for (const Refused& call : refused) {
     code.when(static_cast<std::uint32_t>(call.number));

@@ -9,6 +9,6 @@ namespace lockstep::programs {
 
 /// Notifies of every call in the table (calls/call.hpp), refuses what would reach beyond the
 /// program's own world, and lets the kernel answer the rest.
-std::vector<sock_filter> make_filter(bool has_disk);
+std::vector<sock_filter> make_filter();
 
 }  // namespace lockstep::programs

@@ -7,24 +7,12 @@
 #include <net/if_arp.h>
 
 #include <cerrno>
-#include <cstring>
 
 #include "programs/address.hpp"
+#include "programs/netlink.hpp"
 
 namespace lockstep::programs {
 namespace {
-
-struct Interface {
-  int index;
-  std::string name;
-  std::uint32_t ip;
-  bool loops() const { return ip == loopback_ip; }
-};
-
-template <class Plain>
-std::string as_bytes(const Plain& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
 
 std::string attribute(std::uint16_t type, const std::string& value) {
   const rtattr head{static_cast<std::uint16_t>(sizeof(rtattr) + value.size()), type};
@@ -36,14 +24,10 @@ std::string attribute(std::uint16_t type, const std::string& value) {
 std::string link_of(const Interface& one) {
   ifinfomsg link{};
   link.ifi_index = one.index;
-  link.ifi_type = one.loops() ? ARPHRD_LOOPBACK : ARPHRD_ETHER;
-  link.ifi_flags = IFF_UP | IFF_RUNNING | (one.loops() ? IFF_LOOPBACK : IFF_BROADCAST);
-  // Libraries name their holders after it, so each node has its own. 02: assigned locally.
-  const std::string hardware =
-      one.loops() ? std::string(6, '\0') : std::string{2, 0} + as_bytes(htonl(one.ip));
-  const std::uint32_t most_bytes = one.loops() ? 65'536 : 1500;
+  link.ifi_type = one.hardware_type();
+  link.ifi_flags = one.flags();
   return as_bytes(link) + attribute(IFLA_IFNAME, one.name + '\0') +
-         attribute(IFLA_MTU, as_bytes(most_bytes)) + attribute(IFLA_ADDRESS, hardware);
+         attribute(IFLA_MTU, as_bytes(one.mtu())) + attribute(IFLA_ADDRESS, one.hardware_address());
 }
 
 std::string address_of(const Interface& one) {
@@ -51,7 +35,7 @@ std::string address_of(const Interface& one) {
   address.ifa_family = AF_INET;
   address.ifa_prefixlen = 8;  // of 127.0.0.0 and of 10.0.0.0
   address.ifa_flags = IFA_F_PERMANENT;
-  address.ifa_scope = one.loops() ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
+  address.ifa_scope = one.is_loopback() ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
   address.ifa_index = static_cast<std::uint32_t>(one.index);
   const std::string ip = as_bytes(htonl(one.ip));
   return as_bytes(address) + attribute(IFA_ADDRESS, ip) + attribute(IFA_LOCAL, ip) +
@@ -60,29 +44,43 @@ std::string address_of(const Interface& one) {
 
 }  // namespace
 
+bool Interface::is_loopback() const {
+  return ip == loopback_ip;
+}
+
+unsigned Interface::flags() const {
+  return IFF_UP | IFF_RUNNING | (is_loopback() ? IFF_LOOPBACK : IFF_BROADCAST);
+}
+
+std::uint16_t Interface::hardware_type() const {
+  return is_loopback() ? ARPHRD_LOOPBACK : ARPHRD_ETHER;
+}
+
+std::string Interface::hardware_address() const {
+  const std::string locally_assigned{2, 0};
+  return is_loopback() ? std::string(6, '\0') : locally_assigned + as_bytes(htonl(ip));
+}
+
+std::vector<Interface> interfaces_of(std::uint32_t ip) {
+  return {{1, "lo", loopback_ip}, {2, "eth0", ip}};
+}
+
 std::vector<std::string> answer_netlink(const std::string& request, std::uint32_t port,
                                         std::uint32_t ip) {
-  nlmsghdr asked{};
-  if (request.size() <= sizeof asked) return {};
-  std::memcpy(&asked, request.data(), sizeof asked);
-  const auto message = [&](std::uint16_t type, std::uint16_t flags, const std::string& body) {
-    const auto size = static_cast<std::uint32_t>(sizeof(nlmsghdr) + body.size());
-    return as_bytes(nlmsghdr{size, type, flags, asked.nlmsg_seq, port}) + body;
-  };
-  const bool links = asked.nlmsg_type == RTM_GETLINK;
-  if ((asked.nlmsg_flags & NLM_F_DUMP) == 0 || (!links && asked.nlmsg_type != RTM_GETADDR)) {
-    return {message(NLMSG_ERROR, NLM_F_CAPPED, as_bytes(nlmsgerr{-EOPNOTSUPP, asked}))};
-  }
-  const char family = request[sizeof asked];  // the first byte of every kind of request
+  if (request.size() <= sizeof(nlmsghdr)) return {};
+  const NetlinkRequest asked(request, port);
+  const bool links = asked.type() == RTM_GETLINK;
+  if (!asked.is_dump() || (!links && asked.type() != RTM_GETADDR)) return {asked.error(EOPNOTSUPP)};
+  const char family = request[sizeof(nlmsghdr)];  // the first byte of every kind of request
   std::vector<std::string> answers;
-  for (const Interface& one : {Interface{1, "lo", loopback_ip}, Interface{2, "eth0", ip}}) {
+  for (const Interface& one : interfaces_of(ip)) {
     if (links) {
-      answers.push_back(message(RTM_NEWLINK, NLM_F_MULTI, link_of(one)));
+      answers.push_back(asked.entry(RTM_NEWLINK, link_of(one)));
     } else if (family != AF_INET6) {
-      answers.push_back(message(RTM_NEWADDR, NLM_F_MULTI, address_of(one)));
+      answers.push_back(asked.entry(RTM_NEWADDR, address_of(one)));
     }
   }
-  answers.push_back(message(NLMSG_DONE, NLM_F_MULTI, as_bytes(0)));
+  answers.push_back(asked.end_of_dump());
   return answers;
 }
 

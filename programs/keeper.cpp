@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -67,6 +68,14 @@ Result<std::string> find_program(const Program& program) {
   return fail(ErrorCode::invalid, "there is no program " + name + " in " + path);
 }
 
+/// Lockstep has a descriptor for each socket of a program, and for each file with unsynced changes.
+void raise_descriptor_limit() {
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
 std::string own_folder() {
   char path[4096] = "/";
   return ::getcwd(path, sizeof path) ? path : "/";
@@ -91,8 +100,8 @@ Result<std::string> spell(const Program& program) {
 }
 
 Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string& shared) {
-  std::vector<sock_filter> filter = make_filter(true);
-  std::vector<sock_filter> diskless = make_filter(false);
+  raise_descriptor_limit();
+  std::vector<sock_filter> filter = make_filter();
   const std::vector<Mounting> folders = plan_own_folders(own_folder());
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
@@ -103,7 +112,6 @@ Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string
   keeper->channel_ = Descriptor(channel[0]);
   Boot boot;
   boot.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
-  boot.diskless_filter = {static_cast<unsigned short>(diskless.size()), diskless.data()};
   boot.channel = channel[1];
   boot.folders = folders;
   const std::string memory = "size=" + std::to_string(disk) + ",mode=1777";
@@ -219,6 +227,12 @@ bool Keeper::restore() {
   if (!original_ || !is_as_new_ || has_traces_) return false;
   ends_ = ends_of_original_;
   return order({Order::count, first_number}, Word::counted);
+}
+
+void Keeper::reboot() {
+  if (restore()) return;
+  has_traces_ = true;
+  (void)order({Order::reboot, first_number}, Word::counted);
 }
 
 bool Keeper::start_copy(Random& random) {

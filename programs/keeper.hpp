@@ -44,6 +44,9 @@ class Keeper {
   /// number.
   bool restore();
   void leave_traces() { has_traces_ = true; }
+  /// Resets what a kernel keeps in memory: process numbers and IPC objects. Needs that no program
+  /// runs.
+  void reboot();
 
   int pid() const { return pid_; }
   int listener() const { return ends_->listener.number(); }

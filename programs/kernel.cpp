@@ -1,18 +1,14 @@
 #include "programs/kernel.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 
-#include "programs/exec.hpp"
-#include "programs/names.hpp"
+#include "programs/scheduler.hpp"
 #include "programs/signals.hpp"
-#include "programs/vdso_image.hpp"
-#include "sim/node.hpp"
 
 namespace lockstep::programs {
 
@@ -24,22 +20,26 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file)
       clocks_(env, std::move(page_file)),
       output_(env, run, keeper_),
       seed_(env.random().next()),
-      is_starting_(std::exchange(machine.is_new, false) && machine.shared->is_untouched()),
+      is_starting_(std::exchange(machine.is_new, false)),
       network_(*this),
       timers_(*this) {
   // SECCOMP_IOCTL_NOTIF_SET_FLAGS with SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP, which Linux has from 6.6
   // on: whoever we wake runs at once, on this very core.
   ::ioctl(keeper_.listener(), SECCOMP_IOW(4, std::uint64_t), 1ul);
   for (const int pipe : {keeper_.output(), keeper_.errors()}) network_.watch_output(pipe);
+  machine_.kernel = this;
+  node().set_hooks(this);
 }
 
-/// At the end of the program, or in a crash: then the node's memory goes, with or without its
-/// power.
 Kernel::~Kernel() {
+  node().set_hooks(nullptr);
+  machine_.kernel = nullptr;
   network_.close();
   keeper_.end_programs();
-  const auto* const node = dynamic_cast<const sim::Node*>(&env_);
-  if (node && !node->powered() && !keeper_.restore()) machine_.keeper.reset();
+}
+
+sim::Admission Kernel::admit(NodeId from, Ports ports, std::size_t queued) {
+  return network_.admit(from, ports, queued);
 }
 
 Task<Result<Ending>> Kernel::run() {
@@ -74,7 +74,7 @@ bool Kernel::begin_copy(const Start& kept) {
 void Kernel::end_start(Thread* thread) {
   is_starting_ = false;
   is_ahead_ = true;
-  if (!thread || run_.on_call) return;
+  if (!thread || run_.on_call || run_.machines().start_mode() == StartMode::fresh) return;
   Start kept;
   kept.turns = start_.turns;
   kept.clocks = clocks_.state();
@@ -99,68 +99,106 @@ Task<void> Kernel::live(Thread& thread) {
       if (at_once && !over_) step(thread, *at_once);
       if (at_once) continue;
     }
-    // It ran in no time but the moments at which it read its clocks: they pass now.
-    co_await env_.sleep_until(clocks_.reached());
-    thread.interrupted = false;
-    const Call* const call = find_call(thread.number());
-    Reply reply;
-    if (call->wait) {
-      reply = co_await call->wait(*this, thread);
-    } else {
-      // NOLINTNEXTLINE(bugprone-unchecked-optional-access): a call that can't wait has an answer
-      reply = call->now(*this, thread).value();
-    }
-    thread.ready = nullptr;
+    const Reply reply = co_await answer(thread);
     if (over_) break;
-    step(thread, thread.interrupted ? interrupted_reply(thread) : reply);
+    step(thread, reply);
   }
 }
 
-/// With a mask of its own, or to read a signalfd, the kernel has to execute the call: it won't
-/// block. Else it ends in EINTR, or begins again if the signal's handler says so (SA_RESTART): the
-/// kernel does that with ERESTARTSYS, where only this thread can be meant.
-Reply Kernel::interrupted_reply(const Thread& thread) const {
-  if (has_signals_of_its_own(thread) || thread.process->reads_signals) return by_kernel;
-  constexpr int begin_again = 512;
-  const auto others = std::count_if(threads_.begin(), threads_.end(), [&](const auto& other) {
-    return !other->gone && other->process == thread.process;
-  });
-  switch (thread.number()) {
-    case SYS_read:
-    case SYS_readv:
-    case SYS_recvfrom:
-    case SYS_recvmsg:
-    case SYS_accept:
-    case SYS_accept4:
-    case SYS_wait4:
-    case SYS_waitid: return failed(others == 1 ? begin_again : EINTR);
-    default: return failed(EINTR);
+/// Waits for the thread's turn, and for whatever its call waits for.
+Task<Reply> Kernel::answer(Thread& thread) {
+  CallProgress& progress = thread.progress;
+  // The program ran in no simulated time, except for its calls. That time passes now.
+  co_await run_at(thread, clocks_.reached() + (progress.must_wait ? 0s : scheduling_delay(0s)));
+  if (progress.shared_file == CallProgress::SharedFile::not_used && !progress.must_wait &&
+      !progress.reply) {
+    progress.reply = answer_now(thread);
   }
+  if (progress.shared_file == CallProgress::SharedFile::latency_due) {
+    co_await run_at(thread, env_.steady_now() + draw_shared_file_latency(env_.random()));
+    progress.shared_file = CallProgress::SharedFile::latency_passed;
+    progress.reply = answer_now(thread);
+  }
+  if (!progress.reply) {
+    progress.reply = co_await find_call(thread.number())->wait(*this, thread);
+    thread.ready = nullptr;
+    if (std::exchange(thread.interrupted, false)) progress.reply = interrupted_reply(thread);
+  }
+  if (thread.process->is_stopped) co_await run_at(thread, env_.steady_now());
+  co_return progress.reply.value_or(by_kernel);
+}
+
+/// Lets other threads and nodes run until `time`, and for as long as the process is stopped.
+Task<void> Kernel::run_at(Thread& thread, SteadyTime time) {
+  for (bool is_first = true; is_first || thread.process->is_stopped; is_first = false) {
+    if (!is_first) co_await thread.woken.wait();
+    thread.runs_at = time;
+    co_await env_.sleep_until(time);
+    thread.runs_at = SteadyTime::max();
+  }
+}
+
+Duration Kernel::scheduling_delay(Duration if_alone) {
+  return has_several_threads() ? draw_scheduling_delay(env_.random()) : if_alone;
+}
+
+bool Kernel::has_several_threads() const {
+  return std::ranges::count(threads_, false, [](const auto& thread) { return thread->gone; }) > 1;
+}
+
+/// Whether another thread of the node could run before the call of this one.
+bool Kernel::has_competitor(const Thread& thread) const {
+  return std::ranges::any_of(threads_, [&](const auto& other) {
+    if (other->gone || other.get() == &thread) return false;
+    return has_woken_others_ || other->runs_at <= clocks_.reached();
+  });
+}
+
+/// With a signal mask of its own, or to read a signalfd, the kernel has to execute the call, which
+/// will not block. Other calls fail with EINTR or restart, as signal(7) lists them. ERESTARTSYS
+/// leaves that choice to the kernel, which is safe only in the thread that gets the signal.
+Reply Kernel::interrupted_reply(const Thread& thread) const {
+  if (has_signals_of_its_own(thread) || may_read_signalfd(thread)) return by_kernel;
+  constexpr int restart_if_handler_allows = 512;
+  const bool restarts = is_restartable(thread) && gets_the_signal(thread, threads_);
+  return failed(restarts ? restart_if_handler_allows : EINTR);
 }
 
 /// None: it has to wait.
 std::optional<Reply> Kernel::answer_now(Thread& thread) {
   const Call* const call = find_call(thread.number());
-  return call->now ? call->now(*this, thread) : std::nullopt;
+  const std::optional<Reply> reply = call->now ? call->now(*this, thread) : std::nullopt;
+  thread.progress.must_wait = !reply;
+  return reply;
 }
 
-/// Lets a thread go on from its syscall, until it stands in one that has to wait.
+bool Kernel::must_wait_for(Thread& thread, const Location& file) {
+  CallProgress::SharedFile& state = thread.progress.shared_file;
+  if (file.storage != Storage::shared || state == CallProgress::SharedFile::latency_passed) {
+    return false;
+  }
+  state = CallProgress::SharedFile::latency_due;
+  return true;
+}
+
+/// Lets a thread go on from its syscall, until it has to wait or another thread may run first.
 void Kernel::step(Thread& thread, Reply reply) {
   std::vector<Thread*> heard;
   for (;;) {
     clocks_.begin_turn();
     heard = let_run(thread, reply);
+    if (after_call_) std::exchange(after_call_, nullptr)();
     if (over_) return;
     const bool is_in_time = clocks_.charge_call();
     const bool is_alone = heard.size() == 1 && heard.front() == &thread;
-    // Others can see what it made in the folder that they share.
-    const bool is_unseen = is_starting_ && machine_.shared->is_untouched();
-    const bool is_start = is_unseen && belongs_to_start(thread.number());
-    const bool may_go_on = is_alone && !signals_ && (is_starting_ ? is_start : is_in_time);
+    const bool keeps_turn =
+        is_starting_ ? belongs_to_start(thread.number()) : is_in_time && !has_competitor(thread);
+    const bool may_go_on = is_alone && !signals_ && keeps_turn;
     const std::optional<Reply> next = may_go_on ? answer_now(thread) : std::nullopt;
     if (over_) return;
-    if (!next && is_starting_) end_start(is_alone && is_unseen ? &thread : nullptr);
-    if (!next) break;
+    if (!next && is_starting_) end_start(is_alone ? &thread : nullptr);
+    if (next && thread.process->is_stopped) thread.progress.reply = next;
+    if (!next || thread.process->is_stopped) break;
     if (!is_in_time) {
       start_.turns.push_back(clocks_.reached());
       clocks_.run_ahead();
@@ -194,18 +232,21 @@ Task<void> Kernel::ring(Thread& thread, Deadline deadline) {
 Task<bool> Kernel::until(Thread& thread, Deadline deadline) {
   // An epoll with a signalfd must not be looked at once a signal is there: seen from here it isn't
   // ready, and the kernel then takes it off the epoll's list.
-  const bool reads_signals = thread.process->reads_signals;
+  const bool reads_signals = may_read_signalfd(thread);
+  thread.interrupted = false;
   if (!reads_signals && thread.ready()) co_return true;
-  if (reads_signals || has_signals_of_its_own(thread)) {
+  // A signal can arrive while the thread waits for its turn, before it waits here.
+  if (reads_signals || has_signals_of_its_own(thread) || thread.may_have_signal) {
     thread.interrupted = is_interrupted(thread, threads_);
   }
   if (thread.interrupted || (reads_signals && thread.ready())) co_return true;
   const Task<void> alarm = ring(thread, deadline);
   if (deadline != never) alarm.frame().resume();
   while (!clocks_.passed(deadline)) {
+    thread.runs_at = clocks_.on_steady_clock(deadline);
     co_await thread.woken.wait();
     // Never on from here at once: whoever woke us is on the stack, and may be our own alarm.
-    co_await env_.sleep_for(1us);
+    co_await run_at(thread, env_.steady_now() + scheduling_delay(1us));
     const bool blind = reads_signals && thread.interrupted;
     if (!blind && thread.ready()) {  // as in the kernel, this comes before a signal
       thread.interrupted = false;
@@ -216,93 +257,54 @@ Task<bool> Kernel::until(Thread& thread, Deadline deadline) {
   co_return false;
 }
 
+Deadline Kernel::socket_deadline(Thread& thread, const Descriptor& file, int option) {
+  timeval of_unix_socket{};
+  socklen_t size = sizeof of_unix_socket;
+  const Socket* const socket = network_.find(file);
+  if (!socket) ::getsockopt(file.number(), SOL_SOCKET, option, &of_unix_socket, &size);
+  const Duration timeout = socket ? socket->options.timeout(option) : length_of(of_unix_socket);
+  thread.progress.has_socket_timeout = timeout > 0s;
+  return timeout > 0s ? clocks_.after(timeout) : never;
+}
+
 void Kernel::look() {
   const bool signals = std::exchange(signals_, false);
+  has_woken_others_ = false;
   for (std::size_t each = 0; each < threads_.size(); ++each) {
     Thread& thread = *threads_[each];
-    if (!thread.ready) continue;
+    thread.may_have_signal |= signals;
+    if (!thread.ready || thread.process->is_stopped) continue;
     if (signals && is_interrupted(thread, threads_)) thread.interrupted = true;
     if (thread.interrupted || thread.ready()) thread.woken.notify();
   }
 }
 
-int Kernel::give(const Thread& thread, const Descriptor& what, bool close_on_exec) const {
+void Kernel::publish() {
+  network_.carry();
+  look();
+}
+
+Reply Kernel::give(const Thread& thread, const Descriptor& what, bool close_on_exec,
+                   std::optional<int> number) const {
   seccomp_notif_addfd add{};
   add.id = thread.call.id;
   add.srcfd = static_cast<std::uint32_t>(what.number());
+  add.newfd = static_cast<std::uint32_t>(number.value_or(0));
+  add.flags = number ? SECCOMP_ADDFD_FLAG_SETFD : 0;
   add.newfd_flags = close_on_exec ? O_CLOEXEC : 0;
   int given = 0;
   while ((given = ::ioctl(keeper_.listener(), SECCOMP_IOCTL_NOTIF_ADDFD, &add)) < 0 &&
          errno == EINTR) {
   }
-  return given;
+  return given < 0 ? failed(errno) : Reply{given};
 }
 
-namespace {
-
-/// A disk that is replaced by an empty one takes this with it.
-constexpr const char* mark = "real-programs";
-
-/// Where this is the same, the start of a program is. Of the files that it reads, those count that
-/// its command names.
-std::string all_that_a_start_sees(const Env& env, const Run& run, const Program& program,
-                                  const std::string& spelled) {
-  std::string all = fmt::format("{}\n{}\n{}\n{}\n{}", spelled, env.name(), nanos(env.steady_now()),
-                                nanos(env.wall_now()), hosts_file(run.hosts()));
-  for (const std::string& word : program.words) {
-    struct stat file{};
-    if (::stat(word.c_str(), &file) != 0) continue;
-    all += fmt::format("{} {} {} {}\n", file.st_ino, file.st_size, file.st_mtim.tv_sec,
-                       file.st_mtim.tv_nsec);
-  }
-  return all;
-}
-
-/// A machine that has started a program, or has kept a start of it to be copied.
-struct Begun {
-  Machine* machine = nullptr;
-  Descriptor page_file;
-};
-
-Result<Begun> begin(const Env& env, Run& run, const Program& program) {
-  const Result<std::string> spelled = spell(program);
-  if (!spelled) return fail(spelled.error());
-  // Who is told of each syscall wants to hear of those of the start, too.
-  const std::string purpose = run.on_call ? "" : all_that_a_start_sees(env, run, program, *spelled);
-  const Result<Machine*> machine = run.machines().boot(env.id(), run.limits, purpose);
-  if (!machine) return fail(machine.error());
-  Keeper& keeper = *(*machine)->keeper;
-  if ((*machine)->is_new && keeper.kept()) return Begun{*machine, keeper.kept()->page_file.twin()};
-  Result<Descriptor> page_file = make_page_file();
-  if (!page_file) return fail(page_file.error());
-  const Result<void> started = keeper.start(*spelled);
-  if (!started) return fail(started.error());
-  return Begun{*machine, std::move(*page_file)};
-}
-
-Task<void> mark_disk(Env& env) {
-  (void)co_await env.disk().replace(mark, "1");
-  (void)co_await env.disk().sync(mark);
-}
-
-}  // namespace
-
-Task<Result<Ending>> run_program(Env& env, Run& run, Program program) {
-  const Task<void> marking = mark_disk(env);
-  if (env.disk().size(mark) == 0) {
-    run.machines().replace(env.id());
-    marking.frame().resume();
-  }
-  co_await env.sleep_for(1us);  // until all nodes are there: the program may look up their names
-  Result<Begun> begun = begin(env, run, program);
-  if (!begun) {
-    const std::string name = program.words.empty() ? "a program" : program.words.front();
-    run.give_up(env.name() + ": " + name + " can't be started: " + begun.error().text);
-    co_return fail(ErrorCode::unsupported, run.undecided());
-  }
-  Kernel kernel(env, run, *begun->machine, std::move(begun->page_file));
-  Result<Ending> ended = co_await kernel.run();
-  co_return ended;
+bool Kernel::has_own_proc() {
+  struct stat of_node{};
+  struct stat of_host{};
+  ::fstat(files().paths().open("/proc", O_PATH).number(), &of_node);
+  ::stat("/proc", &of_host);
+  return of_node.st_dev != of_host.st_dev;
 }
 
 }  // namespace lockstep::programs

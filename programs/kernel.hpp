@@ -9,6 +9,7 @@
 // a thread or socket owns the task that is its life. Nothing is spawned and nothing is shared: a
 // crash, which destroys that one frame, tears all of it down.
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,13 +23,14 @@
 #include "programs/program.hpp"
 #include "programs/thread.hpp"
 #include "programs/timers.hpp"
+#include "sim/node.hpp"
 
 namespace lockstep::programs {
 
-class Kernel {
+class Kernel final : private sim::KernelHooks {
  public:
   Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file);
-  ~Kernel();
+  ~Kernel() override;
   Kernel(const Kernel&) = delete;
   Kernel& operator=(const Kernel&) = delete;
 
@@ -38,16 +40,25 @@ class Kernel {
 
   // For those who answer syscalls.
   Env& env() { return env_; }
+  sim::Node& node() { return static_cast<sim::Node&>(env_); }
   Run& shared() { return run_; }
   Clocks& clocks() { return clocks_; }
   Network& network() { return network_; }
   Output& output() { return output_; }
-  SyncedFiles& synced() { return machine_.synced; }
+  NodeFiles& files() { return *machine_.files; }
+  /// The moment that the running program has reached.
+  Instant now() const { return {clocks_.reached(), clocks_.read(CLOCK_REALTIME)}; }
+  bool has_disk() const { return why_no_disk().empty(); }
+  bool has_pid_namespace() const { return processes_.front()->own_pid != processes_.front()->pid; }
+  bool has_own_proc();
   /// Empty: the node has a disk of its own.
   const std::string& why_no_disk() const { return keeper_.why_no_disk(); }
   Timers& timers() { return timers_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
+  /// The process with that PID in the node, if it runs or is a zombie; else null.
+  Process* find_process(int own_pid) const;
+  Duration unsimulated_cpu_time() const;
   /// The start of the first program, while it lasts; else null.
   Start* start() { return is_starting_ ? &start_ : nullptr; }
   /// Programs may leave what can't be seen: the next run gets another machine.
@@ -58,19 +69,41 @@ class Kernel {
   /// Waits until `thread.ready()` holds or a signal came; false when the deadline passed first.
   /// What was ready still is when this returns: answer without awaiting anything else.
   Task<bool> until(Thread& thread, Deadline deadline);
+  /// The deadline that the socket option `option` sets for the thread's call on `file`.
+  Deadline socket_deadline(Thread& thread, const Descriptor& file, int option);
+  /// True if the call uses the shared directory and has not waited for the file server yet. Its
+  /// function must then return nothing. Other nodes run, and it is called again.
+  bool must_wait_for(Thread& thread, const Location& file);
+  /// Runs `action` after the kernel has executed the current call, before any other call that could
+  /// observe its effect.
+  void after_call(std::function<void()> action) { after_call_ = std::move(action); }
+  /// The current call may make another thread runnable, which then competes with the caller.
+  void may_wake_others() { has_woken_others_ = true; }
   /// Something happened: whoever waits looks whether it was that.
   void look();
+  /// Passes on what programs have written, and wakes the threads that wait for it.
+  void publish();
   /// Somebody may have got a signal.
   void signal_sent() { signals_ = true; }
   /// The call that the kernel is about to execute kills that process.
   void doom(Process& process) { doomed_.push_back(&process); }
-  /// Gives the program that stands in a call a double of `what`, under its lowest free number.
-  int give(const Thread& thread, const Descriptor& what, bool close_on_exec) const;
+  /// Gives the thread a duplicate of `what`, as `number` or else under its lowest free number.
+  /// Returns that number, or the error.
+  Reply give(const Thread& thread, const Descriptor& what, bool close_on_exec,
+             std::optional<int> number = std::nullopt) const;
   /// Ends the run undecided: `what` the thread did is not covered, or went beyond a limit.
   void give_up(const Thread& thread, const std::string& what);
 
  private:
+  sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;
+  void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
+
   Task<void> live(Thread& thread);
+  Task<Reply> answer(Thread& thread);
+  Task<void> run_at(Thread& thread, SteadyTime time);
+  Duration scheduling_delay(Duration if_alone);
+  bool has_several_threads() const;
+  bool has_competitor(const Thread& thread) const;
   bool begin_copy(const Start& kept);
   void end_start(Thread* thread);
   void begin(Thread& thread);
@@ -98,6 +131,9 @@ class Kernel {
   std::uint64_t waits_ = 0;
   std::size_t calls_ = 0;
   std::size_t running_processes_ = 0;
+  Duration cpu_time_of_ended_processes_{};
+  std::function<void()> after_call_;
+  bool has_woken_others_ = false;
   bool signals_ = false;
   bool started_ = false;  // the first program has begun
   bool is_starting_;

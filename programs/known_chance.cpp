@@ -4,9 +4,9 @@
 
 #include <array>
 #include <cstring>
-#include <fstream>
 #include <string_view>
 
+#include "programs/memory_map.hpp"
 #include "programs/thread.hpp"
 
 namespace lockstep::programs {
@@ -53,15 +53,11 @@ std::string_view bytes_of(const Twister& state) {
 
 /// Whether that address is of libc's own variables; those that begin as zeros follow its file.
 bool is_of_libc(std::uint64_t at, int pid) {
-  std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
   std::uint64_t end_of_libc = 0;
-  for (std::string line; std::getline(maps, line);) {
-    std::size_t dash = 0;
-    const std::uint64_t from = std::stoull(line, &dash, 16);
-    const std::uint64_t to = std::stoull(line.substr(dash + 1), nullptr, 16);
-    const bool follows = from == end_of_libc && line.find('/') == std::string::npos;
-    if (line.ends_with("/libc.so.6") || follows) end_of_libc = to;
-    if (at >= from && at < to) return end_of_libc == to;
+  for (const Mapping& mapping : memory_map(pid)) {
+    const bool follows = mapping.begin == end_of_libc && !mapping.is_file();
+    if (mapping.path.ends_with("/libc.so.6") || follows) end_of_libc = mapping.end;
+    if (at >= mapping.begin && at < mapping.end) return end_of_libc == mapping.end;
   }
   return false;
 }
@@ -69,12 +65,10 @@ bool is_of_libc(std::uint64_t at, int pid) {
 /// Where `bytes` are in memory that the process may write to; 0 unless they are there once.
 std::uint64_t only_place_of(std::string_view bytes, int pid) {
   std::uint64_t found = 0;
-  std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
-  for (std::string line; std::getline(maps, line);) {
-    if (line.find(" rw-p ") == std::string::npos) continue;
-    std::size_t end = 0;
-    const std::uint64_t from = std::stoull(line, &end, 16);
-    std::string text(std::stoull(line.substr(end + 1), nullptr, 16) - from, '\0');
+  for (const Mapping& mapping : memory_map(pid)) {
+    if (mapping.permissions != "rw-p") continue;
+    const std::uint64_t from = mapping.begin;
+    std::string text(mapping.end - from, '\0');
     const iovec here{text.data(), text.size()};
     const iovec there{pointer_to(from), text.size()};
     if (::process_vm_readv(pid, &here, 1, &there, 1, 0) <= 0) continue;

@@ -22,15 +22,16 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 
+#include "programs/confinement.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep::programs {
 namespace {
 
-/// By sendmmsg: a program's sendmsg would already wait for our answer.
 void tell(int channel, const Word& word, int descriptor = -1) {
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof(int))] = {};
   iovec data{const_cast<Word*>(&word), sizeof word};
@@ -47,7 +48,7 @@ void tell(int channel, const Word& word, int descriptor = -1) {
     head->cmsg_len = CMSG_LEN(sizeof(int));
     std::memcpy(CMSG_DATA(head), &descriptor, sizeof descriptor);
   }
-  (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL);
+  (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL | launch_message_flag);
 }
 
 void complain(int channel, const char* what, Word::Kind kind = Word::refused) {
@@ -109,6 +110,7 @@ char* spread(char* text, char** list, std::uint32_t count) {
   ::setrlimit(RLIMIT_NOFILE, &files);
   const rlimit cores{0, 0};
   ::setrlimit(RLIMIT_CORE, &cores);
+  if (!drop_capabilities()) refuse(channel, "capset, to drop capabilities");
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) refuse(channel, "no_new_privs");
   const long listener = ::syscall(
       SYS_seccomp, SECCOMP_SET_MODE_FILTER,
@@ -129,7 +131,7 @@ void put(const char* path, const char* text) {
 }
 
 /// Its own view of the machine's disk. Returns what was refused, with errno; null: nothing.
-const char* mount_own(const Boot& boot) {
+const char* mount_own(const Boot& boot, Descriptor& last_pid) {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     return "mount, for a disk of its own";
   }
@@ -137,6 +139,8 @@ const char* mount_own(const Boot& boot) {
   const Descriptor shared(::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
   if (!protect_the_machine()) return "mount_setattr, for a disk of its own";
   (void)::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
+  last_pid = Descriptor(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
+  if (!protect_kernel_settings()) return "a mount, to protect /proc/sys";
   if (::mount("tmpfs", workshop, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
     return "tmpfs, for a disk of its own";
   }
@@ -212,16 +216,14 @@ Leftovers look_around(const Boot& boot) {
   return now;
 }
 
-void count_from(int number) {
+void count_from(int number, const Descriptor& last_pid) {
   char text[16];
-  char* at = text + sizeof text;
-  *--at = '\0';
-  for (int rest = number - 1; rest > 0; rest /= 10) *--at = static_cast<char>('0' + rest % 10);
-  put("/proc/sys/kernel/ns_last_pid", at);
+  const char* const end = std::to_chars(text, text + sizeof text, number - 1).ptr;
+  (void)!::pwrite(last_pid.number(), text, static_cast<std::size_t>(end - text), 0);
 }
 
 /// False when Lockstep has ended.
-bool obey(const Boot& boot, const Leftovers& at_first, pid_t& program) {
+bool obey(const Boot& boot, const Leftovers& at_first, const Descriptor& last_pid, pid_t& program) {
   constexpr int most = 3;
   alignas(cmsghdr) char space[CMSG_SPACE(most * sizeof(int))] = {};
   Order order;
@@ -238,8 +240,9 @@ bool obey(const Boot& boot, const Leftovers& at_first, pid_t& program) {
     tell(boot.channel, Word{Word::all_ended, look_around(boot) == at_first, {}});
     return true;
   }
-  if (order.kind == Order::count) {
-    count_from(order.value);
+  if (order.kind == Order::reboot && boot.numbers) ::unshare(CLONE_NEWIPC);
+  if (order.kind == Order::count || order.kind == Order::reboot) {
+    count_from(order.value, last_pid);
     if (order.value == first_number) program = first_number;
     tell(boot.channel, Word{Word::counted, look_around(boot) == at_first, {}});
     return true;
@@ -274,9 +277,13 @@ void keep(Boot boot) {
     put("/proc/self/uid_map", boot.user);
     put("/proc/self/gid_map", boot.group);
   }
-  const char* const refused = boot.numbers ? mount_own(boot) : nullptr;
+  ::prctl(PR_SET_NAME, "init");
+  // A network namespace hides the host's abstract unix sockets. If it is refused, only the checks
+  // in calls/unix_sockets.cpp do.
+  if (boot.numbers) ::unshare(CLONE_NEWNET);
+  Descriptor last_pid;
+  const char* const refused = boot.numbers ? mount_own(boot, last_pid) : nullptr;
   if (refused) complain(channel, refused, Word::no_disk);
-  if (refused || !boot.numbers) boot.filter = boot.diskless_filter;
   // Its programs inherit that.
   if (::personality(ADDR_NO_RANDOMIZE) < 0) {
     complain(channel, "personality, for the same addresses in each run");
@@ -293,7 +300,7 @@ void keep(Boot boot) {
     for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
       if (ended == program) tell(channel, Word{Word::ended, status, {}});
     }
-    if (either[0].revents != 0 && !obey(boot, at_first, program)) break;
+    if (either[0].revents != 0 && !obey(boot, at_first, last_pid, program)) break;
   }
   end_programs(boot.numbers, 0);
   ::_exit(0);

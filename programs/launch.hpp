@@ -11,14 +11,17 @@
 
 namespace lockstep::programs {
 
+/// The filter lets a sendmmsg with this flag pass, so that a new process can send Lockstep the
+/// listener that would answer the call. It is MSG_PROBE, which unix sockets ignore.
+constexpr int launch_message_flag = 0x10;
+
 /// What a keeper is given for its life.
 struct Boot {
   sock_fprog filter{};
-  sock_fprog diskless_filter{};  // takes its place where programs get no disk of their own
-  int channel = -1;              // to Lockstep
-  bool numbers = false;          // it is the first of a pid namespace, ...
-  const char* user = nullptr;    // ... in a user namespace too: the line of its uid_map, ...
-  const char* group = nullptr;   // ... and of its gid_map
+  int channel = -1;             // to Lockstep
+  bool numbers = false;         // it is the first of a pid namespace, ...
+  const char* user = nullptr;   // ... in a user namespace too: the line of its uid_map, ...
+  const char* group = nullptr;  // ... and of its gid_map
   std::span<const Mounting> folders;
   const char* memory = nullptr;  // options of the file system that holds them
   const char* shared = nullptr;  // the folder that all nodes have
@@ -29,8 +32,9 @@ struct Boot {
 struct Order {
   enum Kind : std::uint8_t {
     start,
-    end,    // all programs but the original (original.hpp), which has number `value`, or 0
-    count,  // the next process is to have number `value`
+    end,     // all programs but the original (original.hpp), which has number `value`, or 0
+    count,   // the next process is to have number `value`
+    reboot,  // drop System V objects and message queues, then act as for `count`
   } kind = end;
   int value = 0;
 };

@@ -1,4 +1,5 @@
 // Kernel: how threads and processes come and go, and how one of them is let run.
+#include <fmt/format.h>
 #include <linux/audit.h>
 #include <poll.h>
 #include <sched.h>
@@ -18,6 +19,32 @@
 #include "programs/silence.hpp"
 
 namespace lockstep::programs {
+namespace {
+
+Duration cpu_time_of(int pid) {
+  clockid_t clock = 0;
+  timespec used{};
+  if (::clock_getcpuclockid(pid, &clock) == 0) ::clock_gettime(clock, &used);
+  return length_of(used);
+}
+
+}  // namespace
+
+Duration Kernel::unsimulated_cpu_time() const {
+  Duration total = cpu_time_of_ended_processes_;
+  for (const auto& process : processes_) {
+    if (!process->over) total += cpu_time_of(process->pid);
+  }
+  return total - clocks_.read(CLOCK_PROCESS_CPUTIME_ID);
+}
+
+Process* Kernel::find_process(int own_pid) const {
+  for (const auto& process : processes_) {
+    const bool is_zombie = !process->awaited && process->parent && !process->parent->over;
+    if (process->own_pid == own_pid && (!process->over || is_zombie)) return process.get();
+  }
+  return nullptr;
+}
 
 /// Answers the syscall in which `thread` stands, and returns once each thread that runs by that
 /// stands in its next one: itself, its child, whom its vfork had stopped. They are in a fixed
@@ -26,6 +53,9 @@ std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
   thread.stands = false;
+  thread.progress = {};
+  thread.may_have_signal = false;
+  if (ends_process) cpu_time_of_ended_processes_ += cpu_time_of(thread.process->pid);
   bool has_new_program = false;
   if (number == SYS_execve && reply.by_kernel) {
     has_new_program = exec(thread);
@@ -68,14 +98,14 @@ void Kernel::respond(Thread& thread, const Reply& reply) {
   response.val = reply.value;
   response.error = -reply.error;
   response.flags = reply.by_kernel ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
-  answer(keeper_.listener(), response);
+  programs::answer(keeper_.listener(), response);
 }
 
 /// Whether the thread has a new program; if not, its call has failed and it goes on.
 bool Kernel::exec(Thread& thread) {
   Process& process = *thread.process;
   if (is_starting_) start_.leave_program(process.pid);
-  const int page_file = give(thread, clocks_.page_file(), false);
+  const auto page_file = static_cast<int>(give(thread, clocks_.page_file(), false).value);
   const Result<int> done =
       follow_exec(keeper_.listener(), thread.call, process.pid,
                   seed_ + static_cast<std::uint64_t>(process.own_pid), page_file);
@@ -87,6 +117,8 @@ bool Kernel::exec(Thread& thread) {
     give_up(thread, std::string("can't be started: ") + std::strerror(*done));
   if (*done != 0) return false;
   started_ = true;
+  run_.host_files().on_executed(
+      files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid)));
   for (auto& other : threads_) {  // its other threads are no more
     if (other.get() == &thread || other->process != &process || other->gone) continue;
     other->gone = true;
@@ -123,7 +155,8 @@ Thread* Kernel::hear(const Process* running, const Birth& birth) {
         return !other->gone && other->stopped_parent == &thread;
       });
       if (thread.stands || thread.gone || waits_for_child) continue;
-      const std::string why = silences[each].explain(run_.limits.spinning_seconds);
+      const std::string why =
+          silences[each].explain(run_.limits.spinning_seconds, has_several_threads());
       if (why.empty()) continue;
       give_up(thread, why);
       return nullptr;
@@ -167,6 +200,7 @@ Process* Kernel::adopt(int pid, Process* parent) {
   process->own_pid = own_number_of(pid);
   ++running_processes_;
   process->parent = parent;
+  process->started = env_.steady_now();
   process->pidfd = Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   return processes_.emplace_back(std::move(process)).get();
 }
@@ -190,6 +224,7 @@ void Kernel::end_process(Process& process, const Thread* caller) {
   siginfo_t nobody{};
   ::waitid(P_ALL, 0, &nobody, WEXITED | WNOHANG | WNOWAIT);
   process.over = true;
+  process.pidfd.close();
   --running_processes_;
   signals_ = true;  // its parent has SIGCHLD
   for (auto& thread : threads_) {

@@ -21,15 +21,6 @@ constexpr std::string_view shared_name = "lockstep-common-";
 /// A keeper ends with the thread that has made it, and its original obeys that thread alone.
 thread_local Garage left_by_the_last_run;
 
-/// When a folder that nobody touched was changed last: long before any clock's time, so that the
-/// first thing made there shows.
-constexpr timespec untouched{1, 0};
-
-void forget_changes(const std::string& folder) {
-  const timespec both[2] = {untouched, untouched};
-  ::utimensat(AT_FDCWD, folder.c_str(), both, 0);
-}
-
 }  // namespace
 
 SharedFolder::SharedFolder() {
@@ -41,7 +32,6 @@ SharedFolder::SharedFolder() {
     lock_ = Descriptor(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     ::flock(lock_.number(), LOCK_EX);
   } while (::chmod(path_.c_str(), 01777) != 0);
-  forget_changes(path_);
 }
 
 void SharedFolder::remove_abandoned() {
@@ -66,18 +56,20 @@ void SharedFolder::clear() const {
   for (const auto& entry : fs::directory_iterator(path_, ignored)) {
     fs::remove_all(entry.path(), ignored);
   }
-  forget_changes(path_);
+  ::chmod(path_.c_str(), 01777);
 }
 
-bool SharedFolder::is_untouched() const {
-  struct stat now{};
-  return ::stat(path_.c_str(), &now) == 0 && now.st_mtim.tv_sec == untouched.tv_sec;
+void Machine::recover_from(std::optional<SteadyTime> power_loss) {
+  if (std::exchange(handled_power_loss, power_loss) == power_loss || !power_loss || is_new) return;
+  files->lose_power(*power_loss);
+  keeper->reboot();
 }
 
-Run::Run() : machines_(std::make_unique<Machines>()) {}
+Run::Run(StartMode mode) : machines_(std::make_unique<Machines>(mode)) {}
 Run::~Run() = default;
 
-Machines::Machines() : garage_(std::exchange(left_by_the_last_run, {})) {
+Machines::Machines(StartMode mode) : mode_(mode) {
+  if (mode == StartMode::may_copy) garage_ = std::exchange(left_by_the_last_run, {});
   if (!garage_.shared) garage_.shared = std::make_unique<SharedFolder>();
 }
 
@@ -85,6 +77,7 @@ Machines::~Machines() {
   garage_.keepers.clear();  // those that this run had no use for
   garage_.shared->clear();
   for (auto& [node, machine] : all_) {
+    machine.files.reset();
     if (machine.keeper && machine.keeper->restore()) {
       garage_.keepers[machine.purpose] = std::move(machine.keeper);
     }
@@ -92,21 +85,25 @@ Machines::~Machines() {
   if (!garage_.keepers.empty()) left_by_the_last_run = std::move(garage_);
 }
 
-Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& purpose) {
+Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& purpose,
+                                Duration wall_clock) {
   Machine& machine = all_[index_of(node)];
   if (machine.keeper) return &machine;
-  const std::string whole = purpose + std::to_string(limits.disk);
-  machine.shared = garage_.shared.get();
-  if (machine.is_new && machine.shared->is_untouched()) {
-    machine.keeper = std::exchange(garage_.keepers[whole], nullptr);
-    machine.purpose = whole;
+  machine.purpose = purpose + std::to_string(limits.disk);
+  machine.keeper = std::exchange(garage_.keepers[machine.purpose], nullptr);
+  if (!machine.keeper) {
+    Result<std::unique_ptr<Keeper>> keeper = Keeper::boot(limits.disk, garage_.shared->path());
+    if (!keeper) return fail(keeper.error());
+    machine.keeper = std::move(*keeper);
   }
-  if (machine.keeper) return &machine;
-  Result<std::unique_ptr<Keeper>> keeper = Keeper::boot(limits.disk, garage_.shared->path());
-  if (!keeper) return fail(keeper.error());
-  machine.keeper = std::move(*keeper);
-  machine.synced.restore(machine.keeper->pid());
+  PathResolver paths(machine.keeper->pid(), machine.keeper->why_no_disk().empty());
+  machine.files = std::make_unique<NodeFiles>(std::move(paths), shared_file_times_, wall_clock);
   return &machine;
+}
+
+const Machine* Machines::find(NodeId node) const {
+  const auto found = all_.find(index_of(node));
+  return found == all_.end() ? nullptr : &found->second;
 }
 
 }  // namespace lockstep::programs

@@ -1,14 +1,15 @@
 #pragma once
-// What a node's machine has that outlives its programs: the keeper, whose disk a crash keeps, and
-// what was synced, which the loss of power keeps too.
+// What a node's machine has that outlives its programs: the keeper, and the files on its disk.
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "core/note.hpp"
+#include "programs/files/node_files.hpp"
+#include "programs/files/record_locks.hpp"
 #include "programs/keeper.hpp"
-#include "programs/synced_files.hpp"
 
 namespace lockstep::programs {
 
@@ -23,8 +24,6 @@ class SharedFolder {
   SharedFolder& operator=(const SharedFolder&) = delete;
   const std::string& path() const { return path_; }
   void clear() const;
-  /// Nothing was made there since it was new or cleared: whoever looked saw an empty folder.
-  bool is_untouched() const;
 
   static void remove_abandoned();
 
@@ -33,12 +32,18 @@ class SharedFolder {
   Descriptor lock_;
 };
 
+class Kernel;
+
 struct Machine {
-  std::unique_ptr<Keeper> keeper;  // none: it has no power
-  SyncedFiles synced;
-  const SharedFolder* shared = nullptr;  // that it has in common with the others
-  bool is_new = true;                    // no program has run on it
-  std::string purpose;                   // what its first program sees
+  std::unique_ptr<Keeper> keeper;
+  std::unique_ptr<NodeFiles> files;
+  const Kernel* kernel = nullptr;  // while programs run
+  bool is_new = true;              // no program has run on it
+  std::string purpose;             // what its first program sees
+  std::optional<SteadyTime> handled_power_loss;
+
+  /// If the node has lost power since the last call, drops what did not survive that.
+  void recover_from(std::optional<SteadyTime> power_loss);
 };
 
 /// What a thread keeps from one run for the next: machines on which nothing was left, each with the
@@ -51,18 +56,26 @@ struct Garage {
 /// Those of one World.
 class Machines {
  public:
-  Machines();
+  explicit Machines(StartMode mode);
   ~Machines();
   Machines(const Machines&) = delete;
   Machines& operator=(const Machines&) = delete;
 
   /// The node's machine, switched on. `purpose`: all that a program sees when it starts there.
-  Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& purpose);
+  Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& purpose,
+                        Duration wall_clock = {});
+  /// Null if no program has run on the node.
+  const Machine* find(NodeId node) const;
   /// From now on it has another one, with an empty disk.
   void replace(NodeId node) { all_.erase(index_of(node)); }
+  RecordLockWaits& record_lock_waits() { return record_lock_waits_; }
+  StartMode start_mode() const { return mode_; }
 
  private:
+  StartMode mode_;
   Garage garage_;
+  FileTimes shared_file_times_;
+  RecordLockWaits record_lock_waits_;
   std::map<std::uint32_t, Machine> all_;
 };
 

@@ -1,10 +1,7 @@
 #pragma once
-// TCP and UDP between real programs, and from them to simulated servers, over what Env has of them.
+// TCP and UDP between real programs, and from them to simulated servers, on top of Env.
 
-#include <sys/socket.h>
-#include <sys/stat.h>
-
-#include <deque>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
@@ -12,93 +9,80 @@
 #include <vector>
 
 #include "core/env.hpp"
-#include "programs/address.hpp"
-#include "programs/program.hpp"
-#include "programs/thread.hpp"
+#include "programs/socket.hpp"
+#include "sim/node.hpp"
 
 namespace lockstep::programs {
 
 class Kernel;
 
-/// A program's socket is one end of a socketpair: buffers, flags, dup, fork and the count of who
-/// has it stay the kernel's. We are the wire at the other end, and know it by its inode.
-struct Socket {
-  Socket() = default;
-  Socket(const Socket&) = delete;
-  Socket& operator=(const Socket&) = delete;
-
-  std::uint64_t inode = 0;
-  Descriptor wire;
-  Descriptor unaccepted;   // the program's end, until it is accepted
-  Descriptor connecting;   // a double of it, whose buffer is full until it is connected
-  int family = AF_INET;    // or AF_INET6, AF_NETLINK
-  bool datagrams = false;  // UDP, or netlink
-  Address own;
-  Address peer;
-  bool listens = false;
-  bool settled = false;         // connected, or refused
-  bool over = false;            // nobody has it any more
-  bool was_reset = false;       // by the peer, and the program has yet to hear of it
-  int failure = 0;              // SO_ERROR
-  Duration patience{};          // SO_RCVTIMEO
-  Duration idle{};              // after which a peer that doesn't answer is given up (SO_KEEPALIVE)
-  std::deque<Socket*> backlog;  // of a listener, whose end has one byte to read for each
-  std::deque<Address> senders;  // of the datagrams in the program's buffer
-  std::string written;          // not yet a whole message
-  std::unique_ptr<Codec> codec;
-  ConnectionPtr connection;
-  Task<void> life{nullptr};  // reads the connection, so it goes first
-};
-
 class Network {
  public:
   explicit Network(Kernel& kernel);
 
-  /// The socket that a program's descriptor is; null when it is something else.
+  /// The socket behind a program's descriptor; null if the descriptor is something else.
   Socket* find(const Descriptor& file) const;
-  Socket* find(const struct stat& status) const;
-  /// A new one. `theirs` is the end for the program.
+  Socket* find(std::uint64_t inode) const;
+  const std::vector<std::unique_ptr<Socket>>& sockets() const { return sockets_; }
+  /// Creates a socket. `theirs` receives the end for the program.
   Socket& make(Descriptor& theirs, bool datagrams = false);
 
-  /// An errno, or 0. From then on connections come into the backlog.
-  int listen(Socket& socket);
-  /// An errno, or 0. EINPROGRESS: `settled` becomes true later.
-  int connect(Socket& socket, const Address& to, const Descriptor& own, bool blocks);
+  // These return an errno, or 0.
   int bind(Socket& socket, Address to);
+  int listen(Socket& socket, int backlog);
+  /// After EINPROGRESS, `settled` becomes true later. `own` is the program's end.
+  int connect(Socket& socket, const Address& to, const Descriptor& own, bool blocks);
   /// Sends a datagram, or answers it if it is for the resolver or the kernel.
   void post(Socket& socket, Address to, std::string bytes);
 
-  /// Programs of this node may meet at a socket of the file system; others of the machine are none
-  /// of their world.
-  void add_local(std::string name) { locals_.insert(std::move(name)); }
-  bool has_local(const std::string& name) const { return locals_.contains(name); }
+  /// Decides on a request for a connection; see sim::KernelHooks.
+  sim::Admission admit(NodeId from, Ports ports, std::size_t queued) const;
 
-  /// The node's output may come by these pipes, too: then carry() takes it in.
+  /// The abstract names of unix sockets that programs of this node have bound.
+  std::set<std::string>& abstract_names() { return abstract_names_; }
+
+  /// Makes carry() also collect the node's output from this pipe.
   void watch_output(int pipe);
-  /// What programs have written goes on its way, and sockets that nobody has any more are closed.
-  /// Only for Kernel::step: no socket's own task may be on the stack.
+  /// Sends what programs have written, and closes the sockets that they have closed. Do not call
+  /// it while the task of a socket is on the stack.
   void carry();
-  /// The programs are about to end.
+  /// Call this before the programs are killed.
   void close();
 
  private:
+  /// The two addresses of a connection, as the accepting side sees them.
+  struct Endpoints {
+    Address own;
+    Address peer;
+  };
+  Endpoints endpoints_of(NodeId from, Ports ports) const;
+  Socket* listener_for(const Endpoints& ends) const;
+  bool is_address_in_use(const Socket& socket) const;
+  void bind_automatically(Socket& socket, const Address& peer);
+  std::uint16_t free_port();
+
   Task<void> welcome(std::uint16_t port);
-  Socket* listener_at(std::uint16_t port) const;
   Task<void> dial(Socket& socket, NodeId to);
   Task<void> pump(Socket& socket);
   Task<void> receive_datagrams();
   void deliver(Socket& socket, Address from, const std::string& bytes);
-  void settle(Socket& socket, int failure);
+  void settle(Socket& socket, int error);
+  void break_connection(Socket& socket, int error);
+  void carry_stream(Socket& socket);
   void send_written(Socket& socket, bool ended);
   void send_datagrams(Socket& socket);
-  std::uint32_t own_ip_to(std::uint32_t peer) const;
+  void remove_finished_sockets();
 
   Kernel& kernel_;
-  Descriptor wires_;  // an epoll over all of them
-  std::uint16_t next_port_ = 40'000;
-  std::set<std::string> locals_;
-  std::vector<std::unique_ptr<Socket>> sockets_;  // in the order of their making
-  std::map<std::uint16_t, Task<void>> doors_;     // where connections come in
+  Descriptor wires_;  // an epoll instance that watches all wires
+  std::uint16_t next_port_;
+  std::set<std::string> abstract_names_;
+  std::vector<std::unique_ptr<Socket>> sockets_;  // in the order of their creation
+  /// Without a wire there is no event when the program closes a socket, so these stay.
+  std::vector<std::unique_ptr<Socket>> broken_;
+  std::map<std::uint64_t, Socket*> by_inode_;
+  bool has_finished_sockets_ = false;
+  std::map<std::uint16_t, Task<void>> acceptors_;  // by port
   Task<void> datagrams_{nullptr};
 };
 

@@ -17,6 +17,7 @@
 #include <string>
 
 #include "programs/exec.hpp"
+#include "programs/memory_map.hpp"
 #include "programs/thread.hpp"
 #include "programs/time_page.hpp"
 
@@ -74,14 +75,10 @@ int fork_of(int pid, int listener, const user_regs_struct& at_call) {
 std::vector<Memory> heaps_of(int pid) {
   constexpr std::uint64_t large = 256 << 10;
   std::vector<Memory> heaps;
-  std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
-  for (std::string line; std::getline(maps, line);) {
-    if (line.find(" rw-p ") == std::string::npos || line.ends_with("[stack]")) continue;
-    std::size_t end = 0;
-    const std::uint64_t from = std::stoull(line, &end, 16);
-    const std::uint64_t size = std::stoull(line.substr(end + 1), nullptr, 16) - from;
-    const bool is_anonymous = line.find('/') == std::string::npos;
-    if (size >= large) heaps.push_back({from, size, is_anonymous, {}});
+  for (const Mapping& mapping : memory_map(pid)) {
+    if (mapping.permissions != "rw-p" || mapping.path == "[stack]") continue;
+    const std::uint64_t size = mapping.end - mapping.begin;
+    if (size >= large) heaps.push_back({mapping.begin, size, !mapping.is_file(), {}});
   }
   return heaps;
 }

@@ -8,9 +8,10 @@ namespace {
 
 constexpr std::size_t longest_line = 1 << 20;  // more is told in parts
 
-std::uint64_t inode_of(int file) {
+struct stat status_of_pipe(int file) {
   struct stat status{};
-  return ::fstat(file, &status) == 0 && S_ISFIFO(status.st_mode) ? status.st_ino : 0;
+  ::fstat(file, &status);
+  return status;
 }
 
 }  // namespace
@@ -19,11 +20,13 @@ Output::Output(Env& env, Run& run, const Keeper& keeper)
     : env_(env),
       run_(run),
       pipes_{keeper.output(), keeper.errors()},
-      inodes_{inode_of(pipes_[0]), inode_of(pipes_[1])} {}
+      device_(status_of_pipe(pipes_[0]).st_dev),
+      inodes_{status_of_pipe(pipes_[0]).st_ino, status_of_pipe(pipes_[1]).st_ino} {}
 
-Output::Stream Output::stream_of(const Descriptor& file) const {
-  const std::uint64_t inode = file ? inode_of(file.number()) : 0;
-  if (inode == 0) return none;
+Output::Stream Output::stream_of(const Location& file) const {
+  // Only an anonymous pipe can be one of them. A FIFO's inode belongs to another file system.
+  if (!file.is(S_IFIFO) || file.id().device != device_) return none;
+  const std::uint64_t inode = file.id().inode;
   if (inode == inodes_[standard]) return standard;
   return inode == inodes_[error] ? error : none;
 }

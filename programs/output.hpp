@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "programs/files/location.hpp"
 #include "programs/keeper.hpp"
 #include "programs/program.hpp"
 #include "programs/thread.hpp"
@@ -16,7 +17,7 @@ class Output {
 
   enum Stream : std::int8_t { none = -1, standard = 0, error = 1 };
   /// Which of the two a program's descriptor is.
-  Stream stream_of(const Descriptor& file) const;
+  Stream stream_of(const Location& file) const;
   /// Takes text, up to the end of its first line: how much of it that was.
   std::size_t take(Stream stream, std::string_view text);
   /// What reached us by other ways than a write that we answered.
@@ -31,6 +32,7 @@ class Output {
   Env& env_;
   Run& run_;
   int pipes_[2];
+  std::uint64_t device_;
   std::uint64_t inodes_[2];
   std::string lines_[2];  // unfinished
   std::size_t total_ = 0;

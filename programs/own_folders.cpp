@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 
+#include "programs/confinement.hpp"
 #include "programs/descriptor.hpp"
 
 namespace lockstep::programs {
@@ -177,20 +178,10 @@ void copy_file(const Mounting& step) {
   ::futimens(to.number(), times);
 }
 
-bool make_read_only(int folder, const char* path) {
-  mount_attr read_only{};
-  read_only.attr_set = MOUNT_ATTR_RDONLY;
-  constexpr unsigned all = AT_EMPTY_PATH | AT_RECURSIVE;
-  return ::mount_setattr(folder, path, all, &read_only, sizeof read_only) == 0;
-}
-
 /// Where that is refused, too, `built` stays empty.
 void mount_view(const Mounting& step) {
   ::mknod(step.built.c_str(), S_IFREG | 0444, 0);  // unless a folder is there
-  constexpr unsigned whole = OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE;
-  const Descriptor tree(::open_tree(AT_FDCWD, step.real.c_str(), whole));
-  if (!make_read_only(tree.number(), "")) return;
-  ::move_mount(tree.number(), "", AT_FDCWD, step.built.c_str(), MOVE_MOUNT_F_EMPTY_PATH);
+  (void)mount_read_only(step.real.c_str(), step.built.c_str());
 }
 
 }  // namespace
@@ -215,15 +206,6 @@ std::vector<Mounting> plan_own_folders(const std::string& working_folder) {
   Plan plan;
   for (const std::string& folder : folders) plan.add(folder);
   return plan.take();
-}
-
-bool protect_the_machine() {
-  mount_attr writable{};
-  writable.attr_clr = MOUNT_ATTR_RDONLY;
-  if (!make_read_only(AT_FDCWD, "/")) return false;
-  ::mount_setattr(AT_FDCWD, "/proc", 0, &writable,
-                  sizeof writable);  // where it gets none of its own
-  return true;
 }
 
 bool carry_out(const Mounting& step) {

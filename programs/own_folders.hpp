@@ -40,9 +40,6 @@ struct Mounting {
 /// For programs that work in that folder. The covers come last, the outer before the inner.
 std::vector<Mounting> plan_own_folders(const std::string& working_folder);
 
-/// Makes all that is mounted now read-only, in this mount namespace.
-bool protect_the_machine();
-
 /// Makes one step, without allocating. False, with errno: changes there would reach the machine.
 bool carry_out(const Mounting& step);
 

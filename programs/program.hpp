@@ -14,6 +14,7 @@
 //       if (!ended) world.stop();  // run.undecided() says why nothing can be said
 //     });
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "core/env.hpp"
+#include "programs/host_files.hpp"
 
 namespace lockstep::programs {
 
@@ -67,11 +69,11 @@ struct Host {
 
 /// What a program may use before the run is called undecided, so that none harms the machine.
 struct Limits {
-  std::size_t processes = 256;    // of one node, at the same time
-  std::size_t calls = 5'000'000;  // that one node's programs make, of those that come to us
-  std::size_t output = 64 << 20;  // bytes written to standard output and error
-  std::size_t disk = 1 << 30;     // bytes in a node's own folders, which are in memory
-  int spinning_seconds = 20;      // of processor time without a syscall
+  std::size_t processes = 256;     // of one node, at the same time
+  std::size_t calls = 10'000'000;  // that one node's programs make, of those that come to us
+  std::size_t output = 64 << 20;   // bytes written to standard output and error
+  std::size_t disk = 1 << 30;      // bytes in a node's own folders, which are in memory
+  int spinning_seconds = 20;       // of processor time without a syscall
 };
 
 /// A folder that all nodes of a run have in common, as over NFS. It outlives their crashes.
@@ -79,10 +81,14 @@ constexpr const char* shared_folder = "/dev/shm/shared";
 
 class Machines;
 
+/// Whether a program may be forked from a process that an earlier run has started. That is faster,
+/// but it hides whatever differs between two starts.
+enum class StartMode : std::uint8_t { may_copy, fresh };
+
 /// What the real programs of one World share.
 class Run {
  public:
-  Run();
+  explicit Run(StartMode mode = StartMode::may_copy);
   ~Run();
   Run(const Run&) = delete;
   Run& operator=(const Run&) = delete;
@@ -110,6 +116,14 @@ class Run {
     if (undecided_.empty()) undecided_ = std::move(why);
   }
 
+  /// The real CPU time that the node's running program and its children have used, less the
+  /// simulated time that they were charged. It differs between runs of one seed.
+  Duration unsimulated_cpu_time(NodeId node) const;
+
+  /// What the programs have used of the host.
+  HostFiles& host_files() { return host_files_; }
+  const HostFiles& host_files() const { return host_files_; }
+
   /// For run_program.
   Machines& machines() { return *machines_; }
 
@@ -117,6 +131,7 @@ class Run {
   std::unique_ptr<Machines> machines_;
   std::vector<Host> hosts_;
   std::string undecided_;
+  HostFiles host_files_;
 };
 
 /// The main coroutine of a node that runs `program`. Returns how it ended, after all that it

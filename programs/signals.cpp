@@ -1,8 +1,10 @@
 #include "programs/signals.hpp"
 
 #include <signal.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <fstream>
 #include <string>
 
@@ -51,7 +53,7 @@ bool is_interrupted(const Thread& thread, const std::vector<std::unique_ptr<Thre
   if (thread.number() == SYS_rt_sigtimedwait) {
     signals.blocked &= ~thread.peek<std::uint64_t>(thread.argument(0));
   }
-  if (thread.process->reads_signals && (signals.own | signals.shared) != 0) return true;
+  if (may_read_signalfd(thread) && (signals.own | signals.shared) != 0) return true;
   if ((signals.own & ~signals.blocked) != 0) return true;
   // Of a process's threads the kernel interrupts one: the oldest that doesn't block it.
   for (const auto& other : all) {
@@ -64,6 +66,56 @@ bool is_interrupted(const Thread& thread, const std::vector<std::unique_ptr<Thre
 
 bool has_signals_of_its_own(const Thread& thread) {
   return mask_of_call(thread) != 0 || thread.number() == SYS_rt_sigtimedwait;
+}
+
+bool may_read_signalfd(const Thread& thread) {
+  if (!thread.process->reads_signals) return false;
+  switch (thread.number()) {
+    case SYS_read: {
+      struct stat status{};  // A signalfd is an anonymous inode, which is no pipe and no socket.
+      ::fstat(thread.borrow(thread.integer(0)).number(), &status);
+      return !S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode);
+    }
+    case SYS_poll:
+    case SYS_ppoll:
+    case SYS_select:
+    case SYS_pselect6:
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait:
+    case SYS_epoll_pwait2: return true;
+    default: return false;
+  }
+}
+
+bool is_restartable(const Thread& thread) {
+  constexpr int restartable[] = {SYS_read,    SYS_readv,    SYS_recvfrom, SYS_recvmsg, SYS_accept,
+                                 SYS_accept4, SYS_connect,  SYS_write,    SYS_writev,  SYS_sendto,
+                                 SYS_sendmsg, SYS_sendmmsg, SYS_sendfile, SYS_open,    SYS_openat,
+                                 SYS_wait4,   SYS_waitid,   SYS_flock,    SYS_fcntl};
+  if (thread.number() == SYS_futex) return thread.argument(3) == 0;  // It has no timeout.
+  return !thread.progress.has_socket_timeout &&
+         std::ranges::count(restartable, thread.number()) > 0;
+}
+
+/// complete_signal in kernel/signal.c prefers the main thread, and otherwise takes any thread that
+/// does not block the signal.
+bool gets_the_signal(const Thread& thread, const std::vector<std::unique_ptr<Thread>>& all) {
+  const Signals signals(thread.tid);
+  if ((signals.own & ~signals.blocked) != 0) return true;
+  std::uint64_t for_this_thread = signals.shared & ~signals.blocked;
+  for (const auto& other : all) {
+    const bool is_rival =
+        other.get() != &thread && !other->gone && other->process == thread.process;
+    if (is_rival && thread.tid != thread.process->pid)
+      for_this_thread &= Signals(other->tid).blocked;
+  }
+  return for_this_thread != 0;
+}
+
+bool is_stopping(const Process& process, int signal) {
+  if (signal != SIGTSTP && signal != SIGTTIN && signal != SIGTTOU) return signal == SIGSTOP;
+  const Signals signals(process.pid);
+  return ((signals.blocked | signals.ignored | signals.caught) & bit(signal)) == 0;
 }
 
 bool is_fatal(const Process& process, int signal) {

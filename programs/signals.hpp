@@ -25,6 +25,18 @@ bool is_interrupted(const Thread& thread, const std::vector<std::unique_ptr<Thre
 /// Whether other signals end the thread's call than those that it doesn't block elsewhere.
 bool has_signals_of_its_own(const Thread& thread);
 
+/// Whether the thread's call could be waiting for a signalfd.
+bool may_read_signalfd(const Thread& thread);
+
+/// Whether SA_RESTART applies to the thread's call (signal(7)).
+bool is_restartable(const Thread& thread);
+
+/// Whether the kernel is certain to have chosen this thread for the signal that interrupts it.
+bool gets_the_signal(const Thread& thread, const std::vector<std::unique_ptr<Thread>>& all);
+
+/// Whether `signal` stops the process, as SIGSTOP does.
+bool is_stopping(const Process& process, int signal);
+
 /// Whether `signal` will end the process, whose threads all stand.
 bool is_fatal(const Process& process, int signal);
 

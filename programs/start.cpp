@@ -2,6 +2,8 @@
 
 #include <sys/syscall.h>
 
+#include "programs/calls/call.hpp"
+
 namespace lockstep::programs {
 
 void Start::leave_program(int pid) {
@@ -15,9 +17,13 @@ void Start::leave_program(int pid) {
 
 bool belongs_to_start(int number) {
   switch (number) {
+#define LOCKSTEP_CASE(name) case SYS_##name:
+    LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_CASE)
+#undef LOCKSTEP_CASE
     case SYS_execve:
     case SYS_open:
     case SYS_openat:
+    case SYS_mmap:
     case SYS_read:
     case SYS_readv:
     case SYS_getrandom:

@@ -31,8 +31,9 @@ void Thread::write(std::uint64_t to, const void* from, std::size_t size) const {
 
 std::string Thread::text(std::uint64_t from, std::size_t longest) const {
   std::string all;
-  while (all.size() < longest) {  // no further than the page: the next may not be there
-    const std::size_t left = 4096 - (from + all.size()) % 4096;
+  constexpr std::size_t step = 512;  // divides a page, for the next page may not be mapped
+  while (from != 0 && all.size() < longest) {
+    const std::size_t left = step - (from + all.size()) % step;
     std::string part(std::min(left, longest - all.size()), '\0');
     part.resize(read(from + all.size(), part.data(), part.size()));
     all += part;
@@ -43,12 +44,48 @@ std::string Thread::text(std::uint64_t from, std::size_t longest) const {
   return all;
 }
 
-int own_number_of(int pid) {
+std::vector<iovec> Thread::iovecs(const void* from, std::uint64_t count) const {
+  std::vector<iovec> parts(std::min<std::uint64_t>(count, UIO_MAXIOV));
+  read(reinterpret_cast<std::uint64_t>(from), parts.data(), parts.size() * sizeof(iovec));
+  return parts;
+}
+
+std::string Thread::gather(const std::vector<iovec>& parts, std::size_t skip,
+                           std::size_t most) const {
+  std::string bytes;
+  for (const iovec& part : parts) {
+    const std::size_t skipped = std::min(skip, part.iov_len);
+    skip -= skipped;
+    const std::size_t before = bytes.size();
+    const std::size_t size = std::min(part.iov_len - skipped, most - before);
+    if (size == 0) continue;
+    bytes.resize(before + size);
+    const std::uint64_t from = reinterpret_cast<std::uint64_t>(part.iov_base) + skipped;
+    bytes.resize(before + read(from, bytes.data() + before, size));
+    if (bytes.size() < before + size) break;
+  }
+  return bytes;
+}
+
+namespace {
+
+/// The last number in that line of /proc/PID/status, which is the innermost namespace's.
+int innermost_id(int pid, std::string_view name) {
   std::ifstream status("/proc/" + std::to_string(pid) + "/status");
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("NSpid:")) return std::stoi(line.substr(line.find_last_of(" \t")));
+    if (line.starts_with(name)) return std::stoi(line.substr(line.find_last_of(" \t")));
   }
   return pid;
+}
+
+}  // namespace
+
+int own_number_of(int pid) {
+  return innermost_id(pid, "NSpid:");
+}
+
+int own_group_of(int pid) {
+  return innermost_id(pid, "NSpgid:");
 }
 
 std::string name_of(int tid) {

@@ -2,14 +2,18 @@
 // The processes and threads of one node's programs, as the kernel that we play for them knows them.
 
 #include <linux/seccomp.h>
+#include <sys/uio.h>
 
 #include <bit>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/signal.hpp"
 #include "core/task.hpp"
+#include "core/time.hpp"
 #include "programs/descriptor.hpp"
 
 namespace lockstep::programs {
@@ -17,6 +21,17 @@ namespace lockstep::programs {
 /// An address in a program's memory, where a call of ours wants a pointer.
 inline void* pointer_to(std::uint64_t address) {
   return std::bit_cast<void*>(address);
+}
+
+/// What a syscall returns. `by_kernel`: the real kernel executes it, for now it can't wait there.
+struct Reply {
+  std::int64_t value = 0;
+  int error = 0;  // an errno
+  bool by_kernel = false;
+};
+constexpr Reply by_kernel{0, 0, true};
+constexpr Reply failed(int error) {
+  return {0, error, false};
 }
 
 struct Process {
@@ -27,6 +42,11 @@ struct Process {
   bool over = false;
   bool awaited = false;        // by its parent
   bool reads_signals = false;  // through a signalfd, whose readiness its owner alone can see
+  SteadyTime started{};
+  // Job control is simulated: the kernel never stops the process, but none of its calls returns.
+  bool is_stopped = false;
+  std::vector<int> deferred_signals;     // sent while it was stopped
+  std::optional<int> unreported_status;  // a stop or continuation that wait(2) has not returned
 };
 
 /// What the syscall in which a thread stands is about to bring into the world.
@@ -46,18 +66,30 @@ struct FutexWait {
   bool is_private = true;
 };
 
+/// How far Lockstep has come with the call that a thread is in.
+struct CallProgress {
+  enum class SharedFile : std::uint8_t { not_used, latency_due, latency_passed };
+  SharedFile shared_file = SharedFile::not_used;
+  bool must_wait = false;
+  bool has_socket_timeout = false;  // Such a call is never restarted after a signal (signal(7)).
+  std::optional<Reply> reply;       // held back while the process is stopped
+};
+
 struct Thread {
   int tid = 0;
   Process* process = nullptr;
   seccomp_notif call{};
   bool stands = false;  // in `call`; else it runs, or waits for its vfork
   bool gone = false;
+  CallProgress progress;
+  SteadyTime runs_at = SteadyTime::max();  // when it runs again, if that is known
   Birth birth;
   Thread* stopped_parent = nullptr;
   std::uint64_t clear_at_exit = 0;  // the kernel clears this word and wakes who joins the thread
   FutexWait futex;
-  std::function<bool()> ready;  // what it waits for, if it does
-  bool interrupted = false;     // by a signal
+  std::function<bool()> ready;   // what it waits for, if it does
+  bool interrupted = false;      // by a signal
+  bool may_have_signal = false;  // one was sent in the node since the thread last ran
   Signal woken;
   Task<void> life{nullptr};
 
@@ -72,6 +104,9 @@ struct Thread {
   std::size_t read(std::uint64_t from, void* to, std::size_t size) const;
   void write(std::uint64_t to, const void* from, std::size_t size) const;
   std::string text(std::uint64_t from, std::size_t longest = 4096) const;  // up to its zero
+  std::vector<iovec> iovecs(const void* from, std::uint64_t count) const;
+  /// The bytes of `parts` from byte `skip` on, but no more than `most`.
+  std::string gather(const std::vector<iovec>& parts, std::size_t skip, std::size_t most) const;
   template <class T>
   T peek(std::uint64_t from) const {
     T value{};
@@ -86,6 +121,8 @@ struct Thread {
 
 /// The number that a process has for itself; as we see it it is `pid`.
 int own_number_of(int pid);
+/// The same for its process group.
+int own_group_of(int pid);
 /// What a process or thread calls itself, as ps shows it.
 std::string name_of(int tid);
 

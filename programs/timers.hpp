@@ -26,8 +26,15 @@ struct Timer {
   clockid_t clock = CLOCK_MONOTONIC;
   Deadline next = SteadyTime::max();  // when it expires
   Duration interval{};                // and from then on; 0: once
+  bool cancels_on_clock_set = false;  // TFD_TIMER_CANCEL_ON_SET
+  bool is_canceled = false;           // The next read fails with ECANCELED.
   Task<void> life{nullptr};
 };
+
+/// Identifies the eventfd that stands in for a timerfd; 0 if `file` is no eventfd.
+std::uint64_t timer_id_of(const Descriptor& file);
+/// Forgets the expirations that the program has not read from a timerfd.
+void clear_expirations(const Timer& timer);
 
 class Timers {
  public:
@@ -36,7 +43,12 @@ class Timers {
   Timer& add(Timer timer);
   /// Null when the process has none of that id.
   Timer* find(const Process& process, std::uint64_t id) const;
+  /// The timerfd behind a program's descriptor; null if it is something else.
+  Timer* find(const Descriptor& file) const;
   void remove(const Timer& timer);
+  void on_wall_clock_set();
+  /// If a change of the clock has canceled the timerfd `file`, resets it and returns true.
+  bool take_cancellation(const Descriptor& file);
 
   /// From now on it expires as `set` says; `absolute`: at an instant of its clock.
   void arm(Timer& timer, const itimerspec& set, bool absolute);
@@ -45,7 +57,8 @@ class Timers {
 
  private:
   Task<void> run(Timer& timer);
-  void expire(Timer& timer) const;
+  Task<void> wake_reader(Timer& timer);
+  void expire(Timer& timer, std::uint64_t count) const;
 
   Kernel& kernel_;
   std::vector<std::unique_ptr<Timer>> timers_;

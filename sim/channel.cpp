@@ -6,6 +6,7 @@
 #include "sim/keep_alive.hpp"
 #include "sim/link.hpp"
 #include "sim/node.hpp"
+#include "sim/tcp_timeouts.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::sim {
@@ -84,6 +85,8 @@ void Channel::send(int side, SegmentKind kind, Frame frame) {
     half.last_arrival = std::max(half.last_arrival, half.link->segment_arrival(now, now));
     segment.arrives = half.last_arrival;
   }
+  const auto& timeouts = halves_[side].timeouts;
+  if (timeouts && kind == SegmentKind::data) timeouts->on_sent(segment.arrives);
   half.wire.push(std::move(segment));
   if (first) {
     retain();  // one reference for whatever is under way in this direction
@@ -132,10 +135,13 @@ void Channel::arrive(Half& half, Segment segment) {
   }
   if (!host.powered()) {
     half.unanswered = true;
+    if (const auto& timeouts = halves_[1 - half.side].timeouts) timeouts->on_lost();
     return;
   }
   const bool is_open = segment.kind == SegmentKind::open;
-  if (is_open && host.listens_on(ports_.to)) {
+  const Admission admission = is_open ? host.admit(node(0).id(), ports_) : Admission::refuse;
+  if (admission == Admission::drop) return retry_open();
+  if (admission == Admission::accept) {
     half.incarnation = host.incarnation();
     half.attached = true;
     half.established = true;
@@ -143,7 +149,7 @@ void Channel::arrive(Half& half, Segment segment) {
     host.deliver_connection(std::make_unique<Socket>(*this, half.side));
     return;
   }
-  const bool gone = !half.attached || half.incarnation != host.incarnation();
+  const bool gone = !half.attached || half.timed_out || half.incarnation != host.incarnation();
   if (gone) {
     const bool end = segment.kind == SegmentKind::finish || segment.kind == SegmentKind::reset;
     if (!end) send(half.side, SegmentKind::reset, Frame());
@@ -156,7 +162,17 @@ void Channel::arrive(Half& half, Segment segment) {
     case SegmentKind::finish: half.ended = true; break;
     case SegmentKind::reset: half.ended = half.reset = true; break;
   }
+  if (half.timeouts) half.timeouts->on_received();
   if (half.reader) host.wake(*half.reader);
+}
+
+/// The client repeats a dropped SYN after 1 s, 2 s, 4 s and so on (RFC 6298).
+void Channel::retry_open() {
+  retain();
+  world_.call_at(world_.now() + 1s * (1 << std::min(open_retries_++, 6)), [this] {
+    if (halves_[0].attached) send(0, SegmentKind::open, Frame());
+    release();
+  });
 }
 
 void Channel::detach(int side, bool silently, SegmentKind last) {
@@ -165,6 +181,7 @@ void Channel::detach(int side, bool silently, SegmentKind last) {
   if (half.reader) half.reader->listed_at = nullptr;
   half.reader = nullptr;
   half.inbox.clear();
+  half.timeouts.reset();
   half.probes.reset();
   if (!silently && !half.ended) send(side, last, Frame());
   release();
@@ -182,7 +199,8 @@ ProbeAnswer Channel::probe(int side) {
   const Half& own = halves_[side];
   const Half& peer = halves_[1 - side];
   if (own.link->cut() || peer.link->cut() || !peer.receiver->powered()) return ProbeAnswer::none;
-  const bool known = peer.attached && peer.incarnation == peer.receiver->incarnation();
+  const bool known =
+      peer.attached && !peer.timed_out && peer.incarnation == peer.receiver->incarnation();
   return known ? ProbeAnswer::alive : ProbeAnswer::reset;
 }
 
@@ -201,6 +219,20 @@ void Channel::abandon(int side) {
     wire[i].frame = Frame();
   }
   send(side, SegmentKind::reset, Frame());
+  end(side);
+}
+
+void Channel::time_out(int side) {
+  Half& peer = halves_[1 - side];
+  // Segments that wait for a cut link are not retransmitted any more.
+  const std::size_t count = peer.wire.size();
+  for (std::size_t i = 0; i < count; ++i) {
+    Segment segment = peer.wire.pop();
+    if (segment.arrives != WorldTime::max()) peer.wire.push(std::move(segment));
+  }
+  if (count > 0 && peer.wire.empty()) --references_;  // the socket on `side` still has one
+  if (!peer.link->cut()) send(side, SegmentKind::reset, Frame());
+  halves_[side].timed_out = true;
   end(side);
 }
 
@@ -224,6 +256,12 @@ Socket::~Socket() {
     return;
   }
   channel_.detach(side_, !channel_.node(side_).powered(), last_);
+}
+
+void Socket::set_tcp_options(const TcpOptions& options) {
+  auto& timeouts = channel_.half(side_).timeouts;
+  if (!timeouts) timeouts = std::make_unique<TcpTimeouts>(channel_, side_);
+  timeouts->configure(options);
 }
 
 NodeId Socket::peer() const {

@@ -14,7 +14,9 @@ namespace lockstep::sim {
 class KeepAlive;
 class Link;
 class Node;
+class TcpTimeouts;
 class World;
+struct TcpOptions;
 
 /// What travels on a stream. Each is one segment: in order, once, late if need be.
 enum class SegmentKind : std::uint8_t { open, opened, data, finish, reset };
@@ -55,11 +57,13 @@ class Channel {
     Waiter* reader = nullptr;
     bool attached = false;  // an application holds the socket (or it waits to be accepted)
     bool established = false;
-    bool ended = false;                 // a FIN or reset has arrived
-    bool reset = false;                 // and it was a reset
-    bool unanswered = false;            // segments arrived while the node was without power
-    std::uint64_t incarnation = 0;      // of the receiver, when its end was opened
-    std::unique_ptr<KeepAlive> probes;  // none: the kernel does not probe its peer
+    bool ended = false;                     // a FIN or reset has arrived
+    bool reset = false;                     // and it was a reset
+    bool unanswered = false;                // segments arrived while the node was without power
+    std::uint64_t incarnation = 0;          // of the receiver, when its end was opened
+    std::unique_ptr<KeepAlive> probes;      // none: the kernel does not probe its peer
+    std::unique_ptr<TcpTimeouts> timeouts;  // only the sockets of real programs have them
+    bool timed_out = false;                 // this kernel gave up and has forgotten the connection
   };
 
   World& world() { return world_; }
@@ -82,6 +86,9 @@ class Channel {
   void end(int side);
   /// The kernel on `side` gives the connection up, and would tell the peer if it could.
   void abandon(int side);
+  /// A timer of TcpTimeouts has expired on `side`. Unlike after `abandon`, an unreachable peer
+  /// learns nothing until it sends again.
+  void time_out(int side);
   /// A node without power is back: peers that wrote to it in vain are told with a reset.
   void answer_after_boot(int side);
 
@@ -94,11 +101,13 @@ class Channel {
   void arm(Half& half);
   void arrive(Half& half, Segment segment);
   void wake_reader(Half& half);
+  void retry_open();
 
   World& world_;
   std::uint64_t id_;
   Ports ports_;
   int references_ = 0;
+  int open_retries_ = 0;
   Half halves_[2];
   Channel* previous_ = nullptr;  // the world's list of live channels
   Channel* next_ = nullptr;
@@ -118,6 +127,9 @@ class Socket final : public Connection {
   bool was_reset() const override { return channel_.half(side_).reset; }
   bool established() const { return channel_.half(side_).established; }
   bool ended() const { return channel_.half(side_).ended; }
+  /// Starts or changes the keepalive and retransmission timers of this end.
+  void set_tcp_options(const TcpOptions& options);
+  bool has_timed_out() const { return channel_.half(side_).timed_out; }
 
   bool readable() const override;
   void park(Waiter& waiter, const std::optional<Deadline>& until) override;

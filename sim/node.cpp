@@ -104,6 +104,7 @@ void Node::kill() {
 
 void Node::power_off() {
   if (!powered()) return;
+  lost_power_at_ = steady_now();
   enter(NodeState::without_power);
   end_process();
   disk_.lose_unsynced();
@@ -149,6 +150,7 @@ void Node::jump_wall(Duration by) {
     world_.trace(TraceKind::clock, *this, id_, "wall clock jumps by " + to_text(by));
   }
   clock_changed(ClockKind::wall);
+  if (hooks_) hooks_->on_wall_clock_set();
 }
 
 void Node::set_rate(ClockKind kind, std::int64_t ppb) {
@@ -309,6 +311,11 @@ void Node::stop_listening(std::uint16_t port) {
 
 bool Node::listens_on(std::uint16_t port) const {
   return alive() && (port == 0 || accepts_any_ || doors_.contains(port));
+}
+
+Admission Node::admit(NodeId from, Ports ports) const {
+  if (!listens_on(ports.to)) return Admission::refuse;
+  return hooks_ ? hooks_->admit(from, ports, door(ports.to).backlog.size()) : Admission::accept;
 }
 
 bool Node::connection_waiting_at(std::uint16_t port) const {

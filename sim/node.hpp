@@ -30,6 +30,19 @@ constexpr std::string_view name_of(NodeState state) {
   return "?";
 }
 
+/// What a kernel does with a request for a connection. The client repeats a dropped request.
+enum class Admission : std::uint8_t { accept, refuse, drop };
+
+/// Decisions and events of the kernel that only a node with real programs cares about. They are
+/// also called while the node is paused.
+class KernelHooks {
+ public:
+  virtual ~KernelHooks() = default;
+  /// `queued` connections to that port have arrived and wait for Env::accept.
+  virtual Admission admit(NodeId from, Ports ports, std::size_t queued) = 0;
+  virtual void on_wall_clock_set() = 0;
+};
+
 /// Invariant: no coroutine of a node that is not `up` ever runs.
 class Node final : public Env, public Runtime {
  public:
@@ -72,6 +85,10 @@ class Node final : public Env, public Runtime {
   /// Counts the lives of the process, from 1.
   std::uint64_t incarnation() const { return incarnation_; }
   const Clock& clock(ClockKind kind) const { return kind == ClockKind::steady ? steady_ : wall_; }
+  /// When the machine last lost power, if it ever did.
+  std::optional<SteadyTime> lost_power_at() const { return lost_power_at_; }
+  /// The caller keeps `hooks` alive until it sets null.
+  void set_hooks(KernelHooks* hooks) { hooks_ = hooks; }
 
   // Env
   NodeId id() const override { return id_; }
@@ -98,6 +115,7 @@ class Node final : public Env, public Runtime {
   /// Whether its kernel answers a connection to `port`. One to no port is always answered, as to a
   /// server that has listened since it began.
   bool listens_on(std::uint16_t port) const;
+  Admission admit(NodeId from, Ports ports) const;
   void deliver_connection(ConnectionPtr connection);
   void deliver_datagram(Datagram datagram);
   void add_watch(ClockWatch& watch);
@@ -180,6 +198,8 @@ class Node final : public Env, public Runtime {
   Waiter* listening_ = nullptr;
   std::vector<ClockWatch*> watches_;
   SimDisk disk_;
+  std::optional<SteadyTime> lost_power_at_;
+  KernelHooks* hooks_ = nullptr;
 };
 
 }  // namespace lockstep::sim

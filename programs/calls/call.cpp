@@ -22,8 +22,9 @@ constexpr Call table[] = {
 #define LOCKSTEP_ROW(name) {SYS_##name, #name, nullptr, calls::name},
             LOCKSTEP_CALLS_THAT_WAIT(LOCKSTEP_ROW)
 #undef LOCKSTEP_ROW
-#define LOCKSTEP_ROW(name) {SYS_##name, #name, always<calls::change_without_a_disk>, nullptr, true},
-                LOCKSTEP_CALLS_IN_FOLDERS(LOCKSTEP_ROW)
+#define LOCKSTEP_ROW(name) {SYS_##name, #name, calls::name, nullptr},
+                LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_ROW)
+                    LOCKSTEP_CALLS_THAT_CHANGE_FILES(LOCKSTEP_ROW)
 #undef LOCKSTEP_ROW
 };
 

@@ -1,7 +1,7 @@
 #pragma once
 // What a syscall is to us, and the table of contents of this folder: every syscall of a real
-// program that we answer, in the file that its group names. The kernel answers all others: they
-// never wait for time, for another node, or for chance.
+// program that we answer. The kernel answers all others: they never wait, use no clock and no
+// randomness, and no other node can observe them.
 
 #include <optional>
 #include <span>
@@ -14,24 +14,12 @@ namespace lockstep::programs {
 
 class Kernel;
 
-/// What a syscall returns. `by_kernel`: the real kernel executes it, for now it can't wait there.
-struct Reply {
-  std::int64_t value = 0;
-  int error = 0;  // an errno
-  bool by_kernel = false;
-};
-constexpr Reply by_kernel{0, 0, true};
-constexpr Reply failed(int error) {
-  return {0, error, false};
-}
-
 struct Call {
   int number;
   std::string_view name;
   /// Answers without waiting, or gives nothing when it has to wait. Null: it always waits.
   std::optional<Reply> (*now)(Kernel& kernel, Thread& thread);
   Task<Reply> (*wait)(Kernel& kernel, Thread& thread);  // null: it never does
-  bool if_diskless = false;  // it comes to us only where the node has no disk of its own
 };
 
 // Those that never wait.
@@ -46,8 +34,6 @@ struct Call {
   X(sysinfo)                      \
   X(getcpu)                       \
   X(sched_getaffinity)            \
-  X(open)                         \
-  X(openat)                       \
   X(mq_open)                      \
   X(clone)                        \
   X(clone3)                       \
@@ -71,8 +57,7 @@ struct Call {
   X(getpeername)                  \
   X(setsockopt)                   \
   X(getsockopt)                   \
-  X(sendto)                       \
-  X(sendmsg)                      \
+  X(ioctl)                        \
   X(timerfd_create)               \
   X(timerfd_settime)              \
   X(timerfd_gettime)              \
@@ -83,6 +68,58 @@ struct Call {
   X(timer_gettime)                \
   X(timer_delete)
 
+// Those that wait only for the shared directory (Kernel::must_wait_for). These look at files, ...
+#define LOCKSTEP_CALLS_THAT_INSPECT_FILES(X) \
+  X(stat)                                    \
+  X(lstat)                                   \
+  X(fstat)                                   \
+  X(newfstatat)                              \
+  X(statx)                                   \
+  X(access)                                  \
+  X(faccessat)                               \
+  X(faccessat2)                              \
+  X(readlink)                                \
+  X(readlinkat)                              \
+  X(getdents64)
+
+// ... and these change them.
+#define LOCKSTEP_CALLS_THAT_CHANGE_FILES(X) \
+  X(mkdir)                                  \
+  X(mkdirat)                                \
+  X(mknod)                                  \
+  X(mknodat)                                \
+  X(symlink)                                \
+  X(symlinkat)                              \
+  X(link)                                   \
+  X(linkat)                                 \
+  X(unlink)                                 \
+  X(unlinkat)                               \
+  X(rmdir)                                  \
+  X(rename)                                 \
+  X(renameat)                               \
+  X(renameat2)                              \
+  X(truncate)                               \
+  X(ftruncate)                              \
+  X(fallocate)                              \
+  X(mmap)                                   \
+  X(utime)                                  \
+  X(utimes)                                 \
+  X(futimesat)                              \
+  X(utimensat)                              \
+  X(chmod)                                  \
+  X(fchmod)                                 \
+  X(fchmodat)                               \
+  X(chown)                                  \
+  X(lchown)                                 \
+  X(fchown)                                 \
+  X(fchownat)                               \
+  X(setxattr)                               \
+  X(lsetxattr)                              \
+  X(fsetxattr)                              \
+  X(removexattr)                            \
+  X(lremovexattr)                           \
+  X(fremovexattr)
+
 // Those that seldom wait: NAME_now looks whether they have to.
 #define LOCKSTEP_CALLS_MOSTLY_READY(X) \
   X(poll)                              \
@@ -92,10 +129,22 @@ struct Call {
   X(epoll_wait)                        \
   X(epoll_pwait)                       \
   X(epoll_pwait2)                      \
+  X(open)                              \
+  X(openat)                            \
+  X(creat)                             \
   X(read)                              \
   X(readv)                             \
   X(recvfrom)                          \
   X(recvmsg)                           \
+  X(write)                             \
+  X(writev)                            \
+  X(pwrite64)                          \
+  X(pwritev)                           \
+  X(pwritev2)                          \
+  X(sendto)                            \
+  X(sendmsg)                           \
+  X(sendmmsg)                          \
+  X(sendfile)                          \
   X(futex)                             \
   X(flock)                             \
   X(fcntl)
@@ -110,37 +159,22 @@ struct Call {
   X(pause)                          \
   X(rt_sigsuspend)                  \
   X(rt_sigtimedwait)                \
-  X(write)                          \
-  X(writev)                         \
   X(accept)                         \
   X(accept4)                        \
   X(connect)                        \
   X(fsync)                          \
-  X(fdatasync)
-
-// Those that change folders, which are the kernel's where the node has a disk of its own.
-#define LOCKSTEP_CALLS_IN_FOLDERS(X) \
-  X(creat)                           \
-  X(truncate)                        \
-  X(mkdir)                           \
-  X(mkdirat)                         \
-  X(mknod)                           \
-  X(mknodat)                         \
-  X(link)                            \
-  X(linkat)                          \
-  X(symlink)                         \
-  X(symlinkat)                       \
-  X(rename)                          \
-  X(renameat)                        \
-  X(renameat2)                       \
-  X(unlink)                          \
-  X(unlinkat)                        \
-  X(rmdir)
+  X(fdatasync)                      \
+  X(sync)                           \
+  X(syncfs)                         \
+  X(msync)
 
 namespace calls {
-Reply change_without_a_disk(Kernel& kernel, Thread& thread);
 #define LOCKSTEP_DECLARE(name) Reply name(Kernel& kernel, Thread& thread);
 LOCKSTEP_CALLS_AT_ONCE(LOCKSTEP_DECLARE)
+#undef LOCKSTEP_DECLARE
+#define LOCKSTEP_DECLARE(name) std::optional<Reply> name(Kernel& kernel, Thread& thread);
+LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_DECLARE)
+LOCKSTEP_CALLS_THAT_CHANGE_FILES(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 #define LOCKSTEP_DECLARE(name) std::optional<Reply> name##_now(Kernel& kernel, Thread& thread);
 LOCKSTEP_CALLS_MOSTLY_READY(LOCKSTEP_DECLARE)
@@ -150,6 +184,15 @@ LOCKSTEP_CALLS_MOSTLY_READY(LOCKSTEP_DECLARE)
 LOCKSTEP_CALLS_THAT_WAIT(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 }  // namespace calls
+
+/// Defines a call of LOCKSTEP_CALLS_MOSTLY_READY by two functions that several calls share.
+#define LOCKSTEP_DEFINE_CALL(name, now, wait)                       \
+  std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) { \
+    return now(kernel, thread);                                     \
+  }                                                                 \
+  Task<Reply> name(Kernel& kernel, Thread& thread) {                \
+    return wait(kernel, thread);                                    \
+  }
 
 /// Gives a program random bytes: the node's own, so the same in each run of a seed.
 Reply fill_by_chance(Kernel& kernel, const Thread& thread, std::uint64_t at, std::uint64_t size);

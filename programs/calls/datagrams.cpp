@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstddef>
 
+#include "programs/calls/unix_sockets.hpp"
 #include "programs/kernel.hpp"
 
 namespace lockstep::programs {
@@ -15,22 +16,39 @@ namespace {
 
 constexpr std::size_t largest_datagram = 65'536;
 
-std::vector<iovec> parts_at(const Thread& thread, std::uint64_t at, std::uint64_t count) {
-  std::vector<iovec> parts(std::min<std::uint64_t>(count, 1024));
-  thread.read(at, parts.data(), parts.size() * sizeof(iovec));
-  return parts;
+struct Outgoing {
+  std::vector<iovec> parts;
+  std::uint64_t address = 0;
+  std::uint64_t address_size = 0;
+};
+
+std::vector<Outgoing> outgoing_messages(const Thread& thread) {
+  const int number = thread.number();
+  if (number == SYS_sendto) {
+    const iovec all{pointer_to(thread.argument(1)), thread.argument(2)};
+    return {{{all}, thread.argument(4), thread.argument(5)}};
+  }
+  int count = number == SYS_sendmsg ? 1 : 0;
+  if (number == SYS_sendmmsg) count = std::min(thread.integer(2), UIO_MAXIOV);
+  std::vector<Outgoing> messages;
+  for (std::uint64_t at = thread.argument(1); count-- > 0; at += sizeof(mmsghdr)) {
+    const auto header = thread.peek<msghdr>(at);
+    messages.push_back({thread.iovecs(header.msg_iov, header.msg_iovlen),
+                        reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen});
+  }
+  return messages;
 }
 
 /// Where the call wants what it receives.
 std::vector<iovec> room_of(const Thread& thread) {
   if (thread.number() == SYS_readv) {
-    return parts_at(thread, thread.argument(1), thread.argument(2));
+    return thread.iovecs(pointer_to(thread.argument(1)), thread.argument(2));
   }
   if (thread.number() != SYS_recvmsg) {
     return {{pointer_to(thread.argument(1)), thread.argument(2)}};
   }
   const auto message = thread.peek<msghdr>(thread.argument(1));
-  return parts_at(thread, reinterpret_cast<std::uint64_t>(message.msg_iov), message.msg_iovlen);
+  return thread.iovecs(message.msg_iov, message.msg_iovlen);
 }
 
 int flags_of(const Thread& thread) {
@@ -71,37 +89,26 @@ Reply take_datagram(const Thread& thread, Socket& socket, const Descriptor& file
   return {(flags_of(thread) & MSG_TRUNC) != 0 ? got : static_cast<std::int64_t>(taken)};
 }
 
-namespace calls {
-
-Reply sendto(Kernel& kernel, Thread& thread) {
-  Socket* const socket = kernel.network().find(thread.borrow(thread.integer(0)));
-  const std::optional<Address> to = read_address(thread, thread.argument(4));
-  if (!socket || !socket->datagrams || !to) return by_kernel;
-  std::string bytes(std::min<std::uint64_t>(thread.argument(2), largest_datagram), '\0');
-  thread.read(thread.argument(1), bytes.data(), bytes.size());
-  const std::int64_t size = std::ssize(bytes);
-  kernel.network().post(*socket, *to, std::move(bytes));
-  return {size};
-}
-
-Reply sendmsg(Kernel& kernel, Thread& thread) {
-  const auto message = thread.peek<msghdr>(thread.argument(1));
-  if (message.msg_name == nullptr) return by_kernel;
-  Socket* const socket = kernel.network().find(thread.borrow(thread.integer(0)));
-  const std::optional<Address> to =
-      read_address(thread, reinterpret_cast<std::uint64_t>(message.msg_name));
-  if (!socket || !socket->datagrams || !to) return by_kernel;
-  std::string bytes;
-  for (const iovec& part :
-       parts_at(thread, reinterpret_cast<std::uint64_t>(message.msg_iov), message.msg_iovlen)) {
-    std::string more(std::min(part.iov_len, largest_datagram), '\0');
-    thread.read(reinterpret_cast<std::uint64_t>(part.iov_base), more.data(), more.size());
-    bytes += more;
+std::optional<Reply> send_to_address(Kernel& kernel, const Thread& thread, Socket* socket) {
+  const std::vector<Outgoing> messages = outgoing_messages(thread);
+  if (socket == nullptr) {
+    for (const Outgoing& message : messages) {
+      const int error = check_unix_address(kernel, thread, message.address, message.address_size);
+      if (error != 0) return failed(error);
+    }
+    return std::nullopt;
   }
-  const std::int64_t size = std::ssize(bytes);
+  if (!socket->datagrams || messages.empty() || messages.front().address == 0) return std::nullopt;
+  const std::optional<Address> to = read_address(thread, messages.front().address);
+  if (!to) return failed(ENETUNREACH);
+  std::string bytes = thread.gather(messages.front().parts, 0, largest_datagram);
+  const auto size = static_cast<std::uint32_t>(bytes.size());
   kernel.network().post(*socket, *to, std::move(bytes));
-  return {size};
+  kernel.may_wake_others();
+  if (thread.number() != SYS_sendmmsg) return Reply{size};
+  // sendmmsg(2) may send fewer messages than it was given.
+  thread.poke(thread.argument(1) + offsetof(mmsghdr, msg_len), size);
+  return Reply{1};
 }
 
-}  // namespace calls
 }  // namespace lockstep::programs

@@ -54,6 +54,11 @@ int requeue(Threads& threads, const Thread& waker, const FutexWord& word, int co
   return moved;
 }
 
+Reply report_woken(Kernel& kernel, int count) {
+  if (count > 0) kernel.may_wake_others();
+  return {count};
+}
+
 bool has_timeout(int operation) {
   return operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET;
 }
@@ -77,13 +82,13 @@ std::optional<Reply> futex_now(Kernel& kernel, Thread& thread) {
   }
   switch (operation) {
     case FUTEX_WAKE_BITSET: word.bits = thread.argument(5); [[fallthrough]];
-    case FUTEX_WAKE: return Reply{wake(kernel.threads(), thread, word, count)};
+    case FUTEX_WAKE: return report_woken(kernel, wake(kernel.threads(), thread, word, count));
     case FUTEX_CMP_REQUEUE:
       if (value() != thread.integer(5)) return failed(EAGAIN);
       [[fallthrough]];
     case FUTEX_REQUEUE:
-      return Reply{
-          requeue(kernel.threads(), thread, word, count, thread.integer(3), thread.argument(4))};
+      return report_woken(kernel, requeue(kernel.threads(), thread, word, count, thread.integer(3),
+                                          thread.argument(4)));
     default: return failed(ENOSYS);  // those with priorities: libc says that there are none
   }
 }

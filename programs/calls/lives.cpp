@@ -2,6 +2,7 @@
 // children.
 #include <linux/sched.h>
 #include <signal.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "programs/kernel.hpp"
@@ -24,22 +25,53 @@ struct Wanted {
   const Process* parent = nullptr;
   int number = 0;  // 0: any of its children
 
+  bool includes(const Process& process) const {
+    return process.parent == parent && (number == 0 || process.own_pid == number);
+  }
   Process* find(Kernel& kernel, bool over) const {
     for (const auto& process : kernel.processes()) {
-      if (process->parent == parent && !process->awaited && process->over >= over &&
-          (number == 0 || process->own_pid == number)) {
-        return process.get();
-      }
+      if (includes(*process) && !process->awaited && process->over >= over) return process.get();
     }
     return nullptr;
   }
 };
 
+/// A child that was stopped or continued, if the options ask for such children.
+Process* find_signaled_child(Kernel& kernel, const Wanted& wanted, std::uint64_t options) {
+  for (const auto& child : kernel.processes()) {
+    if (!child->unreported_status || child->over || !wanted.includes(*child)) continue;
+    if ((options & (child->is_stopped ? WUNTRACED : WCONTINUED)) != 0) return child.get();
+  }
+  return nullptr;
+}
+
+/// The kernel knows nothing of a simulated stop, so Lockstep fills in the result.
+Reply report_signaled_child(const Thread& thread, Process& child, std::uint64_t options) {
+  const int status = child.unreported_status.value_or(0);
+  if ((options & WNOWAIT) == 0) child.unreported_status.reset();
+  if (thread.number() == SYS_wait4) {
+    thread.poke(thread.argument(1), status);
+    return {child.own_pid};
+  }
+  siginfo_t info{};
+  info.si_signo = SIGCHLD;
+  info.si_code = child.is_stopped ? CLD_STOPPED : CLD_CONTINUED;
+  info.si_pid = child.own_pid;
+  info.si_status = child.is_stopped ? WSTOPSIG(status) : SIGCONT;
+  thread.poke(thread.argument(2), info);
+  return {};
+}
+
 Task<Reply> await_child(Kernel& kernel, Thread& thread, Wanted wanted, std::uint64_t options) {
   if ((options & WNOHANG) == 0 && wanted.find(kernel, false)) {
-    thread.ready = [&kernel, wanted] { return wanted.find(kernel, true) != nullptr; };
+    thread.ready = [&kernel, wanted, options] {
+      return wanted.find(kernel, true) || find_signaled_child(kernel, wanted, options);
+    };
     (void)co_await kernel.until(thread, never);
   }
+  Process* const signaled =
+      thread.interrupted ? nullptr : find_signaled_child(kernel, wanted, options);
+  if (signaled) co_return report_signaled_child(thread, *signaled, options);
   Process* const dead = thread.interrupted ? nullptr : wanted.find(kernel, true);
   if (dead && (options & WNOWAIT) == 0) dead->awaited = true;
   co_return by_kernel;

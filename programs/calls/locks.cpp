@@ -1,67 +1,80 @@
-// Locks on files, which some lock libraries are made of.
+// File locks, which some lock libraries are made of. The kernel keeps the locks. A call that would
+// wait for one waits here instead, in simulated time.
 #include <fcntl.h>
 #include <sys/file.h>
-#include <sys/syscall.h>
 
 #include <cerrno>
 
+#include "programs/files/record_locks.hpp"
 #include "programs/kernel.hpp"
+#include "programs/scheduler.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
 
-/// Another node may give back a lock on the shared folder, which this one isn't told: it looks
-/// again now and then, as clients of NFS do.
-Task<void> until_free(Kernel& kernel, Thread& thread) {
-  constexpr Duration patience = 10ms;
-  for (bool ready = false; !ready && !thread.interrupted;) {
-    ready = co_await kernel.until(thread, kernel.clocks().after(patience));
+Location locked_file(Kernel& kernel, const Thread& thread) {
+  return kernel.files().paths().locate(thread.borrow(thread.integer(0)));
+}
+
+bool can_wait(const Thread& thread, bool is_flock) {
+  const int operation = thread.integer(1);
+  if (is_flock) return (operation & (LOCK_NB | LOCK_UN)) == 0;
+  return operation == F_SETLKW || operation == F_OFD_SETLKW;
+}
+
+/// Locks of flock and F_OFD_SETLKW belong to the open file description, which Lockstep shares, so
+/// it takes them for the program. A lock of F_SETLKW belongs to the process, which has to take it
+/// itself once it is free.
+std::optional<Reply> try_lock(const Thread& thread, const Location& file, bool is_flock) {
+  auto wanted = thread.peek<struct flock>(is_flock ? 0 : thread.argument(2));
+  if (!is_flock && thread.integer(1) == F_SETLKW) {
+    const bool is_free = find_lock_holder(file, wanted, thread.process->pid) == 0;
+    return is_free ? std::optional(by_kernel) : std::nullopt;
   }
+  const int result = is_flock ? ::flock(file.base.number(), thread.integer(1) | LOCK_NB)
+                              : ::fcntl(file.base.number(), F_OFD_SETLK, &wanted);
+  if (result == 0) return Reply();
+  return errno == EWOULDBLOCK ? std::nullopt : std::optional(failed(errno));
 }
 
-/// Takes the lock for the program, if it is free: flock's belong to what was opened, and that is
-/// ours as well (flock(2)).
-bool take(const Descriptor& file, int operation) {
-  return ::flock(file.number(), operation | LOCK_NB) == 0 || errno != EWOULDBLOCK;
+template <bool IsFlock>
+std::optional<Reply> lock_now(Kernel& kernel, Thread& thread) {
+  const Location file = locked_file(kernel, thread);
+  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  kernel.may_wake_others();
+  if (!file.base || !can_wait(thread, IsFlock)) return by_kernel;
+  return try_lock(thread, file, IsFlock);
 }
 
-/// Whether another process has a lock in the way of the one that `thread` wants of its fcntl.
-bool is_free(const Thread& thread, const Descriptor& file) {
-  auto wanted = thread.peek<struct flock>(thread.argument(2));
-  const int kind = wanted.l_type;
-  if (kind == F_UNLCK || ::fcntl(file.number(), F_GETLK, &wanted) != 0) return true;
-  return wanted.l_type == F_UNLCK || wanted.l_pid == thread.process->pid;
+template <bool IsFlock>
+Task<Reply> await_lock(Kernel& kernel, Thread& thread) {
+  const Location file = locked_file(kernel, thread);
+  std::optional<RecordLockWaits::Wait> registered;
+  if (!IsFlock && thread.integer(1) == F_SETLKW) {
+    const int pid = thread.process->pid;
+    const auto wanted = thread.peek<struct flock>(thread.argument(2));
+    registered.emplace(kernel.shared().machines().record_lock_waits(), pid,
+                       [&file, wanted, pid] { return find_lock_holder(file, wanted, pid); });
+    if (registered->closes_cycle()) co_return failed(EDEADLK);
+  }
+  std::optional<Reply> reply;
+  thread.ready = [&] {
+    // A lock that Lockstep has taken stays taken. One that was only free may not be so any more.
+    if (!reply || reply->by_kernel) reply = try_lock(thread, file, IsFlock);
+    return reply.has_value();
+  };
+  for (bool is_ready = false; !is_ready;) {
+    Deadline retry = never;
+    if (!file.is_private())
+      retry = kernel.clocks().after(draw_lock_retry_delay(kernel.env().random()));
+    is_ready = co_await kernel.until(thread, retry);
+  }
+  co_return reply.value_or(failed(EINTR));
 }
 
 }  // namespace
 
-std::optional<Reply> flock_now(Kernel&, Thread& thread) {
-  const int operation = thread.integer(1);
-  if ((operation & (LOCK_NB | LOCK_UN)) != 0) return by_kernel;
-  const Descriptor file = thread.borrow(thread.integer(0));
-  if (!file) return by_kernel;
-  return take(file, operation) ? std::optional(Reply()) : std::nullopt;
-}
-
-Task<Reply> flock(Kernel& kernel, Thread& thread) {
-  const int operation = thread.integer(1);
-  const Descriptor file = thread.borrow(thread.integer(0));
-  if (!file || (operation & (LOCK_NB | LOCK_UN)) != 0) co_return by_kernel;
-  thread.ready = [&file, operation] { return take(file, operation); };
-  co_await until_free(kernel, thread);
-  co_return Reply();
-}
-
-std::optional<Reply> fcntl_now(Kernel&, Thread& thread) {
-  const Descriptor file = thread.borrow(thread.integer(0));
-  return !file || is_free(thread, file) ? std::optional(by_kernel) : std::nullopt;
-}
-
-Task<Reply> fcntl(Kernel& kernel, Thread& thread) {
-  const Descriptor file = thread.borrow(thread.integer(0));
-  thread.ready = [&thread, &file] { return !file || is_free(thread, file); };
-  co_await until_free(kernel, thread);
-  co_return by_kernel;
-}
+LOCKSTEP_DEFINE_CALL(flock, lock_now<true>, await_lock<true>)
+LOCKSTEP_DEFINE_CALL(fcntl, lock_now<false>, await_lock<false>)
 
 }  // namespace lockstep::programs::calls

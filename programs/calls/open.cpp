@@ -1,85 +1,149 @@
-// Files that say what the machine is, who its neighbours are, or what else differs between runs.
+// Opening files.
+#include <fmt/format.h>
+#include <poll.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
-#include "programs/calls/folders.hpp"
+#include "programs/calls/paths.hpp"
+#include "programs/files/system_files.hpp"
 #include "programs/kernel.hpp"
-#include "programs/names.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
 
-std::string hosts_text(Kernel& kernel) {
-  return hosts_file(kernel.shared().hosts());
+struct OpenRequest {
+  FileName name;
+  int flags = 0;
+
+  bool has(int flag) const { return (flags & flag) == flag; }
+  bool writes() const { return (flags & O_ACCMODE) != O_RDONLY; }
+  bool changes() const { return !has(O_PATH) && (writes() || has(O_CREAT) || has(O_TRUNC)); }
+  bool is_exclusive() const { return has(O_CREAT | O_EXCL); }
+};
+
+OpenRequest open_request_of(const Thread& thread) {
+  const bool is_at = thread.number() == SYS_openat;
+  OpenRequest request{is_at ? named_at(thread, 1, true) : named_by(thread, 0, true),
+                      thread.integer(is_at ? 2 : 1)};
+  if (thread.number() == SYS_creat) request.flags = O_CREAT | O_WRONLY | O_TRUNC;
+  request.name.follows_symlink = !request.has(O_NOFOLLOW) && !request.is_exclusive();
+  return request;
 }
 
-/// The machine's own may ask its daemons.
-std::string name_services(Kernel&) {
-  return "passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n";
+Reply give_text(Kernel& kernel, const Thread& thread, const std::string& content) {
+  const Descriptor file(::memfd_create("file", MFD_CLOEXEC));
+  (void)!::pwrite(file.number(), content.data(), content.size(), 0);
+  return kernel.give(thread, file, true);
 }
 
-std::string resolver(Kernel&) {
-  return "nameserver 127.0.0.53\n";
+/// /dev/null, /dev/zero, /dev/full, /dev/random, /dev/urandom, /dev/tty and /dev/ptmx.
+bool is_harmless_device(const Location& file) {
+  const std::uint32_t minor = file.status.stx_rdev_minor;
+  if (!file.is(S_IFCHR)) return false;
+  if (file.status.stx_rdev_major == 5) return minor == 0 || minor == 2;
+  return file.status.stx_rdev_major == 1 &&
+         (minor == 3 || minor == 5 || (minor >= 7 && minor <= 9));
 }
 
-std::string own_name(Kernel& kernel) {
-  return kernel.env().name() + "\n";
+/// Whether the program could write there if it ran directly on the host.
+bool is_writable_on_host(const Location& file) {
+  const std::string path =
+      file.exists() ? file.path : file.path.substr(0, file.path.rfind('/') + 1);
+  return ::access(path.c_str(), W_OK) == 0;
 }
 
-/// As /proc/sys/kernel/random/uuid gives a new one each time.
-std::string uuid(Kernel& kernel) {
+Reply open_host_file(Kernel& kernel, const Thread& thread, const OpenRequest& request,
+                     const Location& file) {
+  if (request.has(O_PATH) || is_harmless_device(file)) return by_kernel;
+  if (file.is(S_IFCHR) || file.is(S_IFBLK)) return failed(EACCES);
+  // Reading from a FIFO would take data away from a process of the host.
+  if (!request.changes()) return file.is(S_IFIFO) ? failed(EACCES) : by_kernel;
+  if (file.path.starts_with("/sys/")) return failed(EROFS);
+  if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, request.name);
+  if (!is_writable_on_host(file)) return file.is(S_IFIFO) ? failed(EACCES) : by_kernel;
+  kernel.give_up(thread,
+                 fmt::format("writes to {}, which is not on its node's own disk: let it write in "
+                             "/tmp, or in a working directory other than /",
+                             file.path));
+  return failed(EROFS);
+}
+
+/// Without mounts of its own, a node has the host's writable /proc. Only the files of its own
+/// process may be changed there. /dev/fd leads to /proc too.
+bool may_change_in_proc(const Kernel& kernel, const std::string& path) {
+  return kernel.has_disk() || path.starts_with("/proc/self/") || path.starts_with("/dev/fd/");
+}
+
+bool waits_for_other_end(const OpenRequest& request, const Location& file) {
+  return file.is(S_IFIFO) && !request.has(O_NONBLOCK) && !request.has(O_PATH) &&
+         !request.has(O_RDWR) && !request.is_exclusive();
+}
+
+std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
+  const OpenRequest request = open_request_of(thread);
+  if (request.name.path.empty()) return by_kernel;
+  const std::string path = absolute_path(kernel, thread, request.name);
+  if (is_hidden_file(kernel, path)) return failed(ENOENT);
+  if (!request.changes()) {
+    const std::optional<std::string> content = simulated_system_file(kernel, thread, path);
+    if (content) return give_text(kernel, thread, *content);
+  }
+  if (!kernel.has_disk() && path.starts_with("/tmp/hsperfdata_")) return failed(EROFS);
+  Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
+  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {
+    kernel.shared().host_files().on_opened(file);
+  }
+  if (file.storage == Storage::host) return open_host_file(kernel, thread, request, file);
+  if (file.storage == Storage::proc && request.changes()) {
+    return may_change_in_proc(kernel, file.path) ? by_kernel : failed(EROFS);
+  }
+  if (waits_for_other_end(request, file)) return std::nullopt;
+  if (!request.changes()) return by_kernel;
+  if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, request.name);
   if (Start* const start = kernel.start()) start->is_repeatable = false;
-  const std::string first = kernel.env().random().token() + "0";
-  const std::string second = kernel.env().random().token() + "0";
-  return first.substr(0, 8) + "-" + first.substr(8, 4) + "-4" + first.substr(12, 3) + "-8" +
-         second.substr(0, 3) + "-" + second.substr(3, 12) + "\n";
+  if (request.has(O_TRUNC) && !request.is_exclusive() && file.is(S_IFREG) && file.is_writable()) {
+    kernel.files().before_rewrite(file, kernel.now());
+  }
+  if (request.has(O_CREAT)) watch_creation(kernel, std::move(file));
+  return by_kernel;
 }
 
-struct Made {
-  std::string_view path;
-  std::string (*content)(Kernel& kernel);
-};
-constexpr Made made[] = {
-    {"/etc/hosts", hosts_text},
-    {"/etc/nsswitch.conf", name_services},
-    {"/etc/resolv.conf", resolver},
-    {"/etc/hostname", own_name},
-    {"/proc/sys/kernel/hostname", own_name},
-    {"/proc/sys/kernel/random/uuid", uuid},
-    {"/sys/devices/system/cpu/online", [](Kernel&) -> std::string { return "0\n"; }},
-    {"/proc/loadavg", [](Kernel&) -> std::string { return "0.00 0.00 0.00 1/1 2\n"; }},
-};
+/// Whether a writer has opened the FIFO since `reader` did.
+bool has_met_writer(const Descriptor& reader) {
+  pollfd events{reader.number(), POLLIN, 0};
+  char byte = 0;
+  return ::poll(&events, 1, 0) > 0 || (::read(reader.number(), &byte, 1) < 0 && errno == EAGAIN);
+}
 
-/// libuuid keeps a counter from one run to the next; memory and processor time are the machine's.
-constexpr std::string_view hidden[] = {"/var/lib/libuuid/clock.txt", "/proc/1/stat",
-                                       "/proc/self/stat"};
-
-Reply give_made(Kernel& kernel, Thread& thread, std::uint64_t path_at) {
-  const std::string path = thread.text(path_at, 64);
-  if (const std::optional<Reply> refused = refuse_open(kernel, thread, path)) return *refused;
-  for (const std::string_view each : hidden) {
-    if (path == each) return failed(ENOENT);
-  }
-  for (const Made& each : made) {
-    if (path != each.path) continue;
-    const std::string content = each.content(kernel);
-    const Descriptor file(::memfd_create("file", MFD_CLOEXEC));
-    (void)!::write(file.number(), content.data(), content.size());
-    ::lseek(file.number(), 0, SEEK_SET);
-    return {kernel.give(thread, file, true)};
-  }
-  return by_kernel;
+/// Opening a FIFO waits until its other end is open too (fifo(7)).
+Task<Reply> open_fifo(Kernel& kernel, Thread& thread) {
+  const std::optional<Reply> at_once = try_open(kernel, thread);
+  if (at_once) co_return *at_once;
+  const OpenRequest request = open_request_of(thread);
+  const Descriptor fifo = locate(kernel, thread, request.name).pin();
+  Descriptor opened;
+  int error = 0;
+  thread.ready = [&] {
+    if (!opened) opened = reopen(fifo, (request.flags & O_ACCMODE) | O_NONBLOCK);
+    if (opened) return request.writes() || has_met_writer(opened);
+    error = errno;
+    return error != ENXIO;
+  };
+  if (thread.ready() || opened) kernel.look();  // A thread may be waiting at the other end.
+  (void)co_await kernel.until(thread, never);
+  if (!opened || thread.interrupted) co_return failed(error);
+  ::fcntl(opened.number(), F_SETFL, 0);
+  kernel.may_wake_others();
+  co_return kernel.give(thread, opened, request.has(O_CLOEXEC));
 }
 
 }  // namespace
 
-Reply open(Kernel& kernel, Thread& thread) {
-  return give_made(kernel, thread, thread.argument(0));
-}
-
-Reply openat(Kernel& kernel, Thread& thread) {
-  return give_made(kernel, thread, thread.argument(1));
-}
+LOCKSTEP_DEFINE_CALL(open, try_open, open_fifo)
+LOCKSTEP_DEFINE_CALL(openat, try_open, open_fifo)
+LOCKSTEP_DEFINE_CALL(creat, try_open, open_fifo)
 
 /// POSIX's message queues outlive programs, and nothing tells whether there are any.
 Reply mq_open(Kernel& kernel, Thread&) {

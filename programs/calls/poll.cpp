@@ -108,20 +108,12 @@ Task<Reply> await_ready(Kernel& kernel, Thread& thread) {
 
 }  // namespace
 
-#define LOCKSTEP_DEFINE(name)                                       \
-  std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) { \
-    return look_at_polled(kernel, thread);                          \
-  }                                                                 \
-  Task<Reply> name(Kernel& kernel, Thread& thread) {                \
-    return await_ready(kernel, thread);                             \
-  }
-LOCKSTEP_DEFINE(poll)
-LOCKSTEP_DEFINE(ppoll)
-LOCKSTEP_DEFINE(select)
-LOCKSTEP_DEFINE(pselect6)
-LOCKSTEP_DEFINE(epoll_wait)
-LOCKSTEP_DEFINE(epoll_pwait)
-LOCKSTEP_DEFINE(epoll_pwait2)
-#undef LOCKSTEP_DEFINE
+LOCKSTEP_DEFINE_CALL(poll, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(ppoll, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(select, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(pselect6, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_wait, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_pwait, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_pwait2, look_at_polled, await_ready)
 
 }  // namespace lockstep::programs::calls

@@ -1,10 +1,9 @@
 // Reading from what may have nothing yet: pipes, sockets, terminals. Files are the kernel's.
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/sysmacros.h>
 
 #include "programs/calls/datagrams.hpp"
 #include "programs/kernel.hpp"
@@ -18,9 +17,9 @@ bool is_readable(int file) {
 }
 
 /// /dev/random and /dev/urandom.
-bool is_chance(const struct stat& status) {
-  return S_ISCHR(status.st_mode) &&
-         (status.st_rdev == ::makedev(1, 8) || status.st_rdev == ::makedev(1, 9));
+bool is_random_device(const Location& file) {
+  const std::uint32_t minor = file.status.stx_rdev_minor;
+  return file.is(S_IFCHR) && file.status.stx_rdev_major == 1 && (minor == 8 || minor == 9);
 }
 
 bool never_blocks(const Thread& thread, int file) {
@@ -31,53 +30,51 @@ bool never_blocks(const Thread& thread, int file) {
   return (flags & MSG_DONTWAIT) != 0 || (::fcntl(file, F_GETFL) & O_NONBLOCK) != 0;
 }
 
-/// There is something to read, or the end of all.
-Reply reply_when_ready(const Thread& thread, Socket* socket, const Descriptor& file) {
-  if (socket && std::exchange(socket->was_reset, false)) return failed(ECONNRESET);
-  return socket && socket->datagrams ? take_datagram(thread, *socket, file) : by_kernel;
+/// As in Linux, a program reads the data that it has received before it gets the error.
+bool has_pending_error(const Socket& socket, const Descriptor& file) {
+  int unread = 0;
+  return socket.error != 0 && ::ioctl(file.number(), FIONREAD, &unread) == 0 && unread == 0;
 }
 
-/// `file`: a double of what the thread reads from. `socket`: what that turns out to be.
-std::optional<Reply> look_for_data(Kernel& kernel, const Thread& thread, const Descriptor& file,
-                                   Socket*& socket) {
-  struct stat status{};
-  if (!file || ::fstat(file.number(), &status) != 0) return by_kernel;
-  if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) return by_kernel;
-  if (is_chance(status) && thread.number() == SYS_read) {
+std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Location& file) {
+  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (kernel.timers().take_cancellation(file.base)) return failed(ECANCELED);
+  // An eventfd is an anonymous inode. Depending on the kernel, it has no type or is a regular file.
+  const bool is_file = file.is(S_IFDIR) || (file.is(S_IFREG) && file.storage != Storage::other);
+  if (!file.base || is_file) return by_kernel;
+  if (is_random_device(file) && thread.number() == SYS_read) {
     return fill_by_chance(kernel, thread, thread.argument(1), thread.argument(2));
   }
-  socket = kernel.network().find(status);
-  const bool waits = !(socket && socket->was_reset) && !is_readable(file.number()) &&
-                     !never_blocks(thread, file.number());
-  return waits ? std::nullopt : std::optional(reply_when_ready(thread, socket, file));
+  Socket* const socket = file.is(S_IFSOCK) ? kernel.network().find(file.status.stx_ino) : nullptr;
+  if (socket && has_pending_error(*socket, file.base)) return failed(socket->take_error(file.base));
+  if (socket && !socket->datagrams && socket->peer.port == 0) return failed(ENOTCONN);
+  const int number = file.base.number();
+  if (!is_readable(number) && !never_blocks(thread, number)) return std::nullopt;
+  if (!socket) kernel.may_wake_others();  // A writer may be waiting for room.
+  return socket && socket->datagrams ? take_datagram(thread, *socket, file.base) : by_kernel;
+}
+
+std::optional<Reply> try_read(Kernel& kernel, Thread& thread) {
+  return try_read_from(kernel, thread,
+                       kernel.files().paths().locate(thread.borrow(thread.integer(0))));
 }
 
 Task<Reply> await_data(Kernel& kernel, Thread& thread) {
-  const Descriptor file = thread.borrow(thread.integer(0));
-  Socket* socket = nullptr;
-  const std::optional<Reply> at_once = look_for_data(kernel, thread, file, socket);
+  const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
+  const std::optional<Reply> at_once = try_read_from(kernel, thread, file);
   if (at_once) co_return *at_once;
-  Deadline deadline = never;
-  if (socket && socket->patience > 0s) deadline = kernel.clocks().after(socket->patience);
-  thread.ready = [&file] { return is_readable(file.number()); };
+  const Deadline deadline = kernel.socket_deadline(thread, file.base, SO_RCVTIMEO);
+  thread.ready = [&file] { return is_readable(file.base.number()); };
   const bool is_ready = co_await kernel.until(thread, deadline);
-  co_return is_ready ? reply_when_ready(thread, socket, file) : failed(EAGAIN);
+  if (!is_ready || thread.interrupted) co_return failed(EAGAIN);
+  co_return try_read_from(kernel, thread, file).value_or(by_kernel);
 }
 
 }  // namespace
 
-#define LOCKSTEP_DEFINE(name)                                                       \
-  std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) {                 \
-    Socket* socket = nullptr;                                                       \
-    return look_for_data(kernel, thread, thread.borrow(thread.integer(0)), socket); \
-  }                                                                                 \
-  Task<Reply> name(Kernel& kernel, Thread& thread) {                                \
-    return await_data(kernel, thread);                                              \
-  }
-LOCKSTEP_DEFINE(read)
-LOCKSTEP_DEFINE(readv)
-LOCKSTEP_DEFINE(recvfrom)
-LOCKSTEP_DEFINE(recvmsg)
-#undef LOCKSTEP_DEFINE
+LOCKSTEP_DEFINE_CALL(read, try_read, await_data)
+LOCKSTEP_DEFINE_CALL(readv, try_read, await_data)
+LOCKSTEP_DEFINE_CALL(recvfrom, try_read, await_data)
+LOCKSTEP_DEFINE_CALL(recvmsg, try_read, await_data)
 
 }  // namespace lockstep::programs::calls

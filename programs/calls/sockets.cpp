@@ -2,7 +2,6 @@
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -11,7 +10,9 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "programs/calls/unix_sockets.hpp"
 #include "programs/kernel.hpp"
+#include "programs/netlink.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -24,14 +25,6 @@ Socket* socket_of(Kernel& kernel, const Thread& thread) {
   return kernel.network().find(thread.borrow(thread.integer(0)));
 }
 
-/// The address of a socket of the file system, with its family.
-std::string local_name(const Thread& thread) {
-  std::string name(std::min<std::uint64_t>(thread.argument(2), 110), '\0');
-  thread.read(thread.argument(1), name.data(), name.size());
-  return name.substr(0,
-                     std::max<std::size_t>(name.find('\0', 3), 3));  // abstract ones begin with 0
-}
-
 /// Of a socket between the processes of one node: the kernel has it, and answers once it is ready.
 Task<Reply> accept_local(Kernel& kernel, Thread& thread) {
   const Descriptor file = thread.borrow(thread.integer(0));
@@ -40,8 +33,9 @@ Task<Reply> accept_local(Kernel& kernel, Thread& thread) {
     pollfd one{file.number(), POLLIN, 0};
     return ::poll(&one, 1, 0) > 0;
   };
-  (void)co_await kernel.until(thread, never);
-  co_return by_kernel;
+  const Deadline deadline = kernel.socket_deadline(thread, file, SO_RCVTIMEO);
+  const bool is_ready = co_await kernel.until(thread, deadline);
+  co_return is_ready ? by_kernel : failed(EAGAIN);
 }
 
 Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
@@ -50,9 +44,11 @@ Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
     const Reply reply = co_await accept_local(kernel, thread);
     co_return reply;
   }
+  if (!listener->listens) co_return failed(EINVAL);
   const Descriptor file = thread.borrow(thread.integer(0));
+  const Deadline deadline = kernel.socket_deadline(thread, file, SO_RCVTIMEO);
   thread.ready = [listener] { return !listener->backlog.empty(); };
-  if (blocks(file)) (void)co_await kernel.until(thread, never);
+  if (blocks(file)) (void)co_await kernel.until(thread, deadline);
   char bell = 0;
   if (listener->backlog.empty() || ::recv(file.number(), &bell, 1, MSG_DONTWAIT) != 1) {
     co_return failed(EAGAIN);
@@ -61,9 +57,32 @@ Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
   listener->backlog.pop_front();
   if ((flags & SOCK_NONBLOCK) == 0) ::fcntl(client.unaccepted.number(), F_SETFL, O_RDWR);
   write_address(thread, thread.argument(1), thread.argument(2), client.peer, client.family);
-  const int number = kernel.give(thread, client.unaccepted, (flags & SOCK_CLOEXEC) != 0);
+  const Reply given = kernel.give(thread, client.unaccepted, (flags & SOCK_CLOEXEC) != 0);
   client.unaccepted.close();
-  co_return Reply{number};
+  co_return given;
+}
+
+/// A failed non-blocking connect has closed the wire, so a new attempt needs a new socket.
+Socket& renew(Kernel& kernel, const Thread& thread, const Socket& old, Descriptor& own) {
+  const int flags = ::fcntl(own.number(), F_GETFL);
+  Socket& fresh = kernel.network().make(own);
+  ::fcntl(own.number(), F_SETFL, flags);
+  fresh.family = old.family;
+  fresh.options = old.options;
+  (void)kernel.give(thread, own, true, thread.integer(0));
+  return fresh;
+}
+
+/// The options that describe the socket. Programs cannot set them.
+std::optional<int> describe_socket(Socket& socket, const Descriptor& file, int name) {
+  switch (name) {
+    case SO_ERROR: return socket.take_error(file);
+    case SO_TYPE: return socket.datagrams ? SOCK_DGRAM : SOCK_STREAM;
+    case SO_DOMAIN: return socket.family;
+    case SO_PROTOCOL: return socket.datagrams ? IPPROTO_UDP : IPPROTO_TCP;
+    case SO_ACCEPTCONN: return socket.listens ? 1 : 0;
+    default: return std::nullopt;
+  }
 }
 
 }  // namespace
@@ -72,22 +91,23 @@ Reply socket(Kernel& kernel, Thread& thread) {
   const int family = thread.integer(0);
   const int type = thread.integer(1);
   if (family == AF_UNIX) return by_kernel;
-  const bool netlink = family == AF_NETLINK && thread.integer(2) == NETLINK_ROUTE;
+  const int protocol = thread.integer(2);
+  const bool netlink =
+      family == AF_NETLINK && (protocol == NETLINK_ROUTE || protocol == NETLINK_SOCK_DIAG);
   if (family != AF_INET && family != AF_INET6 && !netlink) return failed(EAFNOSUPPORT);
   const bool datagrams = netlink || (type & 0xf) == SOCK_DGRAM;
   if ((type & 0xf) != SOCK_STREAM && !datagrams) return failed(EAFNOSUPPORT);
   Descriptor theirs;
-  kernel.network().make(theirs, datagrams).family = family;
+  Socket& socket = kernel.network().make(theirs, datagrams);
+  socket.family = family;
+  socket.protocol = protocol;
   if ((type & SOCK_NONBLOCK) == 0) ::fcntl(theirs.number(), F_SETFL, O_RDWR);
-  return {kernel.give(thread, theirs, (type & SOCK_CLOEXEC) != 0)};
+  return kernel.give(thread, theirs, (type & SOCK_CLOEXEC) != 0);
 }
 
 Reply bind(Kernel& kernel, Thread& thread) {
   Socket* const socket = socket_of(kernel, thread);
-  if (!socket) {
-    kernel.network().add_local(local_name(thread));
-    return by_kernel;
-  }
+  if (!socket) return bind_unix_socket(kernel, thread);
   const std::optional<Address> to = read_address(thread, thread.argument(1));
   return failed(to ? kernel.network().bind(*socket, *to) : EADDRNOTAVAIL);
 }
@@ -95,7 +115,7 @@ Reply bind(Kernel& kernel, Thread& thread) {
 Reply listen(Kernel& kernel, Thread& thread) {
   Socket* const socket = socket_of(kernel, thread);
   if (!socket) return by_kernel;
-  return failed(kernel.network().listen(*socket));
+  return failed(kernel.network().listen(*socket, thread.integer(1)));
 }
 
 Reply getsockname(Kernel& kernel, Thread& thread) {
@@ -108,9 +128,9 @@ Reply getsockname(Kernel& kernel, Thread& thread) {
 Reply getpeername(Kernel& kernel, Thread& thread) {
   const Socket* const socket = socket_of(kernel, thread);
   if (!socket) return by_kernel;
-  if (!socket->connection && (!socket->datagrams || socket->peer.port == 0)) {
-    return failed(ENOTCONN);
-  }
+  const bool is_connected =
+      socket->datagrams ? socket->peer.port != 0 : socket->connection && socket->wire;
+  if (!is_connected) return failed(ENOTCONN);
   write_address(thread, thread.argument(1), thread.argument(2), socket->peer, socket->family);
   return {};
 }
@@ -118,40 +138,27 @@ Reply getpeername(Kernel& kernel, Thread& thread) {
 Reply setsockopt(Kernel& kernel, Thread& thread) {
   Socket* const socket = socket_of(kernel, thread);
   if (!socket) return by_kernel;
-  const std::uint64_t at = thread.argument(3);
-  if (thread.integer(1) == SOL_SOCKET && thread.integer(2) == SO_RCVTIMEO) {
-    socket->patience = length_of(thread.peek<timeval>(at));
-  }
-  // Nine probes, 75 s apart, after what TCP_KEEPIDLE says (tcp(7)).
-  constexpr Duration probing = 9 * 75s;
-  if (thread.integer(1) == SOL_SOCKET && thread.integer(2) == SO_KEEPALIVE) {
-    socket->idle = thread.peek<int>(at) != 0 ? 2h + probing : 0s;
-  }
-  if (thread.integer(1) == IPPROTO_TCP && thread.integer(2) == TCP_KEEPIDLE && socket->idle > 0s) {
-    socket->idle = std::chrono::seconds(thread.peek<int>(at)) + probing;
-  }
-  if (socket->connection) socket->connection->keep_alive(socket->idle);
-  return {};
+  constexpr std::uint32_t longest_option = 256;
+  std::string value(std::min(static_cast<std::uint32_t>(thread.argument(4)), longest_option), '\0');
+  thread.read(thread.argument(3), value.data(), value.size());
+  const int error = socket->options.set(thread.integer(1), thread.integer(2), std::move(value));
+  socket->apply_options();
+  return failed(error);
 }
 
 Reply getsockopt(Kernel& kernel, Thread& thread) {
-  Socket* const socket = socket_of(kernel, thread);
+  const Descriptor file = thread.borrow(thread.integer(0));
+  Socket* const socket = kernel.network().find(file);
   if (!socket) return by_kernel;
-  int value = 1;
-  if (thread.integer(1) == SOL_SOCKET) {
-    switch (thread.integer(2)) {
-      case SO_ERROR: value = std::exchange(socket->failure, 0); break;
-      case SO_TYPE: value = socket->datagrams ? SOCK_DGRAM : SOCK_STREAM; break;
-      case SO_DOMAIN: value = socket->family; break;
-      case SO_PROTOCOL: value = socket->datagrams ? IPPROTO_UDP : IPPROTO_TCP; break;
-      case SO_ACCEPTCONN: value = socket->listens ? 1 : 0; break;
-      case SO_RCVBUF:
-      case SO_SNDBUF: value = 212'992; break;  // as Linux begins
-      default: break;
-    }
+  const int level = thread.integer(1);
+  std::string value = socket->options.get(level, thread.integer(2));
+  if (level == SOL_SOCKET) {
+    const std::optional<int> described = describe_socket(*socket, file, thread.integer(2));
+    if (described) value = as_bytes(*described);
   }
-  thread.poke(thread.argument(3), value);
-  thread.poke(thread.argument(4), std::uint32_t{sizeof value});
+  value.resize(std::min<std::size_t>(value.size(), thread.peek<socklen_t>(thread.argument(4))));
+  thread.write(thread.argument(3), value.data(), value.size());
+  thread.poke(thread.argument(4), static_cast<socklen_t>(value.size()));
   return {};
 }
 
@@ -164,20 +171,29 @@ Task<Reply> accept4(Kernel& kernel, Thread& thread) {
 }
 
 Task<Reply> connect(Kernel& kernel, Thread& thread) {
-  const Descriptor own = thread.borrow(thread.integer(0));
-  Socket* const socket = kernel.network().find(own);
+  Descriptor own = thread.borrow(thread.integer(0));
+  Socket* socket = kernel.network().find(own);
   if (!socket) {
-    const bool is_known = kernel.network().has_local(local_name(thread));
-    co_return is_known ? by_kernel : failed(ECONNREFUSED);
+    const int error = check_unix_address(kernel, thread, thread.argument(1), thread.argument(2));
+    kernel.may_wake_others();
+    co_return error == 0 ? by_kernel : failed(error);
+  }
+  if (socket->datagrams && thread.peek<sa_family_t>(thread.argument(1)) == AF_UNSPEC) {
+    socket->peer = socket->own = {};  // getaddrinfo does this between the addresses that it sorts.
+    co_return Reply();
   }
   const std::optional<Address> to = read_address(thread, thread.argument(1));
   if (!to) co_return failed(ENETUNREACH);
+  if (!socket->wire && !socket->connection && socket->error == 0) {
+    socket = &renew(kernel, thread, *socket, own);
+  }
   const bool waits = blocks(own);
   const int begun = kernel.network().connect(*socket, *to, own, waits);
-  if (begun != EINPROGRESS || !waits) co_return failed(begun);
+  if ((begun != EINPROGRESS && begun != EALREADY) || !waits) co_return failed(begun);
+  const Deadline deadline = kernel.socket_deadline(thread, own, SO_SNDTIMEO);
   thread.ready = [socket] { return socket->settled; };
-  (void)co_await kernel.until(thread, never);
-  co_return failed(std::exchange(socket->failure, 0));
+  const bool has_settled = co_await kernel.until(thread, deadline);
+  co_return failed(has_settled ? socket->take_error(own) : EINPROGRESS);
 }
 
 }  // namespace lockstep::programs::calls

@@ -1,28 +1,31 @@
-// Syncing files takes as long as a simulated disk takes, and saves them from the loss of power.
-#include <filesystem>
+// Syncing takes as long as the simulated disk takes, and makes changes survive a power loss.
+#include "programs/calls/sync.hpp"
+
+#include <sys/mman.h>
 
 #include "programs/kernel.hpp"
+#include "programs/memory_map.hpp"
 
-namespace lockstep::programs::calls {
-namespace {
+namespace lockstep::programs {
 
-/// As the program would call it; empty: it is gone. The kernel tells us paths of another namespace
-/// from that one's top, which in a chroot lies above the program's root (proc(5), /proc/pid/root).
-std::string path_of(const Thread& thread, int file) {
-  const std::string process = "/proc/" + std::to_string(thread.tid);
-  std::error_code gone;
-  const std::string root = std::filesystem::read_symlink(process + "/root", gone);
-  const std::string path =
-      std::filesystem::read_symlink(process + "/fd/" + std::to_string(file), gone);
-  return root.size() > 1 && path.starts_with(root + "/") ? path.substr(root.size()) : path;
+Task<void> await_disk(Kernel& kernel) {
+  (void)co_await kernel.env().disk().sync("real-programs");
 }
 
+namespace calls {
+namespace {
+
 Task<Reply> sync_file(Kernel& kernel, Thread& thread) {
-  const Descriptor file = thread.borrow(thread.integer(0));
-  if (!file) co_return by_kernel;
-  const std::string path = path_of(thread, thread.integer(0));
-  (void)co_await kernel.env().disk().sync("real-programs");
-  if (!path.empty()) kernel.synced().save(path, file);
+  const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
+  if (!file.is(S_IFREG) && !file.is(S_IFDIR)) co_return by_kernel;  // which reports the error
+  co_await await_disk(kernel);
+  kernel.files().sync(file, kernel.now().steady);
+  co_return Reply();
+}
+
+Task<Reply> sync_disk(Kernel& kernel) {
+  co_await await_disk(kernel);
+  kernel.files().sync_all(kernel.now().steady);
   co_return Reply();
 }
 
@@ -34,5 +37,25 @@ Task<Reply> fsync(Kernel& kernel, Thread& thread) {
 Task<Reply> fdatasync(Kernel& kernel, Thread& thread) {
   return sync_file(kernel, thread);
 }
+Task<Reply> sync(Kernel& kernel, Thread&) {
+  return sync_disk(kernel);
+}
+Task<Reply> syncfs(Kernel& kernel, Thread&) {
+  return sync_disk(kernel);
+}
 
-}  // namespace lockstep::programs::calls
+Task<Reply> msync(Kernel& kernel, Thread& thread) {
+  if ((thread.integer(2) & MS_SYNC) == 0) co_return by_kernel;
+  co_await await_disk(kernel);
+  const std::uint64_t begin = thread.argument(0);
+  for (const Mapping& mapping : memory_map(thread.tid)) {
+    if (mapping.end <= begin || mapping.begin >= begin + thread.argument(1)) continue;
+    PathResolver& paths = kernel.files().paths();
+    const Location file = paths.locate(paths.in_node(mapping.path), false);
+    if (file.exists()) kernel.files().sync(file, kernel.now().steady);
+  }
+  co_return by_kernel;
+}
+
+}  // namespace calls
+}  // namespace lockstep::programs

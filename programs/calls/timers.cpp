@@ -6,7 +6,6 @@
 #include <sys/timerfd.h>
 
 #include <cerrno>
-#include <fstream>
 
 #include "programs/kernel.hpp"
 
@@ -32,19 +31,8 @@ Timer& alarm_of(Kernel& kernel, const Thread& thread) {
   return kernel.timers().add(std::move(timer));
 }
 
-/// The kernel's own number of an eventfd (proc(5), fdinfo), with a mark that tells it from a
-/// timer's.
-std::uint64_t id_of(const Descriptor& event) {
-  std::ifstream info("/proc/self/fdinfo/" + std::to_string(event.number()));
-  for (std::string line; std::getline(info, line);) {
-    if (line.starts_with("eventfd-id:")) return std::stoull(line.substr(11)) | 1ull << 40;
-  }
-  return 0;
-}
-
 Timer* timer_at(Kernel& kernel, const Thread& thread) {
-  const std::uint64_t id = id_of(thread.borrow(thread.integer(0)));
-  return id == 0 ? nullptr : kernel.timers().find(*thread.process, id);
+  return kernel.timers().find(thread.borrow(thread.integer(0)));
 }
 
 }  // namespace
@@ -128,20 +116,21 @@ Reply timerfd_create(Kernel& kernel, Thread& thread) {
   timer.clock = thread.integer(0);
   timer.event =
       Descriptor(::eventfd(0, EFD_CLOEXEC | ((flags & TFD_NONBLOCK) != 0 ? EFD_NONBLOCK : 0)));
-  timer.id = id_of(timer.event);
-  const int number = kernel.give(thread, timer.event, (flags & TFD_CLOEXEC) != 0);
+  timer.id = timer_id_of(timer.event);
+  const Reply given = kernel.give(thread, timer.event, (flags & TFD_CLOEXEC) != 0);
   kernel.timers().add(std::move(timer));
-  return {number};
+  return given;
 }
 
 Reply timerfd_settime(Kernel& kernel, Thread& thread) {
   Timer* const timer = timer_at(kernel, thread);
   if (!timer) return by_kernel;  // which says what is wrong
   const itimerspec before = kernel.timers().left(*timer);
-  std::uint64_t expired = 0;
-  const std::uint64_t one = 1;  // so that the read can't block
-  (void)!::write(timer->event.number(), &one, sizeof one);
-  (void)!::read(timer->event.number(), &expired, sizeof expired);
+  clear_expirations(*timer);
+  constexpr int cancel_on_set = TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET;
+  timer->cancels_on_clock_set =
+      Clocks::is_wall(timer->clock) && (thread.integer(1) & cancel_on_set) == cancel_on_set;
+  timer->is_canceled = false;
   const auto set = thread.peek<itimerspec>(thread.argument(2));
   kernel.timers().arm(*timer, set, (thread.integer(1) & TFD_TIMER_ABSTIME) != 0);
   thread.poke(thread.argument(3), before);

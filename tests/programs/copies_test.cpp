@@ -91,8 +91,9 @@ except FileExistsError:
     Stage stage;
     for (const char* name : {"ann", "bob"}) stage.add(name, python("-c", code));
     stage.world.run_until(WorldTime(60s));
-    EXPECT_THAT(stage.said["ann"], testing::ElementsAre("in True")) << run;
-    EXPECT_THAT(stage.said["bob"], testing::ElementsAre("out")) << run;
+    EXPECT_THAT((std::vector{stage.said["ann"], stage.said["bob"]}),
+                testing::UnorderedElementsAre(Lines{"in True"}, Lines{"out"}))
+        << run;
   }
 }
 

@@ -1,0 +1,72 @@
+#include "programs/files/system_files.hpp"
+
+#include "programs/files/proc_files.hpp"
+#include "programs/kernel.hpp"
+#include "programs/names.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+std::string hosts_text(Kernel& kernel) {
+  return hosts_file(kernel.shared().hosts());
+}
+
+/// The host's file may send lookups to its daemons.
+std::string name_services(Kernel&) {
+  return "passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n";
+}
+
+std::string own_name(Kernel& kernel) {
+  return kernel.env().name() + "\n";
+}
+
+std::string uuid_from(Random& random) {
+  const std::string first = random.token() + "0";
+  const std::string second = random.token() + "0";
+  return first.substr(0, 8) + "-" + first.substr(8, 4) + "-4" + first.substr(12, 3) + "-8" +
+         second.substr(0, 3) + "-" + second.substr(3, 12) + "\n";
+}
+
+std::string new_uuid(Kernel& kernel) {
+  if (Start* const start = kernel.start()) start->is_repeatable = false;
+  return uuid_from(kernel.env().random());
+}
+
+/// Lock files often name their owner by this and a PID, so it differs between nodes and boots.
+std::string boot_id(Kernel& kernel) {
+  const SteadyTime previous_boot_ended = kernel.node().lost_power_at().value_or(SteadyTime());
+  Random random(static_cast<std::uint64_t>(nanos(previous_boot_ended)), kernel.env().name());
+  return uuid_from(random);
+}
+
+struct SystemFile {
+  std::string_view path;
+  std::string (*content)(Kernel& kernel);
+};
+constexpr SystemFile system_files[] = {
+    {"/etc/hosts", hosts_text},
+    {"/etc/nsswitch.conf", name_services},
+    {"/etc/resolv.conf", [](Kernel&) -> std::string { return "nameserver 127.0.0.53\n"; }},
+    {"/etc/hostname", own_name},
+    {"/proc/sys/kernel/hostname", own_name},
+    {"/proc/sys/kernel/random/uuid", new_uuid},
+    {"/proc/sys/kernel/random/boot_id", boot_id},
+    {"/sys/devices/system/cpu/online", [](Kernel&) -> std::string { return "0\n"; }},
+};
+
+}  // namespace
+
+std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& reader,
+                                                 const std::string& path) {
+  for (const SystemFile& file : system_files) {
+    if (path == file.path) return file.content(kernel);
+  }
+  return path.starts_with("/proc/") ? simulated_proc_file(kernel, reader, path) : std::nullopt;
+}
+
+bool is_hidden_file(Kernel& kernel, const std::string& path) {
+  // libuuid keeps a counter there from one run to the next.
+  return path == "/var/lib/libuuid/clock.txt" || is_hidden_process(kernel, path);
+}
+
+}  // namespace lockstep::programs

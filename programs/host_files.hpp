@@ -1,0 +1,32 @@
+#pragma once
+// What the programs of a run have used of the host. If two runs of one scenario differ, the cause
+// is usually there.
+
+#include <set>
+#include <string>
+
+namespace lockstep::programs {
+
+struct Location;
+
+class HostFiles {
+ public:
+  HostFiles();
+
+  void on_opened(const Location& file);
+  void on_executed(std::string path) { executables_.insert(std::move(path)); }
+
+  /// The files that programs have opened and that were changed on the host after Lockstep began to
+  /// run programs.
+  const std::set<std::string>& changed() const { return changed_; }
+
+  /// A sentence that names an executable that reads randomness or time directly from the CPU,
+  /// which no syscall reveals; empty if none is found. It reads all executables, so it is slow.
+  std::string find_use_of_cpu_randomness() const;
+
+ private:
+  std::set<std::string> changed_;
+  std::set<std::string> executables_;
+};
+
+}  // namespace lockstep::programs

@@ -1,0 +1,86 @@
+// Starts a program on a node's machine.
+#include "programs/program.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include "programs/kernel.hpp"
+#include "programs/names.hpp"
+#include "programs/vdso_image.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+/// A disk that is replaced by an empty one takes this with it.
+constexpr const char* mark = "real-programs";
+
+/// Where this is the same, the start of a program is. Of the files that it reads, those count that
+/// its command names.
+std::string all_that_a_start_sees(const Env& env, const Run& run, const Program& program,
+                                  const std::string& spelled) {
+  std::string all = fmt::format("{}\n{}\n{}\n{}\n{}", spelled, env.name(), nanos(env.steady_now()),
+                                nanos(env.wall_now()), hosts_file(run.hosts()));
+  for (const std::string& word : program.words) {
+    struct stat file{};
+    if (::stat(word.c_str(), &file) != 0) continue;
+    all += fmt::format("{} {} {} {}\n", file.st_ino, file.st_size, file.st_mtim.tv_sec,
+                       file.st_mtim.tv_nsec);
+  }
+  return all;
+}
+
+/// A machine that has started a program, or has kept a start of it to be copied.
+struct Begun {
+  Machine* machine = nullptr;
+  Descriptor page_file;
+};
+
+Result<Begun> begin(Env& env, Run& run, const Program& program) {
+  const Result<std::string> spelled = spell(program);
+  if (!spelled) return fail(spelled.error());
+  // Who is told of each syscall wants to hear of those of the start, too.
+  const std::string purpose = run.on_call ? "" : all_that_a_start_sees(env, run, program, *spelled);
+  const Result<Machine*> machine =
+      run.machines().boot(env.id(), run.limits, purpose, env.wall_now().time_since_epoch());
+  if (!machine) return fail(machine.error());
+  (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
+  Keeper& keeper = *(*machine)->keeper;
+  if ((*machine)->is_new && keeper.kept()) return Begun{*machine, keeper.kept()->page_file.twin()};
+  Result<Descriptor> page_file = make_page_file();
+  if (!page_file) return fail(page_file.error());
+  const Result<void> started = keeper.start(*spelled);
+  if (!started) return fail(started.error());
+  return Begun{*machine, std::move(*page_file)};
+}
+
+Task<void> mark_disk(Env& env) {
+  (void)co_await env.disk().replace(mark, "1");
+  (void)co_await env.disk().sync(mark);
+}
+
+}  // namespace
+
+Duration Run::unsimulated_cpu_time(NodeId node) const {
+  const Machine* const machine = machines_->find(node);
+  return machine && machine->kernel ? machine->kernel->unsimulated_cpu_time() : Duration::zero();
+}
+
+Task<Result<Ending>> run_program(Env& env, Run& run, Program program) {
+  const Task<void> marking = mark_disk(env);
+  if (env.disk().size(mark) == 0) {
+    run.machines().replace(env.id());
+    marking.frame().resume();
+  }
+  co_await env.sleep_for(1us);  // until all nodes are there: the program may look up their names
+  Result<Begun> begun = begin(env, run, program);
+  if (!begun) {
+    const std::string name = program.words.empty() ? "a program" : program.words.front();
+    run.give_up(env.name() + ": " + name + " can't be started: " + begun.error().text);
+    co_return fail(ErrorCode::unsupported, run.undecided());
+  }
+  Kernel kernel(env, run, *begun->machine, std::move(begun->page_file));
+  Result<Ending> ended = co_await kernel.run();
+  co_return ended;
+}
+
+}  // namespace lockstep::programs
