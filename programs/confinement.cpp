@@ -14,8 +14,8 @@
 namespace lockstep::programs {
 namespace {
 
-constexpr std::array harmless_devices = {"/dev/null",    "/dev/zero", "/dev/full", "/dev/random",
-                                         "/dev/urandom", "/dev/tty",  "/dev/ptmx"};
+constexpr std::array harmless_devices = {"/dev/null",   "/dev/zero",    "/dev/full",
+                                         "/dev/random", "/dev/urandom", "/dev/tty"};
 
 /// Docker protects the same ones.
 constexpr std::array kernel_settings = {
@@ -52,6 +52,7 @@ bool protect_the_machine() {
   if (!set_mount_attributes(AT_FDCWD, "/", MOUNT_ATTR_RDONLY | MOUNT_ATTR_NODEV)) return false;
   for (std::size_t i = 0; i < devices.size(); ++i) attach_mount(devices[i], harmless_devices[i]);
   (void)::mount("devpts", "/dev/pts", "devpts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=0666");
+  (void)mount_read_only("/dev/pts/ptmx", "/dev/ptmx");
   // A node that cannot mount its own /proc keeps this one.
   mount_attr writable{};
   writable.attr_clr = MOUNT_ATTR_RDONLY;

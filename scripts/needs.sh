@@ -29,6 +29,8 @@ curl                 | tests   | what action.yml downloads with
 redis-server         | tests   | the real Redis: a node like any other, and what the simulated one is compared with
 python3-redis        | tests   | a lock library as it is shipped, run as it is
 python3-lockfile     | tests   | one that was added with one file, as a test does again
+procps               | tests   | ps and pgrep, which must work in a simulated node
+iproute2             | tests   | ss, which must work there too
 postgresql           | real    | the real PostgreSQL that the simulated one is compared with
 etcd-server          | real    | the real etcd that the simulated one is compared with
 libcurl4-openssl-dev | tests   | talks to the real etcd's gateway

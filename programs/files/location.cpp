@@ -75,10 +75,10 @@ Descriptor PathResolver::open(const std::string& path, int flags) const {
 }
 
 Location PathResolver::locate(std::string path, bool follow_symlink) {
-  Location location;
-  for (int links = 0; links < max_symlinks && path.starts_with('/'); ++links) {
-    location = Location();
-    for (; path.size() > 1 && path.ends_with('/'); path.pop_back()) follow_symlink = true;
+  bool must_be_directory = false;
+  for (int links = 0; links <= max_symlinks && path.starts_with('/'); ++links) {
+    Location location;
+    for (; path.size() > 1 && path.ends_with('/'); path.pop_back()) must_be_directory = true;
     location.path = path;
     if (is_under(path, "/proc")) {
       location.storage = Storage::proc;
@@ -89,11 +89,15 @@ Location PathResolver::locate(std::string path, bool follow_symlink) {
     location.base = open(parent, O_PATH | O_DIRECTORY);
     location.refresh();
     location.storage = storage_of(location);
-    if (!follow_symlink || !location.is(S_IFLNK) || location.storage == Storage::proc) break;
+    const bool follows = (follow_symlink || must_be_directory) && location.storage != Storage::proc;
+    if (!follows || !location.is(S_IFLNK)) {
+      if (must_be_directory && location.exists() && !location.is(S_IFDIR)) break;
+      return location;
+    }
     const std::string target = symlink_target(location.base.number(), location.name);
     path = target.starts_with('/') ? target : parent + target;
   }
-  return location;
+  return {};  // The kernel refuses this path.
 }
 
 Location PathResolver::locate(Descriptor file) {

@@ -1,8 +1,7 @@
 // What ordinary programs do is answered in virtual time, as their documentation has it.
 #include <gmock/gmock.h>
-#include <unistd.h>
 
-#include "tests/programs/stage.hpp"
+#include "tests/programs/python.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -154,24 +153,6 @@ except socket.gaierror as e: print(e.strerror))",
   };
   return all;
 }
-
-constexpr const char* prelude = R"(
-import os, select, signal, socket, subprocess, threading, time
-start = time.monotonic()
-def now(): return int(time.monotonic() - start + 0.01)
-)";
-
-Lines run_python(const std::string& code, std::uint64_t seed = 1) {
-  Stage stage(quick_network(seed));
-  stage.add("python", {"/usr/bin/python3", "-c", prelude + code});
-  stage.world.run_until(WorldTime(600s));
-  EXPECT_EQ(stage.run.undecided(), "");
-  return stage.said["python"];
-}
-
-#define LOCKSTEP_NEEDS_PYTHON() \
-  LOCKSTEP_NEEDS_PROGRAMS();    \
-  if (::access("/usr/bin/python3", X_OK) != 0) GTEST_SKIP() << "needs Debian's python3"
 
 class Ordinary : public testing::TestWithParam<Habit> {};
 

@@ -1,0 +1,82 @@
+// What a program can learn about its machine follows the simulation, and never the host.
+#include <gmock/gmock.h>
+
+#include "tests/programs/python.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+using testing::ElementsAre;
+
+using SimulatedMachine = PythonNodes;
+
+TEST_F(SimulatedMachine, StampsASharedFileWithTheClockOfItsWriter) {
+  Stage stage;
+  sim::Node& writer = add_python(stage, "writer", "time.sleep(2); open('/dev/shm/shared/a', 'w')");
+  add_python(stage, "reader",
+             "time.sleep(5); print(round(time.time() - os.stat('/dev/shm/shared/a').st_mtime))");
+  stage.world.call_at(WorldTime(1s), [&writer] { writer.jump_wall(-60s); });
+  stage.world.run_until(WorldTime(9s));
+  EXPECT_THAT(stage.said["reader"], ElementsAre("63"));
+}
+
+TEST_F(SimulatedMachine, LooksTheSameInEveryRunOfASeed) {
+  const std::string code = R"(
+for path in "/tmp/file", "/dev/shm/shared/file": open(path, "w").close()
+print(os.stat("/tmp/file").st_ctime_ns, os.stat("/tmp").st_mtime_ns, os.stat("/var/tmp").st_mtime_ns)
+print(os.stat("/dev/shm/shared/file"))
+for name in "self/stat 2/stat 2/status 2/statm 2/task/2/stat 1/stat stat meminfo uptime cpuinfo".split():
+    print(open("/proc/" + name).read())
+print(subprocess.check_output(["ps", "aux"])))";
+  const std::vector<std::string> first = run_python(code);
+  EXPECT_GT(first.size(), 50u);
+  EXPECT_EQ(run_python(code), first);
+}
+
+TEST_F(SimulatedMachine, ListsNoProcessButItsOwn) {
+  const std::string code = R"(
+time.sleep(1)
+print([name for name in os.listdir("/proc") if name.isdigit()], os.path.exists("/proc/32000")))";
+  for (int run = 0; run < 2; ++run) {
+    Stage stage;
+    stage.add("python", {"/usr/bin/env", "PYTHONHASHSEED=0", "HOME=/", "/usr/bin/python3", "-c",
+                         "import os, time" + code});
+    stage.world.run_until(WorldTime(9s));
+    EXPECT_THAT(stage.said["python"], ElementsAre("['1', '2'] False"));
+  }
+}
+
+constexpr const char* timerfd_prelude = R"(
+import ctypes, struct
+libc = ctypes.CDLL(None)
+def timerfd(clock, flags, first, interval):
+    timer = libc.timerfd_create(clock, 0)
+    libc.timerfd_settime(timer, flags, struct.pack("qqqq", interval, 0, first, 0), None)
+    return timer
+)";
+
+TEST_F(SimulatedMachine, CountsTheTicksOfATimerDuringAPause) {
+  Stage stage;
+  sim::Node& node = add_python(stage, "node", std::string(timerfd_prelude) + R"(
+timer = timerfd(time.CLOCK_MONOTONIC, 0, 1, 1)
+time.sleep(10.5)
+print(struct.unpack("Q", os.read(timer, 8))[0]))");
+  stage.world.call_at(WorldTime(2500ms), [&node] { node.pause(); });
+  stage.world.call_at(WorldTime(7700ms), [&node] { node.resume(); });
+  stage.world.run_until(WorldTime(20s));
+  EXPECT_THAT(stage.said["node"], ElementsAre("10"));
+}
+
+TEST_F(SimulatedMachine, CancelsATimerThatAskedForItWhenTheClockIsSet) {
+  Stage stage;
+  sim::Node& node = add_python(stage, "node", std::string(timerfd_prelude) + R"(
+absolute_and_cancel_on_set = 3
+try: os.read(timerfd(time.CLOCK_REALTIME, absolute_and_cancel_on_set, int(time.time()) + 60, 0), 8)
+except OSError as error: print(error.strerror, now()))");
+  stage.world.call_at(WorldTime(2500ms), [&node] { node.jump_wall(1s); });
+  stage.world.run_until(WorldTime(99s));
+  EXPECT_THAT(stage.said["node"], ElementsAre("Operation canceled 2"));
+}
+
+}  // namespace
+}  // namespace lockstep::programs
