@@ -52,6 +52,7 @@ Process* Kernel::find_process(int own_pid) const {
 std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
+  if (run_.on_call) run_.on_call(env_, describe(thread, reply));
   thread.stands = false;
   thread.progress = {};
   thread.may_have_signal = false;
@@ -184,7 +185,6 @@ Thread* Kernel::place_of(const seccomp_notif& call, const Birth& birth) {
   if (running_processes_ > run_.limits.processes) {
     give_up(*place, "is one of more than " + std::to_string(run_.limits.processes) + " processes");
   }
-  if (run_.on_call) run_.on_call(env_, describe(*place));
   if (++calls_ > run_.limits.calls) {
     give_up(*place, "has made more than " + std::to_string(run_.limits.calls) + " syscalls");
   }

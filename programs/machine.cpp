@@ -65,9 +65,6 @@ void Machine::recover_from(std::optional<SteadyTime> power_loss) {
   keeper->reboot();
 }
 
-Run::Run(StartMode mode) : machines_(std::make_unique<Machines>(mode)) {}
-Run::~Run() = default;
-
 Machines::Machines(StartMode mode) : mode_(mode) {
   if (mode == StartMode::may_copy) garage_ = std::exchange(left_by_the_last_run, {});
   if (!garage_.shared) garage_.shared = std::make_unique<SharedFolder>();

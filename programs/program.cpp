@@ -4,6 +4,10 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include <atomic>
+#include <cstdlib>
+#include <fstream>
+
 #include "programs/kernel.hpp"
 #include "programs/names.hpp"
 #include "programs/vdso_image.hpp"
@@ -59,6 +63,18 @@ Task<void> mark_disk(Env& env) {
 }
 
 }  // namespace
+
+Run::Run(StartMode mode) : machines_(std::make_unique<Machines>(mode)) {
+  const char* const directory = std::getenv("LOCKSTEP_SYSCALL_LOG");
+  if (directory == nullptr) return;
+  static std::atomic<int> runs = 0;
+  const auto log = std::make_shared<std::ofstream>(fmt::format("{}/run-{}.log", directory, ++runs));
+  on_call = [log](Env& env, const std::string& call) {
+    *log << nanos(env.steady_now()) << ' ' << env.name() << ' ' << call << '\n';
+  };
+}
+
+Run::~Run() = default;
 
 Duration Run::unsimulated_cpu_time(NodeId node) const {
   const Machine* const machine = machines_->find(node);

@@ -101,8 +101,8 @@ class Run {
   /// How bytes that programs send each other are told in the World's trace. None: as they are.
   std::function<std::string(std::string_view)> words_for;
 
-  /// Told of each syscall that comes to us, as "python3 2 recvfrom(5, 7f00, 10, 0)": what to
-  /// compare when two runs of one seed differ. Costs nothing while it is empty.
+  /// Called with a description of each syscall that Lockstep answers. If LOCKSTEP_SYSCALL_LOG names
+  /// a directory, it writes a file there for each run, to compare when runs of one seed differ.
   std::function<void(Env& env, const std::string& call)> on_call;
 
   /// Programs that start, or look up a name, from now on know it.

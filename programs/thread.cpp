@@ -95,13 +95,13 @@ std::string name_of(int tid) {
   return name;
 }
 
-std::string describe(const Thread& thread) {
+std::string describe(const Thread& thread, const Reply& reply) {
   const Call* const call = find_call(thread.number());
   std::ostringstream text;
-  text << name_of(thread.tid) << ' ' << thread.process->own_pid << ' '
-       << (call ? call->name : "unknown") << std::hex;
-  for (int each = 0; each < 4; ++each) text << (each == 0 ? "(" : ", ") << thread.argument(each);
-  text << ')';
+  text << name_of(thread.tid) << ' ' << own_number_of(thread.tid) << ' '
+       << (call ? call->name : "unknown");
+  if (thread.number() == SYS_openat) text << ' ' << thread.text(thread.argument(1));
+  if (!reply.by_kernel) text << " = " << (reply.error != 0 ? -reply.error : reply.value);
   return text.str();
 }
 

@@ -126,7 +126,8 @@ int own_group_of(int pid);
 /// What a process or thread calls itself, as ps shows it.
 std::string name_of(int tid);
 
-/// The call in which it stands: "python3 2 recvfrom(5, 7f00, 10, 0)".
-std::string describe(const Thread& thread);
+/// The thread's call and Lockstep's reply: "python3 2 openat /etc/hosts = 3". Other arguments are
+/// left out, because unused registers differ between runs.
+std::string describe(const Thread& thread, const Reply& reply);
 
 }  // namespace lockstep::programs

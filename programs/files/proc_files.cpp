@@ -114,6 +114,20 @@ std::string process_status(const Thread& reader, const Process* process, const s
   return text;
 }
 
+/// The real table has mount IDs and paths that differ between runs, and the host's control groups.
+std::string mount_table(bool is_mountinfo) {
+  constexpr std::pair<const char*, const char*> mounts[] = {
+      {"/", "ext4"},     {"/proc", "proc"},     {"/sys", "sysfs"},      {"/dev", "devtmpfs"},
+      {"/run", "tmpfs"}, {"/dev/shm", "tmpfs"}, {shared_folder, "nfs4"}};
+  std::string text;
+  int id = 0;
+  for (const auto& [place, type] : mounts) {
+    text += is_mountinfo ? fmt::format("{0} 1 0:{0} / {1} rw - {2} {2} rw\n", ++id, place, type)
+                         : fmt::format("{1} {0} {1} rw 0 0\n", place, type);
+  }
+  return text;
+}
+
 std::optional<std::string> process_file(Kernel& kernel, const Thread& reader,
                                         const ProcessPath& path) {
   if (path.file.starts_with("net/")) return proc_net_file(kernel.network(), path.file.substr(4));
@@ -121,6 +135,8 @@ std::optional<std::string> process_file(Kernel& kernel, const Thread& reader,
   if (path.file == "statm")
     return fmt::format("{} {} 0 0 0 0 0\n", virtual_kib / 4, resident_kib / 4);
   if (path.file == "schedstat") return "0 0 0\n";
+  if (path.file == "cgroup") return "0::/\n";
+  if (path.file == "mountinfo" || path.file == "mounts") return mount_table(path.file == "mountinfo");
   if (path.file != "stat" && path.file != "status") return std::nullopt;
   const std::string task = path.tid == 0 ? "" : fmt::format("/task/{}", path.tid);
   const Process* const process = kernel.find_process(path.pid);
@@ -172,6 +188,7 @@ std::optional<std::string> simulated_proc_file(Kernel& kernel, const Thread& rea
     return process_file(kernel, reader, parts);
   }
   if (path.starts_with("/proc/net/")) return proc_net_file(kernel.network(), path.substr(10));
+  if (path == "/proc/mounts") return mount_table(false);
   if (path == "/proc/stat") return system_stat(kernel);
   if (path == "/proc/meminfo") return memory_info();
   if (path == "/proc/cpuinfo") return processor_info(kernel);

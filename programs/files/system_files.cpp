@@ -16,6 +16,10 @@ std::string name_services(Kernel&) {
   return "passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n";
 }
 
+std::string only_cpu(Kernel&) {
+  return "0\n";
+}
+
 std::string own_name(Kernel& kernel) {
   return kernel.env().name() + "\n";
 }
@@ -51,7 +55,9 @@ constexpr SystemFile system_files[] = {
     {"/proc/sys/kernel/hostname", own_name},
     {"/proc/sys/kernel/random/uuid", new_uuid},
     {"/proc/sys/kernel/random/boot_id", boot_id},
-    {"/sys/devices/system/cpu/online", [](Kernel&) -> std::string { return "0\n"; }},
+    {"/sys/devices/system/cpu/online", only_cpu},
+    {"/sys/devices/system/cpu/possible", only_cpu},
+    {"/sys/devices/system/cpu/present", only_cpu},
 };
 
 }  // namespace
@@ -65,8 +71,9 @@ std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& r
 }
 
 bool is_hidden_file(Kernel& kernel, const std::string& path) {
-  // libuuid keeps a counter there from one run to the next.
-  return path == "/var/lib/libuuid/clock.txt" || is_hidden_process(kernel, path);
+  // libuuid keeps a counter from one run to the next. Control groups show the host's memory use.
+  return path == "/var/lib/libuuid/clock.txt" || path.starts_with("/sys/fs/cgroup/") ||
+         is_hidden_process(kernel, path);
 }
 
 }  // namespace lockstep::programs
