@@ -89,7 +89,7 @@ struct SweepResult {
   std::uint64_t events = 0;
   std::uint64_t messages = 0;
   std::uint64_t holds = 0;
-  std::uint64_t long_holds = 0;    // these three as in Stats
+  std::uint64_t long_holds = 0;  // these three as in Stats
   std::uint64_t takeovers = 0;
   std::uint64_t shared_holds = 0;
   Duration simulated{};

@@ -117,7 +117,9 @@ lint_new() {
   say "${#all[@]} files are new since the release ${release:0:7}:"
   check shellcheck shellcheck -- "${shell[@]}"
   check flake8 flake8 --max-line-length=100 -- "${python[@]}"
-  check mypy types_of_python -- "${python[@]}"
+  local typed=()  # Tests need no type annotations.
+  for file in "${python[@]}"; do [[ $file == tests/* ]] || typed+=("$file"); done
+  check mypy types_of_python -- "${typed[@]}"
   if [[ $unchanged_scripts -gt 0 ]]; then
     say "  ESLint and checkJs: $unchanged_scripts files are as they passed them at $(cut -c-7 .ci/tidied)"
   else

@@ -32,7 +32,7 @@ std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& 
   const std::string link = name.directory == AT_FDCWD
                                ? fmt::format("/proc/{}/cwd", thread.tid)
                                : fmt::format("/proc/{}/fd/{}", thread.tid, name.directory);
-  const std::string base = kernel.files().paths().read_proc_link(link);
+  std::string base = kernel.files().paths().read_proc_link(link);
   if (name.path.empty() || !base.starts_with('/')) return base;
   return base == "/" ? base + name.path : base + "/" + name.path;
 }

@@ -136,7 +136,8 @@ std::optional<std::string> process_file(Kernel& kernel, const Thread& reader,
     return fmt::format("{} {} 0 0 0 0 0\n", virtual_kib / 4, resident_kib / 4);
   if (path.file == "schedstat") return "0 0 0\n";
   if (path.file == "cgroup") return "0::/\n";
-  if (path.file == "mountinfo" || path.file == "mounts") return mount_table(path.file == "mountinfo");
+  if (path.file == "mountinfo" || path.file == "mounts")
+    return mount_table(path.file == "mountinfo");
   if (path.file != "stat" && path.file != "status") return std::nullopt;
   const std::string task = path.tid == 0 ? "" : fmt::format("/task/{}", path.tid);
   const Process* const process = kernel.find_process(path.pid);

@@ -35,7 +35,7 @@ END
 ! have flake8 flake8 || fault flake8 tests/faults/unused.py "F401 'os' imported but unused" <<'END'
 import os
 END
-! have mypy mypy || fault mypy tests/faults/typed 'Incompatible return value type' <<'END'
+! have mypy mypy || fault mypy scripts/faults/typed 'Incompatible return value type' <<'END'
 #!/usr/bin/env python3
 def count() -> int:
     return "one"

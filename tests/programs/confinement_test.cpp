@@ -19,10 +19,11 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 class Confinement : public PythonNodes {
- protected:
+ public:
   Confinement() { std::filesystem::create_directory(directory_); }
   ~Confinement() override { std::filesystem::remove_all(directory_); }
 
+ protected:
   const std::string& directory() const { return directory_; }
 
   /// A name that begins with @ is abstract.
@@ -90,8 +91,9 @@ TEST_F(Confinement, NoAttributeOfAHostFileChanges) {
   }
   struct stat after{};
   ::stat(file.c_str(), &after);
-  EXPECT_EQ(std::tie(after.st_mode, after.st_size, after.st_ctim.tv_sec, after.st_ctim.tv_nsec),
-            std::tie(before.st_mode, before.st_size, before.st_ctim.tv_sec, before.st_ctim.tv_nsec));
+  EXPECT_EQ(
+      std::tie(after.st_mode, after.st_size, after.st_ctim.tv_sec, after.st_ctim.tv_nsec),
+      std::tie(before.st_mode, before.st_size, before.st_ctim.tv_sec, before.st_ctim.tv_nsec));
 }
 
 TEST_F(Confinement, AProgramHasNoCapabilityBeyondOwningFilesAndSwitchingUsers) {

@@ -47,7 +47,8 @@ TEST_P(KernelConformance, LockstepAnswersAsLinuxDoes) {
   ASSERT_NE(on_linux, "");
   for (const std::uint64_t seed : {1u, 2u}) {
     Stage stage(quick_network(seed));
-    stage.add("probe", {"/usr/bin/python3", probe_directory + "probe.py", probe.module, probe.name});
+    stage.add("probe",
+              {"/usr/bin/python3", probe_directory + "probe.py", probe.module, probe.name});
     stage.world.run_until(WorldTime(120s));
     std::string simulated = stage.run.undecided();
     for (const std::string& line : stage.said["probe"]) simulated += line + "\n";
@@ -56,7 +57,9 @@ TEST_P(KernelConformance, LockstepAnswersAsLinuxDoes) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, KernelConformance, testing::ValuesIn(all_probes()),
-                         [](const auto& each) { return each.param.module + "_" + each.param.name; });
+                         [](const auto& each) {
+                           return each.param.module + "_" + each.param.name;
+                         });
 
 }  // namespace
 }  // namespace lockstep::programs

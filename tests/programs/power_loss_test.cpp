@@ -18,7 +18,8 @@ class PowerLoss : public PythonNodes {
   static std::vector<std::string> survivors(const std::string& before, Duration at,
                                             const std::string& after, bool crashes_first = false) {
     Stage stage;
-    sim::Node& node = add_python(stage, "node", R"(
+    sim::Node& node = add_python(stage, "node",
+                                 R"(
 import ctypes, mmap
 def write(name, text, flags=os.O_TRUNC):
     file = os.open(name, os.O_RDWR | os.O_CREAT | flags, 0o640)
@@ -28,7 +29,8 @@ def show(*names): print(*(repr(open(n).read()) if os.path.exists(n) else "gone" 
 is_first = time.time() < 1_700_000_000.9
 if is_first: os.mkdir("/tmp/data"); os.sync()
 os.chdir("/tmp/data")
-exec(r''')" + before + "\n''' if is_first else r'''" + after + "''')\ntime.sleep(9999)");
+exec(r''')" + before + "\n''' if is_first else r'''" +
+                                     after + "''')\ntime.sleep(9999)");
     if (crashes_first) stage.world.call_at(WorldTime(at - 1ms), [&node] { node.kill(); });
     stage.world.call_at(WorldTime(at), [&node] { node.power_off(); });
     stage.world.call_at(WorldTime(at + 100s), [&node] { node.start(); });

@@ -12,9 +12,7 @@ class Races : public PythonNodes {
  protected:
   /// Two nodes run `acquire` at the same instants, 40 times. Counts how often both got the lock.
   static int double_grants(const std::string& acquire, const std::string& release) {
-    Stage stage;
-    for (const char* name : {"ann", "bob"}) {
-      add_python(stage, name, R"(
+    const std::string code = R"(
 import fcntl
 os.chdir("/dev/shm/shared")
 def acquire():
@@ -28,8 +26,9 @@ for round in range(40):
     print(round)
     time.sleep(0.5)
     try: )" + release + R"(
-    except FileNotFoundError: pass)");
-    }
+    except FileNotFoundError: pass)";
+    Stage stage;
+    for (const char* name : {"ann", "bob"}) add_python(stage, name, code);
     stage.world.run_until(WorldTime(60s));
     std::multiset<std::string> grants(stage.said["ann"].begin(), stage.said["ann"].end());
     grants.insert(stage.said["bob"].begin(), stage.said["bob"].end());

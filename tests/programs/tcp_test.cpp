@@ -78,7 +78,8 @@ TEST_F(Tcp, KeepaliveGetsAResetFromAPeerThatHasRebooted) {
 
 TEST_F(Tcp, TheUserTimeoutLimitsHowLongDataStaysUnacknowledged) {
   Connected nodes(
-      "s.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 3000); time.sleep(2); s.send(b'?')");
+      "s.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 3000); time.sleep(2); "
+      "s.send(b'?')");
   nodes.partition(2s, 100s);
   EXPECT_THAT(nodes.client_output(), ElementsAre("Connection timed out 6"));
 }
