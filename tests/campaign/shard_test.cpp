@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 
 namespace lockstep {
 namespace {
@@ -54,7 +55,6 @@ TEST(Shard, EachEngineIsUnderstood) {
   EXPECT_EQ(chosen("", {{"PMI_RANK", "0"}, {"PMI_SIZE", "3"}}), "1-of-3 PMI_RANK");
   EXPECT_EQ(chosen("", {{"SLURM_PROCID", "2"}, {"SLURM_STEP_NUM_TASKS", "3"}}),
             "3-of-3 SLURM_PROCID");
-  EXPECT_EQ(chosen("", {{"CI_NODE_INDEX", "1"}, {"CI_NODE_TOTAL", "5"}}), "1-of-5 CI_NODE_INDEX");
   EXPECT_EQ(chosen("", {{"CIRCLE_NODE_INDEX", "1"}, {"CIRCLE_NODE_TOTAL", "5"}}),
             "2-of-5 CIRCLE_NODE_INDEX");
   EXPECT_EQ(chosen("", {{"SGE_TASK_ID", "3"},
@@ -75,6 +75,78 @@ TEST(Shard, AnArrayWithHolesIsRefused) {
                           {"SLURM_ARRAY_TASK_MIN", "1"},
                           {"SLURM_ARRAY_TASK_COUNT", "3"}}),
               testing::StartsWith("error: SLURM_ARRAY_TASK_ID=7"));
+}
+
+Variables slurm(int task, int first, int last, int tasks) {
+  return {{"SLURM_ARRAY_TASK_ID", std::to_string(task)},
+          {"SLURM_ARRAY_TASK_MIN", std::to_string(first)},
+          {"SLURM_ARRAY_TASK_MAX", std::to_string(last)},
+          {"SLURM_ARRAY_TASK_COUNT", std::to_string(tasks)},
+          {"SLURM_ARRAY_TASK_STEP", "1"}};
+}
+
+TEST(Shard, ACompleteSlurmArrayMayStartAtZeroOrOne) {
+  for (const char* flag : {"", "*/64"}) {
+    EXPECT_EQ(chosen(flag, slurm(17, 1, 64, 64)), "17-of-64 SLURM_ARRAY_TASK_ID");
+    EXPECT_EQ(chosen(flag, slurm(17, 0, 63, 64)), "18-of-64 SLURM_ARRAY_TASK_ID");
+  }
+  EXPECT_EQ(chosen("*/4", slurm(102, 101, 104, 4)), "2-of-4 SLURM_ARRAY_TASK_ID");
+}
+
+TEST(Shard, ResubmittedSlurmTasksDoNotDivideAllSeedsAmongThemselves) {
+  for (const Variables& tasks :
+       {slurm(17, 17, 17, 1), slurm(1, 1, 1, 1), slurm(18, 17, 20, 4), slurm(1, 1, 9, 3)}) {
+    EXPECT_THAT(chosen("", tasks), testing::HasSubstr("resubmitted task"));
+  }
+}
+
+TEST(Shard, AResubmittedSlurmTaskKeepsItsShardOrNamesBothCandidates) {
+  EXPECT_THAT(chosen("*/64", slurm(17, 17, 17, 1)),
+              testing::ContainsRegex("^error: .*--shard 17/64 .* --shard 18/64"));
+  EXPECT_EQ(chosen("*/64", slurm(17, 17, 64, 2)), "17-of-64 SLURM_ARRAY_TASK_ID");
+  EXPECT_EQ(chosen("*/64", slurm(17, 0, 17, 2)), "18-of-64 SLURM_ARRAY_TASK_ID");
+  EXPECT_EQ(chosen("17/64", slurm(17, 17, 17, 1)), "17-of-64 --shard");
+  EXPECT_THAT(chosen("*/64", slurm(70, 70, 70, 1)), testing::HasSubstr("is outside"));
+}
+
+TEST(Shard, AResubmittedGridEngineTaskNeedsTheCountAndKeepsItsShard) {
+  const Variables task = {{"SGE_TASK_ID", "17"}, {"SGE_TASK_FIRST", "17"}, {"SGE_TASK_LAST", "17"}};
+  EXPECT_THAT(chosen("", task), testing::HasSubstr("resubmitted task"));
+  EXPECT_EQ(chosen("*/64", task), "17-of-64 SGE_TASK_ID");
+}
+
+TEST(Shard, APbsArrayCoversEveryShardWhetherItStartsAtZeroOrOne) {
+  for (const int first : {0, 1}) {
+    std::set<std::string> shards;
+    for (int index = first; index < first + 4; ++index) {
+      shards.insert(chosen("*/4", {{"PBS_ARRAY_INDEX", std::to_string(index)}}));
+    }
+    EXPECT_THAT(shards, testing::ElementsAre("1-of-4 PBS_ARRAY_INDEX", "2-of-4 PBS_ARRAY_INDEX",
+                                             "3-of-4 PBS_ARRAY_INDEX", "4-of-4 PBS_ARRAY_INDEX"));
+  }
+  EXPECT_EQ(chosen("*/4", {{"PBS_ARRAY_INDEX", "1"}}), "1-of-4 PBS_ARRAY_INDEX");
+  EXPECT_THAT(chosen("*/4", {{"PBS_ARRAY_INDEX", "5"}}), testing::HasSubstr("is outside"));
+  EXPECT_THAT(chosen("", {{"PBS_ARRAY_INDEX", "0"}}), testing::HasSubstr("--shard '*/N'"));
+}
+
+TEST(Shard, GitLabShardsParallelJobsButNotTheJobsOfAMatrix) {
+  const auto job = [](const std::string& name) {
+    return Variables{{"CI_NODE_INDEX", "2"}, {"CI_NODE_TOTAL", "4"}, {"CI_JOB_NAME", name}};
+  };
+  EXPECT_EQ(chosen("", job("sweep 2/4")), "2-of-4 CI_NODE_INDEX");
+  EXPECT_EQ(chosen("", job("sweep: [redlock]")), "1-of-1 ");
+  EXPECT_EQ(chosen("*/4", job("sweep: [b]")), "2-of-4 CI_NODE_INDEX");
+  EXPECT_THAT(chosen("", job("")), testing::ContainsRegex("^error: .*'\\*/4'.* --shard 1/1"));
+}
+
+TEST(Shard, AzureShardsParallelJobsButNotTheJobsOfAMatrix) {
+  const auto job = [](const std::string& strategy) {
+    return Variables{{"SYSTEM_JOBPOSITIONINPHASE", "2"},
+                     {"SYSTEM_TOTALJOBSINPHASE", "4"},
+                     {"SYSTEM_PARALLELEXECUTIONTYPE", strategy}};
+  };
+  EXPECT_EQ(chosen("", job("MultiMachine")), "2-of-4 SYSTEM_JOBPOSITIONINPHASE");
+  EXPECT_EQ(chosen("", job("MultiConfiguration")), "1-of-1 ");
 }
 
 TEST(Shard, ARankWithinAnArrayIsRefused) {
