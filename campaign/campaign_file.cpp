@@ -51,7 +51,12 @@ bool is_campaign(const Database& database) {
 
 /// Not even begun: made by us and killed, or by somebody who wanted a place for it.
 bool is_empty(const Database& database) {
-  return asked(database, "SELECT count(*) FROM sqlite_master") == 0;
+  // SQLite reads any file of one byte as an empty database.
+  std::error_code absent;
+  if (fs::file_size(sqlite3_db_filename(database.raw(), "main"), absent) == 1) return false;
+  return asked(database, "SELECT count(*) FROM sqlite_master") == 0 &&
+         asked(database, "PRAGMA application_id") == 0 &&
+         asked(database, "PRAGMA user_version") == 0;
 }
 
 void require_campaign(const Database& database) {

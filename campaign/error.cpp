@@ -5,12 +5,19 @@
 #include "campaign/sqlite.hpp"
 
 namespace lockstep {
+namespace {
+
+CampaignError no_room(const std::string& cause) {
+  return {.what = "the campaign file can't be written: " + cause,
+          .advice = "what was committed is safe; make room",
+          .needs_room = true};
+}
+
+}  // namespace
 
 CampaignError told(const SqliteFailure& failure) {
   switch (failure.code()) {
-    case SQLITE_FULL:
-      return {CampaignError::Kind::unusable, "the campaign file can't be written: the disk is full",
-              "what was committed is safe; make room, then go on with --resume"};
+    case SQLITE_FULL: return no_room("the disk is full");
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
       return {CampaignError::Kind::unusable, "another process has this campaign file open",
@@ -26,13 +33,11 @@ CampaignError told(const SqliteFailure& failure) {
               "its folder must be there and be writable"};
     case SQLITE_IOERR:
       if (failure.extended_code() == SQLITE_IOERR_WRITE) {
-        return {CampaignError::Kind::unusable,
-                "the campaign file can't be written: the disk, a quota or a limit refuses",
-                "what was committed is safe; make room, then go on with --resume"};
+        return no_room("the disk, a quota or a limit refuses");
       }
       return {CampaignError::Kind::unusable,
               fmt::format("the campaign file can't be used: {}", failure.what()),
-              "what was committed is safe; once this is mended, go on with --resume"};
+              "what was committed is safe"};
     default:
       return {CampaignError::Kind::unusable,
               fmt::format("the campaign file can't be used: {}", failure.what()), ""};

@@ -17,7 +17,8 @@ struct CampaignError {
   Kind kind = Kind::unusable;
   std::string what;  // one sentence
   std::string advice{};
-  std::string where{};  // which of several files
+  std::string where{};      // which of several files
+  bool needs_room = false;  // the command adds to `advice` how to continue afterward
 };
 
 template <class T>

@@ -40,21 +40,21 @@ CampaignResult<CampaignHead> common_head(const std::vector<std::string>& files) 
 CampaignResult<Merged> merge_campaigns(const std::string& out,
                                        const std::vector<std::string>& files) {
   std::error_code absent;
-  const bool there = fs::exists(out, absent) && fs::file_size(out, absent) > 0;
   std::vector<std::string> inputs;
   for (const std::string& file : files) {
-    if (!there || !fs::equivalent(file, out, absent)) inputs.push_back(file);
+    if (!fs::equivalent(file, out, absent)) inputs.push_back(file);
   }
-  std::vector<std::string> all = inputs;
-  if (there) all.push_back(out);
-  const CampaignResult<CampaignHead> head = common_head(all);
+  // take_up checks `out`, because it also accepts the empty database that a killed merge leaves.
+  const CampaignResult<CampaignHead> head = common_head(inputs.empty() ? files : inputs);
   if (!head) return tl::unexpected<CampaignError>(head.error());
   CampaignResult<CampaignFile> merged = CampaignFile::take_up(out, *head);
   if (!merged) return refuse(merged.error(), out);
   for (const std::string& file : inputs) {
     const CampaignResult<CampaignFile> input = CampaignFile::look_into(file);
     if (!input) return refuse(input.error(), file);
-    if (const auto taken = merged->take_over(*input); !taken) return refuse(taken.error(), file);
+    if (const auto taken = merged->take_over(*input); !taken) {
+      return refuse(taken.error(), taken.error().needs_room ? out : file);
+    }
   }
   if (const auto done = merged->commit(); !done) return refuse(done.error(), out);
   const auto runs = merged->count_runs();

@@ -238,13 +238,14 @@ CampaignResult<SweepResult> result_of(const CampaignFile& file) {
   return result;
 }
 
-Complaint complaint_of(const CampaignError& error, const std::string& path) {
+Complaint complaint_of(const CampaignError& error, const std::string& path,
+                       const std::string& retry) {
   const bool runs_differ = error.kind == CampaignError::Kind::diverged;
   return {runs_differ ? ExitCode::diverged : ExitCode::bad_file,
           reports::printable(error.what),
           path,
           {},
-          error.advice};
+          error.needs_room ? error.advice + ", then " + retry : error.advice};
 }
 
 }  // namespace lockstep

@@ -37,6 +37,8 @@ CampaignResult<void> add_run(CampaignFile& file, const RunDone& run);
 /// All runs of the file, summed up as a sweep does; without scenarios.
 CampaignResult<SweepResult> result_of(const CampaignFile& file);
 
-Complaint complaint_of(const CampaignError& error, const std::string& path);
+/// `retry` says how to continue after a full disk.
+Complaint complaint_of(const CampaignError& error, const std::string& path,
+                       const std::string& retry = "run it again");
 
 }  // namespace lockstep

@@ -187,7 +187,7 @@ class Work {
   }
 
   tl::unexpected<Complaint> lost(const CampaignError& error) const {
-    return complain(complaint_of(error, job_.campaign));
+    return complain(complaint_of(error, job_.campaign, "go on with --resume"));
   }
 
   FinishedSweep finished(SweepResult result) {

@@ -5,8 +5,11 @@
 #include <rapidcheck/gtest.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include "campaign/missing.hpp"
+#include "campaign/sqlite.hpp"
 #include "tests/campaign/folder.hpp"
 
 namespace lockstep {
@@ -56,6 +59,27 @@ RC_GTEST_PROP(Merge, AnyOrderAndGroupingGivesTheWhole, ()) {
   // Once more, into what is there.
   RC_ASSERT(merge_campaigns(folder.path("out"), files).has_value());
   RC_ASSERT(content_of(folder.path("out")) == whole);
+}
+
+TEST(Merge, ContinuesInTheEmptyDatabaseThatAKilledMergeLeaves) {
+  const CampaignFolder folder;
+  const std::string part = made(folder.path("part"), up_to(5));
+  const std::string out = folder.path("out");
+  Database(out, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE).execute("PRAGMA journal_mode = WAL");
+  ASSERT_GT(std::filesystem::file_size(out), 0U);
+  ASSERT_TRUE(merge_campaigns(out, {out, part}));  // a shell pattern matches the output too
+  EXPECT_EQ(content_of(out), content_of(part));
+}
+
+TEST(Merge, DoesNotOverwriteAFileThatSqliteConsidersEmpty) {
+  const CampaignFolder folder;
+  const std::string part = made(folder.path("part"), up_to(5));
+  std::ofstream(folder.path("byte")) << "7";
+  Database(folder.path("other"), SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)
+      .execute("PRAGMA user_version = 7");
+  EXPECT_FALSE(merge_campaigns(folder.path("byte"), {part}));
+  EXPECT_EQ(std::filesystem::file_size(folder.path("byte")), 1U);
+  EXPECT_FALSE(merge_campaigns(folder.path("other"), {part}));
 }
 
 RC_GTEST_PROP(Missing, IsWhatTheShardHasAndTheFileHasNot, ()) {

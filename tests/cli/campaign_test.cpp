@@ -272,6 +272,17 @@ TEST_F(Campaigns, AFullDiskIsOneClearErrorAndLosesNothing) {
             ExitCode::bad_file);
 }
 
+TEST_F(Campaigns, AMergeWithoutRoomSaysToRunItAgainAndThatWorks) {
+  sweep("a.sqlite", {});
+  const std::vector<std::string> merge = {"merge", path("all.sqlite"), path("a.sqlite")};
+  told_in_child(merge, path("messages"), [] {
+    const rlimit small{10'000, 10'000};
+    ::setrlimit(RLIMIT_FSIZE, &small);
+  });
+  EXPECT_THAT(content(path("messages")), HasSubstr("make room, then run it again\n"));
+  EXPECT_EQ(lockstep_with(merge).code, ExitCode::met);
+}
+
 TEST_F(Campaigns, AReadOnlyFileIsOneClearError) {
   sweep("a.sqlite");
   const std::string before = shown("a.sqlite");
