@@ -165,7 +165,10 @@ std::string ci_file_of_program() {
   std::string text = ci_file(templates::worker_checks_json);
   const std::size_t steps = text.find("- run: cmake");
   text.replace(steps, text.find("- run: lockstep") - steps,
-               "- run: sudo apt-get install -y python3-redis\n      ");
+               "# Lockstep isolates your program in user namespaces, which Ubuntu restricts.\n"
+               "      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0\n"
+               "      - run: sudo apt-get update\n"
+               "      - run: sudo apt-get install -y python3-redis\n      ");
   replace_all(text, " --plugin build/libmy_lock.so --junit build/", " --junit ");
   replace_all(text, "build/lockstep", "lockstep");
   return text;

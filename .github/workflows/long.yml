@@ -9,7 +9,12 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    container: debian:bookworm
+    container:
+      image: debian:bookworm
+      # Real programs need namespaces, mounts and pidfd_getfd, which Docker's defaults refuse.
+      options: --privileged
+    env:
+      LOCKSTEP_REQUIRE_PROGRAMS: 1  # fail their tests instead of skipping them
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
