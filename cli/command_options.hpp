@@ -78,6 +78,26 @@ inline void add_expect(CLI::App& sub, std::string& expect) {
       ->check(CLI::IsMember({"safe", "violation"}));
 }
 
+/// Unlike other options, a second service does not override the first: the user wants both.
+inline void add_service(CLI::App& sub, ScenarioRequest& scenario) {
+  const auto read = [&sub, &scenario](const CLI::results_t& services) {
+    const auto sets_it = [](const std::string& setting) { return setting.starts_with("service="); };
+    if (services.size() > 1 || std::ranges::any_of(sub.get_option("--set")->results(), sets_it)) {
+      throw CLI::ValidationError(
+          "--service is given more than once, but a run has only one service: to use several "
+          "servers, pass a script that starts all of them");
+    }
+    scenario.service = services.front();
+    return true;
+  };
+  sub.add_option(
+         "--service", read,
+         "what a program of yours talks to: redis, redis:5 or none, which are simulated, or "
+         "the command of a real server")
+      ->type_name("TEXT")
+      ->take_all();
+}
+
 enum class Drawn { faults, nothing };
 
 /// All of a scenario but its lock; and which faults are drawn for each seed, if any are.
@@ -88,11 +108,7 @@ inline void add_circumstances(CLI::App& sub, ScenarioRequest& scenario,
   sub.add_option("-r,--resource", scenario.resource,
                  "what the protected resource checks: RP0 to RP4 (lockstep list resources)")
       ->take_last();
-  sub.add_option(
-         "--service", scenario.service,
-         "what a program of yours talks to: redis, redis:5 or none, which are simulated, or "
-         "the command of a real server")
-      ->take_last();
+  add_service(sub, scenario);
   if (drawn == Drawn::faults) {
     add_names(sub, "-f,--faults", scenario.faults,
               "what may go wrong, by commas: gc-pause,crash; or none, or usual");

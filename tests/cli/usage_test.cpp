@@ -25,6 +25,14 @@ TEST(Usage, WhatIsLackingIsNamed) {
   EXPECT_EQ(ran.err, "error: FILE is required\n  see: lockstep check --help\n");
 }
 
+TEST(Usage, ASecondServiceIsRefusedInsteadOfReplacingTheFirst) {
+  for (const char* second : {"--service=none", "--set=service=none"}) {
+    const Ran ran = lockstep_with({"run", "./worker.py", "--service", "redis", second});
+    EXPECT_EQ(ran.code, ExitCode::usage);
+    EXPECT_THAT(ran.err, HasSubstr("--service is given more than once"));
+  }
+}
+
 TEST(Usage, NoArgumentsShowTheHelpAsAMessage) {
   const Ran ran = lockstep_with({});
   EXPECT_EQ(ran.code, ExitCode::usage);
