@@ -8,7 +8,7 @@
 #include "cli/command_line.hpp"
 #include "cli/plug_in.hpp"
 #include "cli/scenario_source.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 
 namespace lockstep {

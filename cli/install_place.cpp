@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "backends/backend.hpp"
 #include "cli/saved_scenarios.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "core/suggest.hpp"
 #include "formats/detect.hpp"
 #include "formats/scenario_toml.hpp"

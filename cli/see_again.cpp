@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "cli/scenario_source.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/strategies/strategy.hpp"
 
 namespace lockstep {

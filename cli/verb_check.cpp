@@ -14,7 +14,7 @@
 #include "cli/check_running.hpp"
 #include "cli/exports.hpp"
 #include "cli/order_graph.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history_edn.hpp"
 #include "formats/json_writer.hpp"

@@ -14,7 +14,7 @@
 #include "cli/exports.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/shrink_files.hpp"
 #include "cli/sweep_job.hpp"
 #include "cli/verbs.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "cli/run_files.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
 #include "harness/run.hpp"

@@ -14,7 +14,7 @@
 #include "cli/library_version.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/spread.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"

@@ -10,7 +10,7 @@
 
 #include "cli/install_place.hpp"
 #include "cli/new_project.hpp"
-#include "cli/shell_word.hpp"
+#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
 

@@ -7,11 +7,11 @@
 
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
-#include "cli/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/detect.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/saved_outcome.hpp"
+#include "formats/shell_word.hpp"
 #include "workers/command.hpp"
 #include "workers/worker_lock.hpp"
 

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <fstream>
 
+#include "formats/blank_lines.hpp"
 #include "formats/code_pages.hpp"
 #include "formats/gzip.hpp"
 #include "formats/history_csv.hpp"
@@ -50,7 +51,7 @@ FileResult<HistoryFile> read_as(HistoryFormat format, std::string_view content, 
 
 /// Lines that begin with // or # may stand above JSON Lines.
 std::size_t behind_comments(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(blank_bytes);
+  const std::size_t begin = text.find_first_not_of(blank_bytes, find_non_blank(text));
   std::size_t first = begin;
   while (first < text.size() && (text[first] == '#' || text.substr(first).starts_with("//"))) {
     first = text.find_first_not_of(blank_bytes, text.find('\n', first));

@@ -8,6 +8,7 @@
 
 #include "formats/history_edn.hpp"
 #include "formats/op_words.hpp"
+#include "formats/shell_word.hpp"
 #include "formats/time_order.hpp"
 
 namespace lockstep {
@@ -276,7 +277,7 @@ FileError open_gap(const EventGap& gap) {
   if (gap.word.empty())
     return {gap.at, "type is invoke, ok, fail or info, and nothing stands here"};
   return {gap.at, fmt::format("type is invoke, ok, fail or info, not \"{:.60}\"", gap.word),
-          fmt::format("say which of them it is: --word '{:.60}=ok'", gap.word)};
+          "say which of them it is: --word " + shell_quoted(gap.word + "=ok")};
 }
 
 }  // namespace lockstep

@@ -64,6 +64,7 @@ FileResult<std::string> gunzip(std::string_view bytes, std::size_t most) {
           fmt::format("it unpacks to more than {} MiB, the most that is read", most >> 20));
     }
     if (answer == Z_STREAM_END && inflater.left() == 0) return content;
+    if (answer == Z_MEM_ERROR) return misread(whole_file, "out of memory while unpacking it");
     const bool more = answer == Z_OK || (answer == Z_STREAM_END && inflater.restart());
     if (more) continue;
     const std::size_t at = bytes.size() - inflater.left();

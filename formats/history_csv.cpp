@@ -12,6 +12,7 @@
 #include "formats/letters.hpp"
 #include "formats/op_field.hpp"
 #include "formats/table_rows.hpp"
+#include "formats/text_lines.hpp"
 
 namespace lockstep {
 namespace {
@@ -178,6 +179,25 @@ class TableReader {
 
 bool begins_as_history_csv(std::string_view text) {
   return find_header(text).has_value();
+}
+
+std::optional<FileError> missing_history_column(std::string_view text) {
+  TextLines lines(text.substr(0, 65536));
+  for (auto line = lines.next(); line && line->at.line <= lines_above_header; line = lines.next()) {
+    TableRows rows(line->text, separator_of(line->text));
+    const std::vector<Column> columns = columns_of(rows.next().value_or(std::span<const Cell>()));
+    std::vector<std::string_view> missing;
+    for (const auto& [field, name] :
+         {std::pair(OpField::process, "process"), std::pair(OpField::type, "type"),
+          std::pair(OpField::f, "f")}) {
+      if (!names(columns, field)) missing.emplace_back(name);
+    }
+    if (missing.size() != 1) continue;
+    return FileError{line->at, fmt::format("the column \"{}\" is missing", missing.front()),
+                     "a history needs the columns process (the client), type (invoke, ok, fail or "
+                     "info) and f (the operation)"};
+  }
+  return std::nullopt;
 }
 
 std::size_t history_csv_heading(std::string_view text) {

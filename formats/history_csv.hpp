@@ -9,6 +9,7 @@
 // is nothing, a whole number, [a b ...], or else text. An empty cell is nothing. The nemesis is -1.
 // Cells may be set apart by ; tab or | instead, and a title may stand above the names.
 
+#include <optional>
 #include <string_view>
 
 #include "formats/history_file.hpp"
@@ -27,5 +28,8 @@ std::size_t history_csv_heading(std::string_view text);
 /// Fails at the first cell that is not as described above. `processes` are those of the whole file
 /// where this is a part of one.
 FileResult<HistoryFile> read_history_csv(std::string_view text, ProcessNames* processes = nullptr);
+
+/// If a line near the start has two of the columns process, type and f, names the missing one.
+std::optional<FileError> missing_history_column(std::string_view text);
 
 }  // namespace lockstep

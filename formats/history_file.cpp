@@ -5,27 +5,34 @@
 #include <algorithm>
 #include <map>
 
+#include "formats/shell_word.hpp"
+
 namespace lockstep {
 namespace {
+
+/// A process that the file names has that name as its owner, and a number that the user never saw.
+std::string process_label(const Op& op) {
+  return op.owner.empty() ? fmt::format("process {}", op.process) : fmt::format("{:.60}", op.owner);
+}
 
 FileError orphan(const Op& op, const Place& at) {
   return FileError{
       at,
-      fmt::format("process {} gets \"{}\" for {}, but has no call that waits for a reply",
-                  op.process, name_of(op.type), op.f),
+      fmt::format("{} gets \"{}\" for {}, but has no call that waits for a reply",
+                  process_label(op), name_of(op.type), op.f),
       "every ok, fail and info comes after the invoke of the same process that it answers"};
 }
 
 FileError stranger(const Op& op, const Op& call, const Place& at, const Place& called) {
   return FileError{at,
-                   fmt::format("process {} gets \"{}\" for {}, but its call at {} was {}",
-                               op.process, name_of(op.type), op.f, to_text(called), call.f),
+                   fmt::format("{} gets \"{}\" for {}, but its call at {} was {}",
+                               process_label(op), name_of(op.type), op.f, to_text(called), call.f),
                    "a reply names the same operation (f) as its call"};
 }
 
 FileError second_call(const Op& op, const Place& at, const Place& called) {
   return FileError{at,
-                   fmt::format("process {} calls {} before its call at {} has a reply", op.process,
+                   fmt::format("{} calls {} before its call at {} has a reply", process_label(op),
                                op.f, to_text(called)),
                    "a process makes one call at a time; end the lost one with info"};
 }
@@ -33,11 +40,11 @@ FileError second_call(const Op& op, const Place& at, const Place& called) {
 FileError other_key(const Op& op, const Op& call, const Place& at, const Place& called) {
   return FileError{
       at,
-      fmt::format("process {} gets \"{}\" for {} of {:.60}, but its call at {} was on {:.60}",
-                  op.process, name_of(op.type), op.f, op.key, to_text(called), call.key),
+      fmt::format("{} gets \"{}\" for {} of {:.60}, but its call at {} was on {:.60}",
+                  process_label(op), name_of(op.type), op.f, op.key, to_text(called), call.key),
       fmt::format("a reply names the same lock or register (key) as its call, letter by letter; if "
-                  "both are one, add --word '{:.60}={:.60}'",
-                  call.key, op.key)};
+                  "both are one, add --word {}",
+                  shell_quoted(call.key + "=" + op.key))};
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "formats/bare_name.hpp"
+#include "formats/blank_lines.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/plain_line.hpp"
 
@@ -65,6 +66,13 @@ FileResult<void> HistoryLines::add(std::string_view text) {
   return add(line);
 }
 
+std::size_t HistoryLines::skip_blank_lines(std::string_view text) {
+  const BlankLines blank = leading_blank_lines(text);
+  number_ += blank.lines;
+  byte_ += blank.bytes;
+  return blank.bytes;
+}
+
 FileResult<void> HistoryLines::add(const PlacedText& object) {
   History& history = file_.history;
   Op& next = history.emplace_back();
@@ -105,14 +113,18 @@ FileResult<HistoryFile> read_history_jsonl(std::string_view text) {
       if (!added) return misread(added.error());
     }
   }
-  const auto count = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
+  // Blank lines and comments must not reserve memory.
+  constexpr std::size_t shortest_operation = 32;
+  const std::size_t count = std::min(static_cast<std::size_t>(std::ranges::count(text, '{')),
+                                     text.size() / shortest_operation);
   lines.file().history.reserve(count + 1);
   lines.file().places.reserve(count + 1);
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
     const FileResult<void> added = lines.add(text.substr(begin, end - begin));
     if (!added) return misread(added.error());
-    begin = end + 1;
+    begin = std::min(end + 1, text.size());
+    begin += lines.skip_blank_lines(text.substr(begin));
   }
   return std::move(lines.file());
 }

@@ -30,6 +30,8 @@ class HistoryLines {
  public:
   /// The next line, without its end.
   FileResult<void> add(std::string_view text);
+  /// Counts the blank lines at the start of `text` as read, and returns their size in bytes.
+  std::size_t skip_blank_lines(std::string_view text);
   /// The next object of a document.
   FileResult<void> add(const PlacedText& object);
   /// What has come so far.

@@ -7,6 +7,7 @@
 #include <array>
 #include <optional>
 
+#include "formats/blank_lines.hpp"
 #include "formats/clock_text.hpp"
 #include "formats/edn.hpp"
 #include "formats/history_edn.hpp"
@@ -109,7 +110,7 @@ FileResult<Op> op_from(const LogLine& line, std::size_t from) {
 }  // namespace
 
 bool begins_as_history_log(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  const std::size_t first = find_non_blank(text);
   if (first == std::string_view::npos) return false;
   const std::string_view line = text.substr(first, text.find('\n', first) - first);
   if (operation_in(line)) return true;
@@ -125,7 +126,12 @@ FileResult<HistoryFile> read_history_log(std::string_view text) {
     const LogLine line{text.substr(begin, end - begin), number, begin};
     begin = end + 1;
     const std::optional<std::size_t> found = operation_in(line.text);
-    if (!found) continue;
+    if (!found) {
+      const BlankLines blank = leading_blank_lines(text.substr(std::min(begin, text.size())));
+      number += blank.lines;
+      begin += blank.bytes;
+      continue;
+    }
     FileResult<Op> op = op_from(line, *found);
     if (!op) return misread(op.error());
     if (const std::optional<ClockText> clock = read_clock(line.text); clock && *found > 0) {

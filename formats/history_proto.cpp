@@ -227,7 +227,8 @@ FileResult<HistoryFile> read_history_proto(std::string_view bytes) {
                                            format_name, schema_version));
   }
   HistoryFile file;
-  const std::size_t count = records.count();
+  // A file of zeros would count as one record per byte.
+  const std::size_t count = std::min(records.count(), std::size_t{1} << 22);
   file.history.reserve(count);
   file.places.reserve(count);
   have_pages(file.history);

@@ -126,7 +126,8 @@ FileResult<void> HistoryStream::take_lines(std::string_view text) {
     const FileResult<void> added = lines_.add(text.substr(begin, end - begin));
     if (!added) return added;
     if (!file().gaps.empty()) return misread(open_gap(file().gaps.front()));
-    begin = end + 1;
+    begin = std::min(end + 1, text.size());
+    begin += lines_.skip_blank_lines(text.substr(begin));
   }
   return {};
 }

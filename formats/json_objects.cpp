@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "formats/blank_lines.hpp"
+
 namespace lockstep {
 
 Place PlacedText::of(std::size_t offset) const {
@@ -19,7 +21,7 @@ namespace {
 /// Where the list begins that an object has instead of telling something itself.
 std::optional<std::size_t> list_in(std::string_view text) {
   constexpr std::string_view blanks = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(blanks);
+  const std::size_t first = find_non_blank(text);
   if (first == std::string_view::npos || text[first] != '{') return std::nullopt;
   const std::size_t list = text.find('[', first);
   if (list == std::string_view::npos) return std::nullopt;
@@ -36,7 +38,7 @@ std::optional<std::size_t> list_in(std::string_view text) {
 }  // namespace
 
 bool is_json_document(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  const std::size_t first = find_non_blank(text);
   if (first == std::string_view::npos) return false;
   if (text[first] == '[') {
     const std::size_t object = text.find_first_not_of(" \t\r\n", first + 1);
@@ -46,7 +48,7 @@ bool is_json_document(std::string_view text) {
   }
   std::string_view line = text.substr(first, text.find('\n', first) - first);
   line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
-  const bool alone = text.find_first_not_of(" \t\r\n", first + line.size()) == text.npos;
+  const bool alone = find_non_blank(text, first + line.size()) == text.npos;
   if (text[first] == '{' && alone && list_in(text)) return true;
   return text[first] == '{' && line.size() < text.size() - first &&
          (line == "{" || line.ends_with(',') || line.ends_with('{') || line.ends_with('['));
@@ -77,6 +79,10 @@ void JsonObjects::pass_to(std::size_t end) {
 
 FileResult<std::optional<PlacedText>> JsonObjects::next() {
   constexpr std::string_view between = " \t\r\n,[]";
+  if (const BlankLines blank = leading_blank_lines(text_.substr(at_)); blank.lines > 1) {
+    line_ += blank.lines - 1;
+    at_ += blank.bytes - 1;  // the loop passes the last line break
+  }
   while (at_ < text_.size() && between.find(text_[at_]) != std::string_view::npos) {
     if (wrapped_ && text_[at_] == ']') return std::nullopt;
     pass();

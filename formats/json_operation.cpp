@@ -9,6 +9,7 @@
 
 #include "core/suggest.hpp"
 #include "formats/history_jsonl.hpp"
+#include "formats/json_depth.hpp"
 #include "formats/mended_json.hpp"
 
 namespace lockstep {
@@ -25,11 +26,11 @@ FileResult<json> parse(const PlacedText& object) {
                                           object.text.size(), longest_object));
   }
   try {
-    json parsed = json::parse(object.text);
+    json parsed = json::parse(without_deep_json(object.text));
     if (!parsed.is_object()) return misread(object.at, "expected a JSON object: one operation");
     return parsed;
   } catch (const json::parse_error& error) {
-    json mended = json::parse(mended_json(object.text), nullptr, false);
+    json mended = json::parse(without_deep_json(mended_json(object.text)), nullptr, false);
     if (mended.is_object()) return mended;
     const std::size_t offset =
         std::min(error.byte == 0 ? 0 : error.byte - 1, object.text.size() - 1);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstring>
 
+#include "formats/blank_lines.hpp"
 #include "formats/code_pages.hpp"
 #include "formats/letters.hpp"
 #include "formats/utf8.hpp"
@@ -153,9 +154,15 @@ std::optional<std::string> plain_lines(std::string_view text) {
   std::string plain;
   plain.reserve(text.size());
   for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size() - 1) + 1;
+    const std::size_t blank = leading_blank_lines(text.substr(begin)).bytes;
+    const std::size_t end =
+        blank > 0 ? begin + blank : std::min(text.find('\n', begin), text.size() - 1) + 1;
     const std::string_view line = text.substr(begin, end - begin);
-    plain += is_plain(line) ? std::string(line) : plain_line(line);
+    if (blank > 0 || is_plain(line)) {
+      plain += line;
+    } else {
+      plain += plain_line(line);
+    }
     begin = end;
   }
   return plain == text ? std::nullopt : std::optional(std::move(plain));
@@ -187,6 +194,7 @@ std::optional<std::string> readable_text(std::string_view bytes, const std::stri
 
 bool begins_in_lines(std::string_view text) {
   if (!looks_like_text(text)) return false;
+  text.remove_prefix(leading_blank_lines(text).bytes);
   for (int i = 0; i < 10 && !text.empty(); ++i) {  // a title may stand above, or "OK"
     const std::string_view line = text.substr(0, text.find('\n'));
     if (line.size() > 100'000) return false;

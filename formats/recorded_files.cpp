@@ -8,7 +8,9 @@
 #include <map>
 #include <set>
 
+#include "formats/blank_lines.hpp"
 #include "formats/detect.hpp"
+#include "formats/history_csv.hpp"
 #include "formats/json_objects.hpp"
 #include "formats/json_operation.hpp"
 #include "formats/logs/holds_apart.hpp"
@@ -138,7 +140,7 @@ class FilesReader {
     }
     if (!content) return unreadable(std::move(source), content.error());
     source.content = std::move(*content);
-    if (source.content.find_first_not_of(" \t\r\n") == std::string::npos) {
+    if (find_non_blank(source.content) == std::string::npos) {
       empty_.emplace_back(std::move(source), chosen);
       return {};
     }
@@ -176,6 +178,8 @@ class FilesReader {
           format ? FileError{whole_file, "no line of it is as --line says"} : format.error();
       if (other_objects && terms_.lines.empty()) {
         error = {whole_file, "nothing in it tells of a lock", how_to_go_on};
+      } else if (const auto column = missing_history_column(source.content); column && !format) {
+        error = *column;
       } else if (begins_in_lines(source.content)) {
         error = has_one_line(source.content)
                     ? FileError{whole_file, "there is one line in it, and that tells of no lock"}

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "formats/recorded_files.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -60,7 +61,7 @@ FileResult<std::vector<fs::path>> files_of(const fs::path& path) {
   }
   if (found.runs.size() > 1) {
     return misread(whole_file, "there are several runs in this folder",
-                   "name one of them: " + found.runs.front().parent_path().string());
+                   "name one of them: " + shell_word(found.runs.front().parent_path().string()));
   }
   if (!found.runs.empty()) return found.runs;
   std::sort(found.others.begin(), found.others.end());

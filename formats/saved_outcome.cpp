@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "formats/json_depth.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -62,7 +64,7 @@ std::uint64_t event_limit_from(const json& gave_up) {
 FileResult<SavedOutcome> read_saved_outcome(std::string_view text) {
   json document;
   try {
-    document = json::parse(text);
+    document = json::parse(without_deep_json(text));
   } catch (const json::parse_error& error) {
     const std::size_t offset = std::min(error.byte == 0 ? 0 : error.byte - 1, text.size());
     return misread(place_at(text, offset), "this is not JSON");

@@ -9,6 +9,7 @@
 #include "core/suggest.hpp"
 #include "core/toml.hpp"
 #include "formats/scenario_fields.hpp"
+#include "formats/toml_depth.hpp"
 
 namespace lockstep {
 namespace {
@@ -318,6 +319,7 @@ FileResult<ScenarioFile> read_scenario(std::string_view text) {
                    fmt::format("a scenario of {} bytes; the most that is read is {}", text.size(),
                                longest_scenario));
   }
+  if (const auto shallow = check_toml_key_depth(text); !shallow) return misread(shallow.error());
   const toml::parse_result parsed = toml::parse(text);
   if (!parsed) {
     return misread(place_of(parsed.error().source()),

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "formats/blank_lines.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -91,6 +93,10 @@ FileResult<std::span<const Cell>> TableRows::next() {
     const FileResult<void> read = read_row();
     if (!read) return misread(read.error());
     if (!is_empty(row_)) return std::span<const Cell>(row_);
+    const BlankLines blank = leading_blank_lines(text_.substr(at_));
+    line_ += blank.lines;
+    at_ += blank.bytes;
+    line_begin_ = at_;
   }
   return std::span<const Cell>();
 }

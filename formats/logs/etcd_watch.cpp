@@ -6,6 +6,7 @@
 #include <set>
 
 #include "formats/clock_text.hpp"
+#include "formats/json_depth.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/lock_queue.hpp"
 #include "formats/text_lines.hpp"
@@ -88,7 +89,7 @@ std::string from_base64(std::string_view text) {
 
 /// etcdctl watch -w json: {"Header":{...},"Events":[{"type":1,"kv":{"key":"bG9jaw==",...}}]}
 void read_json(std::string_view text, Place at, EtcdReader& reader) {
-  const json parsed = json::parse(text, nullptr, false);
+  const json parsed = json::parse(without_deep_json(text), nullptr, false);
   if (!parsed.is_object()) return;
   for (const char* name : {"Events", "events"}) {
     if (!parsed.contains(name) || !parsed[name].is_array()) continue;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "formats/flat_object.hpp"
+#include "formats/json_depth.hpp"
 #include "formats/logs/log_line.hpp"
 #include "formats/logs/record_fields.hpp"
 #include "formats/mended_json.hpp"
@@ -65,9 +66,9 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     fields.record().at = object.at;
     return read_message(std::move(fields.record()));
   }
-  json parsed = json::parse(object.text, nullptr, false);
+  json parsed = json::parse(without_deep_json(object.text), nullptr, false);
   if (parsed.is_discarded() && object.text.ends_with('}')) {
-    parsed = json::parse(mended_json(object.text), nullptr, false);
+    parsed = json::parse(without_deep_json(mended_json(object.text)), nullptr, false);
   }
   if (!parsed.is_object()) return std::nullopt;
   // A container's log wraps the program's own line: {"log":"...","stream":"stdout","time":"..."}
@@ -98,7 +99,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
 }
 
 void add_json_fields(std::string_view object, LogRecord& record) {
-  const json parsed = json::parse(object, nullptr, false);
+  const json parsed = json::parse(without_deep_json(object), nullptr, false);
   if (!parsed.is_object()) return;
   RecordFields fields;
   take_all(parsed, {}, 0, fields);

@@ -10,7 +10,9 @@
 
 #include "core/sorting.hpp"
 #include "formats/logs/event_names.hpp"
+#include "formats/logs/host_owners.hpp"
 #include "formats/logs/told_together.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -43,12 +45,7 @@ class Builder {
   explicit Builder(LockLog log) : log_(std::move(log)) {}
 
   FileResult<HistoryFile> build() {
-    const bool hosts = std::any_of(log_.events.begin(), log_.events.end(),
-                                   [](const LockEvent& event) { return !event.host.empty(); });
-    if (hosts) {
-      pass_hearsay();
-      shorten_names();
-    }
+    settle_host_owners(log_.events);
     tell_examples();
     const auto order = [](const LockEvent& event) {  // who speaks while another takes is no witness
       return std::pair(event.time, event.act < LockAct::speaks);
@@ -93,31 +90,6 @@ class Builder {
     std::string hint{};  // the line that may tell its end
   };
 
-  /// What one machine's log says of another's locks is in the other's log, where there is one.
-  void pass_hearsay() {
-    std::set<Name> own;  // machine, lock
-    for (const LockEvent& event : log_.events) {
-      if (event.act < LockAct::speaks && !event.host.empty()) own.emplace(event.host, event.key);
-    }
-    for (LockEvent& event : log_.events) {
-      const bool of_another = !event.host.empty() && event.who != event.host;
-      if (!of_another || !own.contains({event.who, event.key})) continue;
-      event.act = LockAct::speaks;
-      event.who.clear();
-    }
-  }
-
-  /// Where all that a machine does with locks is done by one thread, the machine says enough.
-  void shorten_names() {
-    std::map<std::string, std::set<std::string>> workers;  // by host
-    for (const LockEvent& event : log_.events) {
-      if (event.act < LockAct::speaks && !event.who.empty()) workers[event.host].insert(event.who);
-    }
-    for (LockEvent& event : log_.events) {
-      if (!event.host.empty() && workers[event.host].size() < 2) event.who.clear();
-    }
-  }
-
   /// "ORDERS" beside "orders" may be another lock, or the same.
   void tell_near_names() {
     std::map<std::string, std::string> known;
@@ -127,8 +99,8 @@ class Builder {
       const auto [one, is_new] = known.try_emplace(std::move(small), name.second);
       if (is_new || one->second == name.second) continue;
       log_.notes.push_back(
-          fmt::format("{0} and {1} are taken for two locks; if they are one, add --word '{1}={0}'",
-                      one->second, name.second));
+          fmt::format("{0} and {1} are taken for two locks; if they are one, add --word {2}",
+                      one->second, name.second, shell_quoted(name.second + "=" + one->second)));
       return;
     }
   }
@@ -395,8 +367,9 @@ class Builder {
       if (hold.hint == nameless) {
         log_.doubts.push_back(fmt::format(
             "at {0} {1} let go of a lock that the line does not name: it may be {2}, which {3} "
-            "took at {4}; if it is, add --word 'lock released=released lock {2}'",
-            told(hold.last), who, lock_told(*next), owner_told(*next), told(next->time)));
+            "took at {4}; if it is, add --word {5}",
+            told(hold.last), who, lock_told(*next), owner_told(*next), told(next->time),
+            shell_quoted("lock released=released lock " + lock_told(*next))));
         continue;
       }
       if (hold.hint.starts_with(end_unknown)) {

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "formats/json_depth.hpp"
 #include "formats/json_objects.hpp"
 #include "formats/logs/json_record.hpp"
 
@@ -27,7 +28,7 @@ void read_hits(JsonObjects& hits, const HearEntry& hear) {
 /// {"data": {"result": [{"stream": LABELS, "values": [["NANOSECONDS", "LINE"], ...]}, ...]}}
 void read_streams(JsonObjects& streams, const HearEntry& hear) {
   while (std::optional<PlacedText> rest = next_of(streams)) {
-    nlohmann::json stream = nlohmann::json::parse(rest->text, nullptr, false);
+    nlohmann::json stream = nlohmann::json::parse(without_deep_json(rest->text), nullptr, false);
     if (!stream.is_object() || !stream["values"].is_array()) continue;
     nlohmann::json entry = nlohmann::json::object();
     for (const auto& label : stream["stream"].items()) {
@@ -51,7 +52,7 @@ void read_results(JsonObjects& cells, const HearEntry& hear) {
     const Place at = cell->at;
     nlohmann::json entry = nlohmann::json::object();
     for (bool same_row = true; cell && same_row;) {
-      nlohmann::json one = nlohmann::json::parse(cell->text, nullptr, false);
+      nlohmann::json one = nlohmann::json::parse(without_deep_json(cell->text), nullptr, false);
       const bool whole = one.is_object() && one["field"].is_string() && one["value"].is_string();
       // "@log" is the group of logs, and no message.
       if (whole && one["field"] != "@log") entry[one["field"].get<std::string>()] = one["value"];

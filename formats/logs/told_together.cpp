@@ -12,6 +12,7 @@
 
 #include "core/sorting.hpp"
 #include "formats/logs/whole_names.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -100,9 +101,10 @@ void settle_labels(LockLog& log, const Events& unnamed) {
   if (one == nullptr) return;
   log.doubts.push_back(fmt::format(
       "no line names the lock: {0} and {1} may be two locks or one; if they are one, add --word "
-      "'{1}={0}', else say where the name stands: --line '{{time}} [{{key}}] lock acquired', or "
+      "{2}, else say where the name stands: --line '{{time}} [{{key}}] lock acquired', or "
       "--field NAME=lock",
-      label_of(*one), label_of(*other)));
+      label_of(*one), label_of(*other),
+      shell_quoted(fmt::format("{}={}", label_of(*other), label_of(*one)))));
   for (LockEvent* event : events) event->key = label_of(*event);
 }
 
@@ -128,8 +130,9 @@ void doubt_unnamed(LockLog& log) {
       const std::string& key = named ? event->key : hold->key;
       log.doubts.push_back(fmt::format(
           "{} and {} held at once, and only one of them names its lock, {}: if both are that, add "
-          "--word 'lock acquired=acquired lock {}'",
-          owner_in(*event), owner_in(*hold), key, key));
+          "--word {}",
+          owner_in(*event), owner_in(*hold), key,
+          shell_quoted("lock acquired=acquired lock " + key)));
       return;
     }
   }
@@ -327,8 +330,8 @@ void settle_databases(LockLog& log) {
     if (is_new || one->second == key) continue;
     log.notes.push_back(
         fmt::format("{0} and {1} are two locks, as each database has its own; if they are to be "
-                    "one, add --word '{1}={0}'",
-                    one->second, key));
+                    "one, add --word {2}",
+                    one->second, key, shell_quoted(fmt::format("{}={}", key, one->second))));
     return;
   }
 }

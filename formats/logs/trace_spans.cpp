@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "formats/json_depth.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/lock_words.hpp"
 #include "formats/logs/record_fields.hpp"
@@ -169,7 +170,7 @@ LockLog read_trace_spans(std::string_view text) {
   while (true) {
     const std::optional<PlacedText> object = objects.next().value_or(std::nullopt);
     if (!object) break;
-    reader.walk(json::parse(object->text, nullptr, false), json(), object->at);
+    reader.walk(json::parse(without_deep_json(object->text), nullptr, false), json(), object->at);
   }
   return reader.log();
 }

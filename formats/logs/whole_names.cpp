@@ -9,6 +9,7 @@
 #include "formats/letters.hpp"
 #include "formats/logs/event_names.hpp"
 #include "formats/logs/vocabulary.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -104,8 +105,8 @@ void settle_lease_keys(LockLog& log) {
           {.key = parent,
            .why = fmt::format("{0} may be a lock of its own, or end in the lease of who asks for "
                               "{1}, as etcd's keys do: if all are one lock, add --word "
-                              "'{1}/*={1}', else say where the name stands with --line",
-                              event.key, parent)});
+                              "{2}, else say where the name stands with --line",
+                              event.key, parent, shell_quoted(fmt::format("{0}/*={0}", parent)))});
     }
     event.key = parent;
   }

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "formats/bare_name.hpp"
+#include "formats/blank_lines.hpp"
 #include "formats/logs/log_line.hpp"
 #include "formats/logs/record_fields.hpp"
 
@@ -82,7 +83,7 @@ LogRecord record_of(std::string_view event, Place at) {
 
 bool are_xml_events(std::string_view text) {
   constexpr std::size_t beginning = 4096;
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  const std::size_t first = find_non_blank(text);
   if (first == std::string_view::npos || text[first] != '<') return false;
   text = text.substr(first, beginning);
   for (std::size_t at = 0; at != std::string_view::npos; at = text.find('<', at + 1)) {
