@@ -2,14 +2,18 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <optional>
 #include <stdexcept>
 
+#include "formats/detect.hpp"
 #include "formats/history_jsonl.hpp"
 #include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/run.hpp"
 #include "reports/outcome_json.hpp"
 #include "reports/report.hpp"
@@ -25,6 +29,18 @@ std::string environment(const char* name, const char* otherwise) {
   return value == nullptr || *value == '\0' ? otherwise : value;
 }
 
+using RunFiles = std::map<std::string, std::string>;  // content by name
+
+RunFiles files_to_keep(const Outcome& outcome) {
+  RunFiles files = {{"scenario.toml", write_scenario(outcome.scenario)},
+                    {"history.jsonl", write_history_jsonl(outcome.record.history)},
+                    {"outcome.json", reports::outcome_json(outcome, std::nullopt)}};
+  for (const Report& report : all_reports()) {
+    if (!report.on_request) files.emplace(report.file_name, report.write(outcome));
+  }
+  return files;
+}
+
 bool write(const fs::path& path, const std::string& content) {
   std::ofstream file(path, std::ios::binary);
   file << content;
@@ -32,29 +48,32 @@ bool write(const fs::path& path, const std::string& content) {
   return file.good();
 }
 
-/// Writes the run down as `lockstep run -o` does; empty when not all of it could be written.
+/// Saves the run to a new directory, unless one has it already, so that nothing is overwritten.
+/// Returns an empty string if not all of it could be written.
 std::string keep(const Outcome& outcome) {
-  const fs::path folder = fs::path(environment("LOCKSTEP_FAILURES", "lockstep-failures")) /
-                          fmt::format("{}-seed-{}", outcome.scenario.lock, outcome.scenario.seed);
   std::error_code failed;
-  fs::create_directories(folder, failed);
+  const fs::path root = fs::absolute(environment("LOCKSTEP_FAILURES", "lockstep-failures"), failed);
+  fs::create_directories(root, failed);
   if (failed) return {};
-  bool whole = write(folder / "scenario.toml", write_scenario(outcome.scenario));
-  whole &= write(folder / "history.jsonl", write_history_jsonl(outcome.record.history));
-  whole &= write(folder / "outcome.json", reports::outcome_json(outcome, std::nullopt));
-  for (const Report& report : all_reports()) {
-    if (report.on_request) continue;
-    if (!fs::exists(folder / report.file_name, failed) || report.file_name == "timeline.html") {
-      whole &= write(folder / report.file_name, report.write(outcome));
-    }
+  const std::string name = fmt::format("{}-seed-{}", outcome.scenario.lock, outcome.scenario.seed);
+  const RunFiles files = files_to_keep(outcome);
+  for (int number = 1;; ++number) {
+    const fs::path folder = root / (number == 1 ? name : fmt::format("{}-{}", name, number));
+    const bool is_new = fs::create_directory(folder, failed);
+    if (failed) return {};
+    const bool complete = std::ranges::all_of(files, [&](const auto& file) {
+      const fs::path path = folder / file.first;
+      return is_new ? write(path, file.second) : read_file(path) == file.second;
+    });
+    if (complete) return folder.string();
+    if (is_new) return {};
   }
-  return whole ? fs::absolute(folder, failed).string() : std::string();
 }
 
 std::string replay_command(const std::string& folder) {
   const std::string plugins = environment("LOCKSTEP_PLUGIN", "");
-  const std::string before = plugins.empty() ? "" : "LOCKSTEP_PLUGIN=" + plugins + " ";
-  return before + "lockstep replay " + folder;
+  const std::string before = plugins.empty() ? "" : "LOCKSTEP_PLUGIN=" + shell_word(plugins) + " ";
+  return before + "lockstep replay " + shell_word(folder);
 }
 
 std::optional<std::uint64_t> lowest_broken(const SweepResult& result) {

@@ -34,6 +34,23 @@ TEST(InATest, AFailureTellsSeedStoryReplayAndTimeline) {
   std::filesystem::remove_all(folder);
 }
 
+TEST(InATest, ASavedFailureIsReusedButNeverOverwritten) {
+  const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep failures twice";
+  std::filesystem::remove_all(folder);
+  setenv("LOCKSTEP_FAILURES", folder.c_str(), 1);
+  const auto timeline = [] {
+    const std::string message = judge_lock("my-lock", scenario().faults({"gc-pause"}), 40).message;
+    EXPECT_THAT(message, HasSubstr("lockstep replay '"));
+    return message.substr(message.find("  timeline  ") + 12);
+  };
+  const std::string first = timeline();
+  EXPECT_EQ(timeline(), first);
+  std::filesystem::resize_file(first, 10);
+  EXPECT_NE(timeline(), first);
+  EXPECT_EQ(std::filesystem::file_size(first), 10U);
+  std::filesystem::remove_all(folder);
+}
+
 TEST(InATest, NoSeedsAreNoPass) {
   const LockJudgement judged = judge_lock("my-lock", scenario(), 0);
   EXPECT_FALSE(judged.as_expected);
