@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "cli/command_line.hpp"
+#include "cli/output_guard.hpp"
 #include "cli/plug_in.hpp"
 #include "cli/scenario_source.hpp"
 #include "formats/shell_word.hpp"
@@ -64,6 +65,7 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
   if (!plugins.empty()) {
     if (const auto loaded = load_plug_ins(plugins); !loaded) return complain(loaded.error());
   }
+  if (const auto safe = check_nothing_is_lost(request); !safe) return complain(safe.error());
   return std::visit(Dispatch{{terminal, request.json, request.plugins}}, request.verb);
 }
 

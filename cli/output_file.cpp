@@ -3,18 +3,27 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 
 #include "cli/descriptor.hpp"
+#include "cli/output_signature.hpp"
+#include "core/digest.hpp"
 
 namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// A single file has no manifest, so it carries its own checksum if the file system allows that.
+constexpr const char* checksum_attribute = "user.lockstep.checksum";
+constexpr std::size_t checksum_block = std::size_t{1} << 16;
 
 tl::unexpected<Complaint> cannot_write(const std::string& path, const std::string& why,
                                        const std::string& advice) {
@@ -55,7 +64,11 @@ int stream_at(const std::string& path) {
 /// Where the content is written before it takes the file's name.
 fs::path beside(const fs::path& place) {
   const fs::path folder = place.has_parent_path() ? place.parent_path() : fs::path(".");
-  return folder / fmt::format(".{}.{}", place.filename().string(), ::getpid());
+  std::error_code absent;
+  for (int number = 1;; ++number) {
+    fs::path unused = folder / fmt::format(".lockstep-file.{}.{}", ::getpid(), number);
+    if (!fs::exists(fs::symlink_status(unused, absent))) return unused;
+  }
 }
 
 Checked<void> check_folder(const std::string& path, const fs::path& place) {
@@ -92,10 +105,13 @@ bool write_through(const std::string& path, const std::string& content) {
 bool replace(const fs::path& place, const std::string& content) {
   const fs::path fresh = beside(place);
   std::error_code absent;
-  fs::remove(fresh, absent);
   const fs::file_status before = fs::status(place, absent);
   errno = 0;
   bool written = write_new_file(fresh.string(), content);
+  if (written) {
+    const std::string checksum = checksum_of(content);
+    ::setxattr(fresh.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0);
+  }
   if (written && fs::exists(before)) {
     written = ::chmod(fresh.c_str(), static_cast<mode_t>(before.permissions())) == 0;
   }
@@ -121,10 +137,46 @@ Checked<void> check_output_file(const std::string& path) {
   if (Checked<void> ok = check_folder(path, place); !ok) return ok;
   const fs::path trial = beside(place);
   std::error_code absent;
-  fs::remove(trial, absent);
   if (!write_new_file(trial.string(), {})) return cannot_write(path, errno);
   fs::remove(trial, absent);
   return {};
+}
+
+Checked<void> check_overwrite(const std::string& path) {
+  std::error_code absent;
+  if (kind_of(path) != Kind::file || !fs::exists(path, absent) || fs::is_empty(path, absent)) {
+    return {};
+  }
+  std::array<char, 64> stored{};
+  const bool has_checksum =
+      ::getxattr(path.c_str(), checksum_attribute, stored.data(), stored.size() - 1) > 0;
+  if (has_checksum) {
+    if (checksum_of_file(path) == stored.data()) return {};
+  } else if (const Signature signature = signature_of(path);
+             signature == Signature::report || signature == Signature::page) {
+    return {};
+  }
+  return wrong_usage(has_checksum ? "this file was changed after lockstep wrote it"
+                                  : "this file exists, and lockstep did not write it as a report",
+                     path, "delete the file, or name another one");
+}
+
+std::string checksum_of(std::string_view content) {
+  Digest digest;
+  for (std::size_t at = 0; at < content.size(); at += checksum_block) {
+    digest.fold(content.substr(at, checksum_block));
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+std::string checksum_of_file(const fs::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  std::string block(checksum_block, '\0');
+  Digest digest;
+  while (in.read(block.data(), checksum_block).gcount() > 0) {
+    digest.fold(std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
+  }
+  return in.eof() ? fmt::format("{:016x}", digest.value()) : std::string();
 }
 
 bool lies_in(const std::string& path, const std::string& folder) {

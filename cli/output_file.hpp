@@ -1,7 +1,9 @@
 #pragma once
 // Files of results that were named one by one: --junit FILE, --export KIND=FILE.
 
+#include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "cli/complaint.hpp"
 
@@ -9,6 +11,15 @@ namespace lockstep {
 
 /// Can that file be written? To be asked before a long run; nothing is left behind.
 Checked<void> check_output_file(const std::string& path);
+
+/// Refuses a file that Lockstep did not write, or that was changed afterward. Accepts an absent or
+/// empty file, and a stream.
+Checked<void> check_overwrite(const std::string& path);
+
+/// Detects accidental changes; it is not cryptographic.
+std::string checksum_of(std::string_view content);
+/// The checksum of the file's content, or an empty string if it cannot be read.
+std::string checksum_of_file(const std::filesystem::path& file);
 
 /// Does the path name a file of that folder? Neither needs to be there; no folder holds nothing.
 bool lies_in(const std::string& path, const std::string& folder);

@@ -13,13 +13,13 @@ struct OutputFile {
   std::string content;
 };
 
-/// May `folder` be written? It may when it is absent, empty, or holds nothing but what lockstep
-/// writes, and when a folder can be made in its place. To be asked before a long run.
+/// Checks that write_output may write to `folder`. Call it before a long run. The directory must be
+/// absent, hold an earlier result, or hold nothing but directories of results. No file in it that
+/// the user wrote or edited may have the name of a result file.
 Checked<void> check_output(const std::string& folder);
 
-/// Puts the files into a new folder beside it, syncs them, and gives it the name at once: whoever
-/// looks sees the old content or all of the new. Does nothing when it fails. Where `folder` has
-/// folders of results in it, as `out` has out/demo, they stay: then the files are moved into it.
+/// Replaces the result in `folder` atomically and keeps all other files and directories in it.
+/// Changes nothing if it fails.
 Checked<void> write_output(const std::string& folder, const std::vector<OutputFile>& files);
 
 }  // namespace lockstep

@@ -14,10 +14,10 @@
 #include "cli/check_running.hpp"
 #include "cli/exports.hpp"
 #include "cli/order_graph.hpp"
-#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history_edn.hpp"
 #include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {
@@ -51,7 +51,7 @@ std::string one_key_at_a_time(const std::vector<std::string>& keys) {
   if (keys.size() < 2) return {};
   std::string advice = "judge one object at a time:";
   for (std::size_t i = 0; i < std::min<std::size_t>(keys.size(), 5); ++i) {
-    advice += fmt::format("{} --key {}", i == 0 ? "" : " or", keys[i]);
+    advice += fmt::format("{} --key {}", i == 0 ? "" : " or", shell_word(keys[i]));
   }
   return advice;
 }
@@ -66,10 +66,11 @@ std::string line_of(const CheckCase& checked, const Operation& operation) {
   const std::size_t call = operation.call;
   const Op& told = returned ? *operation.completed : *operation.invoked;
   const std::size_t place = static_cast<std::size_t>(&told - checked.file().history.data());
-  return fmt::format("    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}\n",
-                     to_text(told.time), operation.process(), operation.f(),
-                     name_of(operation.outcome()), where(checked, call),
-                     returned ? "returned" : "never returned; last seen", where(checked, place));
+  const std::string line = fmt::format(
+      "    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}", to_text(told.time),
+      operation.process(), operation.f(), name_of(operation.outcome()), where(checked, call),
+      returned ? "returned" : "never returned; last seen", where(checked, place));
+  return reports::printable(line) + "\n";
 }
 
 std::string_view sentence(Status status) {
@@ -84,13 +85,13 @@ std::string_view sentence(Status status) {
 void tell_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
                   VerbContext context) {
   std::ostream& out = context.terminal.out;
-  if (!finding.key.empty()) out << fmt::format("  key {}\n", finding.key);
-  out << fmt::format("  {}\n", finding.explanation);
+  if (!finding.key.empty()) out << fmt::format("  key {}\n", reports::printable(finding.key));
+  out << fmt::format("  {}\n", reports::printable(finding.explanation));
   for (const std::size_t i : finding.conflict) out << line_of(checked, operations[i]);
   if (!finding.cycle.empty())
     out << "  each must come before the next, and the last before the first:\n";
   for (const OrderStep& step : finding.cycle) {
-    out << fmt::format("    {}\n", describe(step, operations));
+    out << fmt::format("    {}\n", reports::printable(describe(step, operations)));
   }
   if (finding.core.empty() || finding.core == finding.conflict) return;
   out << fmt::format("  {} cannot be ordered, and without any one of them the rest can:\n",
@@ -101,7 +102,8 @@ void tell_finding(const CheckCase& checked, const Operations& operations, const 
 void tell_witness(const CheckCase& checked, const Operations& operations, const Finding& finding,
                   VerbContext context) {
   std::ostream& out = context.terminal.out;
-  out << fmt::format("  {}{}in this order:\n", finding.key.empty() ? "" : "key " + finding.key,
+  out << fmt::format("  {}{}in this order:\n",
+                     finding.key.empty() ? "" : "key " + reports::printable(finding.key),
                      finding.key.empty() ? "" : ", ");
   for (const std::size_t i : finding.order) out << line_of(checked, operations[i]);
 }
@@ -147,7 +149,7 @@ void tell(const Incident& incident, const Judgement& judgement, VerbContext cont
   if (answered) tell_incident(incident, context.terminal.out);
   std::ostream& out = context.terminal.out;
   out << context.terminal.paint(sentence(judgement.status), judgement.status)
-      << fmt::format("  as {}: {}\n", checked.model.name, checked.names());
+      << fmt::format("  as {}: {}\n", checked.model.name, reports::printable(checked.names()));
   using reports::counted;
   const Totals all = totals_of(incident, judgement);
   out << fmt::format(
@@ -249,7 +251,7 @@ ExitCode code_of(Status status) {
 
 /// Of a history there are two: the circle that cannot be ordered, and the history itself.
 Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
-  auto exports = exports_of(request.exports, Told::run, {});
+  auto exports = exports_of(request.exports, Told::run, request.output);
   if (!exports) return exports;
   for (const Export& one : *exports) {
     if (one.report->name == "graphviz" || one.report->name == "edn") continue;
@@ -261,7 +263,8 @@ Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
 }
 
 /// Draws the recording: -o.
-Checked<void> keep(const Incident& incident, const Judgement& judgement, VerbContext context) {
+Checked<void> keep(const Incident& incident, const Judgement& judgement,
+                   const std::vector<OutputFile>& exported, VerbContext context) {
   if (incident.holdings.holds == 0) {
     return wrong_usage("a page shows who held a lock, and here nobody did",
                        "-o " + incident.checked.request.output,
@@ -271,11 +274,13 @@ Checked<void> keep(const Incident& incident, const Judgement& judgement, VerbCon
   Terminal paper{.out = words, .err = words};
   tell(incident, judgement, {.terminal = paper});
   std::string command = context.command("check");
-  for (const std::string& file : incident.checked.request.files) command += " " + shell_word(file);
+  for (const std::string& file : incident.checked.request.files) command += " " + shell_path(file);
   const std::string& folder = incident.checked.request.output;
-  Checked<void> written =
-      write_output(folder, check_files(incident, judgement, words.str(), command));
-  if (written && !context.terminal.quiet) context.terminal.err << "kept in " << folder << "\n";
+  std::vector<OutputFile> files = check_files(incident, judgement, words.str(), command);
+  files.insert(files.end(), exported.begin(), exported.end());
+  Checked<void> written = write_output(folder, files);
+  if (written && !context.terminal.quiet)
+    context.terminal.err << "kept in " << reports::printable(folder) << "\n";
   return written;
 }
 
@@ -330,7 +335,7 @@ Checked<ExitCode> judge(const CheckCase& checked, const Terms& terms,
   }
   if (!incident.decided()) judged->status = Status::unknown;
   if (!checked.request.output.empty()) {
-    const Checked<void> kept = keep(incident, *judged, context);
+    const Checked<void> kept = keep(incident, *judged, *exported, context);
     if (!kept) return complain(kept.error());
   }
   (context.json ? tell_json : tell)(incident, *judged, context);

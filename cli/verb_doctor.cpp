@@ -59,7 +59,7 @@ Capability output_folders() {
           .string();
   const Checked<void> written = write_output(folder, {{"report.txt", "works\n"}});
   std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
+  if (written) std::filesystem::remove_all(folder, ignored);
   return {"output folders", written.has_value(),
           written ? "written whole: new folder, sync, rename" : written.error().what};
 }

@@ -1,18 +1,16 @@
 // lockstep new: a small project with a lock, workload, fault or model of one's own.
 #include <fmt/core.h>
-#include <unistd.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <system_error>
 
 #include "cli/install_place.hpp"
 #include "cli/new_project.hpp"
-#include "formats/shell_word.hpp"
+#include "cli/output_staging.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -27,63 +25,51 @@ tl::unexpected<Complaint> cannot_write(const std::string& folder, const std::str
                    "nothing was kept; name another folder with -o"});
 }
 
-bool write_files(const fs::path& folder, const std::vector<OutputFile>& files) {
-  std::error_code failed;
-  for (const OutputFile& file : files) {
-    const fs::path path = folder / file.name;
-    fs::create_directories(path.parent_path(), failed);
-    std::ofstream out(path, std::ios::binary);
-    out << file.content;
-    out.close();
-    if (!out) return false;
-  }
-  return true;
-}
-
 /// All of it or nothing: written beside the folder, and given its name at the end.
 Checked<void> write_project(const std::string& folder, const std::vector<OutputFile>& files) {
   std::error_code failed;
-  if (fs::exists(folder, failed) && !fs::is_empty(folder, failed)) {
+  const bool is_empty_directory = fs::is_directory(folder, failed) && fs::is_empty(folder, failed);
+  if (fs::exists(fs::symlink_status(folder, failed)) && !is_empty_directory) {
     return complain({ExitCode::bad_file,
                      "there is something already",
                      folder,
                      {},
                      "name another folder with -o, or remove it"});
   }
-  const fs::path path = fs::absolute(folder).lexically_normal();
-  const fs::path whole = path.has_filename() ? path : path.parent_path();
-  const fs::path beside =
-      whole.parent_path() / fmt::format(".{}.{}", whole.filename().string(), ::getpid());
-  errno = 0;
-  bool written = write_files(beside, files);
-  if (written) {
-    fs::remove(whole, failed);
-    written = ::rename(beside.c_str(), whole.c_str()) == 0;
+  try {
+    const fs::path path = fs::weakly_canonical(fs::absolute(folder));
+    StagingDirectory staging(path.has_filename() ? path : path.parent_path());
+    for (const OutputFile& file : files) {
+      staging.add_directories(fs::path(file.name).parent_path());
+      staging.add(file);
+    }
+    staging.publish();
+  } catch (const std::system_error& failure) {
+    return cannot_write(folder, failure.code().message());
   }
-  if (written) return {};
-  const std::string why = std::strerror(errno);
-  fs::remove_all(beside, failed);
-  return cannot_write(folder, why);
+  return {};
 }
 
 void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
-  terminal.out << fmt::format("{}: {}, and what must hold of it\n", folder, file);
+  terminal.out << fmt::format("{}: {}, and what must hold of it\n", reports::printable(folder),
+                              file);
   if (terminal.quiet) return;
   terminal.out << fmt::format("\n  cd {}\n  lockstep run ./{} --faults gc-pause --seed 9\n",
-                              shell_word(folder), file);
+                              shell_path(folder), file);
 }
 
 void tell(const NewRequest& request, const std::string& folder,
           const std::vector<OutputFile>& files, Terminal& terminal) {
   if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
-  terminal.out << fmt::format("{}: {}, and a test\n", folder, files.front().name);
+  terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
+                              files.front().name);
   if (terminal.quiet) return;
   std::string library = "lib" + files.front().name;
   library.replace(library.rfind('.'), std::string::npos, ".so");
   terminal.out << "\n";
   for (const std::string& step : steps_to_be_found()) terminal.out << "  " << step << "\n";
   terminal.out << fmt::format("  cd {}\n  cmake -B build && cmake --build build\n",
-                              shell_word(folder));
+                              shell_path(folder));
   if (request.what == "lock") {
     terminal.out << fmt::format("  lockstep sweep --plugin build/{} {} --faults {}\n", library,
                                 request.name, faults_that_find(request.what, request.on));

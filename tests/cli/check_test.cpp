@@ -26,6 +26,15 @@ TEST_F(Check, AHistoryThatHoldsExitsWith0) {
   EXPECT_EQ(ran.err, "");
 }
 
+TEST_F(Check, AnExportWithoutAFileNameGoesIntoTheOutputDirectory) {
+  const std::string history = file("h.csv", "process,type,f\n1,invoke,acquire\n1,ok,acquire\n");
+  const Ran ran = lockstep_with(
+      {"check", history, "-o", path("out"), "--export", "edn", "--export", "graphviz"});
+  EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  EXPECT_THAT(content(path("out/history.edn")), HasSubstr(":f :acquire"));
+  EXPECT_THAT(content(path("out/graph.dot")), HasSubstr("digraph"));
+}
+
 TEST_F(Check, AHistoryInWhichNothingSucceededIsSaidToShowNothing) {
   const std::string call = "{:process 0 :type :invoke :f :acquire}\n";
   EXPECT_THAT(check(file("failed.edn", call + "{:process 0 :type :fail :f :acquire}")).out,

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "cli/output_manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
@@ -62,8 +63,8 @@ TEST_F(LessonFolder, HoldsBothTimelinesAndAPageThatLinksToThem) {
   const Ran ran = lockstep_with({"lesson", "the-herd", "-o", folder});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("for each"));
-  EXPECT_THAT(names("lesson"), testing::ElementsAre("broken.html", "broken.toml", "fixed.html",
-                                                    "fixed.toml", "index.html"));
+  EXPECT_THAT(names("lesson"), testing::ElementsAre(manifest_name, "broken.html", "broken.toml",
+                                                    "fixed.html", "fixed.toml", "index.html"));
   EXPECT_THAT(content(folder + "/index.html"), HasSubstr("href=\"broken.html\""));
   EXPECT_EQ(lockstep_with({"lesson", "the-herd", "-q", "-o", folder}).code, ExitCode::met);
 }

@@ -1,5 +1,6 @@
 #include "cli/output_folder.hpp"
 
+#include "cli/output_manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
@@ -15,7 +16,7 @@ TEST_F(Folders, IsWrittenWholeAndLeavesNothingBesideIt) {
   ASSERT_TRUE(write_output(path("a/b"), {{"outcome.json", "{}"}, {"scenario.toml", "x"}}));
   EXPECT_THAT(names(), ElementsAre("a"));
   EXPECT_THAT(names("a"), ElementsAre("b"));
-  EXPECT_THAT(names("a/b"), ElementsAre("outcome.json", "scenario.toml"));
+  EXPECT_THAT(names("a/b"), ElementsAre(manifest_name, "outcome.json", "scenario.toml"));
   EXPECT_EQ(content(path("a/b/outcome.json")), "{}");
 }
 
@@ -23,7 +24,7 @@ TEST_F(Folders, AnEarlierRunIsReplacedWithoutATrace) {
   ASSERT_TRUE(write_output(path("run/"), {{"outcome.json", "1"}, {"report.txt", "1"}}));
   ASSERT_TRUE(write_output(path("run"), {{"outcome.json", "2"}}));
   EXPECT_THAT(names(), ElementsAre("run"));
-  EXPECT_THAT(names("run"), ElementsAre("outcome.json"));
+  EXPECT_THAT(names("run"), ElementsAre(manifest_name, "outcome.json"));
   EXPECT_EQ(content(path("run/outcome.json")), "2");
 }
 
@@ -48,7 +49,7 @@ TEST_F(Folders, ResultsInAFolderOfTheirOwnStay) {
   ASSERT_TRUE(check_output(path("out")));
   ASSERT_TRUE(write_output(path("out"), {{"outcome.json", "2"}}));
   EXPECT_THAT(names(), ElementsAre("out"));
-  EXPECT_THAT(names("out"), ElementsAre("demo", "outcome.json"));
+  EXPECT_THAT(names("out"), ElementsAre(manifest_name, "demo", "outcome.json"));
   EXPECT_EQ(content(path("out/outcome.json")), "2");
   EXPECT_EQ(content(path("out/demo/fenced/outcome.json")), "demo");
 }
@@ -58,7 +59,7 @@ TEST_F(Folders, PagesAboutAFailureGoWithTheirCampaign) {
   ASSERT_TRUE(write_output(path("out/failure.1.odds"), {{"odds.html", "old"}}));
   ASSERT_TRUE(write_output(path("out/demo"), {{"outcome.json", "demo"}}));
   ASSERT_TRUE(write_output(path("out"), {{"failure.1.toml", "new"}}));
-  EXPECT_THAT(names("out"), ElementsAre("demo", "failure.1.toml"));
+  EXPECT_THAT(names("out"), ElementsAre(manifest_name, "demo", "failure.1.toml"));
 }
 
 TEST_F(Folders, AFileThatIsNotOursIsSeenAtAnyDepth) {
@@ -134,6 +135,14 @@ TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {
   EXPECT_THAT(pipeline, HasSubstr("/lockstep@v" + version));
   EXPECT_THAT(pipeline, HasSubstr("lockstep-" + version + "-linux-x86_64.tar.gz"));
   EXPECT_THAT(pipeline, HasSubstr("lockstep ci --plugin build/libmine.so"));
+}
+
+TEST_F(NewProject, OfAProgramPreparesUbuntuBeforeItRunsLockstep) {
+  lockstep_with({"new", "program", "mine", "-o", path("mine"), "-q"});
+  EXPECT_THAT(
+      content(path("mine/.github/workflows/lockstep.yml")),
+      HasSubstr("      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0\n"
+                "      - run: sudo apt-get update\n      - run: sudo apt-get install"));
 }
 
 TEST_F(NewProject, TakesNoNameThatIsTaken) {

@@ -1,3 +1,4 @@
+#include "cli/output_manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
@@ -85,7 +86,7 @@ TEST_F(OddsVerb, NamesTheEventAfterWhichAViolationWasLikely) {
   const Ran ran =
       lockstep_with({"odds", "write-after-pause", "--futures", "10", "-o", path("odds")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(names("odds"), testing::UnorderedElementsAre("odds.html", "odds.json",
+  EXPECT_THAT(names("odds"), testing::UnorderedElementsAre(manifest_name, "odds.html", "odds.json",
                                                            "scenario.toml", "timeline.html"));
   EXPECT_THAT(content(path("odds/odds.html")), HasSubstr("client-1 paused for"));
   EXPECT_EQ(lockstep_with({"odds", path("odds/scenario.toml"), "--futures", "10"}).out, ran.out);
@@ -101,8 +102,9 @@ TEST_F(EnvelopeVerb, KeepsAScenarioOnEachSideOfTheLine) {
       {"envelope", "redis-setpx", "-d", "20s", "--set", "lease=2s", "--set", "work_max=10ms", "--x",
        "drift=0..10%", "--y", "pause=0..8s", "--columns", "3", "--seeds", "4", "-o", path("line")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(names("line"), testing::UnorderedElementsAre("envelope.html", "envelope.json",
-                                                           "safe.toml", "unsafe.toml"));
+  EXPECT_THAT(names("line"),
+              testing::UnorderedElementsAre(manifest_name, "envelope.html", "envelope.json",
+                                            "safe.toml", "unsafe.toml"));
   EXPECT_EQ(lockstep_with({"run", path("line/safe.toml")}).code, ExitCode::met);
   EXPECT_EQ(lockstep_with({"run", path("line/unsafe.toml")}).code, ExitCode::violation);
   EXPECT_EQ(

@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "cli/output_manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
@@ -68,7 +69,8 @@ TEST_F(VersusFolder, HoldsThePageAndBothScenarios) {
   const Ran ran =
       lockstep_with({"versus", "redis-setpx", "redlock", "--duration", "5s", "-o", folder});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(names("out"), testing::ElementsAre("a.toml", "b.toml", "versus.html", "versus.json"));
+  EXPECT_THAT(names("out"), testing::ElementsAre(manifest_name, "a.toml", "b.toml", "versus.html",
+                                                 "versus.json"));
   EXPECT_EQ(lockstep_with({"run", folder + "/b.toml"}).code, ExitCode::met);
 }
 

@@ -1,0 +1,13 @@
+#pragma once
+// Compares the files that a command reads with those that it would write, before it starts.
+
+#include "cli/complaint.hpp"
+#include "cli/requests.hpp"
+
+namespace lockstep {
+
+/// Refuses a command that would replace one of its own inputs, or whose `--export`, `--junit` or
+/// `playground -o` names a file of the user's.
+Checked<void> check_nothing_is_lost(const Request& request);
+
+}  // namespace lockstep

@@ -1,0 +1,197 @@
+// No command deletes or overwrites a file that the user wrote, edited or passed as input.
+#include <sys/stat.h>
+#include <sys/xattr.h>
+
+#include "cli/output_manifest.hpp"
+#include "reports/report.hpp"
+#include "tests/cli/driver.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class UsersFiles : public ScratchFolder {
+ protected:
+  static Ran run_with(const std::vector<std::string>& flags) {
+    std::vector<std::string> args = {"run", "redis-setpx", "-d", "2s"};
+    args.insert(args.end(), flags.begin(), flags.end());
+    return lockstep_with(args);
+  }
+  Ran run_into(const std::string& folder) const { return run_with({"-o", path(folder)}); }
+
+  void append(const std::string& name, const std::string& text) const {
+    std::ofstream(path(name), std::ios::app) << text;
+  }
+
+  void copy_released_run(const std::string& folder) const {
+    fs::copy(LOCKSTEP_SOURCE_DIR "/tests/released/98c6f62/run", path(folder));
+  }
+};
+
+TEST_F(UsersFiles, AreNotMistakenForResultsBecauseOfTheirNames) {
+  for (const std::string name : {"report.txt", "index.html", "scenario.toml", "outcome.json"}) {
+    fs::create_directory(path(name));
+    const std::string own = file((fs::path(name) / name).string(), "{}\n");
+    EXPECT_THAT(run_into(name).err, HasSubstr("which lockstep did not write"));
+    EXPECT_THAT(names(name), ElementsAre(name));
+    EXPECT_EQ(content(own), "{}\n");
+  }
+}
+
+TEST_F(UsersFiles, IncludeAResultThatWasEditedWithoutChangingItsSize) {
+  run_into("out");
+  std::string edited = content(path("out/scenario.toml"));
+  edited.replace(edited.find("seed = 1"), 8, "seed = 7");
+  file("out/scenario.toml", edited);
+  const Ran ran = run_into("out");
+  EXPECT_EQ(ran.code, ExitCode::usage);
+  EXPECT_THAT(ran.err, HasSubstr("\"scenario.toml\", which was changed after lockstep wrote it"));
+  EXPECT_EQ(content(path("out/scenario.toml")), edited);
+}
+
+TEST_F(UsersFiles, NextToAResultSurviveItsReplacementAsTheSameFiles) {
+  run_into("out");
+  fs::create_directories(path("out/notes/empty"));
+  file("out/notes/todo.txt", "mine");
+  fs::create_symlink("nowhere", path("out/link"));
+  fs::permissions(path("out"), fs::perms::owner_all);
+  struct stat before{};
+  ::stat(path("out/notes").c_str(), &before);
+  ASSERT_EQ(run_with({"-s", "2", "-o", path("out")}).code, ExitCode::met);
+  EXPECT_THAT(content(path("out/scenario.toml")), HasSubstr("seed = 2"));
+  struct stat after{};
+  ::stat(path("out/notes").c_str(), &after);
+  EXPECT_EQ(after.st_ino, before.st_ino);
+  EXPECT_THAT(names("out/notes"), ElementsAre("empty", "todo.txt"));
+  EXPECT_EQ(fs::hard_link_count(path("out/notes/todo.txt")), 1U);
+  EXPECT_EQ(fs::read_symlink(path("out/link")), "nowhere");
+  EXPECT_EQ(fs::status(path("out")).permissions(), fs::perms::owner_all);
+  EXPECT_THAT(names(), ElementsAre("out"));
+}
+
+TEST_F(UsersFiles, KeepTheDirectoryOfAFailureFromBeingDeletedWithItsCampaign) {
+  ASSERT_TRUE(write_output(path("out"), {{"failure.1.toml", "old"}}));
+  ASSERT_TRUE(write_output(path("out/failure.1.odds"), {{"odds.html", "old"}}));
+  append("out/failure.1.odds/odds.html", " and edited");
+  ASSERT_TRUE(write_output(path("out"), {{"failure.1.toml", "new"}}));
+  EXPECT_EQ(content(path("out/failure.1.odds/odds.html")), "old and edited");
+}
+
+TEST_F(UsersFiles, SurviveInADirectoryOfAnEarlierRelease) {
+  copy_released_run("old");
+  file("old/notes.txt", "mine");
+  append("old/report.txt", "an edit that no signature can reveal\n");
+  const std::string report = content(path("old/report.txt"));
+  ASSERT_EQ(run_into("old").code, ExitCode::met);
+  EXPECT_EQ(lockstep_with({"replay", path("old")}).code, ExitCode::met);
+  EXPECT_EQ(content(path("old/notes.txt")), "mine");
+  EXPECT_EQ(content(path("old/.lockstep-backup.1/report.txt")), report);
+}
+
+TEST_F(UsersFiles, WithTheNameOfAResultBlockADirectoryOfAnEarlierRelease) {
+  copy_released_run("replaced");
+  file("replaced/report.txt", "notes\n");
+  EXPECT_EQ(run_into("replaced").code, ExitCode::usage);
+  copy_released_run("commented");
+  append("commented/scenario.toml", "# my remark\n");
+  EXPECT_EQ(run_into("commented").code, ExitCode::usage);
+}
+
+TEST_F(UsersFiles, AreNotSuspectedInAnyResultThatHasLostItsManifest) {
+  lockstep_with({"run", "write-after-pause", "-o", path("run")});
+  const std::vector<std::vector<std::string>> commands = {
+      {"sweep", "write-after-pause", "-n", "2", "--campaign", path("c.sqlite")},
+      {"campaign", path("c.sqlite")},
+      {"check", path("run")},
+      {"versus", "redis-setpx", "redlock", "-d", "2s"},
+      {"odds", path("run"), "--futures", "1"},
+      {"matrix", "-l", "redis-setpx", "-f", "G", "-n", "1"},
+      {"scoreboard", "-l", "redis-setpx", "--repetitions", "1", "--strategy", "swarm"},
+      {"lesson", "the-pause-and-the-late-write"}};
+  for (std::vector<std::string> command : commands) {
+    const std::string folder = path(command.front());
+    command.insert(command.end(), {"-o", folder});
+    lockstep_with(command);
+    ASSERT_TRUE(fs::remove(fs::path(folder) / manifest_name)) << folder;
+    const Checked<void> allowed = check_output(folder);
+    EXPECT_TRUE(allowed) << told(allowed.error());
+  }
+}
+
+TEST_F(UsersFiles, IncludeTheInputsOfTheSameCommand) {
+  lockstep_with({"run", "write-after-pause", "-o", path("out")});
+  lockstep_with({"run", "write-after-pause", "--export", "edn=" + path("h.edn")});
+  fs::create_directory_symlink("out", path("alias"));
+  const std::string manifest = content(path("out") + "/" + manifest_name);
+  const std::vector<std::vector<std::string>> commands = {
+      {"shrink", path("out"), "-o", path("out")},
+      {"explain", path("alias"), "-o", path("out/")},
+      {"run", path("out/scenario.toml"), "-s", "2", "-o", path("out")},
+      {"versus", "redlock", "zk-seq", "--scenario", path("out/scenario.toml"), "-o", path("out")},
+      {"check", path("out"), "-o", path("out")},
+      {"check", path("h.edn"), "--export", "graphviz=" + path("h.edn")},
+      {"sweep", "redlock", "-n", "1", "--campaign", path("c"), "--junit", path("c")}};
+  for (const std::vector<std::string>& command : commands) {
+    const Ran ran = lockstep_with(command);
+    EXPECT_EQ(ran.code, ExitCode::usage) << command.front();
+    EXPECT_THAT(ran.err, HasSubstr("which this command uses")) << command.front();
+  }
+  EXPECT_EQ(content(path("out") + "/" + manifest_name), manifest);
+}
+
+TEST_F(UsersFiles, AreNotOverwrittenByAnOptionThatNamesOneFile) {
+  const std::string own = file("own", "<?xml version=\"1.0\"?>\n<testsuite name=\"pytest\"/>\n");
+  const std::vector<std::vector<std::string>> commands = {
+      {"run", "redis-setpx", "--export", "junit=" + own},
+      {"sweep", "redis-setpx", "-n", "1", "--junit", own},
+      {"playground", "-o", own}};
+  for (const std::vector<std::string>& command : commands) {
+    EXPECT_THAT(lockstep_with(command).err, HasSubstr("lockstep did not write it"));
+  }
+  EXPECT_THAT(content(own), HasSubstr("pytest"));
+  EXPECT_EQ(run_with({"--export", "junit=" + file("empty", "")}).code, ExitCode::met);
+}
+
+TEST_F(UsersFiles, DoNotIncludeAnEarlierExportOrACopyOfIt) {
+  for (const Report& report : all_reports()) {
+    const std::string name(report.name);
+    const auto export_to = [&](const std::string& target) {
+      return run_with({"--export", std::string(name).append("=").append(target)}).code;
+    };
+    export_to(path(name));
+    EXPECT_EQ(export_to(path(name)), ExitCode::met) << name;
+    EXPECT_EQ(export_to(file(name + ".copy", content(path(name)))), ExitCode::met) << name;
+  }
+}
+
+TEST_F(UsersFiles, IncludeAnEditedExport) {
+  if (::setxattr(file("probe", "").c_str(), "user.probe", "1", 1, 0) != 0) {
+    GTEST_SKIP() << "needs a file system with extended attributes";
+  }
+  run_with({"--export", "markdown=" + path("summary.md")});
+  append("summary.md", "my remark\n");
+  EXPECT_THAT(run_with({"--export", "markdown=" + path("summary.md")}).err,
+              HasSubstr("was changed after lockstep wrote it"));
+}
+
+TEST_F(UsersFiles, DoNotIncludeAJUnitFileInsideTheOutputDirectory) {
+  for (int i = 0; i < 2; ++i) {
+    const Ran ran = lockstep_with({"sweep", "redis-setpx", "-n", "1", "-f", "none", "-o",
+                                   path("out"), "--junit", path("out/junit.xml")});
+    EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
+  }
+}
+
+TEST_F(UsersFiles, ThatAreEmptyOrDanglingLinksAreNotReplacedByANewProject) {
+  fs::create_symlink("nowhere", path("link"));
+  for (const std::string& target : {file("empty", ""), path("link")}) {
+    EXPECT_EQ(lockstep_with({"new", "lock", "mine", "-o", target}).code, ExitCode::bad_file);
+    EXPECT_FALSE(fs::is_directory(target));
+  }
+}
+
+}  // namespace
+}  // namespace lockstep
