@@ -7,6 +7,7 @@
 #include "checker/symbols.hpp"
 #include "formats/before_recording.hpp"
 #include "formats/op_field.hpp"
+#include "formats/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -100,7 +101,7 @@ std::string hint_of_beginning(const CheckCase& checked, const Judgement& judgeme
     return fmt::format(
         "{} is seen before a write had returned: if the recording began with it, add --initial {}; "
         "or --initial unknown",
-        to_text(values->second.front()), to_text(values->second.front()));
+        to_text(values->second.front()), shell_word(to_text(values->second.front())));
   }
   return {};
 }

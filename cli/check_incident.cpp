@@ -176,8 +176,8 @@ class Teller {
     const SourceFile& source = incident_.checked.recorded.sources[at.file];
     const std::string who = op.owner.empty() ? fmt::format("process {}", op.process) : op.owner;
     const std::string when = times_.are_known() ? times_(op.time) + "  " : std::string();
-    out_ << fmt::format("  {}{} {}, {}:{}\n", when, reports::printable(who), what, source.path,
-                        to_text(at));
+    out_ << fmt::format("  {}{} {}, {}:{}\n", when, reports::printable(who), what,
+                        reports::printable(source.path), to_text(at));
     if (at.line == 0) return;
     const std::string text = line_of(source, at);
     if (text.size() < 3) return;  // the brace with which an object begins

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "cli/output_file.hpp"
+#include "cli/workflow_filter.hpp"
 
 namespace lockstep {
 
@@ -13,7 +14,8 @@ Checked<void> check_machines(const std::string& junit, const std::string& made) 
 Checked<void> tell_machines(const reports::CheckSuite& suite, const std::string& junit,
                             Terminal& terminal) {
   if (terminal.environment && terminal.environment("GITHUB_ACTIONS") == "true") {
-    terminal.err << reports::github_annotations(suite) << std::flush;
+    std::ostream(WorkflowFilter::bypass(terminal.err))
+        << reports::github_annotations(suite) << std::flush;
     if (const auto summary = terminal.environment("GITHUB_STEP_SUMMARY")) {
       std::ofstream(*summary, std::ios::app) << reports::step_summary(suite);
     }

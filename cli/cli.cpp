@@ -4,13 +4,15 @@
 
 #include <exception>
 #include <optional>
+#include <system_error>
 
 #include "cli/command_line.hpp"
 #include "cli/output_guard.hpp"
 #include "cli/plug_in.hpp"
 #include "cli/scenario_source.hpp"
-#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
+#include "formats/shell_word.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -69,6 +71,11 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
   return std::visit(Dispatch{{terminal, request.json, request.plugins}}, request.verb);
 }
 
+bool is_failed_thread_start(const std::exception& exception) {
+  const auto* error = dynamic_cast<const std::system_error*>(&exception);
+  return error != nullptr && error->code() == std::errc::resource_unavailable_try_again;
+}
+
 }  // namespace
 
 std::string VerbContext::command(std::string_view verb) const {
@@ -76,7 +83,7 @@ std::string VerbContext::command(std::string_view verb) const {
 }
 
 std::string VerbContext::command(std::string_view verb, const std::string& path) const {
-  return command(verb) + " " + shell_word(path);
+  return command(verb) + " " + shell_path(path);
 }
 
 ExitCode run_cli(const std::vector<std::string>& args, Terminal terminal,
@@ -88,7 +95,12 @@ ExitCode run_cli(const std::vector<std::string>& args, Terminal terminal,
     terminal.err << told(code.error());
     return code.error().code;
   } catch (const std::exception& bug) {
-    terminal.err << "error: a bug in lockstep: " << bug.what()
+    if (is_failed_thread_start(bug)) {
+      terminal.err << "error: out of memory or processes: cannot start another thread\n"
+                      "  pass a lower --workers, or raise the limits of ulimit -v and ulimit -u\n";
+      return ExitCode::bad_file;
+    }
+    terminal.err << "error: a bug in lockstep: " << reports::printable(bug.what())
                  << "\n  please report it with this command line\n";
     return ExitCode::internal;
   }

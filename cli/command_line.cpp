@@ -16,7 +16,8 @@ namespace {
 
 constexpr const char* exit_codes =
     "\nExit codes: 0 every check met its expectation, 1 violation, 2 undecided, 3 replay "
-    "diverged,\n64 wrong usage, 65 bad file, 70 internal error, 130 interrupted (results kept).";
+    "diverged,\n64 wrong usage, 65 bad file or out of memory, 70 internal error,\n130 interrupted "
+    "(results kept).";
 
 constexpr const char* examples =
     "\nTry:\n"

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "core/suggest.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -62,10 +63,11 @@ std::string did_you_mean(std::string_view typed, const std::vector<std::string>&
 }
 
 std::string told(const Complaint& complaint) {
-  std::string text = fmt::format("error: {}\n", complaint.what);
-  if (!complaint.where.empty()) text += fmt::format("  {}\n", complaint.where);
+  std::string text = fmt::format("error: {}\n", reports::printable(complaint.what));
+  if (!complaint.where.empty()) text += fmt::format("  {}\n", reports::printable(complaint.where));
   if (!complaint.excerpt.empty()) text += complaint.excerpt + "\n";
-  if (!complaint.advice.empty()) text += fmt::format("  {}\n", complaint.advice);
+  if (!complaint.advice.empty())
+    text += fmt::format("  {}\n", reports::printable(complaint.advice));
   return text;
 }
 

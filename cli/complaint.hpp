@@ -39,7 +39,8 @@ tl::unexpected<Complaint> bad_file(const std::string& path, std::string_view con
 /// "did you mean \"x\"?", or nothing when no known name is near.
 std::string did_you_mean(std::string_view typed, const std::vector<std::string>& known);
 
-/// The lines as they are printed.
+/// The lines as they are printed. Only the excerpt may span several lines: in the other fields,
+/// which quote user input, line breaks and control characters are escaped.
 std::string told(const Complaint& complaint);
 
 }  // namespace lockstep

@@ -7,14 +7,27 @@
 #include <string>
 
 #include "cli/cli.hpp"
+#include "cli/out_of_memory.hpp"
 #include "cli/plug_in.hpp"
+#include "cli/workflow_filter.hpp"
 #include "workers/worker_lock.hpp"
 
+// Shared libraries allocate before main starts, and .preinit_array runs before they do.
+[[gnu::used, gnu::section(".preinit_array")]] static void (*const before_all_libraries)() =
+    lockstep::exit_on_failed_allocation;
+
 int main(int argc, char** argv) {
+  lockstep::start_memory_watchdog();
   lockstep::add_worker_lock();
   std::ios::sync_with_stdio(false);
   const std::vector<std::string> args(argv + (argc > 0 ? 1 : 0), argv + argc);
-  lockstep::Terminal terminal{std::cout, std::cerr};
+  lockstep::WorkflowFilter out_filter(std::cout.rdbuf());
+  lockstep::WorkflowFilter err_filter(std::cerr.rdbuf());
+  std::ostream out(&out_filter);
+  std::ostream err(&err_filter);
+  err.tie(&out);
+  err << std::unitbuf;
+  lockstep::Terminal terminal{out, err};
   terminal.out_is_terminal = isatty(STDOUT_FILENO) == 1;
   terminal.err_is_terminal = isatty(STDERR_FILENO) == 1;
   const char* no_colour = std::getenv("NO_COLOR");
@@ -27,8 +40,8 @@ int main(int argc, char** argv) {
   const char* plugins = std::getenv("LOCKSTEP_PLUGIN");
   const lockstep::ExitCode code =
       lockstep::run_cli(args, terminal, lockstep::files_in(plugins == nullptr ? "" : plugins));
-  std::cout.flush();
-  if (std::cout) return static_cast<int>(code);
+  out.flush();
+  if (out) return static_cast<int>(code);
   std::cerr << "error: the result can't be written to the standard output\n";
   const bool met = code == lockstep::ExitCode::met;
   return static_cast<int>(met ? lockstep::ExitCode::bad_file : code);

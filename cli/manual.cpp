@@ -59,7 +59,8 @@ std::string manual_page(const std::vector<VerbEntry>& verbs, const std::string& 
   }
   out +=
       ".SH EXIT STATUS\n0 every check met its expectation, 1 violation, 2 undecided, 3 two runs of "
-      "one scenario differ, 64 wrong usage, 65 a file can\\(cqt be used, 70 a bug of Lockstep or "
+      "one scenario differ, 64 wrong usage, 65 a file can\\(cqt be used or memory ran out, 70 a "
+      "bug of Lockstep or "
       "of "
       "a lock, 130 interrupted.\n";
   out +=

@@ -9,6 +9,7 @@
 #include "formats/detect.hpp"
 #include "harness/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -45,11 +46,10 @@ Checked<void> check_stamp(const std::string& file) {
                   "mine shows one");
   }
   if (decisive_part(*stamp) == decisive_part(LOCKSTEP_STAMP)) return {};
-  return refuse(file,
-                fmt::format("this plug-in was built for another Lockstep\n  it has   {}\n"
-                            "  this is  {}",
-                            *stamp, LOCKSTEP_STAMP),
-                "build it again, from the headers and with the compiler of this Lockstep");
+  return complain(
+      {ExitCode::bad_file, "this plug-in was built for another Lockstep", file,
+       fmt::format("  it has   {}\n  this is  {}", reports::printable(*stamp), LOCKSTEP_STAMP),
+       "build it again, from the headers and with the compiler of this Lockstep"});
 }
 
 /// dlopen looks through the system's folders for a name without a slash.

@@ -10,10 +10,10 @@
 
 #include "backends/backend.hpp"
 #include "cli/saved_scenarios.hpp"
-#include "formats/shell_word.hpp"
 #include "core/suggest.hpp"
 #include "formats/detect.hpp"
 #include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/run.hpp"
 #include "harness/usual_trials.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -98,10 +98,15 @@ std::string locks_of_library(const std::string& typed) {
   return told + "\n  each is tried with: lockstep sweep NAME";
 }
 
-std::string lock_meant_by(const std::string& typed, const std::vector<std::string>& known) {
-  const std::string of_library = locks_of_library(typed);
-  const std::string near = of_library.empty() ? did_you_mean(typed, known) : of_library;
-  return near.empty() ? "see: lockstep list locks; a lock of your own needs --plugin" : near;
+tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& typed,
+                                       const std::vector<std::string>& known) {
+  if (const std::string of_library = locks_of_library(typed); !of_library.empty()) {
+    return complain({.what = std::move(what), .excerpt = "  " + of_library});
+  }
+  const std::string near = did_you_mean(typed, known);
+  return wrong_usage(
+      std::move(what), {},
+      near.empty() ? "see: lockstep list locks; a lock of your own needs --plugin" : near);
 }
 
 /// The scenario that the flags then change.
@@ -117,9 +122,9 @@ Checked<Scenario> starting_point(const std::string& word) {
     std::vector<std::string> names = names_in(all_backends());
     const bool like_a_lock = !did_you_mean(word, names).empty();
     for (const NamedScenario& known : named_scenarios()) names.push_back(known.name);
-    return wrong_usage(fmt::format("there is no lock \"{}\"{}", word,
-                                   like_a_lock ? "" : ", and no saved scenario of that name"),
-                       {}, lock_meant_by(word, names));
+    return unknown_lock(fmt::format("there is no lock \"{}\"{}", word,
+                                    like_a_lock ? "" : ", and no saved scenario of that name"),
+                        word, names);
   }
   Scenario scenario;
   scenario.lock = word;
@@ -160,8 +165,8 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
 Checked<void> replace_lock(Scenario& scenario, const std::string& lock) {
   const Backend* backend = find_backend(lock);
   if (backend == nullptr) {
-    return wrong_usage(fmt::format("there is no lock \"{}\"", lock), {},
-                       lock_meant_by(lock, names_in(all_backends())));
+    return unknown_lock(fmt::format("there is no lock \"{}\"", lock), lock,
+                        names_in(all_backends()));
   }
   Settings kept;
   for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
@@ -390,7 +395,7 @@ Bounds bounds_of(const ScenarioRequest& request) {
 
 std::string words_of(const ScenarioRequest& request, bool with_seed) {
   const ScenarioRequest usual{};
-  std::string words = plug_in_flags(request.plugins) + " " + shell_word(request.lock);
+  std::string words = plug_in_flags(request.plugins) + " " + shell_path(request.lock);
   const auto flag = [&](const char* name, const std::optional<std::string>& value) {
     if (value) words += fmt::format(" {} {}", name, shell_word(*value));
   };

@@ -12,6 +12,7 @@
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/shrink.hpp"
 #include "reports/plain.hpp"
 #include "reports/sweep_text.hpp"
@@ -159,7 +160,8 @@ void tell_property(const reports::SweepProperty& one, const reports::SweepSummar
   const bool violated = status == Status::violated;
   const char* mark = violated ? "FAIL   " : status == Status::unknown ? "UNKNOWN" : "PASS   ";
   terminal.out << fmt::format("  {}  {:<20} {} of {}{}\n", terminal.paint(mark, status),
-                              one.property, grouped(violated ? one.violated : one.holds),
+                              reports::printable(one.property),
+                              grouped(violated ? one.violated : one.holds),
                               counted(one.holds + one.unknown + one.violated, "run"),
                               violated && !one.claimed ? " (not promised by this lock)" : "");
 }
@@ -176,7 +178,8 @@ void tell(const Content& content, const std::string& path, const std::string& ke
     tell_property(one, summary, terminal);
   const std::vector<std::string> doubts = reports::doubts(summary);
   if (!doubts.empty()) terminal.out << "\n";
-  for (const std::string& doubt : doubts) terminal.out << "warning  " << doubt << "\n";
+  for (const std::string& doubt : doubts)
+    terminal.out << "warning  " << reports::printable(doubt) << "\n";
   terminal.out << fmt::format("\n{}\n", counted(content.failures.size(), "distinct failure"));
   for (const FailureRow& failure : content.failures) {
     tell_failure(failure, content.shrunk_of(failure), terminal);
@@ -190,7 +193,7 @@ void tell(const Content& content, const std::string& path, const std::string& ke
     const std::string folder = kept_in.empty() ? "out/failures" : kept_in;
     terminal.out << "\n  see one      ";
     if (kept_in.empty())
-      terminal.out << context.command("campaign", path) << " -o " << folder << "; ";
+      terminal.out << context.command("campaign", path) << " -o " << shell_path(folder) << "; ";
     terminal.out << context.command("explain", folder + "/failure.1.toml") << "\n";
   }
 }
@@ -245,7 +248,8 @@ Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext cont
   if (!request.output.empty()) {
     const std::vector<OutputFile> files = campaign_files(sweep_of(*content));
     if (const auto kept = write_output(request.output, files); !kept) return complain(kept.error());
-    if (!context.terminal.quiet) context.terminal.err << "kept in " << request.output << "\n";
+    if (!context.terminal.quiet)
+      context.terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   if (context.json) {
     tell_json(*content, context.terminal);
@@ -267,7 +271,7 @@ Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context) 
     context.terminal.out << json.text() << "\n";
     return ExitCode::met;
   }
-  context.terminal.out << fmt::format("{} holds {} and {}\n", request.out,
+  context.terminal.out << fmt::format("{} holds {} and {}\n", reports::printable(request.out),
                                       of_planned(merged->runs, merged->planned),
                                       counted(merged->failures, "distinct failure"));
   return ExitCode::met;
