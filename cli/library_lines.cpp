@@ -54,7 +54,7 @@ void tell_faults(const LibraryTable& table, Terminal& terminal) {
 }
 
 void tell_library(const LibraryRow& row, Terminal& terminal) {
-  terminal.out << fmt::format("{:<22}", row.name);
+  terminal.out << fmt::format("{:<22}", reports::printable(row.name));
   for (const LibraryCell& cell : row.cells) {
     const std::string word = fmt::format(" {:<8}", short_word(cell));
     const bool wrong = cell.result > LibraryResult::excludes;
@@ -62,7 +62,7 @@ void tell_library(const LibraryRow& row, Terminal& terminal) {
                            : word);
   }
   if (!row.missing.empty()) {
-    terminal.out << " not run: it needs " << reports::listed(row.missing)
+    terminal.out << " not run: it needs " << reports::printable(reports::listed(row.missing))
                  << ", which ./dev libraries installs";
   }
   terminal.out << "\n" << std::flush;

@@ -9,6 +9,7 @@
 #include "cli/scenario_source.hpp"
 #include "cli/sweep_coverage.hpp"
 #include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/envelope.hpp"
 #include "harness/odds.hpp"
 #include "harness/plug_in.hpp"
@@ -73,14 +74,14 @@ std::vector<reports::CampaignFailure::Command> commands_for(const FailureRow& fa
   const Checked<Scenario> scenario = checked_scenario(name, failure.scenario, *file);
   if (!scenario || needs_plug_in(*scenario)) return commands;
   commands.push_back(
-      {fmt::format("lockstep odds {0}.toml -p {1} -o {0}.odds", name, failure.property),
+      {fmt::format("lockstep odds {0}.toml -p {1} -o {0}.odds", name, shell_word(failure.property)),
        name + ".odds/odds.html", "when it became inevitable"});
   const Backend* backend = find_backend(scenario->lock);
   const std::vector<std::string> axes = axes_for(*scenario, std::string(backend->lease));
   if (axes.empty()) return commands;
   commands.push_back(
       {fmt::format("lockstep envelope base.toml --x {1} --y {2} -p {3} -o {0}.envelope", name,
-                   axes[0], axes[1], failure.property),
+                   axes[0], axes[1], shell_word(failure.property)),
        name + ".envelope/envelope.html", "how much of it the lock takes"});
   return commands;
 }

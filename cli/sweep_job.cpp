@@ -145,7 +145,7 @@ class Work {
       text += fmt::format(", of these shard {} of {} ({})", job_.shard.index + 1, job_.shard.count,
                           job_.shard.source);
     }
-    terminal_.err << text << more << "\n" << std::flush;
+    terminal_.err << reports::printable(text + more) << "\n" << std::flush;
   }
 
   bool end(const SweepResult& so_far, Progress& progress) {

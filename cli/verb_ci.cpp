@@ -14,11 +14,11 @@
 #include "cli/exports.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
-#include "formats/shell_word.hpp"
 #include "cli/shrink_files.hpp"
 #include "cli/sweep_job.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/run.hpp"
 #include "reports/plain.hpp"
 
@@ -186,7 +186,8 @@ class CiSession {
     const Clock::time_point end = Clock::now() + budget;
     for (const std::string& path : corpus_.idle(file_)) {
       terminal_.err << fmt::format(
-          "warning: {} is not replayed: it belongs to no check that expects safe\n", path);
+          "warning: {} is not replayed: it belongs to no check that expects safe\n",
+          reports::printable(path));
     }
     for (const CiCheck& check : file_.checks) {
       if (enough()) break;
@@ -388,11 +389,13 @@ class CiSession {
                                           : Status::holds;
     if (!request_.json) {
       const char* mark = failed ? "FAIL   " : one.undecided ? "UNKNOWN" : "PASS   ";
-      terminal_.out << fmt::format("{}  {}: {}\n", terminal_.paint(mark, status), one.name,
-                                   failed          ? one.failure
-                                   : one.undecided ? one.remark
-                                                   : more);
-      if (failed && !one.detail.empty()) terminal_.out << "         " << one.detail << "\n";
+      terminal_.out << fmt::format("{}  {}: {}\n", terminal_.paint(mark, status),
+                                   reports::printable(one.name),
+                                   reports::printable(failed          ? one.failure
+                                                      : one.undecided ? one.remark
+                                                                      : more));
+      if (failed && !one.detail.empty())
+        terminal_.out << "         " << reports::printable(one.detail) << "\n";
       terminal_.out << std::flush;
     }
     cases_.push_back(std::move(one));

@@ -4,10 +4,11 @@
 #include <algorithm>
 
 #include "cli/run_files.hpp"
-#include "formats/shell_word.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/run.hpp"
+#include "reports/plain.hpp"
 #include "reports/text.hpp"
 
 namespace lockstep {
@@ -58,13 +59,13 @@ void tell_text(const std::vector<Act>& acts, Terminal& terminal) {
     terminal.out << terminal.paint(one.title, "1") << "\n\n";
     reports::TextOptions text;
     text.colour = terminal.colours_on_out();
-    text.replay = "lockstep replay " + shell_word(one.folder);
+    text.replay = "lockstep replay " + shell_path(one.folder);
     terminal.out << reports::tell(one.timed.outcome, text) << "\n\n";
   }
   terminal.out << "Open in a browser:\n";
   for (const Act& one : acts) {
     terminal.out << fmt::format(
-        "  {}/timeline.html  ({})\n", one.folder,
+        "  {}/timeline.html  ({})\n", reports::printable(one.folder),
         harmed(one.timed.outcome) ? "the write that came too late" : "the same write, refused");
   }
 }

@@ -7,6 +7,7 @@
 #include "cli/scenario_source.hpp"
 #include "cli/shrink_files.hpp"
 #include "cli/verbs.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -49,7 +50,7 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
   if (keep) {
     const auto kept = write_output(request.output, files_of(report));
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   terminal.out << (context.json ? json_of(report) : tell(report));
   return code_of(envelope);

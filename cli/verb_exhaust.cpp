@@ -181,7 +181,8 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
   }
   files.push_back({"exhaust.json", json_of(options, result, wall)});
   Checked<void> kept = write_output(request.output, files);
-  if (kept && !terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+  if (kept && !terminal.quiet)
+    terminal.err << "kept in " << reports::printable(request.output) << "\n";
   return kept;
 }
 

@@ -87,7 +87,7 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
     files.insert(files.end(), exported->begin(), exported->end());
     const auto kept = write_output(request.output, files);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   if (context.json) {
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);

@@ -130,7 +130,7 @@ Checked<ExitCode> write_site(const LessonRequest& request, VerbContext context) 
   } else {
     context.terminal.out << fmt::format(
         "{} in {}: open its index.html, or put it on a web server\n",
-        reports::counted(all_lessons().size(), "lesson"), folder);
+        reports::counted(all_lessons().size(), "lesson"), reports::printable(folder));
   }
   return ExitCode::met;
 }
@@ -159,7 +159,7 @@ Checked<ExitCode> lesson(const LessonRequest& request, VerbContext context) {
   if (const auto kept = write_output(folder, files_of(*shown)); !kept)
     return complain(kept.error());
   context.terminal.out << (context.json ? lesson_json(*shown, folder)
-                                        : lesson_text(*shown, folder));
+                                        : lesson_text(*shown, reports::printable(folder)));
   return ExitCode::met;
 }
 

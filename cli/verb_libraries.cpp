@@ -14,11 +14,11 @@
 #include "cli/library_version.hpp"
 #include "cli/run_files.hpp"
 #include "cli/scenario_source.hpp"
-#include "formats/shell_word.hpp"
 #include "cli/spread.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
 #include "harness/run.hpp"
 #include "programs/program.hpp"
 #include "reports/libraries_page.hpp"
@@ -326,7 +326,8 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
   if (!request.output.empty()) {
     const Checked<void> kept = keep(table, job);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << ": open index.html\n";
+    if (!terminal.quiet)
+      terminal.err << "kept in " << reports::printable(request.output) << ": open index.html\n";
   }
   if (context.json) terminal.out << json_of(table);
   return code_of(table);

@@ -246,7 +246,8 @@ Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext contex
     const std::string page = reports::matrix_page(page_of(cells, request, interrupted));
     const auto kept = write_output(request.output, files_of(cells, json, page));
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << ": open index.html\n";
+    if (!terminal.quiet)
+      terminal.err << "kept in " << reports::printable(request.output) << ": open index.html\n";
   }
   if (context.json) {
     terminal.out << json;

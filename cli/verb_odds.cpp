@@ -119,7 +119,8 @@ Checked<ExitCode> tell_odds(const OddsRequest& request, VerbContext context) {
   if (keep) {
     const auto kept = write_output(request.output, files_of(*scenario, *result, options.futures));
     if (!kept) return complain(kept.error());
-    if (!context.terminal.quiet) context.terminal.err << "kept in " << request.output << "\n";
+    if (!context.terminal.quiet)
+      context.terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   context.terminal.out << (context.json ? json_of(*result) : told(*result, options.futures));
   return result->interrupted ? ExitCode::interrupted : ExitCode::met;

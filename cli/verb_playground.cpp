@@ -7,6 +7,7 @@
 #include "cli/playground_page.hpp"
 #include "cli/verbs.hpp"
 #include "formats/json_writer.hpp"
+#include "reports/plain.hpp"
 
 namespace lockstep {
 
@@ -34,7 +35,7 @@ Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext 
     json.object().field("schema_version", 1).field("verb", "playground").field("url", url).end();
     terminal.out << json.text() << "\n";
   } else {
-    terminal.out << (request.file.empty() ? url : request.file) << "\n";
+    terminal.out << (request.file.empty() ? url : reports::printable(request.file)) << "\n";
   }
   const bool show = request.file.empty() && request.browser;
   if (show && !open_browser(url) && !terminal.quiet) {

@@ -82,7 +82,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     files.insert(files.end(), exported->begin(), exported->end());
     const auto kept = write_output(request.output, files);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   const bool expected = request.expect == "violation";
   const ExitCode code = code_of(timed.outcome, expected);

@@ -5,6 +5,7 @@
 #include "cli/shrink_files.hpp"
 #include "cli/verbs.hpp"
 #include "harness/run.hpp"
+#include "reports/plain.hpp"
 #include "reports/text.hpp"
 
 namespace lockstep {
@@ -46,7 +47,7 @@ Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context) 
     if (const auto kept = write_output(request.output, files_of(*shrunk)); !kept) {
       return complain(kept.error());
     }
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   if (context.json) {
     terminal.out << json_of(*shrunk);

@@ -21,6 +21,7 @@
 #include "harness/odds.hpp"
 #include "harness/sweep.hpp"
 #include "harness/usual_trials.hpp"
+#include "reports/plain.hpp"
 #include "reports/sweep_text.hpp"
 #include "workers/command.hpp"
 
@@ -112,7 +113,8 @@ Checked<void> keep(const SweepRequest& request, const FinishedSweep& sweep,
   for (OutputFile& file : campaign_files(sweep)) files.push_back(std::move(file));
   files.insert(files.end(), more.begin(), more.end());
   Checked<void> kept = write_output(request.output, files);
-  if (kept && !terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+  if (kept && !terminal.quiet)
+    terminal.err << "kept in " << reports::printable(request.output) << "\n";
   return kept;
 }
 

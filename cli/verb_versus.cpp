@@ -4,6 +4,7 @@
 #include "cli/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario_toml.hpp"
+#include "reports/plain.hpp"
 #include "reports/versus.hpp"
 
 namespace lockstep {
@@ -44,7 +45,7 @@ Checked<ExitCode> versus(const VersusRequest& request, VerbContext context) {
                                                     {"a.toml", write_scenario(*left)},
                                                     {"b.toml", write_scenario(*right)}});
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << request.output << "\n";
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
   }
   terminal.out << (context.json ? reports::versus_json(a, b) : reports::versus_text(a, b));
   const bool failed = !before.failure.empty() || !after.failure.empty();
