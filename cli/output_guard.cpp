@@ -7,7 +7,6 @@
 #include <type_traits>
 
 #include "cli/output_file.hpp"
-#include "cli/output_manifest.hpp"
 #include "formats/recorded_files.hpp"
 
 namespace lockstep {
@@ -19,7 +18,6 @@ namespace fs = std::filesystem;
 struct CommandPaths {
   std::vector<fs::path> inputs;
   std::vector<std::string> output_files;
-  std::string output_directory;
 };
 
 void add_check_inputs(const CheckRequest& request, std::vector<fs::path>& inputs) {
@@ -53,7 +51,6 @@ CommandPaths paths_of(const Command& command) {
   } else if constexpr (requires { command.file; }) {
     paths.inputs.emplace_back(command.file);
   }
-  if constexpr (requires { command.output; }) paths.output_directory = command.output;
   if constexpr (requires { command.junit; }) paths.output_files.push_back(command.junit);
   if constexpr (requires { command.exports; }) {
     for (const std::string& asked : command.exports) {
@@ -89,21 +86,13 @@ Checked<void> check_nothing_is_lost(const Request& request) {
   CommandPaths paths =
       std::visit([](const auto& command) { return paths_of(command); }, request.verb);
   std::erase(paths.output_files, "");
-  if (paths.output_files.empty() && paths.output_directory.empty()) return {};
+  if (paths.output_files.empty()) return {};
   for (fs::path& input : paths.inputs) input = without_aliases(input);
   std::error_code problem;  // reported when the command checks that it can write
   for (const std::string& file : paths.output_files) {
     if (fs::exists(file, problem) && !fs::is_regular_file(file, problem)) continue;
     Checked<void> allowed = check_inputs_outside(file, paths.inputs, file);
     if (allowed) allowed = check_overwrite(file);
-    if (!allowed) return allowed;
-  }
-  if (paths.output_directory.empty()) return {};
-  const fs::path directory = paths.output_directory;
-  for (const OutputEntry& entry : inspect_output(directory, problem)) {
-    if (!entry.is_replaceable()) continue;
-    Checked<void> allowed =
-        check_inputs_outside(directory / entry.name, paths.inputs, "-o " + directory.string());
     if (!allowed) return allowed;
   }
   return {};

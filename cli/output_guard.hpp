@@ -6,8 +6,8 @@
 
 namespace lockstep {
 
-/// Refuses a command that would replace one of its own inputs, or whose `--export`, `--junit` or
-/// `playground -o` names a file of the user's.
+/// Refuses a command whose `--export`, `--junit` or `playground -o` names one of its own inputs or
+/// a file of the user's.
 Checked<void> check_nothing_is_lost(const Request& request);
 
 }  // namespace lockstep

@@ -122,16 +122,8 @@ TEST_F(UsersFiles, AreNotSuspectedInAnyResultThatHasLostItsManifest) {
 }
 
 TEST_F(UsersFiles, IncludeTheInputsOfTheSameCommand) {
-  lockstep_with({"run", "write-after-pause", "-o", path("out")});
   lockstep_with({"run", "write-after-pause", "--export", "edn=" + path("h.edn")});
-  fs::create_directory_symlink("out", path("alias"));
-  const std::string manifest = content(path("out") + "/" + manifest_name);
   const std::vector<std::vector<std::string>> commands = {
-      {"shrink", path("out"), "-o", path("out")},
-      {"explain", path("alias"), "-o", path("out/")},
-      {"run", path("out/scenario.toml"), "-s", "2", "-o", path("out")},
-      {"versus", "redlock", "zk-seq", "--scenario", path("out/scenario.toml"), "-o", path("out")},
-      {"check", path("out"), "-o", path("out")},
       {"check", path("h.edn"), "--export", "graphviz=" + path("h.edn")},
       {"sweep", "redlock", "-n", "1", "--campaign", path("c"), "--junit", path("c")}};
   for (const std::vector<std::string>& command : commands) {
@@ -139,6 +131,13 @@ TEST_F(UsersFiles, IncludeTheInputsOfTheSameCommand) {
     EXPECT_EQ(ran.code, ExitCode::usage) << command.front();
     EXPECT_THAT(ran.err, HasSubstr("which this command uses")) << command.front();
   }
+}
+
+TEST_F(UsersFiles, DoNotIncludeAnUneditedResultThatTheCommandReads) {
+  lockstep_with({"run", "write-after-pause", "-o", path("out")});
+  EXPECT_EQ(lockstep_with({"shrink", path("out"), "-o", path("out")}).code, ExitCode::met);
+  EXPECT_TRUE(fs::exists(path("out/shrink.json")));
+}
   EXPECT_EQ(content(path("out") + "/" + manifest_name), manifest);
 }
 
