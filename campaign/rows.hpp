@@ -31,8 +31,8 @@ struct RunRow {
   std::uint64_t index = 0;  // seed = first_seed + index
   std::uint64_t seed = 0;
   std::uint64_t digest = 0;
-  /// One letter per property: h holds, u unknown, v violated; a capital where the lock promises it;
-  /// - where it does not apply.
+  /// One letter per property: h holds, u unknown, n not tested, v violated; a capital where the
+  /// lock promises it; - where it does not apply.
   std::string verdicts;
   /// Verdict::tried of each violated property, in the same order: "3,17".
   std::string tried{};

@@ -23,15 +23,17 @@ namespace {
 // Before the text of a run that gave up or diverged: a row has one column for what ended a run.
 constexpr std::string_view gave_up = "[gave up] ";
 constexpr std::string_view diverged = "[diverged] ";
+constexpr std::string_view program_error = "[program error] ";  // the run went on
 
 std::string end_of(const RunDone& run) {
   if (!run.gave_up.empty()) return std::string(gave_up) + run.gave_up;
   if (!run.diverged.empty()) return std::string(diverged) + run.diverged;
-  return run.failure;
+  if (!run.failure.empty() || run.program_error.empty()) return run.failure;
+  return std::string(program_error) + run.program_error;
 }
 
 char letter_of(const Verdict& verdict) {
-  const char letter = name_of(verdict.status).front();
+  const char letter = verdict.tested ? name_of(verdict.status).front() : 'n';
   return verdict.claimed ? static_cast<char>(std::toupper(letter)) : letter;
 }
 
@@ -80,15 +82,19 @@ std::string without_numbers(const std::string& text) {
   return plain;
 }
 
-/// `holds`: how many the run had in all.
-void count(PropertyCount& property, char letter, std::uint64_t seed, std::uint64_t holds,
-           std::string_view& tried) {
+void count(PropertyCount& property, char letter, const RunRow& run, std::string_view& tried) {
+  const std::uint64_t seed = run.seed;
   const bool claimed = letter >= 'A' && letter <= 'Z';
   property.claimed |= claimed;
   switch (claimed ? letter - 'A' + 'a' : letter) {
     case 'h':
       ++property.holds;
-      property.tried += holds;
+      property.holds_with_fault += run.overlapped;
+      property.tried += run.holds;
+      return;
+    case 'n':
+      ++property.unknown;
+      ++property.not_tested;
       return;
     case 'v':
       ++property.violated;
@@ -111,6 +117,10 @@ void count_end(SweepResult& result, const RunRow& run) {
     if (++result.diverged > 1) return;
     result.first_diverged_seed = run.seed;
     result.first_divergence = text.substr(diverged.size());
+  } else if (text.starts_with(program_error)) {
+    if (++result.program_errors > 1) return;
+    result.first_program_error_seed = run.seed;
+    result.first_program_error = text.substr(program_error.size());
   } else if (!text.empty() && ++result.failures == 1) {
     result.first_failure_seed = run.seed;
     result.first_failure = text;
@@ -131,7 +141,7 @@ void count(SweepResult& result, const RunRow& run, Digest& digest) {
   std::string_view tried = run.tried;
   for (std::size_t i = 0; i < run.verdicts.size() && i < result.properties.size(); ++i) {
     if (run.verdicts[i] == '-') continue;
-    count(result.properties[i].second, run.verdicts[i], run.seed, run.holds, tried);
+    count(result.properties[i].second, run.verdicts[i], run, tried);
   }
 }
 

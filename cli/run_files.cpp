@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "checker/check_result.hpp"
 #include "formats/history_jsonl.hpp"
 #include "formats/history_proto.hpp"
 #include "formats/lesson.hpp"
@@ -50,11 +51,12 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
   bool violated = false;
   for (const Verdict& verdict : outcome.verdicts) {
     violated = violated || verdict.status == Status::violated;
-    if (verdict.claimed) claimed = worse(claimed, verdict.status);
+    if (verdict.claimed && verdict.tested) claimed = worse(claimed, verdict.status);
   }
   if (violation_expected && violated) return ExitCode::met;
   const bool cut_short = !outcome.gave_up.empty() && claimed != Status::violated;
   if (claimed == Status::unknown || cut_short) return ExitCode::undecided;
+  if (claimed != Status::violated && !tested_safety(outcome.verdicts)) return ExitCode::undecided;
   if (violation_expected) return ExitCode::violation;
   return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
 }

@@ -32,11 +32,11 @@ std::string odds_text(const FinishedSweep& sweep, const PropertyCount& count) {
   const SweepResult& result = sweep.result;
   const bool faults = has_faults(sweep);
   if (count.violated == 0) {
-    const std::uint64_t tested = faults ? result.overlapping_runs : result.runs;
-    if (tested == 0 || count.holds < result.runs) return "";
+    const std::uint64_t tested = faults ? count.holds_with_fault : count.holds;
+    if (tested == 0 || count.holds + count.not_tested < result.runs) return "";
     return percent(odds_of(0, tested)) + " at 95 %";
   }
-  if (count.unknown > 0) return "";  // each undecided run may be one more
+  if (count.unknown > count.not_tested) return "";  // each undecided run may be one more
   return fmt::format("{}, {}", percent(odds_of(count.violated, result.runs)),
                      per_million(hazard_of(count), "holds"));
 }
@@ -107,6 +107,9 @@ std::string untested(const FinishedSweep& sweep) {
                               : "no run fitted into the budget";
   }
   if (result.holds == 0) return "nobody ever held the lock: nothing was tested";
+  if (!tested_safety(result) && result.given_up + result.failures == 0) {
+    return "no run tested a safety property";
+  }
   const bool missed = has_faults(sweep) && result.overlapping_runs == 0;
   return missed ? "no fault ever met a hold: nothing was tested" : "";
 }
@@ -141,6 +144,9 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
   summary.first_failure = one(result.first_failure_seed, result.first_failure);
   summary.first_given_up = one(result.first_given_up_seed, result.first_given_up);
   summary.first_divergence = one(result.first_diverged_seed, result.first_divergence);
+  summary.program_errors = result.program_errors;
+  summary.first_program_error = one(result.first_program_error_seed, result.first_program_error);
+  summary.uncontended = result.runs > 0 && result.uncontended_runs == result.runs;
   summary.overlapping_runs = result.overlapping_runs;
   summary.with_faults = has_faults(sweep);
   summary.untested = untested(sweep);
@@ -152,9 +158,16 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
     summary.properties.push_back(
         {name, promised(count), count.holds, count.unknown, count.violated,
          count.first_broken_seed ? count.first_broken_seed : count.first_seed,
-         odds_text(sweep, count)});
+         odds_text(sweep, count), count.not_tested, count.why_not_tested});
   }
   return summary;
+}
+
+void add_program_errors(JsonWriter& json, const SweepResult& result) {
+  json.field("program_errors", result.program_errors);
+  if (!result.first_program_error_seed) return;
+  json.field("first_program_error_seed", *result.first_program_error_seed);
+  json.field("first_program_error", result.first_program_error);
 }
 
 std::vector<OutputFile> campaign_files(const FinishedSweep& sweep) {

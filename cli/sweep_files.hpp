@@ -5,6 +5,7 @@
 
 #include "cli/output_folder.hpp"
 #include "cli/sweep_job.hpp"
+#include "formats/json_writer.hpp"
 #include "harness/odds.hpp"
 #include "reports/sweep_text.hpp"
 
@@ -23,6 +24,9 @@ std::string untested(const FinishedSweep& sweep);
 Odds hazard_of(const PropertyCount& count);
 
 reports::SweepSummary summary_of(const FinishedSweep& sweep);
+
+/// The JSON fields about runs in which a real program failed and was restarted.
+void add_program_errors(JsonWriter& json, const SweepResult& result);
 
 /// index.html, failure.N.toml for each distinct failure, failure.N.html, its timeline, for those
 /// that most runs showed, and base.toml, which the commands on the page are about.

@@ -106,6 +106,10 @@ class Work {
     whole->long_holds = swept.long_holds;  // the file does not keep these three
     whole->takeovers = swept.takeovers;
     whole->shared_holds = swept.shared_holds;
+    if (*before == 0) whole->uncontended_runs = swept.uncontended_runs;
+    for (auto& [name, count] : whole->properties) {
+      count.why_not_tested = count_of(swept, name).why_not_tested;
+    }
     auto failures = file->failures();
     if (!failures) return lost(failures.error());
     failures_ = std::move(*failures);

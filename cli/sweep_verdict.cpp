@@ -28,6 +28,30 @@ void add_broken_runs(const SweepResult& result, reports::CheckSuite& suite) {
   suite.cases.push_back(std::move(diverged));
 }
 
+std::string violated_in(std::uint64_t count, std::uint64_t runs) {
+  return fmt::format("violated in {} of {}", count, reports::counted(runs, "run"));
+}
+
+/// The same result as on the terminal, as if the lock did not guarantee the property.
+reports::CheckCase case_of(const reports::SweepProperty& property,
+                           const reports::SweepSummary& summary, const std::string& open) {
+  reports::CheckCase one{property.property};
+  one.otherwise = result_of(property, summary);
+  if (one.otherwise == CheckResult::fail) {
+    one.remark = violated_in(property.violated, summary.runs);
+  } else if (one.otherwise == CheckResult::not_tested) {
+    one.remark = not_tested_text(property);
+  } else if (!open.empty() || one.otherwise == CheckResult::unknown) {
+    one.undecided = true;
+    one.remark = !open.empty() ? open
+                               : fmt::format("unknown in {} of {}", property.inconclusive(),
+                                             reports::counted(summary.runs, "run"));
+  } else if (one.otherwise == CheckResult::metric) {
+    one.remark = "measured in each run, not checked";
+  }
+  return one;
+}
+
 reports::CheckCase search_of(const FinishedSweep& sweep, const std::string& open) {
   reports::CheckCase search{"breaks"};
   if (violating_seed(sweep.result, true)) return search;
@@ -60,22 +84,19 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
   reports::CheckSuite suite{
       "lockstep sweep " + sweep.options.base.lock, std::to_string(sweep.options.base.seed), {}};
   const std::string open = open_because(sweep);
+  const reports::SweepSummary summary = summary_of(sweep);
+  suite.warnings = reports::doubts(summary);
   if (violation_expected) {
     suite.cases.push_back(search_of(sweep, open));
     add_broken_runs(sweep.result, suite);
     return suite;
   }
-  for (const auto& [name, count] : sweep.result.properties) {
-    reports::CheckCase one{name};
-    if (count.broken > 0) {
-      one.failure = fmt::format("violated in {} of {}", count.broken,
-                                reports::counted(sweep.result.runs, "run"));
-      one.detail = see(name, *count.first_broken_seed);
-    } else {
-      one.undecided = count.open > 0 || !open.empty();
-      one.remark = open;
-    }
-    suite.cases.push_back(std::move(one));
+  for (const reports::SweepProperty& property : summary.properties) {
+    suite.cases.push_back(case_of(property, summary, open));
+    const PropertyCount count = count_of(sweep.result, property.property);
+    reports::CheckCase& one = suite.cases.back();
+    if (count.broken > 0) one.failure = violated_in(count.broken, summary.runs);
+    if (property.first_seed) one.detail = see(property.property, *property.first_seed);
   }
   if (sweep.result.runs == 0) {
     reports::CheckCase none{"runs"};

@@ -156,14 +156,15 @@ void tell_failure(const FailureRow& failure, const ShrunkRow* shrunk, Terminal& 
 
 void tell_property(const reports::SweepProperty& one, const reports::SweepSummary& summary,
                    Terminal& terminal) {
-  const Status status = status_of(one, summary);
-  const bool violated = status == Status::violated;
-  const char* mark = violated ? "FAIL   " : status == Status::unknown ? "UNKNOWN" : "PASS   ";
-  terminal.out << fmt::format("  {}  {:<20} {} of {}{}\n", terminal.paint(mark, status),
-                              reports::printable(one.property),
-                              grouped(violated ? one.violated : one.holds),
-                              counted(one.holds + one.unknown + one.violated, "run"),
-                              violated && !one.claimed ? " (not promised by this lock)" : "");
+  const CheckResult result = result_of(one, summary);
+  const bool violated = result == CheckResult::fail;
+  std::string text = fmt::format("{} of {}", grouped(violated ? one.violated : one.holds),
+                                 counted(one.holds + one.unknown + one.violated, "run"));
+  if (violated && !one.claimed) text += " (not promised by this lock)";
+  if (!violated && one.not_tested > 0) text += "; not tested in " + grouped(one.not_tested);
+  terminal.out << fmt::format("  {}  {:<20} {}\n",
+                              reports::row_label(result, terminal.colours_on_out()), reports::printable(one.property),
+                              result == CheckResult::not_tested ? not_tested_text(one) : text);
 }
 
 /// `kept_in`: the folder that has the failures' scenarios; empty: none yet.
@@ -206,11 +207,17 @@ void tell_json(const Content& content, Terminal& terminal) {
   json.field("runs", content.result.runs).field("violations", content.result.violations);
   json.field("ended_by_a_bug", content.result.failures);
   json.field("given_up", content.result.given_up).field("diverged", content.result.diverged);
+  if (content.result.given_up > 0) json.field("first_given_up", content.result.first_given_up);
+  add_program_errors(json, content.result);
   json.field("digest", fmt::format("{:016x}", content.result.digest));
   json.key("properties").array();
-  for (const auto& [name, count] : content.result.properties) {
-    json.object().field("property", name).field("holds", count.holds);
-    json.field("unknown", count.unknown).field("violated", count.violated).end();
+  const reports::SweepSummary summary = summary_of(sweep_of(content));
+  for (const reports::SweepProperty& one : summary.properties) {
+    json.object().field("property", one.property).field("holds", one.holds);
+    json.field("unknown", one.unknown).field("violated", one.violated);
+    json.field("not_tested", one.not_tested)
+        .field("result", name_of(result_of(one, summary)))
+        .end();
   }
   json.end().key("failures").array();
   for (const FailureRow& failure : content.failures) {

@@ -6,9 +6,9 @@
 #include <filesystem>
 
 #include "campaign/rows.hpp"
-#include "checker/property.hpp"
 #include "cli/campaign_rows.hpp"
 #include "cli/check_output.hpp"
+#include "cli/ci_evidence.hpp"
 #include "cli/ci_file.hpp"
 #include "cli/corpus.hpp"
 #include "cli/exports.hpp"
@@ -21,6 +21,7 @@
 #include "formats/shell_word.hpp"
 #include "harness/run.hpp"
 #include "reports/plain.hpp"
+#include "reports/warnings.hpp"
 
 namespace lockstep {
 namespace {
@@ -28,12 +29,6 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr Duration usual_budget = 60s;
-
-bool counts(const CiCheck& check, const std::string& property, bool promise_broken) {
-  if (check.properties.empty()) return check.violation_expected || promise_broken;
-  return std::find(check.properties.begin(), check.properties.end(), property) !=
-         check.properties.end();
-}
 
 /// The violations that matter to the check.
 std::vector<const Verdict*> violations_in(const Outcome& outcome, const CiCheck& check) {
@@ -44,44 +39,6 @@ std::vector<const Verdict*> violations_in(const Outcome& outcome, const CiCheck&
     }
   }
   return violations;
-}
-
-/// Why a run that violated nothing of the check does not tell that all of it holds; empty: it does.
-std::string left_open(const Outcome& outcome, const CiCheck& check) {
-  if (!outcome.gave_up.empty()) return outcome.gave_up;
-  for (const Verdict& verdict : outcome.verdicts) {
-    if (verdict.status == Status::unknown && counts(check, verdict.property, verdict.claimed)) {
-      return verdict.property + ": " + verdict.explanation;
-    }
-  }
-  for (const std::string& name : check.properties) {
-    const auto at = std::ranges::find(outcome.verdicts, name, &Verdict::property);
-    if (at == outcome.verdicts.end()) return why_never_judged(name);
-  }
-  return {};
-}
-
-/// The same of all runs of a sweep.
-std::string left_open(const SweepResult& result, const CiCheck& check) {
-  const std::string runs = reports::counted(result.runs, "run");
-  if (result.given_up > 0) {
-    return fmt::format("{} of {} gave up, that of seed {}: {}", reports::grouped(result.given_up),
-                       runs, *result.first_given_up_seed,
-                       reports::printable(result.first_given_up));
-  }
-  for (const auto& [name, count] : result.properties) {
-    const std::uint64_t open = check.properties.empty()     ? count.open
-                               : counts(check, name, false) ? count.unknown
-                                                            : 0;
-    if (open > 0)
-      return fmt::format("{} is unknown in {} of {}", name, reports::grouped(open), runs);
-  }
-  for (const std::string& name : check.properties) {
-    const auto at =
-        std::ranges::find(result.properties, name, [](const auto& p) { return p.first; });
-    if (at == result.properties.end()) return why_never_judged(name);
-  }
-  return {};
 }
 
 /// For SweepJob::note: groups the runs by the first violation that matters.
@@ -132,18 +89,6 @@ std::string runs_told(const SweepResult& result, const CiCheck& check) {
                      reports::counted(*check.runs, "run"));
 }
 
-/// Why a sweep says nothing of a check that found no violation; empty: it does.
-std::string nothing_said_by(const SweepResult& result, const CiCheck& check) {
-  const std::string runs = reports::counted(result.runs, "run");
-  if (result.interrupted) return "interrupted after " + runs;
-  if (result.runs == 0) return "no run fitted into the budget";
-  if (result.holds == 0)
-    return runs + ", and in none did anybody hold the lock: nothing was tested";
-  const bool with_faults = !check.options.faults.empty() || !check.options.base.faults.empty();
-  if (!with_faults || result.overlapping_runs > 0) return {};
-  return runs + ", and in none did a fault meet a hold: nothing was tested";
-}
-
 std::vector<Found> found_in(const SweepResult& result, const CiCheck& check) {
   std::vector<Found> found;
   for (const auto& [name, count] : result.properties) {
@@ -170,7 +115,24 @@ std::string harm_in(const SweepResult& result) {
 struct Extent {
   std::uint64_t runs = 0;
   std::optional<std::uint64_t> planned{};
+  std::vector<std::string> not_tested{};  // properties that none of these runs tested
+  std::vector<std::string> warnings{};    // about real programs
 };
+
+Extent extent_of(const SweepResult& result, const CiCheck& check) {
+  Extent extent{result.runs, check.runs};
+  if (!check.violation_expected) extent.not_tested = never_tested(result);
+  if (result.first_program_error_seed) {
+    extent.warnings.push_back(fmt::format("a program failed and was restarted in {}; seed {}: {}",
+                                          reports::counted(result.program_errors, "run"),
+                                          *result.first_program_error_seed,
+                                          result.first_program_error));
+  }
+  if (result.runs > 0 && result.uncontended_runs == result.runs) {
+    extent.warnings.emplace_back(reports::uncontended_warning);
+  }
+  return extent;
+}
 
 /// The checks of one file, one after the other.
 class CiSession {
@@ -270,7 +232,7 @@ class CiSession {
       one.undecided = !one.remark.empty();
       if (one.undecided) code_ = worse(code_, ExitCode::undecided);
     }
-    tell(std::move(one), {1, 1}, "as saved");
+    tell(std::move(one), {1, 1, {}, reports::program_warnings(outcome)}, "as saved");
   }
 
   void replay_corpus(const CiCheck& check) {
@@ -340,7 +302,7 @@ class CiSession {
       one.remark = harm_in(result);
       if (!one.remark.empty()) more += "; " + one.remark;
     }
-    tell(std::move(one), {result.runs, check.runs}, more);
+    tell(std::move(one), extent_of(result, check), more);
     if (result.interrupted) code_ = ExitCode::interrupted;
     return {};
   }
@@ -396,10 +358,16 @@ class CiSession {
                                                                       : more));
       if (failed && !one.detail.empty())
         terminal_.out << "         " << reports::printable(one.detail) << "\n";
+      if (status == Status::holds && !extent.not_tested.empty()) {
+        terminal_.out << "         not tested: " << reports::listed(extent.not_tested) << "\n";
+      }
+      for (const std::string& warning : extent.warnings) {
+        terminal_.out << "         warning: " << reports::printable(warning) << "\n";
+      }
       terminal_.out << std::flush;
     }
     cases_.push_back(std::move(one));
-    extents_.push_back(extent);
+    extents_.push_back(std::move(extent));
   }
 
   const CiFile& file_;
@@ -412,6 +380,19 @@ class CiSession {
   ExitCode code_ = ExitCode::met;
 };
 
+std::vector<std::string> warnings_of(const CiSession& session) {
+  std::vector<std::string> all;
+  for (std::size_t i = 0; i < session.cases().size(); ++i) {
+    const std::string& name = session.cases()[i].name;
+    const Extent& extent = session.extents()[i];
+    if (!extent.not_tested.empty()) {
+      all.push_back(fmt::format("{}: not tested: {}", name, reports::listed(extent.not_tested)));
+    }
+    for (const std::string& one : extent.warnings) all.push_back(fmt::format("{}: {}", name, one));
+  }
+  return all;
+}
+
 void tell_json(const CiSession& session, Terminal& terminal) {
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "ci").key("checks").array();
@@ -421,6 +402,7 @@ void tell_json(const CiSession& session, Terminal& terminal) {
     json.object().field("name", one.name).field("met", one.failure.empty() && !one.undecided);
     json.field("undecided", one.undecided).field("failure", one.failure);
     json.field("detail", one.detail).field("reason", one.remark);
+    json.field("not_tested", extent.not_tested).field("warnings", extent.warnings);
     json.field("runs", extent.runs).key("planned");
     extent.planned ? json.value(*extent.planned) : json.null();
     json.end();
@@ -450,7 +432,7 @@ Checked<ExitCode> check_repository(const CiRequest& asked, VerbContext context) 
   if (!code) return complain(code.error());
   if (context.json) tell_json(session, context.terminal);
   const std::string seed = std::to_string(file->checks.front().options.base.seed);
-  const reports::CheckSuite suite{"lockstep ci", seed, session.cases()};
+  const reports::CheckSuite suite{"lockstep ci", seed, session.cases(), warnings_of(session)};
   if (const auto ok = write_exports(*exports, suite); !ok) return complain(ok.error());
   const auto told = tell_machines(suite, request.junit, context.terminal);
   if (!told) return complain(told.error());

@@ -83,9 +83,14 @@ std::string told(const CompareRequest& request, const Comparison& result, std::u
   text += told(result.diverged, request, "diverged when repeated");
   const std::string table = table_of(result);
   const std::string others = one_sided(result);
-  const bool sound = result.failures.count + result.given_up.count == 0;
+  const bool sound = result.tested_safety && result.failures.count + result.given_up.count == 0;
   if (table.empty() && others.empty() && sound) text += "neither violated anything\n";
   text += table + (table.empty() || others.empty() ? "" : "\n") + others;
+  for (const auto& [side, names] :
+       {std::pair('A', &result.not_tested_a), std::pair('B', &result.not_tested_b)}) {
+    if (!names->empty())
+      text += fmt::format("not tested for {}: {}\n", side, reports::listed(*names));
+  }
   if (result.interrupted) text += "\ninterrupted: these are the seeds that were complete\n";
   return text;
 }
@@ -111,7 +116,9 @@ std::string json_of(const CompareRequest& request, const Comparison& result, std
   json.field("a", request.a).field("b", request.b).field("first_seed", first);
   json.field("runs", result.runs).field("failures", result.failures.count);
   json.field("given_up", result.given_up.count).field("diverged", result.diverged.count);
-  json.field("interrupted", result.interrupted).key("properties").array();
+  json.field("interrupted", result.interrupted);
+  json.field("not_tested_a", result.not_tested_a).field("not_tested_b", result.not_tested_b);
+  json.key("properties").array();
   for (const ComparedProperty& one : result.properties) {
     const Pairs& pairs = one.pairs;
     json.object().field("property", one.name).field("both", pairs.both);
@@ -130,7 +137,7 @@ ExitCode code_of(const Comparison& result) {
   if (result.interrupted) return ExitCode::interrupted;
   if (result.failures.count > 0) return ExitCode::internal;
   if (result.diverged.count > 0) return ExitCode::diverged;
-  return result.given_up.count > 0 ? ExitCode::undecided : ExitCode::met;
+  return result.given_up.count > 0 || !result.tested_safety ? ExitCode::undecided : ExitCode::met;
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "backends/backend.hpp"
+#include "checker/check_result.hpp"
 #include "checker/property.hpp"
 #include "cli/interrupt.hpp"
 #include "cli/run_files.hpp"
@@ -113,6 +114,18 @@ std::string doubts(const ExhaustResult& result) {
   return text;
 }
 
+/// The properties that were asked for and apply, but that no run tested.
+std::vector<std::string> not_tested(const ExhaustOptions& options, const ExhaustResult& result) {
+  std::vector<std::string> names;
+  if (result.violation || result.interrupted) return names;
+  for (const std::string& name : options.properties) {
+    if (std::ranges::count(result.tested, name) + std::ranges::count(result.unjudged, name) == 0) {
+      names.push_back(name);
+    }
+  }
+  return names;
+}
+
 std::string json_of(const ExhaustOptions& options, const ExhaustResult& result, Duration wall) {
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "exhaust");
@@ -125,6 +138,7 @@ std::string json_of(const ExhaustOptions& options, const ExhaustResult& result, 
   json.field("undecided", result.undecided).key("unjudged").array();
   for (const std::string& property : result.unjudged) json.value(property);
   json.end();
+  json.field("not_tested", not_tested(options, result));
   json.field("base", write_scenario(options.base));
   if (!result.failure.empty()) json.field("failure", result.failure);
   if (!result.diverged.empty()) json.field("diverged", result.diverged);
@@ -154,6 +168,9 @@ std::string told(const ExhaustOptions& options, const ExhaustResult& result, Dur
                       wall / 100ms % 10);
   const std::string doubt = doubts(result);
   text += doubt;
+  if (const auto names = not_tested(options, result); !names.empty()) {
+    text += fmt::format("not tested in any run: {}\n", fmt::join(names, ", "));
+  }
   if (result.violation) {
     text += fmt::format("VIOLATION of {} with {} fault{}:\n", result.property,
                         result.violation->faults.size(),
@@ -219,7 +236,13 @@ Checked<ExitCode> place_faults(const ExhaustRequest& request, VerbContext contex
     if (!ok) return complain(ok.error());
   }
   terminal.out << (context.json ? json_of(*options, result, wall) : told(*options, result, wall));
-  return code_of(result, request.expect == "violation");
+  const ExitCode code = code_of(result, request.expect == "violation");
+  // A property that the user named must be tested. Of the default ones, any safety property will
+  // do.
+  const bool tested = request.properties.empty()
+                          ? std::ranges::any_of(result.tested, is_safety_property)
+                          : not_tested(*options, result).empty();
+  return code == ExitCode::met && !result.violation && !tested ? ExitCode::undecided : code;
 }
 
 }  // namespace lockstep

@@ -63,19 +63,24 @@ std::string json_of(const FinishedSweep& sweep) {
     json.field("first_diverged_seed", *result.first_diverged_seed);
     json.field("first_divergence", result.first_divergence);
   }
+  add_program_errors(json, result);
   json.field("digest", fmt::format("{:016x}", result.digest));
   json.field("events", result.events).field("messages", result.messages);
   json.field("holds", result.holds).field("simulated_ms", result.simulated.count() / 1'000'000);
   json.field("wall_ms", sweep.wall.count() / 1'000'000);
+  const reports::SweepSummary summary = summary_of(sweep);
+  auto row = summary.properties.begin();
   json.key("properties").array();
   for (const auto& [name, count] : result.properties) {
     json.object().field("property", name).field("claimed", promised(count));
     json.field("holds", count.holds).field("unknown", count.unknown);
+    json.field("not_tested", count.not_tested).field("result", name_of(result_of(*row++, summary)));
     json.field("violated", count.violated).key("first_seed");
     count.first_seed ? json.value(*count.first_seed) : json.null();
     json.field("broken", count.broken).key("first_broken_seed");
     count.first_broken_seed ? json.value(*count.first_broken_seed) : json.null();
-    add_odds(json, "per_run", odds_of(count.violated, result.runs));
+    add_odds(json, "per_run",
+             odds_of(count.violated, count.violated > 0 ? result.runs : count.holds));
     add_odds(json, "per_hold", hazard_of(count));
     json.end();
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/env.hpp"
+#include "core/outcome.hpp"
 #include "core/pen.hpp"
 #include "core/record.hpp"
 #include "core/scenario.hpp"
@@ -34,6 +35,14 @@ class Guests {
     std::function<void(Env& client, std::string_view step)> reached;
   };
 
+  /// What went wrong with the programs themselves.
+  struct Problems {
+    std::vector<ProgramError> errors{};
+    std::vector<std::string> warnings{};
+    /// Why no pass of this run can be trusted; empty if they can. Violations still count.
+    std::string distrust{};
+  };
+
   virtual ~Guests() = default;
 
   /// Called once, before any node begins.
@@ -47,6 +56,10 @@ class Guests {
   virtual void leave(Record& record) = 0;
   /// Why nothing can be said of this run; empty: all that happened was understood.
   virtual std::string undecided() const = 0;
+  /// Called after `leave`.
+  virtual Problems problems() const { return {}; }
+  /// Called for each message that one node sends to another on a connection.
+  virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
 };
 
 }  // namespace lockstep

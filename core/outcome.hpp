@@ -21,6 +21,19 @@ struct Stats {
   std::uint64_t long_holds = 0;      // those of `holds` that outlasted a lease: it was renewed
   std::uint64_t takeovers = 0;       // grants of a lock that its last holder was not done with
   std::uint64_t shared_holds = 0;    // those of `holds` that were for reading
+  bool uncontended = false;          // locks were held, but no two clients or threads used the same
+};
+
+/// A real program or server that ended with an error, although no fault had killed it. Repetitions
+/// of the same error share one entry.
+struct ProgramError {
+  std::string node;         // the first node on which it happened
+  bool server = false;      // the program is the lock service, not a client
+  std::string ending;       // "ended with 1"
+  std::string text;         // its error message; empty if it printed none
+  WorldTime at{};           // the first time
+  std::uint64_t count = 1;  // on all nodes together
+  bool fatal = false;       // it makes the run inconclusive, and Outcome::gave_up quotes it
 };
 
 /// The digest after every `interval` events, so that two runs can find their first difference.
@@ -55,6 +68,8 @@ struct Outcome {
   /// Of a saved scenario, the properties that it is kept for: its story is about the first of them
   /// that broke.
   std::vector<std::string> kept_for{};
+  std::vector<ProgramError> program_errors{};
+  std::vector<std::string> program_warnings{};  // other problems with real programs, one each
 };
 
 }  // namespace lockstep

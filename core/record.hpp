@@ -40,6 +40,9 @@ struct Belief {
   WorldTime to = never;
   BeliefEnd end = BeliefEnd::run_ended;
   bool shared = false;  // Lease::shared
+  /// The thread or task of a real program that holds the lock. Holds of one process with different
+  /// holders are rivals, even if the service knows them under the same owner.
+  std::string holder{};
 };
 
 enum class GrantChange : std::uint8_t {
@@ -91,6 +94,15 @@ struct ResourceEvent {
   WorldTime at{};
   std::int64_t process = 0;
   ResourceAccess access;
+  /// A real program's write that may be based on an older read than `access.based_on` says.
+  bool basis_unknown = false;
+};
+
+/// A real program that seemed to be waiting for a lock when the run ended, although the history has
+/// no open acquire for it.
+struct SuspectedWait {
+  std::string client;
+  std::string sign;  // what shows it: "kept trying to acquire the Redis key job"
 };
 
 /// A fault, from when to when it was in force.
@@ -145,6 +157,7 @@ struct Record {
   WorldTime ended_at{};
   bool grants_expire =
       true;  // Claims::expires: else a lease among the settings is only a time scale
+  std::vector<SuspectedWait> suspected_waits{};
 };
 
 }  // namespace lockstep

@@ -52,6 +52,14 @@ struct Verdict {
   /// the property holds, none where that is unknown.
   std::uint64_t tried = 0;
   Breach breach{};  // what the violation consists of; nothing where there is none
+  /// False if the run did not observe what the property is about. The status is then `unknown`, so
+  /// that code which only looks at the status never takes it for a pass.
+  bool tested = true;
 };
+
+/// Whether the run exercised the property but could not decide it.
+inline bool is_inconclusive(const Verdict& verdict) {
+  return verdict.status == Status::unknown && verdict.tested;
+}
 
 }  // namespace lockstep

@@ -4,6 +4,7 @@
 #include <mutex>
 #include <thread>
 
+#include "checker/check_result.hpp"
 #include "checker/property.hpp"
 
 namespace lockstep {
@@ -24,6 +25,11 @@ void count(SideCount& side, const Verdict* verdict) {
   ++side.judged;
   side.decided += verdict->status != Status::unknown;
   side.violated += verdict->status == Status::violated;
+  side.not_tested += !verdict->tested;
+}
+
+bool never_tested(const SideCount& side) {
+  return side.judged > 0 && side.not_tested == side.judged;
 }
 
 const Verdict* verdict_on(const Outcome& outcome, std::string_view property) {
@@ -48,14 +54,23 @@ class Sum {
       count(result_.given_up, outcome->gave_up, side, seed);
       count(result_.diverged, outcome->diverged, side, seed);
     }
+    a_tested_safety_ = a_tested_safety_ || tested_safety(a.verdicts);
+    b_tested_safety_ = b_tested_safety_ || tested_safety(b.verdicts);
+    result_.tested_safety = a_tested_safety_ && b_tested_safety_;
     for (ComparedProperty& property : properties_) add(property, a, b);
   }
 
   Comparison finish() {
     for (ComparedProperty& property : properties_) {
-      const std::uint64_t judged = std::max(property.a.judged, property.b.judged);
-      const bool open = property.one_sided() ? property.a.decided + property.b.decided < judged
-                                             : property.pairs.total() < judged;
+      if (!only_measures(property.name, false)) {
+        if (never_tested(property.a)) result_.not_tested_a.push_back(property.name);
+        if (never_tested(property.b)) result_.not_tested_b.push_back(property.name);
+      }
+      const auto inconclusive = [](const SideCount& side) {
+        return side.decided + side.not_tested < side.judged;
+      };
+      const bool uneven = !property.one_sided() && property.a.judged != property.b.judged;
+      const bool open = uneven || inconclusive(property.a) || inconclusive(property.b);
       const bool violated = property.a.violated + property.b.violated > 0;
       if (open || violated) result_.properties.push_back(std::move(property));
     }
@@ -80,6 +95,8 @@ class Sum {
 
   std::mutex mutex_;
   Comparison result_;
+  bool a_tested_safety_ = false;
+  bool b_tested_safety_ = false;
   std::vector<ComparedProperty> properties_;
 };
 

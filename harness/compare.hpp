@@ -25,6 +25,7 @@ struct SideCount {
   std::uint64_t judged = 0;   // runs with a verdict, unknown ones too; 0: it does not apply there
   std::uint64_t decided = 0;  // runs in which it holds or is violated
   std::uint64_t violated = 0;
+  std::uint64_t not_tested = 0;
 };
 
 struct ComparedProperty {
@@ -52,6 +53,10 @@ struct Comparison {
   bool interrupted = false;
   /// In the checkers' order: those that either violated at least once, or left undecided.
   std::vector<ComparedProperty> properties;
+  /// The properties, except metrics, that no run of that side tested.
+  std::vector<std::string> not_tested_a;
+  std::vector<std::string> not_tested_b;
+  bool tested_safety = false;  // each side passed or violated some safety property
 };
 
 /// Runs a(seed) and b(seed) for each seed. Does not depend on the number of workers.

@@ -15,7 +15,7 @@ constexpr std::size_t most_faults = 4;  // that are left out one by one
 std::vector<std::string> with_status(const Outcome& outcome, Status status) {
   std::vector<std::string> names;
   for (const Verdict& verdict : outcome.verdicts) {
-    if (verdict.status == status) names.push_back(verdict.property);
+    if (verdict.status == status && verdict.tested) names.push_back(verdict.property);
   }
   return names;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checker/check_result.hpp"
 #include "checker/property.hpp"
 #include "core/random.hpp"
 #include "harness/thresholds.hpp"
@@ -108,11 +109,14 @@ struct Met {
   std::uint64_t holds = 0;
   std::uint64_t faults = 0;  // that met a hold
   bool needs_fault = false;
+  bool tested = false;  // some run tested the property
+  std::string why_not_tested{};
 
   /// Why they tested nothing; empty: they did.
   std::string_view nothing() const {
     if (holds == 0) return "nobody ever held the lock";
-    return needs_fault && faults == 0 ? "in no run did a fault meet a hold" : "";
+    if (needs_fault && faults == 0) return "in no run did a fault meet a hold";
+    return tested ? std::string_view() : std::string_view(why_not_tested);
   }
 };
 
@@ -185,6 +189,11 @@ class EnvelopeSearch {
       met.holds += outcome.stats.holds;
       met.faults += outcome.stats.faults_in_hold;
       met.needs_fault = !scenario.faults.empty();
+      if (ended_well(outcome) && outcome.diverged.empty() && is_untested(outcome)) {
+        met.why_not_tested = outcome.verdicts.front().explanation;
+        continue;
+      }
+      met.tested = true;
       const std::string why = why_open(outcome);
       if (why.empty() || point.state == PointState::undecided) continue;
       point.state = PointState::undecided;
@@ -228,6 +237,10 @@ class EnvelopeSearch {
 
   static bool ended_well(const Outcome& outcome) {
     return outcome.failure.empty() && outcome.gave_up.empty();
+  }
+
+  static bool is_untested(const Outcome& outcome) {
+    return !untested_properties(outcome.verdicts).empty();
   }
 
   static bool does_not_apply(const Outcome& outcome) {

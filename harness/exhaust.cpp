@@ -140,6 +140,7 @@ class Level {
       if (result.failure.empty()) result.failure = std::move(job.failure);
       if (result.diverged.empty()) result.diverged = std::move(job.diverged);
       if (number_ == 0) result.unjudged = std::move(job.unjudged);
+      for (const std::string& property : job.tested) add_once(result.tested, property);
       if (job.violation) {
         result.violation = std::move(job.violation);
         result.property = std::move(job.property);
@@ -157,11 +158,16 @@ class Level {
     std::uint64_t undecided = 0;
     std::vector<Faults> children{};  // but for the last level
     std::vector<std::string> unjudged{};
+    std::vector<std::string> tested{};
     std::optional<Scenario> violation{};
     std::string property{};
     std::string failure{};
     std::string diverged{};
   };
+
+  static void add_once(std::vector<std::string>& names, const std::string& name) {
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
 
   bool interrupted() const {
     return options_.interrupted != nullptr && options_.interrupted->load();
@@ -215,7 +221,8 @@ class Level {
     if (number_ == 0) job.unjudged = without_verdict(outcome);
     bool open = !outcome.gave_up.empty();
     for (const Verdict* verdict : asked(outcome)) {
-      open |= verdict->status == Status::unknown;
+      open |= is_inconclusive(*verdict);
+      if (verdict->tested) add_once(job.tested, verdict->property);
       if (verdict->status != Status::violated) continue;
       job.violation = scenario;
       job.property = verdict->property;

@@ -40,6 +40,7 @@ struct ExhaustResult {
   bool interrupted = false;
   std::uint64_t undecided = 0;          // runs that gave up, or left the verdict of a property open
   std::vector<std::string> unjudged{};  // properties without a verdict when nothing strikes
+  std::vector<std::string> tested{};    // properties that some run tested
   std::string failure{};                // a bug that a run ended in
   std::string diverged{};               // how two runs of one placement of a plug-in differed
   std::optional<Scenario> violation;    // the first, with as few faults as possible

@@ -39,6 +39,29 @@ void put(ByteWriter& writer, const Verdict& verdict) {
   writer.put(static_cast<std::uint64_t>(verdict.breach.kind));
   put(writer, verdict.breach.first);
   put(writer, verdict.breach.second);
+  writer.put(static_cast<std::uint64_t>(verdict.tested));
+}
+
+void put(ByteWriter& writer, const ProgramError& error) {
+  writer.put(error.node);
+  writer.put(static_cast<std::uint64_t>(error.server));
+  writer.put(error.ending);
+  writer.put(error.text);
+  writer.put(nanos(error.at));
+  writer.put(error.count);
+  writer.put(static_cast<std::uint64_t>(error.fatal));
+}
+
+ProgramError program_error_in(ByteReader& reader) {
+  ProgramError error;
+  error.node = reader.text();
+  error.server = reader.number() != 0;
+  error.ending = reader.text();
+  error.text = reader.text();
+  error.at = WorldTime(Duration(reader.whole()));
+  error.count = reader.number();
+  error.fatal = reader.number() != 0;
+  return error;
 }
 
 Verdict verdict_in(ByteReader& reader) {
@@ -65,6 +88,7 @@ Verdict verdict_in(ByteReader& reader) {
   verdict.breach.kind = static_cast<BreachKind>(reader.number());
   verdict.breach.first = index_in(reader);
   verdict.breach.second = index_in(reader);
+  verdict.tested = reader.number() != 0;
   return verdict;
 }
 
@@ -84,6 +108,9 @@ std::string packed(const Outcome& outcome) {
   writer.put(outcome.stats.long_holds);
   writer.put(outcome.stats.takeovers);
   writer.put(outcome.stats.shared_holds);
+  writer.put(static_cast<std::uint64_t>(outcome.stats.uncontended));
+  writer.put(static_cast<std::uint64_t>(outcome.program_errors.size()));
+  for (const ProgramError& error : outcome.program_errors) put(writer, error);
   writer.put(static_cast<std::uint64_t>(outcome.verdicts.size()));
   for (const Verdict& verdict : outcome.verdicts) put(writer, verdict);
   return writer.take();
@@ -103,6 +130,10 @@ bool unpack(std::string_view bytes, Outcome& outcome) {
   outcome.stats.long_holds = reader.number();
   outcome.stats.takeovers = reader.number();
   outcome.stats.shared_holds = reader.number();
+  outcome.stats.uncontended = reader.number() != 0;
+  for (std::uint64_t left = reader.number(); left > 0 && reader.good(); --left) {
+    outcome.program_errors.push_back(program_error_in(reader));
+  }
   for (std::uint64_t left = reader.number(); left > 0 && reader.good(); --left) {
     outcome.verdicts.push_back(verdict_in(reader));
   }

@@ -5,8 +5,11 @@
 #include <memory>
 
 #include "backends/backend.hpp"
+#include "checker/check_result.hpp"
+#include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
 #include "core/guests.hpp"
+#include "harness/contention.hpp"
 #include "harness/recorder.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
@@ -19,34 +22,6 @@ namespace {
 constexpr Duration wall_start = std::chrono::seconds(1'700'000'000);
 
 constexpr Duration never_ends = Duration::max();
-
-/// A grant that is left over, because a release or a reply got lost, has nobody who could go on.
-bool had_a_holder(const Record& record, const ServiceEvent& end) {
-  const auto later = std::ranges::upper_bound(record.beliefs, end.at, {}, &Belief::from);
-  const auto hold = std::find_if(
-      std::make_reverse_iterator(later), record.beliefs.rend(), [&](const Belief& one) {
-        return one.lock == end.lock && (end.holder < 0 || one.process == end.holder);
-      });
-  return hold != record.beliefs.rend() && (hold->end != BeliefEnd::released || hold->to > end.at);
-}
-
-/// Grants of a lock that its last holder had lost before it was done with it.
-std::uint64_t takeovers_in(const Record& record) {
-  std::uint64_t count = 0;
-  std::vector<std::string_view> lost;  // locks that nobody was granted since
-  for (const ServiceEvent& event : record.service) {
-    const bool given_back = event.change == GrantChange::released && event.by == event.holder;
-    if (event.change == GrantChange::renewed || given_back) continue;
-    const auto at = std::ranges::find(lost, event.lock);
-    if (event.change != GrantChange::granted) {
-      if (at == lost.end() && had_a_holder(record, event)) lost.emplace_back(event.lock);
-    } else if (at != lost.end()) {
-      ++count;
-      lost.erase(at);
-    }
-  }
-  return count;
-}
 
 /// One run, from the making of its world to the judging of its record.
 class Run {
@@ -114,7 +89,7 @@ class Run {
     recorder_.set_nemesis(nemesis_.get());
     recorder_.set_servers(names.servers, scenario_.lock_settings);
     if (backend_.end_grant != nullptr) world_.set_operator([this] { call_operator(); });
-    watch_commands(names);
+    watch_sends(names);
     if (!options_.reseed) return;
     world_.call_at(options_.reseed->at, [this] {
       world_.reseed(options_.reseed->seed);
@@ -123,13 +98,20 @@ class Run {
   }
 
   /// A lock that marks a step of that name itself means its own.
-  void watch_commands(const NodeNames& names) {
+  bool a_fault_waits_for_commands() const {
     const auto waits = [](const Fault& fault) { return fault.when.step == command_step; };
-    if (std::ranges::none_of(scenario_.faults, waits)) return;
-    if (std::ranges::count(backend_.steps, command_step) > 0) return;
+    return std::ranges::any_of(scenario_.faults, waits) &&
+           std::ranges::count(backend_.steps, command_step) == 0;
+  }
+
+  void watch_sends(const NodeNames& names) {
+    const bool commands = a_fault_waits_for_commands();
+    if (!commands && !guests_) return;
     const std::size_t first = names.servers.size() + names.resources.size();
     const std::size_t end = first + names.clients.size();
-    world_.watch_sends([this, first, end](sim::Node& from, NodeId to) {
+    world_.watch_sends([this, commands, first, end](sim::Node& from, NodeId to) {
+      if (guests_) guests_->on_send(from.id(), to);
+      if (!commands) return;
       const bool of_a_client = index_of(from.id()) >= first && index_of(from.id()) < end;
       if (of_a_client && index_of(to) < servers_.size()) nemesis_->on_step(from, command_step);
     });
@@ -266,8 +248,13 @@ class Run {
     Record& record = outcome_.record;
     if (guests_) {
       guests_->leave(record);
-      const std::string why = guests_->undecided();
+      Guests::Problems problems = guests_->problems();
+      outcome_.program_errors = std::move(problems.errors);
+      outcome_.program_warnings = std::move(problems.warnings);
+      const std::string undecided = guests_->undecided();
+      const std::string& why = undecided.empty() ? problems.distrust : undecided;
       if (!why.empty()) outcome_.gave_up = "could not be judged: " + why;
+      distrusted_ = !why.empty();
     }
     record.ended_at = world_.now();
     if (record.healed_at == WorldTime{}) record.healed_at = world_.now();
@@ -296,6 +283,7 @@ class Run {
           });
     }
     stats.takeovers = takeovers_in(record);
+    stats.uncontended = is_uncontended(record);
     const Settings& lock = scenario_.lock_settings;
     const Duration lease =
         lock.contains(backend_.lease) ? lock.duration(backend_.lease) : never_ends;
@@ -328,23 +316,35 @@ class Run {
       outcome_.verdicts.push_back(one->judge(judged));
       outcome_.verdicts.back().property = one->name;
     }
-    const bool whole = outcome_.failure.empty() && outcome_.gave_up.empty();
-    const bool understood = !guests_ || guests_->undecided().empty();
     for (Verdict& verdict : outcome_.verdicts) {
-      if (!understood || (!whole && verdict.status == Status::holds)) {
-        verdict.status = Status::unknown;
-        verdict.witness.clear();
-        verdict.at.reset();
-        verdict.explanation = understood
-                                  ? "the run ended early: " + outcome_.failure + outcome_.gave_up
-                                  : "nothing can be said of this run";
-      } else if (guests_ && outcome_.record.beliefs.empty() &&
-                 verdict.property == "belief-exclusion") {
-        verdict.status = Status::unknown;
-        verdict.explanation = "no program said that it holds a lock: docs/workers.md has the lines";
+      if (std::optional<Verdict> doubt = doubt_about(verdict)) {
+        doubt->property = std::move(verdict.property);
+        verdict = std::move(*doubt);
       }
       verdict.tried = tried(verdict);
     }
+  }
+
+  /// What replaces a verdict that this run cannot support.
+  std::optional<Verdict> doubt_about(const Verdict& verdict) const {
+    const bool claimed = verdict.claimed;
+    if (guests_ && !guests_->undecided().empty()) {
+      return unknown(claimed, "nothing can be said of this run");
+    }
+    if (guests_ && outcome_.record.beliefs.empty() && outcome_.record.resource.empty()) {
+      return not_tested(claimed, "no program reported a lock or used the resource");
+    }
+    // A dead server explains why nobody gets the lock, but not why two clients do.
+    const bool stands = !distrusted_ || is_safety_property(verdict.property);
+    if ((verdict.status == Status::violated && stands) || is_inconclusive(verdict)) {
+      return std::nullopt;
+    }
+    if (distrusted_) {
+      if (!verdict.tested) return std::nullopt;
+      return unknown(claimed, "the run cannot be trusted");
+    }
+    if (outcome_.failure.empty() && outcome_.gave_up.empty()) return std::nullopt;
+    return unknown(claimed, "the run ended early: " + outcome_.failure + outcome_.gave_up);
   }
 
   /// A violation counts as met by a hold, even where none had begun.
@@ -364,6 +364,7 @@ class Run {
   Outcome outcome_;
   std::int64_t clients_done_ = 0;
   Duration bound_{};
+  bool distrusted_ = false;  // Outcome::gave_up is about the real programs
   std::vector<NodeId> servers_;
   NodeId resource_ = no_node;
   std::unique_ptr<Nemesis> nemesis_;

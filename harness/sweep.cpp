@@ -6,8 +6,10 @@
 #include <mutex>
 #include <thread>
 
+#include "checker/check_result.hpp"
 #include "checker/property.hpp"
 #include "core/digest.hpp"
+#include "core/program_error.hpp"
 #include "harness/lock_states.hpp"
 #include "harness/state_count.hpp"
 #include "harness/strategies/strategy.hpp"
@@ -31,8 +33,10 @@ RunDone done_of(Outcome outcome, const SweepOptions& options, bool states, bool 
     done.violation |= verdict.status == Status::violated;
     done.claimed_violation |= verdict.claimed && verdict.status == Status::violated;
     verdict.witness = {};
-    verdict.explanation = {};
+    if (verdict.tested) verdict.explanation = {};
   }
+  const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::fatal);
+  if (error != outcome.program_errors.end()) done.program_error = describe(*error);
   const bool odd = !done.failure.empty() || !done.gave_up.empty() || !done.diverged.empty();
   if (keep || done.violation || odd) {
     done.scenario = std::move(outcome.scenario);
@@ -41,11 +45,14 @@ RunDone done_of(Outcome outcome, const SweepOptions& options, bool states, bool 
 }
 
 /// Counts a verdict; true when it names this seed as a first one.
-bool add(PropertyCount& count, const Verdict& verdict, std::uint64_t seed) {
+bool add(PropertyCount& count, const Verdict& verdict, const RunDone& run) {
+  const std::uint64_t seed = run.seed;
   bool named = false;
   count.claimed |= verdict.claimed;
   count.tried += verdict.tried;
-  if (verdict.claimed && verdict.status == Status::unknown) ++count.open;
+  if (verdict.claimed && is_inconclusive(verdict)) ++count.open;
+  if (!verdict.tested && ++count.not_tested == 1) count.why_not_tested = verdict.explanation;
+  if (verdict.status == Status::holds && run.overlapping) ++count.holds_with_fault;
   if (verdict.claimed && verdict.status == Status::violated && ++count.broken == 1) {
     count.first_broken_seed = seed;  // runs are joined in the order of their seeds
     named = true;
@@ -80,6 +87,11 @@ class Sum {
     result.takeovers += done.stats.takeovers;
     result.shared_holds += done.stats.shared_holds;
     result.simulated += done.stats.simulated;
+    result.uncontended_runs += done.stats.uncontended;
+    if (!done.program_error.empty() && ++result.program_errors == 1) {
+      result.first_program_error_seed = done.seed;
+      result.first_program_error = done.program_error;
+    }
     bool named = false;
     if (!done.failure.empty() && ++result.failures == 1) {
       result.first_failure_seed = done.seed;
@@ -97,7 +109,7 @@ class Sum {
       named = true;
     }
     for (const Verdict& verdict : done.verdicts) {
-      named |= add(count_for(verdict.property), verdict, done.seed);
+      named |= add(count_for(verdict.property), verdict, done);
     }
     if (named) result.kept.push_back(done.scenario);
     states_.add(done.states);
@@ -241,6 +253,13 @@ PropertyCount count_of(const SweepResult& result, std::string_view property) {
     if (name == property) return count;
   }
   return {};
+}
+
+bool tested_safety(const SweepResult& result) {
+  return std::ranges::any_of(result.properties, [](const auto& property) {
+    const auto& [name, count] = property;
+    return count.holds + count.violated > 0 && is_safety_property(name);
+  });
 }
 
 const Scenario* kept_scenario(const SweepResult& result, std::uint64_t seed) {

@@ -38,6 +38,7 @@ struct RunDone {
   std::string note{};             // what SweepOptions::note made of it
   Scenario scenario{};            // only where something was violated, failed, or is learned from
   std::vector<std::uint64_t> states{};  // lock_states(), if asked for
+  std::string program_error{};          // the first one that `gave_up` does not quote
 };
 
 struct SweepOptions {
@@ -74,6 +75,9 @@ struct PropertyCount {
   std::uint64_t broken = 0;
   std::uint64_t open = 0;
   std::optional<std::uint64_t> first_broken_seed{};
+  std::uint64_t not_tested = 0;        // of `unknown`, runs that did not test it; `open` has none
+  std::string why_not_tested{};        // the first such run's explanation; empty if it was not kept
+  std::uint64_t holds_with_fault = 0;  // of `holds`, runs in which a fault occurred during a hold
 };
 
 struct SweepResult {
@@ -102,8 +106,15 @@ struct SweepResult {
   std::string first_given_up{};
   std::optional<std::uint64_t> first_diverged_seed{};
   std::string first_divergence{};
-  std::vector<Scenario> kept;  // of the seeds named above, by seed
+  std::vector<Scenario> kept;          // of the seeds named above, by seed
+  std::uint64_t uncontended_runs = 0;  // see Stats::uncontended
+  std::uint64_t program_errors = 0;    // runs in which a real program failed and was restarted
+  std::optional<std::uint64_t> first_program_error_seed{};
+  std::string first_program_error{};
 };
+
+/// Whether some run passed or violated a safety property.
+bool tested_safety(const SweepResult& result);
 
 /// The Scenario of a seed that the result names; null for any other.
 const Scenario* kept_scenario(const SweepResult& result, std::uint64_t seed);

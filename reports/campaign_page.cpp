@@ -11,6 +11,7 @@
 #include "reports/plain.hpp"
 #include "reports/question.hpp"
 #include "reports/violation_words.hpp"
+#include "reports/warnings.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -32,6 +33,13 @@ std::string head_of(const SweepSummary& sweep) {
         std::pair(sweep.diverged, "another run the second time")}) {
     if (count > 0) text += fmt::format(" {}: {}.", counted(count, "run"), what);
   }
+  if (sweep.given_up > 0)
+    text += fmt::format(" The first to give up was {}.", sweep.first_given_up);
+  if (sweep.program_errors > 0) {
+    text += fmt::format(" A program failed and was restarted in {}; {}.",
+                        counted(sweep.program_errors, "run"), sweep.first_program_error);
+  }
+  if (sweep.uncontended) text += fmt::format(" Warning: {}.", uncontended_warning);
   return text;
 }
 
@@ -64,7 +72,7 @@ std::string lead_of(const SweepSummary& sweep) {
     return tag_undecided("not tested") + " " + escaped(capitalised(sweep.untested)) + ".";
   }
   const bool open = std::ranges::any_of(sweep.properties, [&](const SweepProperty& one) {
-    return status_of(one, sweep) == Status::unknown;
+    return result_of(one, sweep) == CheckResult::unknown;
   });
   const std::string runs = fmt::format(" in {}.", counted(sweep.runs, "run"));
   return open ? tag_undecided("nothing seen, and not all decided") + runs
@@ -75,7 +83,12 @@ std::string row_of(const SweepProperty& one, const SweepSummary& sweep) {
   const double runs = std::max(static_cast<double>(sweep.runs), 1.0);
   const bool violated = one.violated > 0;
   std::string times = violated ? counted(one.violated, "time") : std::string("never");
-  if (one.unknown > 0) times += fmt::format(", {} undecided", grouped(one.unknown));
+  if (one.inconclusive() > 0) times += fmt::format(", {} undecided", grouped(one.inconclusive()));
+  if (result_of(one, sweep) == CheckResult::not_tested) {
+    times = escaped(not_tested_text(one));
+  } else if (!violated && one.not_tested > 0) {
+    times += fmt::format(", not tested in {}", grouped(one.not_tested));
+  }
   if (violated && !one.claimed) times += " (not promised)";
   const std::string share =
       violated ? fmt::format("<span class=\"share\"><span style=\"width:{:.2f}%\"></span></span> ",
@@ -84,8 +97,9 @@ std::string row_of(const SweepProperty& one, const SweepSummary& sweep) {
   return fmt::format(
       "<tr class=\"{}\"><th scope=\"row\">{} <code class=\"small\">{}</code></th><td>{}</td>"
       "<td>{}{}</td><td>{}</td></tr>\n",
-      name_of(severity_of(one)), escaped(violation_in_words(one.property)), escaped(one.property),
-      times, share, escaped(violated || sweep.untested.empty() ? one.odds : ""),
+      violated || result_of(one, sweep) == CheckResult::pass ? name_of(severity_of(one)) : "open",
+      escaped(violation_in_words(one.property)), escaped(one.property), times, share,
+      escaped(violated || sweep.untested.empty() ? one.odds : ""),
       one.first_seed ? fmt::format("seed {}", *one.first_seed) : "");
 }
 

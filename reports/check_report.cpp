@@ -7,12 +7,15 @@
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
+#include "reports/warnings.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 constexpr std::size_t most_annotations = 10;
 
+/// `printable` escapes control characters and invalid UTF-8. XML 1.0 also forbids U+FFFE and
+/// U+FFFF.
 std::string in_xml(const std::string& text) {
   std::string escaped;
   for (const char c : printable(text)) {
@@ -22,6 +25,10 @@ std::string in_xml(const std::string& text) {
       case '>': escaped += "&gt;"; break;
       case '"': escaped += "&quot;"; break;
       default: escaped += c;
+    }
+    const bool is_fffe = escaped.ends_with("\xef\xbf\xbe");
+    if (is_fffe || escaped.ends_with("\xef\xbf\xbf")) {
+      escaped.replace(escaped.size() - 3, 3, is_fffe ? "\\ufffe" : "\\uffff");
     }
   }
   return escaped;
@@ -47,9 +54,48 @@ std::size_t count_failed(const CheckSuite& suite) {
       std::ranges::count_if(suite.cases, [](const auto& one) { return !one.failure.empty(); }));
 }
 
-std::size_t count_met(const CheckSuite& suite) {
+std::size_t count_with(const CheckSuite& suite, CheckResult result) {
   return static_cast<std::size_t>(std::ranges::count_if(
-      suite.cases, [](const auto& one) { return one.failure.empty() && !one.undecided; }));
+      suite.cases, [result](const CheckCase& one) { return result_of(one) == result; }));
+}
+
+/// Why a case that does not fail the command is not a pass either.
+std::string skipped_text(const CheckCase& one) {
+  if (one.undecided) return undecided_text(one);
+  if (one.otherwise == CheckResult::not_tested) return one.remark;
+  const std::string_view prefix =
+      one.otherwise == CheckResult::fail ? unguaranteed_failure : "metric";
+  return fmt::format("{}: {}", prefix, one.remark);
+}
+
+/// The child of a <testcase>; empty for a pass.
+std::string junit_result(const CheckCase& one) {
+  if (!one.failure.empty()) {
+    return fmt::format("<failure message=\"{}\">{}</failure>", in_xml(one.failure),
+                       in_xml(one.detail));
+  }
+  if (one.is_error) return fmt::format("<error message=\"{}\"/>", in_xml(one.remark));
+  if (result_of(one) == CheckResult::pass) return {};
+  return fmt::format("<skipped message=\"{}\"/>", in_xml(skipped_text(one)));
+}
+
+/// `open` says why the run as a whole is inconclusive; it is empty if it is not.
+CheckCase case_of(const Verdict& verdict, const std::string& open) {
+  CheckCase one{verdict.property};
+  one.file = "scenario.toml";
+  if (verdict.status == Status::violated) {
+    (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
+    one.detail = "lockstep run scenario.toml";
+    one.otherwise = CheckResult::fail;
+  } else if (!open.empty() && verdict.tested) {
+    one.undecided = true;
+    one.remark = open;
+  } else if (check_result(verdict) != CheckResult::pass) {
+    one.undecided = is_inconclusive(verdict);
+    one.otherwise = check_result(verdict);
+    one.remark = verdict.explanation;
+  }
+  return one;
 }
 
 std::string step_text(const StoryStep& step) {
@@ -59,23 +105,20 @@ std::string step_text(const StoryStep& step) {
 
 }  // namespace
 
+CheckResult result_of(const CheckCase& one) {
+  if (!one.failure.empty()) return CheckResult::fail;
+  return one.undecided ? CheckResult::unknown : one.otherwise;
+}
+
 CheckSuite suite_of(const Outcome& outcome) {
   CheckSuite suite{"lockstep " + outcome.scenario.lock, std::to_string(outcome.scenario.seed), {}};
   const auto story = first_violation(outcome);
-  const std::string open =
-      !outcome.diverged.empty() ? "this run can't be repeated" : outcome.gave_up;
+  const bool program_failed = std::ranges::any_of(outcome.program_errors, &ProgramError::fatal);
+  const std::string open = !outcome.diverged.empty() ? "this run can't be repeated"
+                           : program_failed          ? "a program failed"
+                                                     : outcome.gave_up;
   for (const Verdict& verdict : outcome.verdicts) {
-    CheckCase one{verdict.property};
-    one.file = "scenario.toml";
-    if (verdict.status == Status::violated) {
-      (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
-      one.detail = "lockstep run scenario.toml";
-    }
-    one.undecided = verdict.status == Status::unknown && verdict.claimed;
-    if (verdict.status != Status::violated && !open.empty()) {
-      one.undecided = true;
-      one.remark = open;
-    }
+    CheckCase one = case_of(verdict, open);
     if (story && &outcome.verdicts[story->verdict] == &verdict) {
       for (const StoryStep& step : story->steps) one.steps.push_back(step_text(step));
       if (!story->why.empty()) one.detail = story->why + "\n" + one.detail;
@@ -86,6 +129,13 @@ CheckSuite suite_of(const Outcome& outcome) {
   if (!outcome.diverged.empty()) {
     suite.cases.push_back({"a run can be repeated", "two runs of it differ", outcome.diverged});
   }
+  if (program_failed) {
+    suite.cases.push_back({.name = "programs run without errors",
+                           .undecided = true,
+                           .remark = outcome.gave_up,
+                           .is_error = true});
+  }
+  suite.warnings = warnings(outcome, !program_failed);
   return suite;
 }
 
@@ -93,27 +143,35 @@ std::string undecided_text(const CheckCase& one) {
   return one.remark.empty() ? "undecided" : "undecided: " + one.remark;
 }
 
+std::string markdown_warnings(const std::vector<std::string>& warnings) {
+  std::string text;
+  for (const std::string& warning : warnings)
+    text += "\n**Warning:** " + in_markdown(warning) + "\n";
+  return text;
+}
+
 std::string junit_xml(const CheckSuite& suite) {
-  const auto skipped = std::ranges::count_if(
-      suite.cases, [](const auto& one) { return one.undecided && one.failure.empty(); });
+  const auto errors =
+      static_cast<std::size_t>(std::ranges::count(suite.cases, true, &CheckCase::is_error));
+  const std::size_t skipped =
+      suite.cases.size() - count_with(suite, CheckResult::pass) - count_failed(suite) - errors;
   std::string xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
-  xml += fmt::format("<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" skipped=\"{}\">\n",
-                     in_xml(suite.name), suite.cases.size(), count_failed(suite), skipped);
+  xml += fmt::format(
+      "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" skipped=\"{}\" errors=\"{}\">\n",
+      in_xml(suite.name), suite.cases.size(), count_failed(suite), skipped, errors);
   xml +=
       fmt::format("  <properties>\n    <property name=\"seed\" value=\"{}\"/>\n  </properties>\n",
                   in_xml(suite.seed));
   for (const CheckCase& one : suite.cases) {
     xml += fmt::format("  <testcase name=\"{}\" classname=\"{}\" time=\"{}\"", in_xml(one.name),
                        in_xml(suite.name), seconds(one.wall));
-    if (!one.failure.empty()) {
-      xml += fmt::format(">\n    <failure message=\"{}\">{}</failure>\n  </testcase>\n",
-                         in_xml(one.failure), in_xml(one.detail));
-    } else if (one.undecided) {
-      xml += fmt::format(">\n    <skipped message=\"{}\"/>\n  </testcase>\n",
-                         in_xml(undecided_text(one)));
-    } else {
-      xml += "/>\n";
-    }
+    const std::string result = junit_result(one);
+    xml += result.empty() ? "/>\n" : ">\n    " + result + "\n  </testcase>\n";
+  }
+  if (!suite.warnings.empty()) {
+    xml += "  <system-err>";
+    for (const std::string& warning : suite.warnings) xml += "warning: " + in_xml(warning) + "\n";
+    xml += "</system-err>\n";
   }
   return xml + "</testsuite>\n";
 }
@@ -134,16 +192,18 @@ std::string github_annotations(const CheckSuite& suite) {
 }
 
 std::string step_summary(const CheckSuite& suite) {
-  std::string text = fmt::format(
-      "### {}\n\n{} of {}, from seed {}\n\n| | check | |\n|---|---|---|\n", in_markdown(suite.name),
-      count_met(suite), counted(suite.cases.size(), "check") + " met", suite.seed);
+  std::string text =
+      fmt::format("### {}\n\n{} of {}, from seed {}\n\n| | check | |\n|---|---|---|\n",
+                  in_markdown(suite.name), count_with(suite, CheckResult::pass),
+                  counted(suite.cases.size(), "check") + " met", suite.seed);
   for (const CheckCase& one : suite.cases) {
-    const char* mark = !one.failure.empty() ? "FAIL" : one.undecided ? "UNKNOWN" : "PASS";
+    const bool unguaranteed = result_of(one) == CheckResult::fail && one.failure.empty();
+    const std::string_view mark = unguaranteed ? unguaranteed_failure : label_of(result_of(one));
     std::string why = one.failure.empty() ? one.remark : one.failure;
     if (!one.failure.empty() && !one.detail.empty()) why += ": " + one.detail;
     text += fmt::format("| {} | {} | {} |\n", mark, in_markdown(one.name), in_markdown(why));
   }
-  return text + "\n";
+  return text + markdown_warnings(suite.warnings) + "\n";
 }
 
 Report junit() {

@@ -2,8 +2,10 @@
 // Checks told to the machines that ran them: JUnit's XML, and what GitHub Actions shows.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "checker/check_result.hpp"
 #include "core/outcome.hpp"
 #include "core/time.hpp"
 
@@ -16,25 +18,36 @@ struct CheckCase {
   std::string file{};     // that it is about, in the repository
   bool undecided = false;
   Duration wall{};
-  std::string remark{};              // worth knowing, and no failure: nobody had promised
-                                     // otherwise; or why it is undecided
+  std::string remark{};              // the reason for any result other than `failure`
   std::vector<std::string> steps{};  // what led to it, in the order of time
+  /// The result if there is no `failure` and the case is not `undecided`. Here `fail` means a
+  /// violation of a property that the lock does not guarantee, which leaves the exit code alone.
+  CheckResult otherwise = CheckResult::pass;
+  bool is_error = false;  // it is undecided because a program failed
 };
+
+CheckResult result_of(const CheckCase& one);
+
+constexpr std::string_view unguaranteed_failure = "FAIL (not guaranteed)";
 
 struct CheckSuite {
   std::string name;
   std::string seed;  // the first
   std::vector<CheckCase> cases;
+  std::vector<std::string> warnings{};
 };
 
-/// The properties of one run, each a check. A violation that the lock never promised to prevent is
-/// a remark.
+/// The properties of one run, each a check.
 CheckSuite suite_of(const Outcome& outcome);
 
 /// "undecided", and why if that is known.
 std::string undecided_text(const CheckCase& one);
 
-/// One <testsuite>, as Jenkins, GitLab and others read it.
+/// A paragraph for each warning; empty if there are none.
+std::string markdown_warnings(const std::vector<std::string>& warnings);
+
+/// One <testsuite>, as Jenkins, GitLab and others read it. Whatever is not a pass and does not fail
+/// the command is skipped, with its result in the message.
 std::string junit_xml(const CheckSuite& suite);
 
 /// Lines that GitHub shows beside the code: "::error title=...::...". It shows ten at most.

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 
+#include "checker/check_result.hpp"
 #include "formats/scenario_toml.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
+#include "reports/upshot.hpp"
+#include "reports/warnings.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -24,8 +27,13 @@ std::string fenced(const std::string& language, std::string_view text) {
 }
 
 std::string_view mark_of(const Verdict& verdict) {
-  if (verdict.status == Status::violated) return verdict.claimed ? "FAIL" : "not promised";
-  return verdict.status == Status::unknown ? "UNKNOWN" : "PASS";
+  if (verdict.status == Status::violated && !verdict.claimed) return unguaranteed_failure;
+  return label_of(check_result(verdict));
+}
+
+std::string headline_without_violation(const Outcome& outcome) {
+  const Upshot result = upshot(outcome);
+  return result.undecided ? result.title : "nothing was violated";
 }
 
 std::string verdicts_table(const Outcome& outcome) {
@@ -51,10 +59,12 @@ std::string summary_of(const Outcome& outcome) {
   std::string text =
       fmt::format("### lockstep: {}, seed {}\n\n", in_markdown(scenario.lock), scenario.seed);
   const auto story = first_violation(outcome);
-  text += fmt::format("**{}**\n\n", story ? in_markdown(story->headline) : "nothing was violated");
+  text += fmt::format("**{}**\n\n",
+                      in_markdown(story ? story->headline : headline_without_violation(outcome)));
   if (story && !story->why.empty()) text += in_markdown(story->why) + "\n\n";
   if (story) text += steps_table(*story) + "\n";
   text += verdicts_table(outcome);
+  text += markdown_warnings(warnings(outcome));
   text += "\n<details><summary>See it again</summary>\n\n";
   text += "Put this into `scenario.toml`, then `lockstep run scenario.toml -o out/again`.\n\n";
   return text + fenced("toml", write_scenario(scenario)) + "\n</details>\n";

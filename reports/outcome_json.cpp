@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "checker/check_result.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/scenario_fields.hpp"
 #include "reports/report.hpp"
@@ -101,6 +102,7 @@ void write_verdicts(JsonWriter& json, const std::vector<Verdict>& verdicts) {
     json.object();
     json.field("property", verdict.property);
     json.field("status", name_of(verdict.status));
+    json.field("result", name_of(check_result(verdict)));
     json.field("claimed", verdict.claimed);
     json.field("explanation", verdict.explanation);
     write_time(json, "at_ns", verdict.at.value_or(never));
@@ -115,6 +117,18 @@ void write_verdicts(JsonWriter& json, const std::vector<Verdict>& verdicts) {
     json.end().end();
   }
   json.end();
+}
+
+void write_program_problems(JsonWriter& json, const Outcome& outcome) {
+  json.key("program_errors").array();
+  for (const ProgramError& error : outcome.program_errors) {
+    json.object().field("node", error.node).field("server", error.server);
+    json.field("ending", error.ending).field("text", error.text);
+    write_time(json, "at_ns", error.at);
+    json.field("count", error.count).field("fatal", error.fatal).end();
+  }
+  json.end();
+  json.field("program_warnings", outcome.program_warnings);
 }
 
 void write_story(JsonWriter& json, const Outcome& outcome) {
@@ -159,7 +173,7 @@ void write_stats(JsonWriter& json, const Stats& stats, std::optional<Duration> w
   }
   json.field("holds", stats.holds).field("faults_in_hold", stats.faults_in_hold);
   json.field("long_holds", stats.long_holds).field("takeovers", stats.takeovers);
-  json.field("shared_holds", stats.shared_holds);
+  json.field("shared_holds", stats.shared_holds).field("uncontended", stats.uncontended);
   json.end();
 }
 
@@ -250,6 +264,7 @@ std::string outcome_json(const Outcome& outcome, std::optional<Duration> wall) {
   write_story(json, outcome);
   json.field("failure", outcome.failure).field("gave_up", outcome.gave_up);
   json.field("diverged", outcome.diverged);
+  write_program_problems(json, outcome);
   json.field("digest", hex(outcome.digest));
   write_stats(json, outcome.stats, wall);
   write_scenario(json, outcome.scenario);

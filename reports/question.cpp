@@ -9,9 +9,4 @@ Question question_of(std::string_view property) {
   return known == nullptr ? Question::other : known->question;
 }
 
-bool is_figure(std::string_view property) {
-  const Property* known = find_property(property);
-  return known != nullptr && known->figure;
-}
-
 }  // namespace lockstep::reports

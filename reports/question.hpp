@@ -15,7 +15,4 @@ using lockstep::questions;
 /// `other` for names that no property has.
 Question question_of(std::string_view property);
 
-/// It tells how long or how often, and can't be passed or failed.
-bool is_figure(std::string_view property);
-
 }  // namespace lockstep::reports

@@ -2,7 +2,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 
+#include "reports/asked_lease.hpp"
 #include "reports/plain.hpp"
 #include "reports/reason_copy.hpp"
 #include "reports/story.hpp"
@@ -191,6 +193,32 @@ bool is_of_a_release(const Record& record, const Verdict& verdict) {
   return last.of == Source::Of::op && record.history[last.index].f == "release";
 }
 
+/// The evidence of the violation involves one process of a real program, and no other.
+bool is_within_one_process(const Outcome& outcome, const Verdict& verdict) {
+  std::set<std::int64_t> processes;
+  for (const Evidence& evidence : verdict.witness) {
+    const auto [of, index] = evidence.source;
+    if (of == Source::Of::belief) processes.insert(outcome.record.beliefs[index].process);
+    if (of == Source::Of::resource) processes.insert(outcome.record.resource[index].process);
+  }
+  return is_of_real_programs(outcome.scenario) && processes.size() == 1;
+}
+
+/// Empty for other properties. With faults, a delayed request may be the cause instead.
+std::string race_in_one_process(const Outcome& outcome, const Verdict& verdict) {
+  if (!is_within_one_process(outcome, verdict)) return {};
+  if (verdict.property == "belief-exclusion") {
+    return "One process reported a second hold before it ended the first, so the lock does not "
+           "exclude its threads or tasks. If the second hold is reentrant, give both lines the "
+           "same \"holder\".";
+  }
+  const bool at_resource =
+      verdict.property == "effect-exclusion" || verdict.property == "no-lost-update";
+  if (!at_resource || !outcome.record.faults.empty()) return {};
+  return "Two threads or tasks of one process updated the resource at the same time. Each needs "
+         "to hold the lock from its read to its write.";
+}
+
 }  // namespace
 
 Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
@@ -201,6 +229,9 @@ Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
     if (const auto kept = never_expired(outcome, verdict)) return *kept;
   }
   Reason reason = without_event(verdict);
+  if (std::string race = race_in_one_process(outcome, verdict); !race.empty()) {
+    reason = {std::nullopt, {}, std::move(race)};
+  }
   if (is_of_a_release(outcome.record, verdict)) {
     reason = {Assumption::holder_learns_in_time,
               {},

@@ -1,5 +1,10 @@
 // The report "sarif": violations as results of static analysis, which code hosts show beside the
 // code (SARIF 2.1.0, OASIS Standard, 2020).
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cctype>
+
 #include "formats/json_writer.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
@@ -16,10 +21,22 @@ void write_tool(JsonWriter& json, const CheckSuite& suite) {
   json.key("rules").array();
   for (const CheckCase& one : suite.cases) {
     json.object().field("id", one.name);
-    write_text(json, "shortDescription", one.name + " holds");
+    write_text(json, "shortDescription", one.name);
+    json.key("properties").object().field("result", name_of(result_of(one))).end();
     json.end();
   }
   json.end().end().end();
+}
+
+/// A check of `lockstep ci` passes with a remark if an unguaranteed property was violated.
+bool is_pass_with_remark(const CheckCase& one) {
+  return result_of(one) == CheckResult::pass && !one.remark.empty();
+}
+
+/// Code hosts show every result as an alert, so only findings and open questions are results.
+bool is_finding(const CheckCase& one) {
+  const CheckResult result = result_of(one);
+  return result == CheckResult::fail || result == CheckResult::unknown || is_pass_with_remark(one);
 }
 
 /// Result::kind and Result::level, which belong together.
@@ -30,16 +47,53 @@ struct Judged {
 
 Judged judged(const CheckCase& one) {
   if (!one.failure.empty()) return {"fail", "error"};
-  if (one.undecided) return {"open", "none"};
-  return one.remark.empty() ? Judged{"pass", "none"} : Judged{"fail", "note"};
+  return one.undecided ? Judged{"open", "none"} : Judged{"fail", "note"};
 }
 
 std::string message_of(const CheckCase& one) {
-  std::string text = !one.failure.empty()  ? one.failure
-                     : one.undecided       ? undecided_text(one)
-                     : !one.remark.empty() ? one.remark + " (not promised)"
-                                           : std::string("holds");
+  const std::string text = !one.failure.empty() ? one.failure
+                           : one.undecided      ? undecided_text(one)
+                                                : one.remark + " (not promised)";
   return one.detail.empty() ? text : text + "\n" + one.detail;
+}
+
+/// A path as a URI reference (RFC 3986).
+std::string uri_of(std::string_view path) {
+  while (path.starts_with("./")) path.remove_prefix(2);
+  std::string uri = path.starts_with('/') ? "file://" : "";
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool plain = std::isalnum(byte) != 0 || std::string_view("/-._~").find(c) != path.npos;
+    uri += plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return uri;
+}
+
+/// GitHub rejects a whole file if one result has no physical location. A sweep of a built-in lock
+/// has no file, so it names the one that `-o` writes.
+void write_physical_location(JsonWriter& json, const CheckCase& one) {
+  json.key("physicalLocation").object().key("artifactLocation").object();
+  json.field("uri", one.file.empty() ? "scenario.toml" : uri_of(one.file)).end();
+  json.key("region").object().field("startLine", 1).end().end();
+}
+
+void write_notification(JsonWriter& json, std::string_view level, const std::string& text) {
+  json.object().field("level", level);
+  write_text(json, "message", text);
+  json.end();
+}
+
+/// Says what was not tested, so that the lack of a result is not taken for a pass.
+void write_invocation(JsonWriter& json, const CheckSuite& suite) {
+  json.key("invocations").array().object();
+  json.field("executionSuccessful", std::ranges::none_of(suite.cases, &CheckCase::is_error));
+  json.key("toolExecutionNotifications").array();
+  for (const CheckCase& one : suite.cases) {
+    if (result_of(one) != CheckResult::not_tested) continue;
+    write_notification(json, "note", one.name + ": " + one.remark);
+  }
+  for (const std::string& warning : suite.warnings) write_notification(json, "warning", warning);
+  json.end().end().end();
 }
 
 void write_steps(JsonWriter& json, const CheckCase& one) {
@@ -48,6 +102,7 @@ void write_steps(JsonWriter& json, const CheckCase& one) {
   json.key("locations").array();
   for (const std::string& step : one.steps) {
     json.object().key("location").object();
+    write_physical_location(json, one);
     write_text(json, "message", step);
     json.end().end();
   }
@@ -61,11 +116,7 @@ void write_result(JsonWriter& json, const CheckSuite& suite, std::size_t rule) {
   json.field("kind", kind).field("level", level);
   write_text(json, "message", message_of(one));
   json.key("locations").array().object();
-  if (!one.file.empty()) {
-    json.key("physicalLocation").object();
-    json.key("artifactLocation").object().field("uri", one.file).end();
-    json.key("region").object().field("startLine", 1).end().end();
-  }
+  write_physical_location(json, one);
   json.key("logicalLocations").array().object();
   json.field("name", suite.name).field("kind", "module").end().end();
   json.end().end();
@@ -81,8 +132,11 @@ std::string sarif_of(const CheckSuite& suite) {
   json.key("runs").array().object();
   write_tool(json, suite);
   json.key("automationDetails").object().field("id", suite.name + "/seed " + suite.seed).end();
+  write_invocation(json, suite);
   json.key("results").array();
-  for (std::size_t i = 0; i < suite.cases.size(); ++i) write_result(json, suite, i);
+  for (std::size_t i = 0; i < suite.cases.size(); ++i) {
+    if (is_finding(suite.cases[i])) write_result(json, suite, i);
+  }
   json.end().end().end().end();
   return json.text() + "\n";
 }

@@ -40,6 +40,11 @@ std::string headline(const Outcome& outcome, WorldTime violated_at, const Incide
                          to_text(at), listed(believers(record, *incident.second)),
                          incident.first->lock, permits);
     }
+    if (incident.first->process == incident.second->process &&
+        is_of_real_programs(outcome.scenario)) {
+      return fmt::format("at {} s two threads or tasks of {} thought that they held {}",
+                         to_text(at), first, incident.first->lock);
+    }
     return fmt::format("at {} s both {} and {} believed that they held {}", to_text(at), first,
                        second, incident.first->lock);
   }

@@ -9,11 +9,13 @@
 #include "reports/ink.hpp"
 #include "reports/plain.hpp"
 #include "reports/question.hpp"
+#include "reports/warnings.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 std::string outcome_of(const SweepProperty& property, const SweepSummary& sweep) {
+  if (result_of(property, sweep) == CheckResult::not_tested) return not_tested_text(property);
   const std::uint64_t runs = sweep.runs;
   std::string text;
   if (property.violated > 0) {
@@ -26,25 +28,22 @@ std::string outcome_of(const SweepProperty& property, const SweepSummary& sweep)
                                        counted(judged, "run"))
                          : fmt::format("{} of {}", grouped(property.holds), counted(runs, "run"));
   }
-  if (property.violated == 0 && property.unknown > 0) text = "held in " + text;
+  if (property.violated == 0 && property.inconclusive() > 0) text = "held in " + text;
   if (!property.odds.empty() && (property.violated > 0 || sweep.untested.empty())) {
     text += (property.violated > 0 ? "; " : "; violations ") + property.odds;
   }
-  if (property.unknown > 0) text += fmt::format("; {} undecided", grouped(property.unknown));
+  if (property.inconclusive() > 0) {
+    text += fmt::format("; {} undecided", grouped(property.inconclusive()));
+  }
+  if (property.violated == 0 && property.not_tested > 0) {
+    text += fmt::format("; not tested in {}", grouped(property.not_tested));
+  }
   if (!property.claimed && property.violated > 0) text += " (not promised by this lock)";
   return text;
 }
 
-std::string label(const Ink& ink, Status status) {
-  switch (status) {
-    case Status::violated: return ink.red("FAIL   ");
-    case Status::unknown: return ink.yellow("UNKNOWN");
-    case Status::holds: break;
-  }
-  return ink.green("PASS   ");
-}
-
-void add_properties(std::string& out, const Ink& ink, const SweepSummary& sweep) {
+void add_properties(std::string& out, const SweepSummary& sweep, bool colour) {
+  const Ink ink(colour);
   std::size_t width = 0;
   for (const SweepProperty& property : sweep.properties) {
     width = std::max(width, columns(printable(property.property)));
@@ -59,7 +58,7 @@ void add_properties(std::string& out, const Ink& ink, const SweepSummary& sweep)
         out += fmt::format("\n{}  {}\n", ink.bold(name_of(question)), meaning_of(question));
       }
       first = false;
-      out += fmt::format("  {}  {}  {}\n", label(ink, status_of(property, sweep)),
+      out += fmt::format("  {}  {}  {}\n", row_label(result_of(property, sweep), colour),
                          padded(printable(property.property), width), outcome_of(property, sweep));
     }
   }
@@ -82,10 +81,29 @@ std::string extent_of(const SweepSummary& sweep) {
 
 }  // namespace
 
-Status status_of(const SweepProperty& property, const SweepSummary& sweep) {
-  if (property.violated > 0) return Status::violated;
-  const bool tested = sweep.untested.empty() && property.holds > 0;
-  return property.unknown > 0 || !tested ? Status::unknown : Status::holds;
+CheckResult result_of(const SweepProperty& property, const SweepSummary& sweep) {
+  if (property.violated > 0) return CheckResult::fail;
+  if (property.inconclusive() > 0) return CheckResult::unknown;
+  if (property.holds == 0 && property.not_tested > 0) return CheckResult::not_tested;
+  if (property.holds == 0 || !sweep.untested.empty()) return CheckResult::unknown;
+  return only_measures(property.property, property.claimed) ? CheckResult::metric
+                                                            : CheckResult::pass;
+}
+
+std::string not_tested_text(const SweepProperty& property) {
+  return property.why_not_tested.empty() ? "not tested in any run" : property.why_not_tested;
+}
+
+std::string row_label(CheckResult result, bool colour) {
+  const Ink ink(colour);
+  switch (result) {
+    case CheckResult::fail: return ink.red("FAIL   ");
+    case CheckResult::unknown: return ink.yellow("UNKNOWN");
+    case CheckResult::not_tested: return "-      ";  // the rest of the row says "not tested"
+    case CheckResult::metric: return "figure ";
+    case CheckResult::pass: break;
+  }
+  return ink.green("PASS   ");
 }
 
 std::vector<std::string> doubts(const SweepSummary& sweep) {
@@ -101,6 +119,12 @@ std::vector<std::string> doubts(const SweepSummary& sweep) {
   if (sweep.diverged > 0) {
     all.push_back(told(counted(sweep.diverged, "run") + " diverged", sweep.first_divergence));
   }
+  if (sweep.program_errors > 0) {
+    all.push_back(
+        told("a program failed and was restarted in " + counted(sweep.program_errors, "run"),
+             sweep.first_program_error));
+  }
+  if (sweep.uncontended) all.emplace_back(uncontended_warning);
   if (!sweep.untested.empty()) {
     all.push_back(sweep.untested);
   } else if (sweep.with_faults && sweep.overlapping_runs < sweep.runs) {
@@ -109,7 +133,7 @@ std::vector<std::string> doubts(const SweepSummary& sweep) {
                               counted(sweep.runs, "run")));
   }
   const auto unknown = [&](const SweepProperty& one) {
-    return status_of(one, sweep) == Status::unknown;
+    return result_of(one, sweep) == CheckResult::unknown;
   };
   if (std::ranges::any_of(sweep.properties, unknown)) {
     all.emplace_back("UNKNOWN is never a pass");
@@ -139,7 +163,7 @@ std::string tell(const SweepSummary& sweep, bool colour, const std::string& see)
     out += "without faults: what breaks locks was not tried\n";
   }
   if (!sweep.tried.empty()) out += fmt::format("tried     {}\n", wrapped(sweep.tried, 10));
-  add_properties(out, ink, sweep);
+  add_properties(out, sweep, colour);
   const std::vector<std::string> all = doubts(sweep);
   if (!all.empty() || !sweep.gaps.empty()) out += '\n';
   for (const std::string& gap : sweep.gaps) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "checker/check_result.hpp"
 #include "core/time.hpp"
 #include "core/verdict.hpp"
 
@@ -20,6 +21,10 @@ struct SweepProperty {
   std::uint64_t violated = 0;
   std::optional<std::uint64_t> first_seed{};  // the smallest seed that violated it
   std::string odds{};  // how often, and how sure: "1.2 % (0.98 to 1.5 %)"; empty: not known
+  std::uint64_t not_tested = 0;  // of `unknown`
+  std::string why_not_tested{};  // the explanation of one such run; may be empty
+
+  std::uint64_t inconclusive() const { return unknown - not_tested; }
 };
 
 struct SweepSummary {
@@ -43,10 +48,19 @@ struct SweepSummary {
   std::string first_failure{};  // "seed 7: what happened"; and so the others
   std::string first_given_up{};
   std::string first_divergence{};
+  std::uint64_t program_errors = 0;  // runs in which a real program failed and was restarted
+  std::string first_program_error{};
+  bool uncontended = false;  // in no run did two clients or threads use the same lock
 };
 
 /// What all runs together say of a property.
-Status status_of(const SweepProperty& property, const SweepSummary& sweep);
+CheckResult result_of(const SweepProperty& property, const SweepSummary& sweep);
+
+/// "not tested: no fencing token was issued", of a property that no run tested.
+std::string not_tested_text(const SweepProperty& property);
+
+/// The seven columns that begin a property's row on a terminal.
+std::string row_label(CheckResult result, bool colour);
 
 /// Runs in a second of wall time, those of earlier left out; 0 when no time has passed.
 std::uint64_t runs_per_second(const SweepSummary& sweep);

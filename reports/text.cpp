@@ -5,11 +5,13 @@
 
 #include <algorithm>
 
+#include "checker/check_result.hpp"
 #include "reports/ink.hpp"
 #include "reports/plain.hpp"
 #include "reports/question.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
+#include "reports/sweep_text.hpp"
 #include "reports/warnings.hpp"
 
 namespace lockstep::reports {
@@ -56,16 +58,21 @@ void add_header(std::string& out, const Ink& ink, const Outcome& outcome) {
   if (!outcome.diverged.empty()) add_row(out, ink, "DIVERGED", outcome.diverged);
 }
 
-std::string label(const Ink& ink, Status status) {
-  switch (status) {
-    case Status::holds: return ink.green("PASS   ");
-    case Status::unknown: return ink.yellow("UNKNOWN");
-    case Status::violated: return ink.red("FAIL   ");
-  }
-  return "?";
+/// A program that does not start leaves every property open for the same reason.
+bool all_open_alike(const std::vector<Verdict>& verdicts) {
+  return verdicts.size() > 1 && std::ranges::all_of(verdicts, [&](const Verdict& verdict) {
+           return verdict.status == Status::unknown &&
+                  verdict.explanation == verdicts.front().explanation;
+         });
 }
 
-void add_verdicts(std::string& out, const Ink& ink, const Outcome& outcome) {
+void add_verdicts(std::string& out, const Outcome& outcome, bool colour) {
+  const Ink ink(colour);
+  if (all_open_alike(outcome.verdicts)) {
+    out += fmt::format("\n  {}  all properties  {}\n", row_label(CheckResult::unknown, colour),
+                       wrapped(printable(outcome.verdicts.front().explanation), 27));
+    return;
+  }
   std::size_t width = 0;
   for (const Verdict& verdict : outcome.verdicts) {
     width = std::max(width, std::min(columns(printable(verdict.property)), widest_name));
@@ -79,11 +86,10 @@ void add_verdicts(std::string& out, const Ink& ink, const Outcome& outcome) {
       }
       first = false;
       std::string text = printable(verdict.explanation);
-      if (!verdict.claimed && verdict.status != Status::holds) {
+      if (!verdict.claimed && verdict.status != Status::holds && verdict.tested) {
         text += text.empty() ? "(not promised)" : " (not promised by this lock)";
       }
-      const bool told = verdict.status == Status::holds && is_figure(verdict.property);
-      out += fmt::format("  {}  {}  {}\n", told ? "figure " : label(ink, verdict.status),
+      out += fmt::format("  {}  {}  {}\n", row_label(check_result(verdict), colour),
                          padded(printable(verdict.property), width), wrapped(text, width + 13));
     }
   }
@@ -131,14 +137,14 @@ std::string tell(const Outcome& outcome, const TextOptions& options) {
   const Ink ink(options.colour);
   std::string out;
   add_header(out, ink, outcome);
-  add_verdicts(out, ink, outcome);
+  add_verdicts(out, outcome, options.colour);
   const auto story = first_violation(outcome);
   if (story) {
     out += '\n';
     add_story(out, ink, *story);
     add_advice(out, ink, *story, options);
   }
-  const auto doubts = warnings(outcome);
+  const auto doubts = warnings(outcome, false);
   if (!doubts.empty()) out += '\n';
   for (const std::string& doubt : doubts) {
     out += ink.yellow("warning") + "  " + wrapped(printable(doubt), 9) + "\n";

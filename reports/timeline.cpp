@@ -45,9 +45,10 @@ std::string head_of(const Outcome& outcome, const Background& background, const 
   html += tale.headline();
   // Where a whole run shows a violation, what else it did not test is beside the point.
   const bool whole = outcome.failure.empty() && outcome.gave_up.empty() && outcome.diverged.empty();
-  if (whole && !violated_by(outcome).empty()) return html + "</header>\n";
-  for (const std::string& warning : warnings(outcome)) {
-    html += "<p class=\"small\">⚠ " + brief_html(warning) + "</p>\n";
+  const bool violated = !violated_by(outcome).empty();
+  for (const std::string& warning :
+       whole&& violated ? program_warnings(outcome) : warnings(outcome)) {
+    html += "<p class=\"small\">⚠ " + brief_html(warning, 1000) + "</p>\n";
   }
   return html + "</header>\n";
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checker/check_result.hpp"
 #include "formats/json_writer.hpp"
 #include "formats/scenario_toml.hpp"
 #include "reports/plain.hpp"
@@ -101,8 +102,10 @@ class Page {
   void write_head() {
     Status worst = Status::holds;
     const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
-    if (outcome_.verdicts.empty() || cut) worst = Status::unknown;
-    for (const Verdict& verdict : outcome_.verdicts) worst = lockstep::worse(worst, verdict.status);
+    if (!tested_safety(outcome_.verdicts) || cut) worst = Status::unknown;
+    for (const Verdict& verdict : outcome_.verdicts) {
+      if (verdict.tested) worst = lockstep::worse(worst, verdict.status);
+    }
     const TimelineHeading heading = recorded_ != nullptr ? *recorded_ : heading_of_run(worst);
     json_.field("worst", name_of(worst)).field("headline", heading.headline);
     json_.field("name", heading.name).field("about", heading.about);
@@ -113,6 +116,7 @@ class Page {
     for (const Verdict& verdict : outcome_.verdicts) {
       json_.object();
       json_.field("property", verdict.property).field("status", name_of(verdict.status));
+      json_.field("result", name_of(check_result(verdict)));
       json_.field("claimed", verdict.claimed).field("explanation", verdict.explanation);
       time("at", verdict.at.value_or(never));
       write_witness(verdict);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "checker/check_result.hpp"
 #include "core/violation.hpp"
 #include "reports/html.hpp"
 #include "reports/picture/blockade.hpp"
@@ -133,7 +134,7 @@ class Judge {
   }
 
   Upshot unharmed() const {
-    const auto open = std::ranges::find(outcome_.verdicts, Status::unknown, &Verdict::status);
+    const auto open = std::ranges::find_if(outcome_.verdicts, is_inconclusive);
     const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
     if (cut || outcome_.verdicts.empty() || open != outcome_.verdicts.end()) {
       const std::string why = !outcome_.failure.empty()   ? outcome_.failure
@@ -145,14 +146,21 @@ class Judge {
     if (record_.beliefs.empty()) {
       return {Gravity::fine, true, "Nothing was tested", "No client ever had the lock."};
     }
+    if (!tested_safety(outcome_.verdicts)) {
+      return {Gravity::fine, true, "Nothing was tested", "No safety property was tested."};
+    }
+    const std::vector<std::string> untested = untested_properties(outcome_.verdicts);
+    const std::string ending =
+        untested.empty() ? "every check held."
+                         : "every check that ran held. Not tested: " + listed(untested) + ".";
     const std::uint64_t met = outcome_.stats.faults_in_hold;
     const std::string faults = met > 0                  ? "through " + counted(met, "fault")
                                : record_.faults.empty() ? "met by no fault"
                                                         : "with no fault while one had it";
-    return {Gravity::fine, false, "Nothing went wrong",
-            fmt::format("{} had the lock {}, {}, and every check held.",
-                        counted(record_.processes.size(), "client"),
-                        counted(record_.beliefs.size(), "time"), faults)};
+    return {
+        Gravity::fine, false, "Nothing went wrong",
+        fmt::format("{} had the lock {}, {}, and {}", counted(record_.processes.size(), "client"),
+                    counted(record_.beliefs.size(), "time"), faults, ending)};
   }
 
   const Outcome& outcome_;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checker/property.hpp"
+#include "checker/check_result.hpp"
 #include "core/sorting.hpp"
 #include "formats/json_writer.hpp"
 #include "reports/html.hpp"
@@ -46,15 +46,13 @@ std::string sentence(const std::optional<Parting>& parting) {
 }
 
 bool is_a_figure(const Verdict* verdict) {
-  return verdict != nullptr && verdict->status == Status::holds &&
-         only_measures(verdict->property, verdict->claimed);
+  return verdict != nullptr && check_result(*verdict) == CheckResult::metric;
 }
 
 std::string_view word_of(const Verdict* verdict) {
   if (verdict == nullptr) return "-";
   if (is_a_figure(verdict)) return "figure";
-  if (verdict->status == Status::holds) return "PASS";
-  if (verdict->status == Status::unknown) return "UNKNOWN";
+  if (verdict->status != Status::violated) return label_of(check_result(*verdict));
   return verdict->claimed ? "FAIL" : "FAIL (not promised)";
 }
 
@@ -97,6 +95,7 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
     const Verdict* here = verdict_on(outcome, broken.property);
     if (broken.status != Status::violated || here == nullptr) continue;
     const std::string sentence = with_stop(here->explanation);
+    if (!here->tested) return fmt::format("{} was {}", here->property, sentence);
     if (here->status == Status::unknown) {
       return fmt::format("{} is undecided: {}", here->property, sentence);
     }
@@ -110,8 +109,9 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
 /// What a side that broke nothing was not tested by.
 std::string warnings_of(char side, const Outcome& outcome) {
   std::string text;
-  if (first_violation(outcome)) return text;
-  for (const std::string& doubt : warnings(outcome)) {
+  const bool beside_the_point = first_violation(outcome) && outcome.gave_up.empty();
+  for (const std::string& doubt :
+       beside_the_point ? program_warnings(outcome) : warnings(outcome)) {
     text += fmt::format("warning  {}  {}\n", side, wrapped(printable(doubt), 12));
   }
   return text;
@@ -140,9 +140,11 @@ void add_side(JsonWriter& json, const char* name, const VersusSide& side) {
   json.field("digest", fmt::format("{:016x}", outcome.digest));
   const auto story = first_violation(outcome);
   json.field("headline", story ? story->headline : std::string());
+  json.field("warnings", warnings(outcome));
   json.key("verdicts").array();
   for (const Verdict& verdict : outcome.verdicts) {
     json.object().field("property", verdict.property).field("status", name_of(verdict.status));
+    json.field("result", name_of(check_result(verdict)));
     json.field("claimed", verdict.claimed).field("explanation", verdict.explanation).end();
   }
   json.end().end();
@@ -154,7 +156,7 @@ std::string cell_of(const Verdict* verdict) {
   if (is_a_figure(verdict)) return escaped(verdict->explanation);
   switch (verdict->status) {
     case Status::holds: return "no";
-    case Status::unknown: return "not decided";
+    case Status::unknown: return verdict->tested ? "not decided" : "not tested";
     case Status::violated: break;
   }
   return tag(gravity_of(std::vector{verdict->property}), "yes");

@@ -4,11 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <map>
 
-#include "core/last_words.hpp"
+#include "checker/check_result.hpp"
+#include "core/program_error.hpp"
 #include "reports/plain.hpp"
-#include "reports/traced.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -33,42 +32,6 @@ bool met_a_wait(const Record& record, const FaultSpan& fault) {
     if (meets(call.time, end == record.history.end() ? never : end->time, fault)) return true;
   }
   return false;
-}
-
-/// A client's process that died although no fault killed it: a program that failed.
-void warn_of_failures(const Outcome& outcome, std::vector<std::string>& out) {
-  const Record& record = outcome.record;
-  std::size_t count = 0;
-  const NodeSpan* first = nullptr;
-  WorldTime born{};
-  std::map<std::string, WorldTime> births;
-  for (const NodeSpan& span : record.nodes) {
-    const WorldTime since = std::exchange(births[span.node], span.from);
-    if (span.state != "process dead" || !span.node.starts_with("client-")) continue;
-    const bool was_struck = std::ranges::any_of(record.faults, [&span](const FaultSpan& fault) {
-      return fault.from == span.from && std::ranges::count(fault.targets, span.node) > 0;
-    });
-    if (was_struck) continue;
-    if (count++ > 0) continue;
-    first = &span;
-    born = since;
-  }
-  if (count == 0) return;
-  constexpr std::size_t most_lines = 50;  // of a failure: Node.js and Go go on for some
-  std::string words = "it did not say why";
-  bool names_it = false;
-  for (const std::size_t line :
-       Traced(outcome).lines_of(first->node, born, first->from, most_lines)) {
-    const std::string& text = outcome.trace.entries[line].text;
-    if (names_it && !names_an_error(text)) continue;
-    names_it = names_an_error(text);
-    words = text;
-  }
-  if (outcome.trace.entries.empty()) words.clear();  // whatever it said, nobody kept it
-  out.push_back(fmt::format("{} ended with an error at {} s{}, and was started again{}{}",
-                            first->node, to_text(first->from),
-                            count == 1 ? "" : fmt::format(", as programs did {} times", count),
-                            words.empty() ? "" : ": ", words));
 }
 
 void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
@@ -104,14 +67,25 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
 
 }  // namespace
 
-std::vector<std::string> warnings(const Outcome& outcome) {
+std::vector<std::string> program_warnings(const Outcome& outcome) {
+  std::vector<std::string> out;
+  for (const ProgramError& error : outcome.program_errors) {
+    if (error.fatal) continue;
+    out.push_back((error.server ? "" : "a program failed and was restarted: ") + describe(error));
+  }
+  out.insert(out.end(), outcome.program_warnings.begin(), outcome.program_warnings.end());
+  return out;
+}
+
+std::vector<std::string> warnings(const Outcome& outcome, bool quote_gave_up) {
   std::vector<std::string> out;
   if (!outcome.failure.empty()) {
     out.push_back("the run ended early (" + outcome.failure +
                   "): what holds here holds only up to that moment");
   }
   if (!outcome.gave_up.empty()) {
-    out.push_back("the run " + outcome.gave_up + ": what holds here holds only up to that moment");
+    out.push_back(quote_gave_up ? "the run " + outcome.gave_up
+                                : "the run gave up, so no property counts as a pass");
   }
   if (!outcome.diverged.empty()) {
     out.push_back("two runs of this scenario differ: nothing that is said of it can be relied on");
@@ -119,15 +93,21 @@ std::vector<std::string> warnings(const Outcome& outcome) {
   if (outcome.record.beliefs.empty() && outcome.stats.holds == 0) {
     out.push_back("no client ever held a lock: the run says nothing about exclusion");
   }
-  warn_of_failures(outcome, out);
+  if (outcome.stats.uncontended) out.emplace_back(uncontended_warning);
+  for (std::string& warning : program_warnings(outcome)) out.push_back(std::move(warning));
   warn_of_faults(outcome, out);
-  const auto unknown = std::ranges::count(outcome.verdicts, Status::unknown, &Verdict::status);
+  const auto unknown = std::ranges::count_if(outcome.verdicts, is_inconclusive);
   if (unknown > 0) {
     out.push_back(
         fmt::format("{} undecided: UNKNOWN is never a pass",
                     unknown == 1 ? "one property is" : fmt::format("{} properties are", unknown)));
   }
-  if (outcome.verdicts.empty()) out.push_back("no property was checked");
+  if (outcome.verdicts.empty()) {
+    out.emplace_back("no property was checked");
+  } else if (!tested_safety(outcome.verdicts) && outcome.gave_up.empty() &&
+             outcome.failure.empty()) {
+    out.emplace_back("no safety property was tested, so this run does not count as a pass");
+  }
   return out;
 }
 

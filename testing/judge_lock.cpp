@@ -121,7 +121,7 @@ std::string story_of(const DrawOptions& options, std::uint64_t seed) {
 }
 
 bool tested_nothing(const DrawOptions& options, const SweepResult& result) {
-  return result.runs == 0 || (!options.faults.empty() && result.overlapping_runs == 0);
+  return !tested_safety(result) || (!options.faults.empty() && result.overlapping_runs == 0);
 }
 
 bool safe(const SweepResult& result) {
@@ -138,6 +138,9 @@ std::string message_of(std::string_view lock, const DrawOptions& options, Expect
                        result.runs, told(result));
   }
   if (result.runs == 0) return fmt::format("{}: no seed was asked for, so nothing ran", lock);
+  if (safe(result) && !tested_safety(result)) {
+    return fmt::format("{}: none of {} runs tested a safety property", lock, result.runs);
+  }
   if (safe(result)) {
     return fmt::format("{}: no fault met a hold in {} runs: they tested nothing", lock,
                        result.runs);

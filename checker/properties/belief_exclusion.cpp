@@ -17,6 +17,7 @@ bool applies(const Case& judged) {
 
 Verdict judge(const Case& judged) {
   if (auto found = too_many_believe(judged)) return std::move(*found);
+  if (judged.record.beliefs.empty()) return not_tested(judged.claims.exclusion, nobody_held);
   const std::int64_t permits = judged.claims.permits;
   const bool forgot =
       std::ranges::count(judged.record.service, GrantChange::forgotten, &ServiceEvent::change) > 0;

@@ -35,6 +35,22 @@ Most most_bypassed(const Operations& operations) {
   return most;
 }
 
+constexpr std::string_view no_two_waiters = "no two clients waited for a lock at the same time";
+
+/// Whether somebody asked for a lock while another acquire of it was under way.
+bool waits_overlapped(const Operations& operations) {
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    const Operation& waiter = operations[i];
+    if (waiter.f() != "acquire") continue;
+    for (std::size_t j = i + 1; j < operations.size() && operations[j].call < waiter.ret; ++j) {
+      const Operation& other = operations[j];
+      const bool rival = other.process() != waiter.process() && other.key() == waiter.key();
+      if (rival && other.f() == "acquire") return true;
+    }
+  }
+  return false;
+}
+
 /// An acquire as a fair service saw it.
 struct Wait {
   const Operation* operation = nullptr;
@@ -110,6 +126,7 @@ Verdict judge_queue(const Case& judged, const Operations& operations) {
       return violated(promised, later.granted, std::move(text), std::move(story));
     }
   }
+  if (!waits_overlapped(operations)) return not_tested(judged.claims.fifo, no_two_waiters);
   return holds(judged.claims.fifo, "grants came in the order of the queue");
 }
 
@@ -119,7 +136,10 @@ Verdict judge(const Case& judged) {
   if (!operations) return unknown(claimed, "no history: " + operations.error().text);
   if (judged.record.queue_is_told) return judge_queue(judged, *operations);
   const Most most = most_bypassed(*operations);
-  if (most.waiter == nullptr) return holds(claimed, "nobody was overtaken while waiting");
+  if (most.waiter == nullptr) {
+    return waits_overlapped(*operations) ? holds(claimed, "nobody was overtaken while waiting")
+                                         : not_tested(claimed, no_two_waiters);
+  }
   const Story story(judged);
   std::string figure =
       fmt::format("{}, waiting for {} from {}, was overtaken {}", story.who(most.waiter->process()),

@@ -14,12 +14,22 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view nobody_waited = "nobody waited after the last fault was healed";
-
 bool is_claimed(const Case& judged) {
   // No lock can tell a holder whose thread is dead from one that takes long.
   if (std::ranges::count(judged.record.faults, "dead-thread", &FaultSpan::kind) > 0) return false;
   return judged.claims.expires || judged.record.faults.empty();
+}
+
+/// The history shows no waiter at the end of the run. A real program may have waited all the same.
+Verdict without_waiters(const Case& judged) {
+  const bool claimed = is_claimed(judged);
+  if (judged.record.suspected_waits.empty()) {
+    return not_tested(claimed, "no client was seen waiting for a lock at the end of the run");
+  }
+  const SuspectedWait& wait = judged.record.suspected_waits.front();
+  return unknown(claimed, fmt::format("possible deadlock: no client acquired a lock in the last {} "
+                                      "of the run, and {} {}",
+                                      length_text(judged.liveness_bound), wait.client, wait.sign));
 }
 
 /// The attempts at one lock that were under way after the heal.
@@ -41,7 +51,8 @@ class Liveness {
   }
 
   Verdict verdict() const {
-    Verdict worst = holds(claimed(), std::string(nobody_waited));
+    if (locks_.empty()) return without_waiters(judged_);
+    Verdict worst = holds(claimed(), {});
     // A run is stopped once somebody got on: of the other locks nothing more can be known.
     const bool progress = std::any_of(locks_.begin(), locks_.end(),
                                       [](const Waiting& lock) { return lock.acquired; });
@@ -93,7 +104,10 @@ class Liveness {
 
   Verdict judge(const Waiting& lock) const {
     if (lock.acquired) {
-      return holds(claimed(), "after the last fault was healed, a client that waited acquired");
+      return holds(claimed(),
+                   record_.faults.empty()
+                       ? "clients still acquired the lock at the end of the run"
+                       : "after the last fault was healed, a client that waited acquired");
     }
     const WorldTime limit = deadline(lock);
     if (record_.ended_at < limit) {
@@ -219,7 +233,10 @@ class Liveness {
   Standstill standstill(const Waiting& lock, WorldTime limit,
                         const std::vector<std::int64_t>& cycle, Story& story) const {
     if (auto found = service_gone(lock, limit)) return std::move(*found);
-    if (service_log_missing(record_)) {
+    const bool invisible =
+        !judged_.claims.service_told &&
+        std::ranges::count(record_.service, *lock.lock, &ServiceEvent::lock) == 0;
+    if (invisible || service_log_missing(record_)) {
       return {BreachKind::unsorted, "of what kind cannot be said, " + std::string(no_service_log)};
     }
     if (cycle.size() > 1) {
@@ -394,9 +411,7 @@ Verdict judge(const Case& judged) {
   if (judged.liveness_bound <= Duration::zero()) {
     return unknown(is_claimed(judged), "no bound was given for the wait after the heal");
   }
-  if (!somebody_may_wait(judged.record)) {
-    return holds(is_claimed(judged), std::string(nobody_waited));
-  }
+  if (!somebody_may_wait(judged.record)) return without_waiters(judged);
   const auto operations = operations_of(judged.record.history);
   if (!operations) {
     return unknown(is_claimed(judged), "no history: " + operations.error().text);

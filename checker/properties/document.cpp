@@ -35,6 +35,8 @@ class Readers {
         return torn_read(*torn, event);
       }
     }
+    if (!anything_written(judged_.record)) return not_tested(claimed(), nothing_written);
+    if (readings_.empty()) return not_tested(claimed(), "no client read under a read lock");
     return holds(claimed(),
                  fmt::format("each of {} readers saw one edition{}", readings_.size(),
                              left_torn_ > 0 ? ", or what a writer that was cut off left" : ""));

@@ -9,6 +9,14 @@
 namespace lockstep {
 namespace {
 
+Verdict no_interleaving(const Record& record, bool claimed) {
+  if (!anything_written(record)) return not_tested(claimed, nothing_written);
+  if (!any_section_has_two_accesses(record)) {
+    return not_tested(claimed, "no critical section accessed the resource more than once");
+  }
+  return holds(claimed, "no two critical sections interleaved at the resource");
+}
+
 Verdict judge(const Case& judged) {
   const bool guarded = effects_guarded(judged) && judged.claims.exclusion;
   const bool claimed = guarded || undisturbed(judged);
@@ -16,7 +24,7 @@ Verdict judge(const Case& judged) {
     return unknown(claimed, "the record has no log of the resource");
   }
   const auto found = first_interleaving(judged.record, judged.claims.permits);
-  if (!found) return holds(claimed, "no two critical sections interleaved at the resource");
+  if (!found) return no_interleaving(judged.record, claimed);
   Story story(judged);
   std::string what = tell(judged, story, *found);
   const bool kept_out = claimed || within_lock_delay(judged, *found->inside) ||

@@ -1,10 +1,13 @@
 #include "checker/properties/effects.hpp"
 
 #include <algorithm>
+#include <set>
+#include <tuple>
 
 #include "checker/hash_index.hpp"
 #include "checker/properties/ledger.hpp"
 #include "core/digest.hpp"
+#include "core/lone_section.hpp"
 
 namespace lockstep {
 namespace {
@@ -71,6 +74,9 @@ std::optional<Interleaving> first_interleaving(const Record& record, std::int64_
   };
   std::vector<const Span*> open;
   for (const Span& span : spans) {
+    // A program may look at the resource without the lock. That is not a critical section.
+    const ResourceAccess& first = events[span.first].access;
+    if (span.first == span.last && !first.write && first.section >= first_lone_section) continue;
     std::erase_if(open, [&](const Span* other) { return other->last < span.first; });
     const bool reads = reader(events[span.first]);
     const auto at_same_resource = [&](const Span* other) {
@@ -142,6 +148,20 @@ const ResourceEvent* read_before(const Record& record, const ResourceEvent& writ
     if (event.access.resource == write.access.resource) found = &event;
   }
   return found;
+}
+
+bool anything_written(const Record& record) {
+  return std::ranges::any_of(record.resource, [](const ResourceEvent& event) {
+    return event.access.write && event.access.accepted;
+  });
+}
+
+bool any_section_has_two_accesses(const Record& record) {
+  std::set<std::tuple<std::int64_t, std::uint64_t, std::string_view>> seen;
+  return std::ranges::any_of(record.resource, [&seen](const ResourceEvent& event) {
+    const ResourceAccess& access = event.access;
+    return access.accepted && !seen.emplace(event.process, access.section, access.resource).second;
+  });
 }
 
 bool resource_log_missing(const Case& judged) {

@@ -37,6 +37,13 @@ bool within_lock_delay(const Case& judged, const ResourceEvent& access);
 /// What a section had read last before `write`; null when the record has no such read.
 const ResourceEvent* read_before(const Record& record, const ResourceEvent& write);
 
+/// Whether the resource accepted a write.
+bool anything_written(const Record& record);
+
+/// Whether some section accessed one resource twice. Another section can only interleave with such
+/// a section.
+bool any_section_has_two_accesses(const Record& record);
+
 /// True when clients read or wrote a resource and the record has nothing from the resource.
 bool resource_log_missing(const Case& judged);
 

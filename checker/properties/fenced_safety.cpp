@@ -103,6 +103,11 @@ Verdict judge(const Case& judged) {
     // Fencing writes alone does not promise this.
     return violated(claimed && reads_too, found->replacing->at, std::move(what), std::move(story));
   }
+  if (!anything_written(record)) return not_tested(claimed, nothing_written);
+  const auto has_token = [](const ResourceEvent& event) { return event.access.token != 0; };
+  if (std::ranges::none_of(record.resource, has_token)) {
+    return not_tested(claimed, "no access carried a fencing token");
+  }
   if (service_log_missing(record)) {
     return unknown(claimed, "(d) whether a live holder was fenced: " + std::string(no_service_log));
   }

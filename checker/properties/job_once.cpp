@@ -2,6 +2,7 @@
 // where somebody undertook it. That two runs of one job overlap is for P2 to say.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -120,6 +121,9 @@ Verdict judge(const Case& judged) {
     if (job.runs.empty() && at_least_once(judged) && is_over(judged, job)) {
       return never_ran(judged, name, job);
     }
+  }
+  if (std::ranges::all_of(jobs, [](const auto& job) { return job.second.runs.empty(); })) {
+    return not_tested(claimed, "no job ran");
   }
   return holds(claimed, fmt::format("none of {} jobs ran twice", jobs.size()));
 }

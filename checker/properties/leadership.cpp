@@ -29,6 +29,7 @@ Verdict one_per_term(const Case& judged) {
                                    story.who(belief.process), at_text(belief.from));
     return violated(true, belief.from, std::move(what), std::move(story));
   }
+  if (leaders.empty()) return not_tested(true, "no leader was elected");
   return holds(true, fmt::format("each of {} terms had one leader", leaders.size()));
 }
 
@@ -58,6 +59,13 @@ Verdict deposed_are_refused(const Case& judged) {
         story.who(event.process), event.access.token, at_text(event.at), story.who(newest->process),
         newest->access.token);
     return violated(claimed, event.at, std::move(what), std::move(story));
+  }
+  if (newest == nullptr) return not_tested(claimed, nothing_written);
+  const auto of_another_term = [newest](const ResourceEvent& event) {
+    return event.access.write && event.access.token != newest->access.token;
+  };
+  if (std::ranges::none_of(judged.record.resource, of_another_term)) {
+    return not_tested(claimed, "all entries are from one term");
   }
   return holds(claimed, "no entry of an older term was accepted after one of a newer term");
 }

@@ -61,6 +61,7 @@ Stretch longest_in_vain(const Record& record, std::int64_t needed) {
 }
 
 Verdict judge(const Case& judged) {
+  if (judged.record.beliefs.empty()) return not_tested(false, nobody_held);
   const Stretch vain = longest_in_vain(judged.record, judged.locks_at_once);
   const std::int64_t times = vain.in_vain(judged.locks_at_once);
   if (times <= most_in_vain) {

@@ -123,21 +123,27 @@ bool taken_by_a_late_copy(const Case& judged) {
   return false;
 }
 
+Verdict history_fits(const Record& record, bool claimed) {
+  const bool acquired = std::ranges::any_of(
+      record.history, [](const Op& op) { return op.type == OpType::ok && op.f == "acquire"; });
+  return acquired ? holds(claimed, std::string(it_fits)) : not_tested(claimed, nobody_held);
+}
+
 Verdict judge_record(const Case& judged) {
   const Record& record = judged.record;
   const bool claimed = judged.claims.exclusion;
   const auto operations = operations_of(record.history);
   if (!operations) return unknown(claimed, "no history: " + operations.error().text);
-  if (fits_at_a_glance(record)) return holds(claimed, std::string(it_fits));
+  if (fits_at_a_glance(record)) return history_fits(record, claimed);
   const LeaseFinding found = search_leases(record, *operations, judged.lease, most_steps);
-  if (found.status == Status::holds) return holds(claimed, std::string(it_fits));
+  if (found.status == Status::holds) return history_fits(record, claimed);
   if (found.status == Status::unknown) {
     return unknown(claimed, fmt::format("the budget ran out after {} steps", found.steps));
   }
   if (judged.claims.expires && judged.lease > Duration::zero()) {
     const Record swept = with_own_sweeps_as_expired(record, judged.lease);
     const LeaseFinding again = search_leases(swept, *operations, judged.lease, most_steps);
-    if (again.status == Status::holds) return holds(claimed, std::string(it_fits));
+    if (again.status == Status::holds) return history_fits(record, claimed);
   }
   if (record.service.empty()) {
     return unknown(claimed, std::string(no_service_log) + ", so leases may have expired");

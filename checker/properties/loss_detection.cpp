@@ -12,8 +12,11 @@ namespace {
 
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
-  if (service_log_missing(record)) return unknown(false, std::string(no_service_log));
+  if (service_log_missing(record)) return without_service_log(judged, false);
   const Ledger ledger(record);
+  if (std::ranges::none_of(ledger.grants(), &Grant::taken_away)) {
+    return not_tested(false, "no client lost a lock");
+  }
   const Belief* slowest = nullptr;
   const Grant* its_grant = nullptr;
   Duration longest{};

@@ -43,6 +43,7 @@ class Audit {
   Verdict verdict() const {
     if (broken_.at != never) return lock_broken();
     if (cut_off_.at != never) return not_atomic();
+    if (!anything_written(record_)) return not_tested(claimed(), nothing_written);
     return holds(claimed(), fmt::format("the accounts hold {} together, at every instant", total_));
   }
 

@@ -19,8 +19,10 @@ bool gave_up(const Belief& belief) {
 
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
-  if (service_log_missing(record)) return unknown(false, std::string(no_service_log));
-  if (std::ranges::none_of(record.beliefs, gave_up)) return holds(false, std::string(nobody));
+  if (service_log_missing(record)) return without_service_log(judged, false);
+  if (std::ranges::none_of(record.beliefs, gave_up)) {
+    return not_tested(false, "no client gave up a lock before releasing it");
+  }
   const Ledger ledger(record);
   const Belief* first = nullptr;
   WorldTime kept_until{};

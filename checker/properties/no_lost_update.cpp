@@ -70,7 +70,13 @@ Verdict lost(const Case& judged, bool claimed, const LostUpdate& found) {
   }
   if (!cause.empty()) cause += ", and then ";
   std::string what;
-  if (first_is_stale) {
+  if (first.process == second.process && !judged.claims.service_told) {
+    what = fmt::format(
+        "{} wrote {} at {} and {} at {}, both based on version {}: its second write overwrote its "
+        "first, and an update of {} is lost",
+        story.who(first.process), first.access.value, at_text(first.at), second.access.value,
+        at_text(second.at), second.access.based_on, second.access.resource);
+  } else if (first_is_stale) {
     what = fmt::format(
         "{0}'s stale write of {1} at {2} was accepted between {3}'s read and write, and {3}'s "
         "write of {4} at {5}, based on version {6} too, overwrote it: an update of {7} is lost",
@@ -163,13 +169,33 @@ std::vector<Counter> counters(const Record& record) {
   return found;
 }
 
-/// A pass that says what it is worth.
-Verdict nothing_lost(const Record& record, bool claimed) {
-  const bool any = std::ranges::any_of(record.resource, [](const ResourceEvent& event) {
-    return event.access.write && event.access.accepted;
-  });
-  return holds(claimed,
-               any ? "no update was lost" : "nothing was written, so nothing could be lost");
+/// These workloads only increment, so the final value shows whether an update was lost.
+bool counts_increments(const Scenario& scenario) {
+  return scenario.workload == "counter" || scenario.workload == "session-store";
+}
+
+/// No lost update was found. That is a pass only if there was an update that could have been lost.
+Verdict nothing_lost(const Case& judged, bool claimed) {
+  const Record& record = judged.record;
+  if (!anything_written(record)) return not_tested(claimed, nothing_written);
+  const auto unclear = std::ranges::find(record.resource, true, &ResourceEvent::basis_unknown);
+  if (unclear != record.resource.end()) {
+    return unknown(
+        claimed,
+        fmt::format("{}'s write of {} to {} at {} may be based on an old read by another of its "
+                    "threads or tasks, which would lose an update. To decide this, send the ETag "
+                    "that each write is based on in If-Match",
+                    Story(judged).who(unclear->process), unclear->access.value,
+                    unclear->access.resource, at_text(unclear->at)));
+  }
+  // The lock's own store does not report every read.
+  const bool read = counts_increments(judged.scenario) ||
+                    judged.scenario.resource == ResourcePolicy::same_store ||
+                    std::ranges::any_of(record.resource, [](const ResourceEvent& event) {
+                      return !event.access.write && event.access.accepted;
+                    });
+  return read ? holds(claimed, "no update was lost")
+              : not_tested(claimed, "no write was based on a read");
 }
 
 /// Those who share a semaphore update the same thing at once by design.
@@ -184,8 +210,7 @@ Verdict judge(const Case& judged) {
     return unknown(claimed, "the record has no log of the resource");
   }
   if (const auto found = first_lost_update(record)) return lost(judged, claimed, *found);
-  const std::string& workload = judged.scenario.workload;
-  if (workload != "counter" && workload != "session-store") return nothing_lost(record, claimed);
+  if (!counts_increments(judged.scenario)) return nothing_lost(judged, claimed);
   for (const Counter& counter : counters(record)) {
     const std::string& resource = counter.last->access.resource;
     const Count count = judged.claims.transactional
@@ -207,7 +232,7 @@ Verdict judge(const Case& judged) {
                     how),
         std::move(story));
   }
-  return nothing_lost(record, claimed);
+  return nothing_lost(judged, claimed);
 }
 
 }  // namespace

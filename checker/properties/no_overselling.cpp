@@ -47,6 +47,7 @@ class Stock {
                                            warehouse(forgotten_), access.value,
                                            stock_ - access.value, stock_, forgotten_.ordered));
     }
+    if (warehouses_.empty()) return not_tested(claimed(), "nothing was sold");
     return holds(claimed(), "no warehouse sold more than it had, and no order was forgotten");
   }
 

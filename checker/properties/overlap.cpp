@@ -32,7 +32,8 @@ std::vector<const Belief*> beliefs_that_count(const Case& judged) {
 /// each other.
 bool rivals(const Belief& a, const Belief& b) {
   if (a.shared && b.shared) return false;
-  return a.lock == b.lock && (a.process != b.process || a.owner != b.owner || a.owner.empty());
+  if (a.lock != b.lock) return false;
+  return a.process != b.process || a.owner != b.owner || a.owner.empty() || a.holder != b.holder;
 }
 
 /// The first belief, in the order of `from`, that begins while too many rivals have theirs; those
@@ -118,6 +119,11 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
       fmt::format("{} believed that it held {} from {} while {} still did, {}",
                   story.who(late->process), late->lock, at_text(late->from), others,
                   both_until == never ? "to the end" : "until " + at_text(both_until));
+  if (first.process == late->process && first.holder != late->holder) {
+    what = fmt::format("two threads or tasks of {} thought that they held {} from {} {}",
+                       story.who(late->process), late->lock, at_text(late->from),
+                       both_until == never ? "to the end" : "until " + at_text(both_until));
+  }
   what = explained(std::move(what), how) +
          told_again(record, breaks_again(record, beliefs, judged.claims.permits, late->from));
   return violated(claimed, late->from, std::move(what), std::move(story),

@@ -146,6 +146,7 @@ Verdict judge(const Case& judged) {
   const Permits permits(judged, *operations);
   if (const Operation* attempt = permits.turned_away()) return leaked(judged, permits, *attempt);
   if (const ResourceEvent* event = too_many_users(judged)) return crowded(judged, *event);
+  if (judged.record.beliefs.empty()) return not_tested(claimed, "no client held a permit");
   return holds(
       claimed,
       fmt::format("no more than {} held a permit, and nobody was turned away while one was left",

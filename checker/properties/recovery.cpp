@@ -30,7 +30,7 @@ Verdict judge(const Case& judged) {
     longest = free - belief.to;
     died = &belief;
   }
-  if (died == nullptr) return holds(false, "no holder died");
+  if (died == nullptr) return not_tested(false, "no holder died");
   const Story story(judged);
   return holds(false, fmt::format("{} died with {} at {}, and nobody had it for {}",
                                   story.who(died->process), died->lock, at_text(died->to),

@@ -117,10 +117,25 @@ class Meddling {
   std::map<std::string_view, WorldTime> extended_;  // when each lock was last granted or renewed
 };
 
+std::string wrong_release(const Case& judged, const Story& story, const ServiceEvent& event,
+                          std::int64_t by) {
+  if (by != event.holder) {
+    return fmt::format("{} released {} at {} though it was {}'s grant", story.who(by), event.lock,
+                       at_text(event.at), story.who(event.holder));
+  }
+  // A real program's command may be a delayed release, or a release that comes too early.
+  if (!judged.claims.service_told) {
+    return fmt::format("{} released {} at {} while it still thought that it held the lock",
+                       story.who(by), event.lock, at_text(event.at));
+  }
+  return fmt::format("a late release of {0} ended {0}'s newer hold of {1} at {2}", story.who(by),
+                     event.lock, at_text(event.at));
+}
+
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
   const bool claimed = judged.claims.exclusion && judged.claims.service_told;
-  if (service_log_missing(record)) return unknown(claimed, std::string(no_service_log));
+  if (service_log_missing(record)) return without_service_log(judged, claimed);
   const Ledger ledger(record);
   // Where several hold, the latest grant is not the one that ends.
   const bool one_holder = judged.claims.permits == 1 && !judged.claims.readers;
@@ -151,15 +166,15 @@ Verdict judge(const Case& judged) {
       const bool its_call = op.process == by && op.f == "release" && op.time <= event.at;
       if (its_call && op.type == OpType::invoke && op.key == event.lock) story.did(op);
     }
-    std::string what =
-        foreign ? fmt::format("{} released {} at {} though it was {}'s grant", story.who(by),
-                              event.lock, at_text(event.at), story.who(event.holder))
-                : fmt::format("a late release of {0} ended {0}'s newer hold of {1} at {2}",
-                              story.who(by), event.lock, at_text(event.at));
+    std::string what = wrong_release(judged, story, event, by);
     return violated(claimed, event.at, std::move(what), std::move(story),
                     {foreign ? BreachKind::foreign_release : BreachKind::late_release});
   }
   if (unnamed) return unknown(claimed, "the service's log does not name who released what");
+  const auto released = [](const ServiceEvent& e) { return e.change == GrantChange::released; };
+  if (std::ranges::none_of(record.service, released)) {
+    return not_tested(claimed, "no client released a lock");
+  }
   return holds(claimed, "every release ended the releaser's own grant");
 }
 

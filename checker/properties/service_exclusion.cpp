@@ -12,8 +12,9 @@ namespace {
 
 Verdict judge(const Case& judged) {
   const bool claimed = judged.claims.exclusion && judged.claims.service_told;
-  if (service_log_missing(judged.record)) return unknown(claimed, std::string(no_service_log));
+  if (service_log_missing(judged.record)) return without_service_log(judged, claimed);
   const Ledger ledger(judged.record);
+  if (ledger.grants().empty()) return not_tested(claimed, "the service granted no lock");
   std::vector<const Grant*> live;
   for (const Grant& grant : ledger.grants()) {
     // In the log's own order: events of one instant count as they are written.

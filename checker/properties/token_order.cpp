@@ -42,16 +42,17 @@ Verdict judge(const Case& judged) {
   if (!any && claimed && !record.beliefs.empty()) {
     return unknown(claimed, "no client was given a token, though the lock has them");
   }
-  if (!any) return holds(claimed, "no token was given");
+  if (!any) return not_tested(claimed, "no fencing token was issued");
   const Ledger ledger(record);
   std::vector<Tokened> all;
   for (const Belief& belief : record.beliefs) {
     const Grant* grant = belief.token != 0 ? ledger.of(belief) : nullptr;
     if (grant != nullptr) all.push_back({grant, &belief});
   }
-  if (all.empty()) return unknown(claimed, std::string(no_service_log));
+  if (all.empty()) return without_service_log(judged, claimed);
   sort_stably_by(all, &Tokened::grant);
   std::vector<const Tokened*> highest;  // of each lock
+  bool compared = false;
   for (const Tokened& next : all) {
     const auto at = std::find_if(highest.begin(), highest.end(), [&](const Tokened* other) {
       return other->grant->lock() == next.grant->lock();
@@ -64,8 +65,10 @@ Verdict judge(const Case& judged) {
       return fell(judged, claimed, **at, next);
     } else {
       *at = &next;
+      compared = true;
     }
   }
+  if (!compared) return not_tested(claimed, "no lock issued more than one fencing token");
   return holds(claimed, "tokens rose with every grant");
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The three answers a property can give, each in one line.
+// The answers that a property can give, each in one line.
 
 #include <string>
 #include <utility>
@@ -16,6 +16,12 @@ inline Verdict holds(bool claimed, std::string explanation) {
 }
 inline Verdict unknown(bool claimed, std::string reason) {
   return {{}, Status::unknown, claimed, std::move(reason), {}, {}};
+}
+/// The run did not observe what the property is about. `reason` says what was missing.
+inline Verdict not_tested(bool claimed, std::string_view reason) {
+  Verdict verdict = unknown(claimed, std::string("not tested: ").append(reason));
+  verdict.tested = false;
+  return verdict;
 }
 inline Verdict violated(bool claimed, WorldTime at, std::string explanation, Story&& story,
                         const Breach& breach = {}) {
@@ -53,5 +59,14 @@ inline bool undisturbed(const Case& judged) {
 }
 
 constexpr std::string_view no_service_log = "the record has no log of the lock service";
+constexpr std::string_view nobody_held = "no client held a lock";
+constexpr std::string_view nothing_written = "nothing was written to the resource";
+
+/// For a property that needs the service's log when the record has none. That is only inconclusive
+/// if the lock claims the property or promises a log.
+inline Verdict without_service_log(const Case& judged, bool claimed) {
+  if (claimed || judged.claims.service_told) return unknown(claimed, std::string(no_service_log));
+  return not_tested(claimed, "the lock was not visible in the lock service");
+}
 
 }  // namespace lockstep

@@ -35,6 +35,7 @@ class Watch {
         waits_[op.process] = &op;
         // A cycle is closed by somebody who begins to wait while it holds something.
         if (holds(op.process, op.time)) {
+          nested_ = true;
           if (auto cycle = cycle_at(op)) return cycle;
         }
         continue;
@@ -46,6 +47,9 @@ class Watch {
     }
     return std::nullopt;
   }
+
+  /// After first(): whether a client asked for a lock while it held another.
+  bool saw_nested_acquire() const { return nested_; }
 
  private:
   void let_go(const Op& op) {
@@ -83,6 +87,7 @@ class Watch {
   std::multimap<std::int64_t, const Belief*> of_op_;
   std::map<std::int64_t, const Op*> waits_;  // the call that each process waits in
   std::vector<const Belief*> held_;
+  bool nested_ = false;
 };
 
 /// What first let one of them go on.
@@ -124,8 +129,12 @@ bool only_tries(const Scenario& scenario) {
 }
 
 Verdict judge(const Case& judged) {
+  Watch watch(judged.record);
+  const auto cycle = watch.first();
+  if (!watch.saw_nested_acquire()) {
+    return not_tested(false, "no client asked for a lock while it held another");
+  }
   if (only_tries(judged.scenario)) return holds(false, "clients that hold a lock wait for none");
-  const auto cycle = Watch(judged.record).first();
   if (!cycle) return holds(false, "no clients waited for each other");
   Story story(judged);
   for (const Op& op : judged.record.history) {

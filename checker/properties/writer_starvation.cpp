@@ -40,16 +40,28 @@ std::vector<const Operation*> passed_by(const Operations& operations, std::size_
   return readers;
 }
 
+/// Whether a reader asked for the lock while this writer was waiting for it.
+bool met_a_reader(const Operations& operations, std::size_t writer) {
+  const Operation& waiting = operations[writer];
+  for (std::size_t i = writer + 1; i < operations.size() && operations[i].call < waiting.ret; ++i) {
+    const Operation& other = operations[i];
+    if (other.f() == "acquire" && is_reader(other) && other.key() == waiting.key()) return true;
+  }
+  return false;
+}
+
 Verdict judge(const Case& judged) {
   const bool claimed = judged.claims.fifo && undisturbed(judged);
   const auto operations = operations_of(judged.record.history);
   if (!operations) return unknown(claimed, "no history: " + operations.error().text);
   const auto bound = static_cast<std::size_t>(judged.scenario.clients) * passes_of_each;
   std::size_t most = 0;
+  bool contended = false;
   for (std::size_t i = 0; i < operations->size(); ++i) {
     const Operation& writer = (*operations)[i];
     if (writer.f() != "acquire" || is_reader(writer)) continue;
     const std::vector<const Operation*> readers = passed_by(*operations, i);
+    contended = contended || met_a_reader(*operations, i);
     most = std::max(most, readers.size());
     if (readers.size() <= bound) continue;
     Story story(judged);
@@ -60,6 +72,7 @@ Verdict judge(const Case& judged) {
         readers.size(), writer.key(), story.who(writer.process()), at_text(writer.invoked->time));
     return violated(claimed, readers.back()->completed->time, std::move(what), std::move(story));
   }
+  if (!contended) return not_tested(claimed, "no reader asked while a writer was waiting");
   return holds(claimed, fmt::format("no writer was passed by more than {} readers", most));
 }
 

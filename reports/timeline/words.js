@@ -7,6 +7,9 @@ function make(tag, text, attributes = {}) {
 }
 
 const wordOf = { violated: "VIOLATED", unknown: "UNDECIDED", holds: "HOLDS" };
+const labelOf = {
+  fail: "✗ FAIL", unknown: "? UNKNOWN", pass: "✓ PASS", "not-tested": "– NOT TESTED", metric: "INFO",
+};
 
 function writeBanner() {
   const banner = byId("banner");
@@ -17,9 +20,11 @@ function writeBanner() {
   for (const line of data.about) banner.append(make("p", brief(line, 1000)));
   const list = make("ul", undefined, { class: "verdicts", "aria-label": "Properties" });
   for (const verdict of data.verdicts) {
-    const word = { violated: "✗ FAIL", unknown: "? UNKNOWN", holds: "✓ PASS" }[verdict.status];
-    const item = make("li", undefined, { class: verdict.status, title: brief(verdict.explanation, 1000) });
-    const promise = verdict.claimed || verdict.status === "holds" ? "" : " (not promised)";
+    const word = labelOf[verdict.result];
+    const checked = verdict.result !== "not-tested" && verdict.result !== "metric";
+    const item = make("li", undefined,
+                      { class: checked ? verdict.status : verdict.result, title: brief(verdict.explanation, 1000) });
+    const promise = verdict.claimed || verdict.status === "holds" || !checked ? "" : " (not promised)";
     item.append(make("b", word), ` ${verdict.property}${promise}`);
     list.append(item);
   }

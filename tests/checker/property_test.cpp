@@ -36,10 +36,21 @@ TEST(JudgeAll, GivesTheVerdictsThatApplyInTheOrderOfTheTable) {
   EXPECT_EQ(judge_all(play.judged()).size(), names.size() + 1);
 }
 
-TEST(JudgeAll, HoldsOfARunInWhichNothingHappened) {
+TEST(JudgeAll, TestsNoPropertyInARunInWhichNothingHappened) {
   Play play;
-  for (const Verdict& verdict : judge_all(play.judged())) {
-    EXPECT_EQ(verdict.status, Status::holds) << verdict.property << ": " << verdict.explanation;
+  play.needed = 2;
+  play.claims.ordered_token = play.claims.readers = true;
+  play.scenario.resource = ResourcePolicy::fence_all;
+  Settings& work = play.scenario.workload_settings;
+  work.put("balance", std::int64_t{100});
+  work.put("stock", std::int64_t{10});
+  work.put("mode", std::string("naive"));
+  work.put("promise", std::string("at-most-once"));
+  work.put("done_flag", true);
+  for (const Property& property : all_properties()) {
+    const Verdict verdict = property.judge(play.judged());
+    EXPECT_EQ(verdict.status, Status::unknown) << property.name;
+    EXPECT_FALSE(verdict.tested) << property.name << ": " << verdict.explanation;
   }
 }
 

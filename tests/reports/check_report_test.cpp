@@ -18,11 +18,15 @@ CheckSuite suite() {
 
 TEST(CheckReport, JUnitIsWellFormed) {
   const std::string xml = junit_xml(suite());
-  EXPECT_THAT(
-      xml, testing::HasSubstr(
-               "<testsuite name=\"sweep &lt;lock&gt;\" tests=\"3\" failures=\"1\" skipped=\"1\">"));
+  EXPECT_THAT(xml, testing::HasSubstr("<testsuite name=\"sweep &lt;lock&gt;\" tests=\"3\" "
+                                      "failures=\"1\" skipped=\"1\" errors=\"0\">"));
   EXPECT_THAT(xml, testing::HasSubstr("message=\"broken &quot;twice&quot; &amp; again\""));
   EXPECT_THAT(xml, testing::HasSubstr("<property name=\"seed\" value=\"7\"/>"));
+}
+
+TEST(CheckReport, JUnitEscapesCharactersThatXmlForbids) {
+  const CheckSuite odd{"s", "1", {{"bad", "a\xef\xbf\xbe b\xef\xbf\xbf c\x01"}}};
+  EXPECT_THAT(junit_xml(odd), testing::HasSubstr(R"(a\ufffe b\uffff c\x01)"));
 }
 
 TEST(CheckReport, WhyACheckIsUndecidedIsTold) {

@@ -127,24 +127,24 @@ TEST(ShiViz, HostileNamesStayInTheirPlaces) {
   obeys_the_laws_of_vector_clocks(told("shiviz", hostile_outcome()));
 }
 
-TEST(Sarif, HasOneRuleAndOneResultForEachProperty) {
+TEST(Sarif, HasARuleForEachPropertyAndNoResultForAPass) {
   const Outcome outcome = story_outcome();
   const json log = json::parse(told("sarif", outcome));
   EXPECT_EQ(log["version"], "2.1.0");
   const json& run = log["runs"][0];
-  ASSERT_EQ(run["results"].size(), outcome.verdicts.size());
+  std::size_t results = 0;
   for (std::size_t i = 0; i < outcome.verdicts.size(); ++i) {
-    const json& result = run["results"][i];
     const Verdict& verdict = outcome.verdicts[i];
-    EXPECT_EQ(result["ruleId"], verdict.property);
     EXPECT_EQ(run["tool"]["driver"]["rules"][i]["id"], verdict.property);
+    if (verdict.status == Status::holds) continue;
+    const json& result = run["results"].at(results++);
+    EXPECT_EQ(result["ruleId"], verdict.property);
     EXPECT_EQ(result["ruleIndex"], i);
     const bool failed = verdict.status == Status::violated;
-    EXPECT_EQ(result["kind"], failed                              ? "fail"
-                              : verdict.status == Status::unknown ? "open"
-                                                                  : "pass");
+    EXPECT_EQ(result["kind"], failed ? "fail" : "open");
     EXPECT_EQ(result["level"], failed ? "error" : "none");
   }
+  EXPECT_EQ(run["results"].size(), results);
   const json& flow = run["results"][0]["codeFlows"][0]["threadFlows"][0]["locations"];
   EXPECT_THAT(flow.dump(), HasSubstr("10.102 s client-1: paused for 12.4 s"));
 }

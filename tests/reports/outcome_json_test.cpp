@@ -75,7 +75,10 @@ void unused(const json& root, const json& part, const json& document, const std:
 
 TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   const json root = schema("outcome.schema.json");
-  const json document = json::parse(outcome_json(story_outcome(), 12ms));
+  Outcome outcome = story_outcome();
+  outcome.program_errors.push_back({"client-1", false, "ended with 1", "disk is full"});
+  outcome.program_warnings.emplace_back("the server exited");
+  const json document = json::parse(outcome_json(outcome, 12ms));
   std::vector<std::string> differences;
   compare(root, root, document, "", differences);
   EXPECT_THAT(differences, testing::IsEmpty());

@@ -79,7 +79,11 @@ TEST_P(Examples, HoldAloneWhenNothingHappens) {
   EXPECT_EQ(outcome.gave_up, "");
   EXPECT_GE(outcome.record.beliefs.size(), 10u);
   for (const Verdict& each : outcome.verdicts) {
+    if (!each.tested) continue;
     EXPECT_EQ(each.status, Status::holds) << each.property << ": " << each.explanation;
+  }
+  for (const char* property : {"belief-exclusion", "release-rights", "no-lost-update"}) {
+    EXPECT_EQ(verdict(outcome, property).status, Status::holds) << property;
   }
 }
 

@@ -35,10 +35,10 @@ TEST(DeadlockFreedom, HoldsWhenSomebodyAcquiresInTime) {
   EXPECT_EQ(play.judge("deadlock-freedom").status, Status::holds);
 }
 
-TEST(DeadlockFreedom, HoldsWhenNobodyWaits) {
+TEST(DeadlockFreedom, IsNotTestedWhenNobodyWaits) {
   Play play;
-  EXPECT_EQ(play.judge("deadlock-freedom").explanation,
-            "nobody waited after the last fault was healed");
+  play.believe(0, 100, 200, "a");
+  EXPECT_FALSE(play.judge("deadlock-freedom").tested);
 }
 
 TEST(DeadlockFreedom, IsUnknownWhenTheRunWasCutBeforeTheBound) {

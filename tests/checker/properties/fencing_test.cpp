@@ -276,7 +276,14 @@ TEST(TokenOrder, IsUnknownWithoutTheServicesLogOrTheTokens) {
   EXPECT_EQ(two_grants(0, 0).judge("token-order").status, Status::unknown);
   Play none = two_grants(0, 0);
   none.claims.ordered_token = false;
-  EXPECT_EQ(none.judge("token-order").status, Status::holds);
+  EXPECT_FALSE(none.judge("token-order").tested);
+}
+
+TEST(TokenOrder, IsNotTestedByASingleToken) {
+  Play play;
+  play.granted(10, "a", 0);
+  play.believe(0, 12, 20, "a", 7);
+  EXPECT_FALSE(play.judge("token-order").tested);
 }
 
 }  // namespace

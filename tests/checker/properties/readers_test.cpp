@@ -81,6 +81,8 @@ TEST(Readers, InterleaveWithEachOtherOnOnePage) {
   page(play, 110, 0, first, 1, 0);
   page(play, 120, 1, second, 1, 0);
   page(play, 130, 0, first, 1, 0);
+  EXPECT_FALSE(judged(play, "effect-exclusion").tested) << "nothing was written";
+  play.writes(310, 2, play.believe(2, 300, 400, "writer"), 0, 1);
   EXPECT_EQ(judged(play, "effect-exclusion").status, Status::holds);
 }
 

@@ -239,7 +239,7 @@ RC_GTEST_PROP(Service, ThatWorksIsFoundToWork, ()) {
     RC_LOG() << property << ": " << verdict.explanation << "\n";
     RC_ASSERT(verdict.status != Status::violated);
   }
-  RC_ASSERT(service.play.judge("linearizable").status == Status::holds);
+  RC_ASSERT(!is_inconclusive(service.play.judge("linearizable")));
 }
 
 TEST(ReleaseRights, NobodyUnlocksAnother) {
@@ -361,7 +361,7 @@ TEST(Ledger, AGrantThatWasReadBackFromDiskHasNotEnded) {
   EXPECT_THAT(play.judge("loss-detection").explanation,
               HasSubstr("client-1 believed for 70 ms after its grant of lock-1 was forgotten"));
   play.service(30, GrantChange::granted, "a", 0, -1);
-  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client believed"));
+  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client lost a lock"));
   play.granted(40, "b", 1);
   EXPECT_EQ(play.judge("service-exclusion").status, Status::violated);
 }
@@ -386,7 +386,7 @@ TEST(Recovery, TellsHowLongNobodyHadTheLockOfADeadHolder) {
 TEST(ReleaseRights, AreBrokenByWhoRenewsTheGrantOfAnother) {
   Play play;
   play.granted(10, "a", 0).service(200, GrantChange::renewed, "a", 0, 0);
-  EXPECT_EQ(play.judge("release-rights").status, Status::holds);
+  EXPECT_FALSE(play.judge("release-rights").tested) << "nobody has released a lock";
   play.service(300, GrantChange::renewed, "a", 0, 1);
   const Verdict verdict = play.judge("release-rights");
   EXPECT_EQ(verdict.status, Status::violated);
@@ -397,7 +397,7 @@ TEST(LossDetection, DoesNotCountTheOwnersOwnRelease) {
   Play play;
   play.granted(10, "a", 0).released(20, "a", 0, 0);
   play.believe(0, 12, 90, "a");
-  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client believed"));
+  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client lost a lock"));
 }
 
 }  // namespace

@@ -157,6 +157,7 @@ TEST(Permits, LeakWhenAClientIsTurnedAwayWhileSomeAreLeft) {
 
 TEST(Permits, MayBeGoneForAWhileAfterAFault) {
   Play play = throttled();
+  play.believe(0, 100, 200, "a", 0, BeliefEnd::crashed);
   play.op(2, "acquire", 2'200, 2'300, OpType::fail);
   EXPECT_EQ(play.judge("permits-conserved").status, Status::holds)
       << "what the dead had taken has not expired yet";

@@ -1,0 +1,13 @@
+#pragma once
+// The one wording of a program's error, for the terminal, pages and exports.
+
+#include <string>
+
+#include "core/outcome.hpp"
+
+namespace lockstep {
+
+/// "client-1 ended with 1: No module named 'redis' (at 0.120 s, 39 times in all)".
+std::string describe(const ProgramError& error);
+
+}  // namespace lockstep
