@@ -6,11 +6,12 @@
 
 #include "backends/redis/as_typed.hpp"
 #include "core/cut.hpp"
-#include "core/last_words.hpp"
+#include "core/program_error.hpp"
 #include "core/sorting.hpp"
 #include "sim/world.hpp"
 #include "workers/command.hpp"
 #include "workers/http_resource.hpp"
+#include "workers/lock_keys.hpp"
 #include "workers/simulated_redis.hpp"
 
 namespace lockstep::workers {
@@ -25,10 +26,10 @@ constexpr std::size_t longest_text = 300;  // that a trace keeps of what is said
 
 /// What a program says is a moment of its node in the trace, beside its messages: what it believes
 /// of a lock is a step that it takes, and all else a note.
-void trace(const programs::Line& line) {
+void trace(const programs::Line& line, bool is_protocol) {
   auto& node = static_cast<sim::Node&>(line.env);
   if (!node.world().tracing() || line.text.empty()) return;
-  const TraceKind kind = is_testimony(line.text) ? TraceKind::step : TraceKind::note;
+  const TraceKind kind = is_protocol ? TraceKind::step : TraceKind::note;
   node.world().trace(kind, node, node.id(), cut(line.text, longest_text));
 }
 
@@ -37,10 +38,17 @@ std::string words_for(std::string_view bytes) {
   return cut(redis::as_typed(bytes).value_or(std::string(bytes)), longest_text);
 }
 
+WorldTime last_change_of_state(const Record& record, const std::string& node) {
+  const auto last = std::find_if(record.nodes.rbegin(), record.nodes.rend(),
+                                 [&node](const NodeSpan& span) { return span.node == node; });
+  return last == record.nodes.rend() ? WorldTime{} : last->from;
+}
+
 }  // namespace
 
 void Company::arrive(Host host) {
   host_ = std::make_unique<Host>(std::move(host));
+  for (const Place& place : host_->clients) clients_[place.node].seen = {place.name, place.node};
   programs_.words_for = words_for;
   programs_.on_line = [this](const programs::Line& line) { hear(line); };
   Result<Service> service = service_in(host_->scenario.lock_settings.text("service"));
@@ -49,8 +57,8 @@ void Company::arrive(Host host) {
   introduce_services();
   for (const Place& place : host_->resources) {
     programs_.add_host({place.name, place.node, [this](Env& client) {
-                          const auto now = [this, id = client.id()] { return testimony_of(id); };
-                          return std::make_unique<HttpResource>(now);
+                          const auto session = [this, id = client.id()] { return session_of(id); };
+                          return std::make_unique<HttpResource>(session, resource_);
                         }});
   }
   for (const Place& place : host_->clients) programs_.add_host({place.name, place.node});
@@ -60,7 +68,9 @@ void Company::introduce_services() {
   const auto introduce = [this](const std::string& name, NodeId node) {
     programs::Host known{name, node};
     if (service_.command.empty()) {
-      known.codec = [this](Env& client) { return make_redis_codec(programs_, client); };
+      known.codec = [this](Env& client) {
+        return redis_.watch(make_redis_codec(programs_, client), client);
+      };
     }
     programs_.add_host(std::move(known));
   };
@@ -69,85 +79,181 @@ void Company::introduce_services() {
 }
 
 Task<void> Company::serve(Env& server, std::size_t) {
+  world_ = &static_cast<sim::Node&>(server).world();
   if (service_.command.empty()) {
     co_await serve_simulated_redis(server);
     co_return;
   }
+  tails_.erase(server.id());
   programs::Program program = program_of(service_.command);
   const auto ended = co_await programs::run_program(server, programs_, std::move(program));
   if (!ended) {
-    static_cast<sim::Node&>(server).world().stop();
-  } else {
+    world_->stop();
+  } else if (ended->status != 0 || ended->signal != 0) {
     note_failure(server, *ended);
+  } else {
+    problems_.warnings.push_back(fmt::format(
+        "the server {} exited at {} s without an error, and was not restarted. A server must stay "
+        "in the foreground",
+        server.name(), to_text(now())));
   }
 }
 
-Task<bool> Company::play(Env& client, std::int64_t process) {
-  testimonies_[client.id()] = std::make_unique<Testimony>(client, process, *host_, keys_);
+Task<bool> Company::play(Env& env, std::int64_t process) {
+  world_ = &static_cast<sim::Node&>(env).world();
+  Client& client = clients_.at(env.id());
+  client.session = std::make_unique<WorkerSession>(env, process, *host_);
+  client.reader = ProtocolReader();
+  client.finished = false;
+  tails_.erase(env.id());
+  failures_.started(env.name(), now());
   programs::Program program = program_of(host_->scenario.lock_settings.text("command"));
-  program.environment.push_back("LOCKSTEP_NODE=" + client.name());
+  program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
-  const auto ended = co_await programs::run_program(client, programs_, std::move(program));
-  const std::unique_ptr<Testimony> testimony = std::move(testimonies_[client.id()]);
-  testimonies_.erase(client.id());
-  const bool well = ended && ended->status == 0 && ended->signal == 0;
-  const std::vector<std::uint64_t> left = testimony->end(well);
+  const auto ended = co_await programs::run_program(env, programs_, std::move(program));
+  const std::unique_ptr<WorkerSession> session = std::move(client.session);
+  client.finished = ended && ended->status == 0 && ended->signal == 0;
+  const std::vector<std::uint64_t> left = session->end(client.finished);
   abandoned_.insert(abandoned_.end(), left.begin(), left.end());
-  if (!ended || well) co_return false;
-  note_failure(client, *ended);
+  if (client.finished || session->was_active()) failures_.made_progress(env.name(), now());
+  if (!ended || client.finished) co_return false;
+  note_failure(env, *ended);
   // One that has said nothing yet may have found no server, or no free lock, and given up.
-  Duration& restart = restarts_[client.id()];
-  restart = testimony->was_useful() ? first_restart
-                                    : std::clamp(restart * 2, first_restart, longest_until_restart);
-  const sim::World& world = static_cast<sim::Node&>(client).world();
-  failures_.push_back({client.name(), "process dead", world.now()});
-  co_await client.sleep_for(restart);
-  failures_.push_back({client.name(), "up", world.now()});
+  Duration& restart = client.restart_delay;
+  restart = session->was_active() ? first_restart
+                                  : std::clamp(restart * 2, first_restart, longest_until_restart);
+  restarts_.push_back({env.name(), "process dead", now()});
+  co_await env.sleep_for(restart);
+  restarts_.push_back({env.name(), "up", now()});
   co_return true;
 }
 
 void Company::note_failure(const Env& env, const programs::Ending& ending) {
-  if (!first_failure_.empty()) return;
-  first_failure_ = fmt::format("{} {}: {}", env.name(), ending.describe(), last_words_[env.id()]);
+  failures_.failed({.node = env.name(),
+                    .server = !clients_.contains(env.id()),
+                    .ending = ending.describe(),
+                    .text = tails_[env.id()].error_message(),
+                    .at = now()});
+  tails_.erase(env.id());
 }
 
 void Company::hear(const programs::Line& line) {
-  trace(line);
-  std::string& last_words = last_words_[line.env.id()];
-  if (!line.text.empty() && (names_an_error(line.text) || !names_an_error(last_words))) {
-    last_words = line.text;
+  const NodeId node = line.env.id();
+  const OutputLine output{line.text, line.is_error, now(),
+                          last_change_of_state(host_->record, line.env.name())};
+  const bool has_session = session_of(node) != nullptr;
+  const std::vector<ProtocolMessage> messages =
+      has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
+  trace(line, !messages.empty());
+  for (const ProtocolMessage& message : messages) apply(clients_.at(node), message);
+  if (!messages.empty()) return;
+  tails_[node].add(output);
+  for (const auto kind : {ProtocolMessage::Kind::holds, ProtocolMessage::Kind::releases}) {
+    if (!has_session || lookalikes_.contains(kind) || !resembles(line.text, kind)) continue;
+    lookalikes_[kind] = cut(line.text, longest_text);
   }
-  if (line.is_error) return;
-  Testimony* const testimony = testimony_of(line.env.id());
-  if (testimony == nullptr) return;
-  const std::string wrong = testimony->hear(line.text);
-  if (wrong.empty()) return;
-  programs_.give_up(line.env.name() + " said " + wrong);
-  static_cast<sim::Node&>(line.env).world().stop();
 }
 
-Testimony* Company::testimony_of(NodeId client) const {
-  const auto at = testimonies_.find(client);
-  return at == testimonies_.end() ? nullptr : at->second.get();
+void Company::apply(Client& client, const ProtocolMessage& message) {
+  if (!message.error.empty()) {
+    programs_.give_up(client.seen.name + " said " + message.error);
+    return world_->stop();
+  }
+  kinds_seen_.insert(message.kind);
+  if (message.kind == ProtocolMessage::Kind::holds) last_holds_line_ = now();
+  client.session->apply(message);
+  if (const std::string& lock = client.session->ambiguous_lock(); !lock.empty()) {
+    problems_.distrust = fmt::format(
+        "{} released {} more often than it acquired it, so a `holds` line with \"for\" may have "
+        "come from another thread and not be a renewal. Add \"holder\" to the lines",
+        client.seen.name, lock);
+  }
+}
+
+void Company::on_send(NodeId from, NodeId to) {
+  if (service_.command.empty()) return;
+  const NodeId server = host_->servers.front().node;
+  if (from != server && to != server) return;
+  const auto client = clients_.find(from == server ? to : from);
+  if (client == clients_.end()) return;
+  UnfinishedClient& seen = client->second.seen;
+  (from == server ? seen.last_reply : seen.last_request) = now();
+}
+
+WorkerSession* Company::session_of(NodeId client) const {
+  const auto at = clients_.find(client);
+  return at == clients_.end() ? nullptr : at->second.session.get();
+}
+
+WorldTime Company::now() const {
+  return world_ == nullptr ? WorldTime{} : world_->now();
+}
+
+std::vector<UnfinishedClient> Company::unfinished_clients() const {
+  std::vector<UnfinishedClient> unfinished;
+  for (const auto& [node, client] : clients_) {
+    if (client.finished || world_ == nullptr) continue;
+    if (!world_->node(node).alive()) continue;
+    unfinished.push_back(client.seen);
+    if (client.session) unfinished.back().wanted_lock = client.session->wanted_lock();
+  }
+  return unfinished;
 }
 
 void Company::leave(Record& record) {
-  keys_.settle(record);
+  resource_.settle(record);
+  const LockKeys keys(record,
+                      [this](const std::string& key) { return redis_.is_conditional(key); });
+  const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
+  record.suspected_waits = find_waiters(
+      {record, redis_, keys, now(), last_holds_line_, prints_wants}, unfinished_clients());
+  keys.settle(record);
   for (const std::uint64_t section : abandoned_) {
     BeliefEnd& end = record.beliefs.at(section - 1).end;
     if (end == BeliefEnd::released) end = BeliefEnd::crashed;
   }
-  record.nodes.insert(record.nodes.end(), failures_.begin(), failures_.end());
+  record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
-  if (programs_.undecided().empty()) programs_.give_up(why_nothing_happened(record));
+  collect_problems(record);
 }
 
-/// A run in which nobody did anything passes no judgement.
-std::string Company::why_nothing_happened(const Record& record) const {
-  if (!record.beliefs.empty() || !record.resource.empty()) return {};
-  if (!first_failure_.empty()) return first_failure_;
-  return "no worker said that it holds a lock, and none used the resource: docs/workers.md has the "
-         "lines to print";
+void Company::collect_problems(const Record& record) {
+  for (const auto& [node, client] : clients_) {
+    if (client.session && client.session->was_active()) {
+      failures_.made_progress(client.seen.name, now());
+    }
+  }
+  const bool nothing_happened = record.beliefs.empty() && record.resource.empty();
+  problems_.errors = failures_.errors(record, now(), nothing_happened);
+  if (nothing_happened) {
+    problems_.distrust =
+        "no worker said that it holds a lock, and none used the resource: docs/workers.md has the "
+        "lines to print";
+  }
+  for (ProgramError& error : problems_.errors) {
+    error.fatal = error.fatal && programs_.undecided().empty();
+    if (!error.fatal) continue;
+    const bool loops = !error.server && !nothing_happened;
+    problems_.distrust = (loops ? "a program failed at every restart: " : "") + describe(error);
+  }
+  warn_about_output();
+}
+
+void Company::warn_about_output() {
+  for (const auto& [node, tail] : tails_) {
+    if (tail.first_exception().empty() || !clients_.contains(node)) continue;
+    problems_.warnings.push_back(fmt::format("{} printed an exception, but did not fail: {}",
+                                             clients_.at(node).seen.name, tail.first_exception()));
+    break;
+  }
+  for (const auto& [kind, line] : lookalikes_) {
+    // A traceback quotes the line that would have printed the message.
+    if (kinds_seen_.contains(kind) || !problems_.errors.empty()) continue;
+    problems_.warnings.push_back(
+        "this line was read as text, because a protocol line is plain JSON with double quotes: " +
+        line);
+    break;
+  }
 }
 
 }  // namespace lockstep::workers

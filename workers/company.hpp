@@ -3,13 +3,20 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "core/guests.hpp"
 #include "programs/program.hpp"
-#include "workers/lock_keys.hpp"
+#include "sim/world.hpp"
+#include "workers/failure_log.hpp"
+#include "workers/output_tail.hpp"
+#include "workers/protocol_reader.hpp"
+#include "workers/redis_watch.hpp"
+#include "workers/resource_log.hpp"
 #include "workers/service.hpp"
-#include "workers/testimony.hpp"
+#include "workers/waiters.hpp"
+#include "workers/worker_session.hpp"
 
 namespace lockstep::workers {
 
@@ -20,24 +27,43 @@ class Company final : public Guests {
   Task<bool> play(Env& client, std::int64_t process) override;
   void leave(Record& record) override;
   std::string undecided() const override { return programs_.undecided(); }
+  Problems problems() const override { return problems_; }
+  void on_send(NodeId from, NodeId to) override;
 
  private:
+  struct Client {
+    UnfinishedClient seen;
+    std::unique_ptr<WorkerSession> session{};  // null between two processes
+    ProtocolReader reader{};
+    Duration restart_delay{};
+    bool finished = false;
+  };
+
   void hear(const programs::Line& line);
+  void apply(Client& client, const ProtocolMessage& message);
   void introduce_services();
   void note_failure(const Env& env, const programs::Ending& ending);
-  Testimony* testimony_of(NodeId client) const;
-  std::string why_nothing_happened(const Record& record) const;
+  WorkerSession* session_of(NodeId client) const;
+  WorldTime now() const;
+  std::vector<UnfinishedClient> unfinished_clients() const;
+  void collect_problems(const Record& record);
+  void warn_about_output();
 
   programs::Run programs_;
   std::unique_ptr<Host> host_;
+  sim::World* world_ = nullptr;  // known once the first node has started
   Service service_;
-  LockKeys keys_;
-  std::map<NodeId, std::unique_ptr<Testimony>> testimonies_;  // of those who live
-  std::vector<std::uint64_t> abandoned_;                      // holds of programs that ended
-  std::map<NodeId, Duration> restarts_;                       // how long the last one took
-  std::vector<NodeSpan> failures_;                            // and were started again
-  std::map<NodeId, std::string> last_words_;
-  std::string first_failure_;  // "client-1 ended with status 1: No module named 'redis'"
+  std::map<NodeId, Client> clients_;
+  std::map<NodeId, OutputTail> tails_;
+  RedisWatch redis_;
+  ResourceLog resource_;
+  FailureLog failures_;
+  std::vector<std::uint64_t> abandoned_;  // holds of programs that ended
+  std::vector<NodeSpan> restarts_;        // of programs that failed
+  std::set<ProtocolMessage::Kind> kinds_seen_;
+  std::map<ProtocolMessage::Kind, std::string> lookalikes_;  // the first of each kind
+  WorldTime last_holds_line_{};
+  Problems problems_;
 };
 
 }  // namespace lockstep::workers

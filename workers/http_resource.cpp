@@ -72,7 +72,7 @@ Frame HttpResource::take(std::string& bytes) {
   request.resource = path;
   request.write = method == "PUT" || method == "POST";
   request.token = number_in<std::uint64_t>(header(head, small_head, "fencing-token")).value_or(0);
-  request.based_on = number_in<std::uint64_t>(header(head, small_head, "if-match")).value_or(0);
+  const auto if_match = number_in<std::uint64_t>(header(head, small_head, "if-match"));
   const auto value = number_in<std::int64_t>(without_spaces(body));
   if (!request.write && method != "GET") asked.wrong = "405 Method Not Allowed";
   if (!header(head, small_head, "transfer-encoding").empty()) asked.wrong = "411 Length Required";
@@ -81,8 +81,9 @@ Frame HttpResource::take(std::string& bytes) {
   if (!asked.wrong.empty()) {
     request = ResourceRequest();
     request.resource = path;
-  } else if (Testimony* const testimony = testimony_()) {
-    testimony->ask(request);
+  } else if (WorkerSession* const session = session_()) {
+    log_.add(request, if_match, {session->process(), session->open_holds(), open_});
+    session->begin_request(request);
   }
   Frame frame = make_frame(request);
   asked_.push_back(std::move(asked));
@@ -98,7 +99,10 @@ std::string HttpResource::bytes_of(const Frame& frame) {
   if (!asked.wrong.empty()) {
     return response(asked.wrong, {}, "GET or PUT a whole number, with its length\n");
   }
-  if (Testimony* const testimony = testimony_()) testimony->receive(asked.request, *answer);
+  if (WorkerSession* const session = session_(); session != nullptr && asked.request.section != 0) {
+    log_.answer(asked.request, *answer);
+    session->end_request(asked.request, *answer);
+  }
   if (!answer->accepted) return response("409 Conflict", {}, answer->refusal + "\n");
   return response("200 OK", fmt::format("ETag: \"{}\"\r\n", answer->version),
                   fmt::format("{}", answer->value));

@@ -5,18 +5,21 @@
 
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "programs/program.hpp"
-#include "workers/testimony.hpp"
+#include "workers/resource_log.hpp"
+#include "workers/worker_session.hpp"
 
 namespace lockstep::workers {
 
 /// One connection of a worker: HTTP/1.1 (RFC 9112), without chunks.
 class HttpResource final : public programs::Codec {
  public:
-  /// `testimony`: of the worker that lives now; null when there is none.
-  explicit HttpResource(std::function<Testimony*()> testimony) : testimony_(std::move(testimony)) {}
+  /// `session` returns that of the node's current process, or null if there is none.
+  HttpResource(std::function<WorkerSession*()> session, ResourceLog& log)
+      : session_(std::move(session)), log_(log) {}
 
   Frame take(std::string& bytes) override;
   std::string bytes_of(const Frame& frame) override;
@@ -29,8 +32,10 @@ class HttpResource final : public programs::Codec {
     std::string wrong;  // what the worker is told instead of an answer: "405 Method Not Allowed"
   };
 
-  std::function<Testimony*()> testimony_;
-  std::deque<Asked> asked_;  // and not answered yet
+  std::function<WorkerSession*()> session_;
+  ResourceLog& log_;
+  std::shared_ptr<void> open_ = std::make_shared<bool>();  // the log sees when this is destroyed
+  std::deque<Asked> asked_;                                // and not answered yet
   bool is_over_ = false;
 };
 

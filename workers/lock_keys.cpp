@@ -1,49 +1,125 @@
 #include "workers/lock_keys.hpp"
 
 #include <algorithm>
-#include <cctype>
+#include <utility>
+#include <vector>
 
 namespace lockstep::workers {
 namespace {
 
-bool is_key_of(const std::string& key, const std::string& lock) {
-  if (!key.ends_with(lock)) return false;
-  if (key.size() == lock.size()) return true;
-  return std::isalnum(static_cast<unsigned char>(key[key.size() - lock.size() - 1])) == 0;
+using KeySet = std::set<std::string>;
+using ValuesByKey = std::map<std::string, std::string>;
+using KeysByLock = std::map<std::string, KeySet>;
+
+/// For each belief, the keys that its process created since its previous hold of that lock began,
+/// and has not deleted itself. A key that has expired still counts, because the process may have
+/// been paused before it reported the hold.
+std::vector<ValuesByKey> created_before_holds(
+    const Record& record, const std::function<bool(const std::string&)>& is_conditional) {
+  std::vector<ValuesByKey> created;
+  std::map<std::int64_t, std::map<std::string, const ServiceEvent*>> own;  // by process and key
+  std::map<std::pair<std::int64_t, std::string>, WorldTime> previous_hold;
+  auto next = record.service.begin();
+  for (const Belief& belief : record.beliefs) {
+    for (; next != record.service.end() && next->at <= belief.from; ++next) {
+      if (next->by < 0 || next->by != next->holder || !is_conditional(next->lock)) continue;
+      if (next->change == GrantChange::granted) own[next->by][next->lock] = &*next;
+      if (next->change == GrantChange::released) own[next->by].erase(next->lock);
+    }
+    const WorldTime since =
+        std::exchange(previous_hold[{belief.process, belief.lock}], belief.from);
+    ValuesByKey& keys = created.emplace_back();
+    for (const auto& [key, grant] : own[belief.process]) {
+      if (grant->at >= since) keys[key] = grant->owner;
+    }
+  }
+  return created;
 }
 
-void end_with_release(std::vector<Belief>& beliefs, const ServiceEvent& event) {
-  if (event.change != GrantChange::released || event.by != event.holder) return;
-  for (Belief& belief : beliefs) {
-    const bool its = belief.process == event.holder && belief.lock == event.lock;
-    if (!its || belief.owner != event.owner) continue;
-    if (belief.from > event.at || belief.to <= event.at) continue;
-    belief.to = event.at;
-    belief.end = BeliefEnd::released;
+/// For each lock, the keys that were created before every hold that had any. A broken lock may let
+/// a client in without a key, but not most of the time.
+KeysByLock keys_of_all_holds(const Record& record, const std::vector<ValuesByKey>& created) {
+  KeysByLock common;
+  std::map<std::string, std::int64_t> majority;
+  for (std::size_t i = 0; i < created.size(); ++i) {
+    const std::string& lock = record.beliefs[i].lock;
+    majority[lock] += created[i].empty() ? -1 : 1;
+    if (created[i].empty()) continue;
+    const auto [keys, is_first] = common.try_emplace(lock);
+    if (is_first) {
+      for (const auto& [key, value] : created[i]) keys->second.insert(key);
+    }
+    std::erase_if(keys->second, [&](const std::string& key) { return !created[i].contains(key); });
+  }
+  std::erase_if(common, [&](const auto& entry) { return majority[entry.first] < 0; });
+  return common;
+}
+
+/// The keys that were deleted or timed out. A counter of fencing tokens is only ever overwritten.
+KeySet keys_that_ended(const Record& record) {
+  KeySet ended;
+  for (const ServiceEvent& event : record.service) {
+    const bool timed_out = event.change == GrantChange::expired && event.by < 0;
+    if (timed_out || event.change == GrantChange::released) ended.insert(event.lock);
+  }
+  return ended;
+}
+
+/// With nested locks, the outer lock's key also precedes each hold of the inner lock.
+void remove_keys_of_other_locks(KeysByLock& candidates) {
+  for (bool changed = true; changed;) {
+    KeySet taken;
+    for (const auto& [lock, keys] : candidates) {
+      if (keys.size() == 1) taken.insert(*keys.begin());
+    }
+    changed = false;
+    for (auto& [lock, keys] : candidates) {
+      if (keys.size() < 2) continue;
+      changed |= std::erase_if(keys, [&](const auto& key) { return taken.contains(key); }) > 0;
+    }
   }
 }
 
 }  // namespace
 
-std::string LockKeys::owner_of(const Record& record, std::int64_t process,
-                               const std::string& lock) {
-  const auto grant =
-      std::find_if(record.service.rbegin(), record.service.rend(), [&](const ServiceEvent& event) {
-        return event.change == GrantChange::granted && event.holder == process &&
-               is_key_of(event.lock, lock);
-      });
-  if (grant == record.service.rend()) return {};
-  locks_[grant->lock] = lock;
-  return grant->owner;
+LockKeys::LockKeys(const Record& record,
+                   const std::function<bool(const std::string&)>& is_conditional) {
+  std::vector<ValuesByKey> created = created_before_holds(record, is_conditional);
+  KeysByLock candidates = keys_of_all_holds(record, created);
+  for (const auto& [lock, keys] : candidates) possible_.insert(keys.begin(), keys.end());
+  remove_keys_of_other_locks(candidates);
+  const KeySet ended = keys_that_ended(record);
+  std::map<std::string, std::vector<std::string>> claims;  // locks, by key
+  for (auto& [lock, keys] : candidates) {
+    if (keys.size() > 1) std::erase_if(keys, [&](const auto& key) { return !ended.contains(key); });
+    if (keys.size() == 1) claims[*keys.begin()].push_back(lock);
+  }
+  for (const auto& [key, locks] : claims) {
+    if (locks.size() == 1) locks_[key] = locks.front();
+  }
+  for (std::size_t i = 0; i < created.size(); ++i) {
+    const Belief& belief = record.beliefs[i];
+    std::erase_if(created[i], [&](const auto& entry) {
+      const auto lock = locks_.find(entry.first);
+      return lock == locks_.end() || lock->second != belief.lock;
+    });
+    if (!created[i].empty()) owners_.try_emplace(belief.owner, created[i].begin()->second);
+  }
 }
 
 void LockKeys::settle(Record& record) const {
   std::erase_if(record.service,
                 [this](const ServiceEvent& event) { return !locks_.contains(event.lock); });
-  for (ServiceEvent& event : record.service) {
-    event.lock = locks_.at(event.lock);
-    end_with_release(record.beliefs, event);
+  for (ServiceEvent& event : record.service) event.lock = locks_.at(event.lock);
+  const auto service_owner = [this](const std::string& provisional) {
+    const auto found = owners_.find(provisional);
+    return found == owners_.end() ? std::string() : found->second;
+  };
+  for (Belief& belief : record.beliefs) {
+    belief.holder = belief.owner;
+    belief.owner = service_owner(belief.holder);
   }
+  for (Op& op : record.history) op.owner = service_owner(op.owner);
 }
 
 }  // namespace lockstep::workers

@@ -1,7 +1,11 @@
 #pragma once
-// Which keys of a service are the workers' locks: it knows keys and values, they say "job".
+// Identifies the Redis key behind each lock that a program names. Key names mean nothing to Redis,
+// so only behavior counts: a lock's key is the one that its holders create, by a conditional write,
+// before they report their holds.
 
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "core/record.hpp"
@@ -10,17 +14,20 @@ namespace lockstep::workers {
 
 class LockKeys {
  public:
-  /// Under which owner value the service granted `lock` to the process last; empty when it shows no
-  /// such grant. A library may put something before the lock's name: "redlock:job" is the key of
-  /// "job".
-  std::string owner_of(const Record& record, std::int64_t process, const std::string& lock);
+  /// `record.service` has the changes of all keys, and each belief has an owner value of its own.
+  LockKeys(const Record& record, const std::function<bool(const std::string&)>& is_conditional);
 
-  /// Leaves of what the service did what concerns locks that somebody named, under those names. Who
-  /// gave a lock back itself believed in it no longer than until then, whenever it said so.
+  /// Whether the key behaves like that of a lock, even if other keys do too.
+  bool may_be_lock(const std::string& key) const { return possible_.contains(key); }
+
+  /// Keeps only the service events of identified keys, under the names of their locks, and gives
+  /// beliefs and operations the service's owner values. Never changes when a hold begins or ends.
   void settle(Record& record) const;
 
  private:
   std::map<std::string, std::string> locks_;  // by key
+  std::set<std::string> possible_;
+  std::map<std::string, std::string> owners_;  // the service's owner values, by provisional ones
 };
 
 }  // namespace lockstep::workers

@@ -110,24 +110,16 @@ TEST_F(Workers, WhatElseTheyPrintIsToldBesideWhatTheyBelieve) {
   EXPECT_EQ(notes, "begins, is unwell, ");
 }
 
-class Meant : public Workers, public testing::WithParamInterface<const char*> {};
+class InvalidField : public Workers, public testing::WithParamInterface<const char*> {};
 
-TEST_P(Meant, ButNotSaidIsUndecided) {
+TEST_P(InvalidField, MakesTheRunInconclusive) {
   const Outcome outcome = run_script("cat <<'END'\n" + std::string(GetParam()) + "\nEND");
   EXPECT_THAT(outcome.gave_up, HasSubstr(std::string("said ") + GetParam()));
   for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
 }
-INSTANTIATE_TEST_SUITE_P(Line, Meant,
-                         testing::Values("{'holds': 'job'}", R"({"holds": "job", "for": "8"})",
+INSTANTIATE_TEST_SUITE_P(Line, InvalidField,
+                         testing::Values(R"({"holds": "job", "for": "8"})",
                                          R"({"holds": "job", "token": -1})"));
-
-TEST_F(Workers, RivalThreadsOfOneProgramAreUndecided) {
-  const Outcome outcome = run_script(R"(
-(echo '{"holds": "job"}'; sleep 2) &
-sleep 1; echo '{"holds": "job"}'; wait)");
-  EXPECT_THAT(outcome.gave_up, HasSubstr("it holds this already"));
-  for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
-}
 
 TEST_F(Workers, WhoFailsIsStartedAgain) {
   scenario.clients = 1;

@@ -1,0 +1,112 @@
+// A permanent deadlock does not pass without `wants` lines, and an idle program is not accused.
+#include <gmock/gmock.h>
+
+#include "tests/workers/workers.hpp"
+
+namespace lockstep {
+namespace {
+
+TEST_F(Workers, PollingALockThatIsNeverReleasedIsAPossibleDeadlock) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  scenario.clients = 1;
+  const Outcome outcome = run_python(R"(
+while True:
+    acquire("k")
+    say("holds")
+    say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+  EXPECT_TRUE(verdict(outcome, "deadlock-freedom").claimed);
+}
+
+TEST_F(Workers, TakingTwoLocksInOppositeOrdersIsAPossibleDeadlock) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+for lock in "ab" if me == "client-1" else "ba":
+    acquire(lock)
+    say("holds", lock)
+    time.sleep(1)
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+}
+
+TEST_F(Workers, WaitingForAWakeUpThatNeverComesIsAPossibleDeadlock) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+while redis("SETNX", "k", me) != ":1":
+    redis("BLPOP", "signal", 0)
+say("holds")
+say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+}
+
+TEST_F(Workers, PollingARealServerInVainIsAPossibleDeadlock) {
+  const std::string server = own_file() + "-server";
+  std::ofstream(server) << R"(
+import socket
+door = socket.create_server(("", 7000))
+reply = b"yes"
+while True:
+    with door.accept()[0] as wire:
+        wire.recv(99)
+        wire.send(reply)
+    reply = b"no"
+)";
+  scenario.lock_settings.put("service", "/usr/bin/python3 " + server);
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+time.sleep(1)
+while ask("python3", 7000, "lock") != "yes":
+    time.sleep(5)
+say("holds")
+say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+}
+
+TEST_F(Workers, AThreadThatStillWantsALockIsNotHiddenByAnother) {
+  scenario.clients = 1;
+  const Outcome outcome = run_python(R"(
+say("wants", "a")
+say("holds", "b")
+say("releases", "b")
+time.sleep(999)
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+}
+
+TEST_F(Workers, AnIdleProgramIsNotADeadlockEvenIfItUsesRedis) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+acquire("k")
+say("holds")
+say("releases")
+redis("DEL", "k")
+while True:
+    redis("GET", "k")
+    redis("BLPOP", "jobs", 5)
+)");
+  EXPECT_EQ(result(outcome, "belief-exclusion"), "pass");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "not-tested");
+}
+
+TEST_F(Workers, StandbysOfALeaderThatRenewsAreNotADeadlock) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+acquire("k")
+while True:
+    say("holds", **{"for": 3})
+    time.sleep(2)
+)");
+  EXPECT_EQ(result(outcome, "belief-exclusion"), "pass");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "not-tested");
+}
+
+}  // namespace
+}  // namespace lockstep

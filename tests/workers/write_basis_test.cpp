@@ -1,0 +1,61 @@
+#include "workers/write_basis.hpp"
+
+#include <gtest/gtest.h>
+
+#include <sstream>
+#include <string>
+
+namespace lockstep::workers {
+namespace {
+
+/// Plays reads ("r"), writes ("w5"), writes of another process ("x5") and new holds ("|"). Returns
+/// "lost", "unclear" or "fine".
+std::string outcome_of(const std::string& play) {
+  std::vector<ObservedAccess> accesses;
+  ObservedAccess stored{.hold = 1};
+  std::uint64_t seen = 0;
+  std::istringstream words(play);
+  for (std::string word; words >> word;) {
+    if (word == "|") {
+      ++stored.hold;
+      continue;
+    }
+    if (word != "r") stored.value = std::stoll(word.substr(1));
+    if (word == "r") accesses.push_back(stored);
+    if (word[0] == 'w') accesses.push_back({true, stored.value, seen, stored.hold});
+    if (word != "r") ++stored.version;
+    if (word[0] != 'x') seen = stored.version;
+  }
+  std::string outcome = "fine";
+  for (const StaleWrite& stale : find_stale_writes(accesses)) {
+    if (stale.read) return "lost";
+    outcome = "unclear";
+  }
+  return outcome;
+}
+
+TEST(WriteBasis, AccusesNoSingleThread) {
+  for (const char* play :
+       {"r w1 | r w2", "r r w1 | r r w2", "r w1 w1 | r w2 w2", "r w1 w2 | r w3 w4",
+        "r w-1 w1 | r w-1 w2", "r r w1 w2 | r r w3 w4", "r w1 w1 r | r w2 w2 r", "r r w1 w1 w2",
+        "w0 r w1 r | r w2 r", "r x1 | r w2", "r r w7 | r r w9 | r r w16", "r w0 | r w0",
+        "r r w1 | r r w0 | r r w1", "r r w1 | r r w2 | w0"}) {
+    EXPECT_EQ(outcome_of(play), "fine") << play;
+  }
+}
+
+TEST(WriteBasis, FindsUpdatesThatInterleave) {
+  for (const char* play : {"r r w1 | r w1 w2", "r r w1 | w1", "r r w-5 r w-5 r w-10 w-10",
+                           "r x1 r w1 w2", "r r r w1 r w1 w1 w2"}) {
+    EXPECT_EQ(outcome_of(play), "lost") << play;
+  }
+}
+
+TEST(WriteBasis, LeavesOpenWhatARaceAndOneThreadCanBothProduce) {
+  for (const char* play : {"r r w1 w1", "r r w5 w7", "r r w1 r w1", "r r w5 | r w7 w10"}) {
+    EXPECT_EQ(outcome_of(play), "unclear") << play;
+  }
+}
+
+}  // namespace
+}  // namespace lockstep::workers

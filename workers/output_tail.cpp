@@ -1,0 +1,65 @@
+#include "workers/output_tail.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "core/cut.hpp"
+#include "core/last_words.hpp"
+
+namespace lockstep::workers {
+namespace {
+
+constexpr std::size_t lines_kept = 50;
+constexpr std::size_t lines_quoted = 3;
+constexpr std::size_t longest_quoted_line = 2000;
+
+/// Lines that are further apart than this are not part of one error report.
+constexpr Duration one_report = 1s;
+
+bool is_indented(const std::string& text) {
+  return text.starts_with(' ') || text.starts_with('\t');
+}
+
+bool reports_exception(const std::string& text) {
+  return !is_indented(text) &&
+         (text.find("Error: ") != text.npos || text.find("Exception: ") != text.npos);
+}
+
+}  // namespace
+
+void OutputTail::add(const OutputLine& line) {
+  // Node.js ends each crash report with its version.
+  if (line.text.empty() || line.text.starts_with("Node.js v")) return;
+  if (lines_.size() == lines_kept) lines_.pop_front();
+  lines_.push_back({cut(line.text, longest_quoted_line), line.on_stderr, line.at});
+  if (names_an_error(lines_.back().text)) last_error_ = lines_.back();
+  if (first_exception_.empty() && line.on_stderr && reports_exception(lines_.back().text)) {
+    first_exception_ = lines_.back().text;
+  }
+}
+
+std::string OutputTail::error_message() const {
+  if (lines_.empty()) return {};
+  const WorldTime since = lines_.back().at - one_report;
+  // Buffered stdout is flushed at exit, after the error on stderr.
+  bool on_stderr = false;
+  for (const OutputLine& line : lines_) on_stderr |= line.on_stderr && line.at >= since;
+  std::vector<const OutputLine*> report;
+  for (const OutputLine& line : lines_) {
+    if (line.on_stderr == on_stderr && line.at >= since) report.push_back(&line);
+  }
+  const std::string& last = report.back()->text;
+  if (!last_error_.text.empty() && last_error_.at >= since) {
+    // What follows the error is its stack, or a last message such as that of sys.exit.
+    const bool adds_nothing = last == last_error_.text || is_indented(last) || last == "}";
+    return adds_nothing ? last_error_.text : last_error_.text + " | " + last;
+  }
+  std::string message;
+  for (std::size_t i = report.size() - std::min(report.size(), lines_quoted); i < report.size();
+       ++i) {
+    message += (message.empty() ? "" : " | ") + report[i]->text;
+  }
+  return message;
+}
+
+}  // namespace lockstep::workers

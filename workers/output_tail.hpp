@@ -1,0 +1,26 @@
+#pragma once
+// Keeps the last lines of a process's output, to quote its error message if it fails.
+
+#include <deque>
+#include <string>
+
+#include "workers/protocol_reader.hpp"
+
+namespace lockstep::workers {
+
+class OutputTail {
+ public:
+  void add(const OutputLine& line);
+  /// The lines that best say why the process failed, joined into one; empty if it printed nothing.
+  std::string error_message() const;
+  /// The first line on stderr that reports an exception, such as "OSError: disk is full"; empty if
+  /// there is none. A thread or a child can die with one while the process lives on.
+  const std::string& first_exception() const { return first_exception_; }
+
+ private:
+  std::string first_exception_;
+  std::deque<OutputLine> lines_;
+  OutputLine last_error_;  // it may have left `lines_`: Go prints every goroutine after a panic
+};
+
+}  // namespace lockstep::workers

@@ -1,0 +1,102 @@
+#include "workers/waiters.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace lockstep::workers {
+namespace {
+
+class WaiterSearch {
+ public:
+  explicit WaiterSearch(const EndOfRun& end)
+      : end_(end),
+        record_(end.record),
+        recently_(end.record.healed_at + (end.now - end.record.healed_at) / 2) {
+    for (const ServiceEvent& event : record_.service) {
+      if (event.change == GrantChange::granted) {
+        existing_[event.lock] = &event;
+      } else if (event.change != GrantChange::renewed) {
+        existing_.erase(event.lock);
+      }
+    }
+    const auto works = [this](const ResourceEvent& event) {
+      return event.at > recently_ && event.access.section - 1 < record_.beliefs.size();
+    };
+    holder_is_working_ =
+        end.last_renewal > recently_ || std::ranges::any_of(record_.resource, works);
+  }
+
+  /// What shows that the client is waiting; empty if nothing does.
+  std::string sign_of_waiting(const UnfinishedClient& client) const {
+    if (!client.wanted_lock.empty()) return "still wanted " + client.wanted_lock;
+    // Standbys wait for a leader by design, but a client that waits while it holds a lock does not.
+    if (!holder_is_working_ || holds_a_lock(client)) {
+      if (std::string sign = sign_in_redis(client); !sign.empty()) return sign;
+    }
+    return holder_is_working_ || end_.prints_wants ? "" : sign_at_real_server(client);
+  }
+
+ private:
+  bool is_on(const UnfinishedClient& client, std::int64_t process) const {
+    return process >= 0 && record_.processes.at(static_cast<std::size_t>(process)) == client.name;
+  }
+
+  bool holds_a_lock(const UnfinishedClient& client) const {
+    return std::ranges::any_of(record_.beliefs, [&](const Belief& belief) {
+      return belief.end == BeliefEnd::run_ended && is_on(client, belief.process);
+    });
+  }
+
+  std::string sign_in_redis(const UnfinishedClient& client) const {
+    for (const auto& [key, tested_at] : end_.redis.last_tests(client.node)) {
+      const bool is_lock =
+          record_.beliefs.empty() ? end_.redis.is_conditional(key) : end_.keys.may_be_lock(key);
+      const auto grant = existing_.find(key);
+      if (!is_lock || grant == existing_.end()) continue;
+      const bool own = is_on(client, grant->second->holder);
+      // Its own test created the key, or it is a holder that renews or checks its lock.
+      if (own && (tested_at <= grant->second->at || holds_a_lock(client))) continue;
+      if (tested_at > recently_) return "kept trying to acquire the Redis key " + key;
+      if (end_.redis.is_blocked(client.node)) {
+        return "was blocked in Redis after it failed to acquire the key " + key;
+      }
+    }
+    return {};
+  }
+
+  /// The requests to a real server cannot be read, so they may also be heartbeats.
+  std::string sign_at_real_server(const UnfinishedClient& client) const {
+    const std::string advice = ". Print `wants` lines to distinguish waiting from other requests";
+    if (client.last_request > recently_) return "kept sending requests to the server" + advice;
+    if (client.last_request <= client.last_reply) return {};
+    // A client's goodbye gets no reply either, so there must be a reason why it would wait.
+    const bool had_its_turn = std::ranges::any_of(
+        record_.beliefs, [&](const Belief& belief) { return is_on(client, belief.process); });
+    const bool held = std::ranges::count(record_.beliefs, BeliefEnd::run_ended, &Belief::end) > 0;
+    return held || !had_its_turn ? "got no reply from the server" + advice : "";
+  }
+
+  const EndOfRun& end_;
+  const Record& record_;
+  WorldTime recently_;                                   // what happened after this still goes on
+  std::map<std::string, const ServiceEvent*> existing_;  // keys, and how they were created
+  bool holder_is_working_ = false;
+};
+
+}  // namespace
+
+std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
+                                        const std::vector<UnfinishedClient>& clients) {
+  std::vector<SuspectedWait> waits;
+  const Record& record = end.record;
+  const bool acquired = !record.beliefs.empty() && record.beliefs.back().from > record.healed_at;
+  if (acquired || record.healed_at == WorldTime{} || end.now == record.healed_at) return waits;
+  const WaiterSearch search(end);
+  for (const UnfinishedClient& client : clients) {
+    std::string sign = search.sign_of_waiting(client);
+    if (!sign.empty()) waits.push_back({client.name, std::move(sign)});
+  }
+  return waits;
+}
+
+}  // namespace lockstep::workers

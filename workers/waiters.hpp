@@ -1,0 +1,36 @@
+#pragma once
+// Looks for programs that are waiting for a lock when the run ends. Without `wants` lines, the
+// history of a deadlock is the same as that of programs that are idle.
+
+#include <string>
+#include <vector>
+
+#include "core/record.hpp"
+#include "workers/lock_keys.hpp"
+#include "workers/redis_watch.hpp"
+
+namespace lockstep::workers {
+
+/// What is known about a client whose program has not finished.
+struct UnfinishedClient {
+  std::string name;
+  NodeId node{};
+  std::string wanted_lock{};  // see WorkerSession::wanted_lock
+  WorldTime last_request{};   // to a real server; zero if it sent none
+  WorldTime last_reply{};
+};
+
+struct EndOfRun {
+  const Record& record;  // before LockKeys::settle
+  const RedisWatch& redis;
+  const LockKeys& keys;
+  WorldTime now{};
+  WorldTime last_renewal{};   // the latest `holds` line
+  bool prints_wants = false;  // then the programs say themselves when they wait
+};
+
+/// Empty if a client acquired a lock after the faults ended, or if all clients look idle.
+std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
+                                        const std::vector<UnfinishedClient>& clients);
+
+}  // namespace lockstep::workers

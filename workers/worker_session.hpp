@@ -1,0 +1,90 @@
+#pragma once
+// Turns the protocol messages and resource requests of one process into the run's history and
+// beliefs, as Session does for a simulated client.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/guests.hpp"
+#include "workers/protocol_reader.hpp"
+#include "workers/resource_log.hpp"
+#include "workloads/resource.hpp"
+
+namespace lockstep::workers {
+
+class WorkerSession {
+ public:
+  WorkerSession(Env& env, std::int64_t process, const Guests::Host& host)
+      : env_(env), process_(process), host_(host) {}
+
+  void apply(const ProtocolMessage& message);
+  /// The process has ended. Returns the sections of the holds that it left open.
+  std::vector<std::uint64_t> end(bool successfully);
+
+  /// Writes a request to the resource into the history, and later its answer.
+  void begin_request(const ResourceRequest& request);
+  void end_request(const ResourceRequest& request, const ResourceAnswer& answer);
+
+  std::int64_t process() const { return process_; }
+  /// Whether it has sent a protocol message or used the resource.
+  bool was_active() const { return active_; }
+  /// The holds that it has not ended, oldest first.
+  std::vector<OpenHold> open_holds() const;
+  /// A lock for which a `wants` has had no answer; empty if there is none.
+  std::string wanted_lock() const { return wanted_.empty() ? "" : wanted_.begin()->first; }
+  /// A lock that it released more often than it acquired it, after renewals. Those may have been
+  /// the holds of other threads. Empty if there is none.
+  const std::string& ambiguous_lock() const { return ambiguous_lock_; }
+
+ private:
+  struct Hold {
+    std::string lock;
+    std::string holder;  // as the program named it; may be empty
+    std::string owner;   // unique in the run; LockKeys replaces it with the service's owner value
+    std::uint64_t token = 0;
+    std::uint64_t section = 0;
+    std::optional<SteadyTime> until{};
+    std::uint64_t depth = 1;  // of a reentrant hold
+  };
+  /// Counts of the messages about one lock.
+  struct Tally {
+    std::int64_t unreleased = 0;   // holds less releases
+    std::int64_t unconfirmed = 0;  // `releases` less `released`
+    bool renewed_without_name = false;
+    bool just_released = false;  // the latest message was `releases`
+  };
+
+  void on_holds(const ProtocolMessage& message);
+  void on_releases(const ProtocolMessage& message);
+  void on_released(const ProtocolMessage& message);
+  void on_lost(const ProtocolMessage& message);
+  void begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until);
+  /// The hold that a `releases`, `released` or `lost` is about; null if there is none.
+  Hold* hold_ended_by(const ProtocolMessage& message);
+  Hold* find_hold(const std::string& lock, const std::string& holder);
+  void forget(const Hold& hold);
+
+  Op& begin(std::string f, const std::string& key, const Hold* hold);
+  std::int64_t finish(OpType type, std::string error = {});
+  void finish_if_about(const std::string& lock, OpType type);
+  void confirm_release();
+  /// The open operation if it is this one, or else null.
+  Op* awaited(const std::string& f, const std::string& key);
+
+  Env& env_;
+  std::int64_t process_;
+  const Guests::Host& host_;
+  std::vector<Hold> holds_;    // oldest first
+  std::optional<Op> pending_;  // a history allows one open operation for each process
+  std::set<std::pair<std::string, std::string>> wanted_;  // lock and holder
+  std::map<std::string, Tally> tallies_;
+  std::string ambiguous_lock_;
+  bool active_ = false;
+};
+
+}  // namespace lockstep::workers
