@@ -19,6 +19,7 @@
 #include "nemesis/fault_kind.hpp"
 #include "workers/command.hpp"
 #include "workers/service.hpp"
+#include "workers/start_date.hpp"
 #include "workers/worker_lock.hpp"
 #include "workloads/workload.hpp"
 
@@ -231,6 +232,15 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
   return {};
 }
 
+Checked<void> apply_start_date(Scenario& scenario) {
+  if (scenario.lock != worker_lock || !scenario.lock_settings.contains("start_date")) return {};
+  const std::string date = workers::resolve_start_date(scenario.lock_settings.text("start_date"));
+  const Result<Duration> parsed = workers::parse_start_date(date);
+  if (!parsed) return wrong_usage(parsed.error().text, "start_date");
+  scenario.lock_settings.put("start_date", date);
+  return {};
+}
+
 Checked<void> apply(Scenario& scenario, const ScenarioRequest& request) {
   Checked<void> applied = apply_names(scenario, request);
   if (applied) applied = apply_service(scenario, request);
@@ -238,7 +248,7 @@ Checked<void> apply(Scenario& scenario, const ScenarioRequest& request) {
   for (const std::string& setting : request.settings) {
     if (applied) applied = set(scenario, setting);
   }
-  return applied;
+  return applied ? apply_start_date(scenario) : applied;
 }
 
 /// Stands for a calm run where kinds of faults are named.

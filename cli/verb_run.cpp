@@ -11,6 +11,7 @@
 #include "reports/outcome_json.hpp"
 #include "reports/plain.hpp"
 #include "reports/text.hpp"
+#include "workers/worker_lock.hpp"
 
 namespace lockstep {
 
@@ -63,7 +64,9 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   if (!options) return complain(options.error());
   const Scenario scenario = draw(*options, options->base.seed);
   const bool keep = !request.output.empty();
-  TimedOutcome timed = timed_run(scenario, keep || !exports->empty(), bounds_of(request.scenario));
+  // Tracing costs little beside real programs, and much less than running them again for it.
+  const bool traces = keep || !exports->empty() || scenario.lock == worker_lock;
+  TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   Terminal& terminal = context.terminal;
   if (keep) {
     add_counterfactuals(timed.outcome, find_named_scenario(request.scenario.lock + "-fixed"));

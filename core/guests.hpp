@@ -2,6 +2,7 @@
 // Nodes of a run that real programs play instead of simulated clients and servers.
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,8 @@ class Guests {
     /// A client has come to a named step of its protocol, as by Env::step. A fault that waits for
     /// it strikes before that client goes on.
     std::function<void(Env& client, std::string_view step)> reached;
+    /// Start each program from scratch, instead of copying one that an earlier run has started.
+    bool fresh_start = false;
   };
 
   /// What went wrong with the programs themselves.
@@ -41,6 +44,8 @@ class Guests {
     std::vector<std::string> warnings{};
     /// Why no pass of this run can be trusted; empty if they can. Violations still count.
     std::string distrust{};
+    /// Pauses that stand for CPU time which the programs used but which was not simulated.
+    std::vector<Fault> cpu_time_as_pauses{};
   };
 
   virtual ~Guests() = default;
@@ -58,6 +63,10 @@ class Guests {
   virtual std::string undecided() const = 0;
   /// Called after `leave`.
   virtual Problems problems() const { return {}; }
+  /// What the wall clocks show at the start, as the time since 1970. Called after `arrive`.
+  virtual std::optional<Duration> start_date() const { return std::nullopt; }
+  /// Looks for the reason why two runs of these programs differ. This can be slow.
+  virtual Nondeterminism find_nondeterminism() const { return {}; }
   /// Called for each message that one node sends to another on a connection.
   virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
 };

@@ -36,6 +36,12 @@ struct ProgramError {
   bool fatal = false;       // it makes the run inconclusive, and Outcome::gave_up quotes it
 };
 
+/// The likely reason why two runs of real programs differ.
+struct Nondeterminism {
+  std::string cause{};         // empty if none was found
+  bool is_in_program = false;  // The program uses something that cannot be simulated.
+};
+
 /// The digest after every `interval` events, so that two runs can find their first difference.
 struct Checkpoint {
   std::uint64_t events = 0;
@@ -70,6 +76,7 @@ struct Outcome {
   std::vector<std::string> kept_for{};
   std::vector<ProgramError> program_errors{};
   std::vector<std::string> program_warnings{};  // other problems with real programs, one each
+  Nondeterminism nondeterminism{};              // only with RunOptions::find_nondeterminism
 };
 
 }  // namespace lockstep

@@ -248,7 +248,7 @@ RunOptions within_bounds(RunOptions options, const Bounds& bounds) {
 Outcome run_twice(const Scenario& scenario, const RunOptions& options) {
   Outcome outcome = run(scenario, options);
   if (outcome.gave_up.empty() && outcome.failure.empty() && !options.reseed) {
-    outcome.diverged = difference_between_runs(scenario, outcome, options.event_limit);
+    check_programs_repeat(outcome, options.event_limit);
   }
   return outcome;
 }

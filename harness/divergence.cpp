@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/distrust.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {
@@ -49,6 +50,30 @@ std::string in_checkpoints(const Outcome& one, const Outcome& other) {
                      other.digest);
 }
 
+struct Difference {
+  std::string where;  // empty if the runs are the same
+  Nondeterminism suspected{};
+};
+
+Difference repeat_and_compare(const Scenario& scenario, const Outcome& first,
+                              std::uint64_t event_limit) {
+  RunOptions options;
+  options.judge = false;
+  options.event_limit = event_limit;
+  options.fresh_start = true;
+  const std::string coarse = first_difference(first, run(scenario, options));
+  if (coarse.empty()) return {};
+  options.trace = options.find_nondeterminism = true;
+  Outcome last = run(scenario, options);
+  std::string fine = first.trace.entries.empty() ? "" : first_difference(first, last);
+  for (int tries = 0; tries < 3 && fine.empty(); ++tries) {  // these two may happen to agree
+    Outcome next = run(scenario, options);
+    fine = first_difference(last, next);
+    last = std::move(next);
+  }
+  return {fine.empty() ? coarse : fine, last.nondeterminism};
+}
+
 }  // namespace
 
 std::string first_difference(const Outcome& one, const Outcome& other) {
@@ -66,23 +91,29 @@ std::string first_difference(const Outcome& one, const Outcome& other) {
 
 std::string difference_between_runs(const Scenario& scenario, const Outcome& first,
                                     std::uint64_t event_limit) {
-  RunOptions options;
-  options.judge = false;
-  options.event_limit = event_limit;
-  const std::string coarse = first_difference(first, run(scenario, options));
-  if (coarse.empty()) return {};
-  options.trace = true;
-  std::string fine;
-  Outcome last = run(scenario, options);
-  for (int tries = 0; tries < 3 && fine.empty(); ++tries) {  // these two may happen to agree
-    Outcome next = run(scenario, options);
-    fine = first_difference(last, next);
-    last = std::move(next);
-  }
+  const Difference difference = repeat_and_compare(scenario, first, event_limit);
+  if (difference.where.empty()) return {};
   return "two runs of the same scenario differ, so this lock, workload or fault breaks a rule: it "
          "draws from rand, reads a clock that is not Env's, or keeps state across runs; first "
          "difference " +
-         (fine.empty() ? coarse : fine);
+         difference.where;
+}
+
+void check_programs_repeat(Outcome& outcome, std::uint64_t event_limit) {
+  const auto [where, suspected] = repeat_and_compare(outcome.scenario, outcome, event_limit);
+  if (where.empty()) return;
+  const std::string cause = suspected.cause.empty()
+                                ? "A file on this machine may have changed, or a program reads "
+                                  "something that Lockstep does not simulate"
+                                : suspected.cause;
+  const std::string text = fmt::format(
+      "two runs of the same scenario differ. {}. The first difference is {}", cause, where);
+  if (suspected.is_in_program) {
+    outcome.gave_up = "could not be judged: " + text;
+  } else {
+    outcome.diverged = text;
+  }
+  withdraw_passes(outcome, "the run cannot be reproduced");
 }
 
 }  // namespace lockstep

@@ -16,4 +16,9 @@ std::string first_difference(const Outcome& one, const Outcome& other);
 std::string difference_between_runs(const Scenario& scenario, const Outcome& first,
                                     std::uint64_t event_limit);
 
+/// The same check for real programs, which are started afresh for it. If the runs differ, `outcome`
+/// loses its passes. It is marked as inconclusive if the cause is in a program, and else as
+/// diverged.
+void check_programs_repeat(Outcome& outcome, std::uint64_t event_limit);
+
 }  // namespace lockstep

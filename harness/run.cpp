@@ -10,6 +10,7 @@
 #include "checker/property.hpp"
 #include "core/guests.hpp"
 #include "harness/contention.hpp"
+#include "harness/distrust.hpp"
 #include "harness/recorder.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
@@ -19,7 +20,7 @@ namespace lockstep {
 namespace {
 
 /// Wall clocks begin here (November 2023), so that nobody takes one for a monotonic clock.
-constexpr Duration wall_start = std::chrono::seconds(1'700'000'000);
+constexpr Duration default_wall_start = std::chrono::seconds(1'700'000'000);
 
 constexpr Duration never_ends = Duration::max();
 
@@ -54,6 +55,8 @@ class Run {
     return std::move(outcome_);
   }
 
+  const std::vector<Fault>& cpu_time_as_pauses() const { return cpu_time_as_pauses_; }
+
  private:
   void set_up() {
     world_.set_observer(&recorder_);
@@ -67,7 +70,7 @@ class Run {
       const auto main = [this, i](Env& env) {
         return guests_ ? guests_->serve(env, i) : backend_.serve(env, server_options(i));
       };
-      const sim::Node& node = world_.add(names.servers[i], main, wall_start);
+      const sim::Node& node = world_.add(names.servers[i], main, wall_start_);
       assert(node.id() == servers_[i]);
       (void)node;
     }
@@ -76,14 +79,14 @@ class Run {
           world_
               .add(
                   name, [this](Env& env) { return serve_resource(env, scenario_.resource); },
-                  wall_start)
+                  wall_start_)
               .id();
     }
     for (std::size_t i = 0; i < names.clients.size(); ++i) {
       const auto main = [this, i](Env& env) {
         return guests_ ? guest_main(env) : client_main(env, i);
       };
-      world_.add(names.clients[i], main, wall_start);
+      world_.add(names.clients[i], main, wall_start_);
     }
     nemesis_ = std::make_unique<Nemesis>(world_, scenario_.faults, outcome_.record.faults);
     recorder_.set_nemesis(nemesis_.get());
@@ -135,7 +138,8 @@ class Run {
     };
     guests_ = backend_.guests();
     guests_->arrive({scenario_, outcome_.record, recorder_, std::move(servers),
-                     std::move(resources), std::move(clients), reached});
+                     std::move(resources), std::move(clients), reached, options_.fresh_start});
+    wall_start_ = guests_->start_date().value_or(wall_start_);
   }
 
   /// Somebody who is no client of the lock ends all grants that there are, from his own machine.
@@ -147,7 +151,7 @@ class Run {
       return;
     }
     recorder_.set_operator(NodeId{static_cast<std::uint32_t>(world_.nodes().size())});
-    world_.add(std::string(name), [this](Env& env) { return end_grants(env); }, wall_start);
+    world_.add(std::string(name), [this](Env& env) { return end_grants(env); }, wall_start_);
   }
 
   Task<void> end_grants(Env& env) {
@@ -249,6 +253,8 @@ class Run {
     if (guests_) {
       guests_->leave(record);
       Guests::Problems problems = guests_->problems();
+      cpu_time_as_pauses_ = std::move(problems.cpu_time_as_pauses);
+      if (options_.find_nondeterminism) outcome_.nondeterminism = guests_->find_nondeterminism();
       outcome_.program_errors = std::move(problems.errors);
       outcome_.program_warnings = std::move(problems.warnings);
       const std::string undecided = guests_->undecided();
@@ -364,6 +370,8 @@ class Run {
   Outcome outcome_;
   std::int64_t clients_done_ = 0;
   Duration bound_{};
+  Duration wall_start_ = default_wall_start;
+  std::vector<Fault> cpu_time_as_pauses_;
   bool distrusted_ = false;  // Outcome::gave_up is about the real programs
   std::vector<NodeId> servers_;
   NodeId resource_ = no_node;
@@ -376,7 +384,15 @@ class Run {
 }  // namespace
 
 Outcome run(const Scenario& scenario, const RunOptions& options) {
-  return Run(scenario, options).finish();
+  std::vector<Fault> pauses;
+  Outcome outcome = [&] {
+    Run one(scenario, options);
+    Outcome finished = one.finish();
+    if (options.check_cpu_time) pauses = one.cpu_time_as_pauses();
+    return finished;
+  }();
+  if (!pauses.empty()) check_dependence_on_cpu_time(outcome, pauses, options);
+  return outcome;
 }
 
 NodeNames node_names(const Scenario& scenario) {

@@ -28,6 +28,10 @@ struct RunOptions {
   std::optional<Reseed> reseed{};  // another future of the same past
   /// Gives up at this instant, as with `event_limit`, if that lies within Scenario::duration.
   std::optional<WorldTime> horizon{};
+  // These concern real programs only.
+  bool fresh_start = false;          // do not copy programs that an earlier run has started
+  bool find_nondeterminism = false;  // fill in Outcome::nondeterminism
+  bool check_cpu_time = true;        // repeat the run if real CPU time could change its result
 };
 
 /// Runs a Scenario and judges it. The same Scenario gives the same Outcome, byte for byte, traced

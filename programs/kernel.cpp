@@ -9,6 +9,7 @@
 
 #include "programs/scheduler.hpp"
 #include "programs/signals.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::programs {
 
@@ -74,7 +75,7 @@ bool Kernel::begin_copy(const Start& kept) {
 void Kernel::end_start(Thread* thread) {
   is_starting_ = false;
   is_ahead_ = true;
-  if (!thread || run_.on_call || run_.machines().start_mode() == StartMode::fresh) return;
+  if (!thread || run_.on_call || run_.start_mode == StartMode::fresh) return;
   Start kept;
   kept.turns = start_.turns;
   kept.clocks = clocks_.state();
@@ -117,6 +118,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
   if (progress.shared_file == CallProgress::SharedFile::latency_due) {
     co_await run_at(thread, env_.steady_now() + draw_shared_file_latency(env_.random()));
     progress.shared_file = CallProgress::SharedFile::latency_passed;
+    last_shared_file_call_ = node().world().now();
     progress.reply = answer_now(thread);
   }
   if (!progress.reply) {

@@ -58,7 +58,7 @@ class Kernel final : private sim::KernelHooks {
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
   /// The process with that PID in the node, if it runs or is a zombie; else null.
   Process* find_process(int own_pid) const;
-  Duration unsimulated_cpu_time() const;
+  Activity activity() const;
   /// The start of the first program, while it lasts; else null.
   Start* start() { return is_starting_ ? &start_ : nullptr; }
   /// Programs may leave what can't be seen: the next run gets another machine.
@@ -132,6 +132,8 @@ class Kernel final : private sim::KernelHooks {
   std::size_t calls_ = 0;
   std::size_t running_processes_ = 0;
   Duration cpu_time_of_ended_processes_{};
+  WorldTime last_shared_file_call_{};
+  std::uint64_t threads_started_ = 0;
   std::function<void()> after_call_;
   bool has_woken_others_ = false;
   bool signals_ = false;

@@ -30,12 +30,28 @@ Duration cpu_time_of(int pid) {
 
 }  // namespace
 
-Duration Kernel::unsimulated_cpu_time() const {
-  Duration total = cpu_time_of_ended_processes_;
+Activity Kernel::activity() const {
+  Activity activity;
+  activity.cpu_time = cpu_time_of_ended_processes_ - clocks_.read(CLOCK_PROCESS_CPUTIME_ID);
   for (const auto& process : processes_) {
-    if (!process->over) total += cpu_time_of(process->pid);
+    if (!process->over) activity.cpu_time += cpu_time_of(process->pid);
   }
-  return total - clocks_.read(CLOCK_PROCESS_CPUTIME_ID);
+  activity.last_shared_file_call = last_shared_file_call_;
+  int in_futex = 0;
+  int elsewhere = 0;
+  for (const auto& thread : threads_) {
+    if (thread->gone) continue;
+    const int call = thread->ready ? thread->number() : -1;
+    activity.waits_for_file_lock |= call == SYS_flock || call == SYS_fcntl;
+    const bool has_no_timeout = thread->argument(3) == 0;
+    if (call == SYS_futex && has_no_timeout) {
+      ++in_futex;
+    } else if (call != SYS_wait4 && call != SYS_waitid) {
+      ++elsewhere;
+    }
+  }
+  activity.threads_wait_for_each_other = in_futex > 1 && elsewhere == 0;
+  return activity;
 }
 
 Process* Kernel::find_process(int own_pid) const {
@@ -177,6 +193,7 @@ Thread* Kernel::place_of(const seccomp_notif& call, const Birth& birth) {
     });
     place = threads_.emplace_back(std::make_unique<Thread>()).get();
     place->tid = tid;
+    place->serial = ++threads_started_;
     place->clear_at_exit = birth.clear_at_exit;
     place->process = birth.shares ? birth.shares : adopt(tid, birth.parent);
   }

@@ -65,7 +65,7 @@ void Machine::recover_from(std::optional<SteadyTime> power_loss) {
   keeper->reboot();
 }
 
-Machines::Machines(StartMode mode) : mode_(mode) {
+Machines::Machines(StartMode mode) {
   if (mode == StartMode::may_copy) garage_ = std::exchange(left_by_the_last_run, {});
   if (!garage_.shared) garage_.shared = std::make_unique<SharedFolder>();
 }

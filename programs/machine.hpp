@@ -69,10 +69,8 @@ class Machines {
   /// From now on it has another one, with an empty disk.
   void replace(NodeId node) { all_.erase(index_of(node)); }
   RecordLockWaits& record_lock_waits() { return record_lock_waits_; }
-  StartMode start_mode() const { return mode_; }
 
  private:
-  StartMode mode_;
   Garage garage_;
   FileTimes shared_file_times_;
   RecordLockWaits record_lock_waits_;

@@ -64,7 +64,7 @@ Task<void> mark_disk(Env& env) {
 
 }  // namespace
 
-Run::Run(StartMode mode) : machines_(std::make_unique<Machines>(mode)) {
+Run::Run() {
   const char* const directory = std::getenv("LOCKSTEP_SYSCALL_LOG");
   if (directory == nullptr) return;
   static std::atomic<int> runs = 0;
@@ -76,9 +76,14 @@ Run::Run(StartMode mode) : machines_(std::make_unique<Machines>(mode)) {
 
 Run::~Run() = default;
 
-Duration Run::unsimulated_cpu_time(NodeId node) const {
-  const Machine* const machine = machines_->find(node);
-  return machine && machine->kernel ? machine->kernel->unsimulated_cpu_time() : Duration::zero();
+Machines& Run::machines() {
+  if (!machines_) machines_ = std::make_unique<Machines>(start_mode);
+  return *machines_;
+}
+
+Activity Run::activity_of(NodeId node) const {
+  const Machine* const machine = machines_ ? machines_->find(node) : nullptr;
+  return machine && machine->kernel ? machine->kernel->activity() : Activity();
 }
 
 Task<Result<Ending>> run_program(Env& env, Run& run, Program program) {

@@ -55,6 +55,8 @@ class Codec {
   /// Takes one whole message off the front of what the program has sent; none when it isn't whole.
   virtual Frame take(std::string& bytes) = 0;
   virtual std::string bytes_of(const Frame& frame) = 0;
+  /// Identifies the thread that wrote the bytes of the next `take`.
+  virtual void set_sender(std::uint64_t /*thread*/) {}
   /// Whether the peer closes the connection after those bytes.
   virtual bool is_over() const { return false; }
 };
@@ -79,6 +81,17 @@ struct Limits {
 /// A folder that all nodes of a run have in common, as over NFS. It outlives their crashes.
 constexpr const char* shared_folder = "/dev/shm/shared";
 
+/// What a node's running program and its children are doing.
+struct Activity {
+  /// The real CPU time that they have used, less the simulated time that they were charged. It
+  /// differs between runs of one seed.
+  Duration cpu_time{};
+  bool waits_for_file_lock = false;
+  /// There are several threads, and each waits without a timeout for a mutex or the like.
+  bool threads_wait_for_each_other = false;
+  WorldTime last_shared_file_call{};
+};
+
 class Machines;
 
 /// Whether a program may be forked from a process that an earlier run has started. That is faster,
@@ -88,12 +101,13 @@ enum class StartMode : std::uint8_t { may_copy, fresh };
 /// What the real programs of one World share.
 class Run {
  public:
-  explicit Run(StartMode mode = StartMode::may_copy);
+  Run();
   ~Run();
   Run(const Run&) = delete;
   Run& operator=(const Run&) = delete;
 
   Limits limits;
+  StartMode start_mode = StartMode::may_copy;  // Set it before the first program starts.
   /// Told of each line before the program that wrote it goes on: what is scheduled for now strikes
   /// it there. Not to be changed once the World runs.
   std::function<void(const Line&)> on_line;
@@ -116,16 +130,15 @@ class Run {
     if (undecided_.empty()) undecided_ = std::move(why);
   }
 
-  /// The real CPU time that the node's running program and its children have used, less the
-  /// simulated time that they were charged. It differs between runs of one seed.
-  Duration unsimulated_cpu_time(NodeId node) const;
+  /// All zeros if no program runs on the node.
+  Activity activity_of(NodeId node) const;
 
   /// What the programs have used of the host.
   HostFiles& host_files() { return host_files_; }
   const HostFiles& host_files() const { return host_files_; }
 
   /// For run_program.
-  Machines& machines() { return *machines_; }
+  Machines& machines();
 
  private:
   std::unique_ptr<Machines> machines_;

@@ -77,6 +77,7 @@ struct CallProgress {
 
 struct Thread {
   int tid = 0;
+  std::uint64_t serial = 0;  // counts the node's threads from 1, the same in each run of a seed
   Process* process = nullptr;
   seccomp_notif call{};
   bool stands = false;  // in `call`; else it runs, or waits for its vfork

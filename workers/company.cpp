@@ -13,6 +13,7 @@
 #include "workers/http_resource.hpp"
 #include "workers/lock_keys.hpp"
 #include "workers/simulated_redis.hpp"
+#include "workers/start_date.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -49,6 +50,10 @@ WorldTime last_change_of_state(const Record& record, const std::string& node) {
 void Company::arrive(Host host) {
   host_ = std::make_unique<Host>(std::move(host));
   for (const Place& place : host_->clients) clients_[place.node].seen = {place.name, place.node};
+  if (host_->fresh_start) programs_.start_mode = programs::StartMode::fresh;
+  const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
+  if (!date) return programs_.give_up(date.error().text);
+  start_date_ = *date;
   programs_.words_for = words_for;
   programs_.on_line = [this](const programs::Line& line) { hear(line); };
   Result<Service> service = service_in(host_->scenario.lock_settings.text("service"));
@@ -161,6 +166,9 @@ void Company::apply(Client& client, const ProtocolMessage& message) {
   }
   kinds_seen_.insert(message.kind);
   if (message.kind == ProtocolMessage::Kind::holds) last_holds_line_ = now();
+  const std::vector<OpenHold> holds = client.session->open_holds();
+  cpu_times_.sample(client.session->process(), programs_.activity_of(client.seen.node).cpu_time,
+                    holds.empty() ? 0 : holds.back().section);
   client.session->apply(message);
   if (const std::string& lock = client.session->ambiguous_lock(); !lock.empty()) {
     problems_.distrust = fmt::format(
@@ -196,6 +204,7 @@ std::vector<UnfinishedClient> Company::unfinished_clients() const {
     if (!world_->node(node).alive()) continue;
     unfinished.push_back(client.seen);
     if (client.session) unfinished.back().wanted_lock = client.session->wanted_lock();
+    unfinished.back().activity = programs_.activity_of(node);
   }
   return unfinished;
 }
@@ -215,6 +224,22 @@ void Company::leave(Record& record) {
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
   collect_problems(record);
+  problems_.cpu_time_as_pauses =
+      cpu_times_.equivalent_pauses(record, host_->scenario.lock_settings.duration("lease"));
+}
+
+Nondeterminism Company::find_nondeterminism() const {
+  const programs::HostFiles& files = programs_.host_files();
+  if (!files.changed().empty()) {
+    return {fmt::format("A file that the programs read has changed on this machine: {}",
+                        *files.changed().begin())};
+  }
+  const std::string use = files.find_use_of_cpu_randomness();
+  if (use.empty()) return {};
+  return {fmt::format("The likely cause is that {}. Lockstep cannot simulate that, so use "
+                      "getrandom, /dev/urandom or clock_gettime instead",
+                      use),
+          true};
 }
 
 void Company::collect_problems(const Record& record) {

@@ -9,6 +9,7 @@
 #include "core/guests.hpp"
 #include "programs/program.hpp"
 #include "sim/world.hpp"
+#include "workers/cpu_time_watch.hpp"
 #include "workers/failure_log.hpp"
 #include "workers/output_tail.hpp"
 #include "workers/protocol_reader.hpp"
@@ -28,6 +29,8 @@ class Company final : public Guests {
   void leave(Record& record) override;
   std::string undecided() const override { return programs_.undecided(); }
   Problems problems() const override { return problems_; }
+  std::optional<Duration> start_date() const override { return start_date_; }
+  Nondeterminism find_nondeterminism() const override;
   void on_send(NodeId from, NodeId to) override;
 
  private:
@@ -58,6 +61,8 @@ class Company final : public Guests {
   RedisWatch redis_;
   ResourceLog resource_;
   FailureLog failures_;
+  CpuTimeWatch cpu_times_;
+  std::optional<Duration> start_date_;
   std::vector<std::uint64_t> abandoned_;  // holds of programs that ended
   std::vector<NodeSpan> restarts_;        // of programs that failed
   std::set<ProtocolMessage::Kind> kinds_seen_;

@@ -82,7 +82,7 @@ Frame HttpResource::take(std::string& bytes) {
     request = ResourceRequest();
     request.resource = path;
   } else if (WorkerSession* const session = session_()) {
-    log_.add(request, if_match, {session->process(), session->open_holds(), open_});
+    log_.add(request, if_match, {session->process(), session->open_holds(), open_, thread_});
     session->begin_request(request);
   }
   Frame frame = make_frame(request);

@@ -23,6 +23,7 @@ class HttpResource final : public programs::Codec {
 
   Frame take(std::string& bytes) override;
   std::string bytes_of(const Frame& frame) override;
+  void set_sender(std::uint64_t thread) override { thread_ = thread; }
   bool is_over() const override { return is_over_; }
 
  private:
@@ -36,6 +37,7 @@ class HttpResource final : public programs::Codec {
   ResourceLog& log_;
   std::shared_ptr<void> open_ = std::make_shared<bool>();  // the log sees when this is destroyed
   std::deque<Asked> asked_;                                // and not answered yet
+  std::uint64_t thread_ = 0;
   bool is_over_ = false;
 };
 

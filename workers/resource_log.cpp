@@ -21,7 +21,8 @@ void ResourceLog::add(ResourceRequest& request, std::optional<std::uint64_t> if_
                   .value = request.value,
                   .version = stream.newest.value_or(0),
                   .if_match = request.write ? if_match : std::nullopt,
-                  .applied = false};
+                  .applied = false,
+                  .thread = entry.sender.thread};
   const auto abandoned = [this](std::size_t i) { return entries_[i].sender.connection.expired(); };
   if (request.write && !stream.observed.empty()) {
     const std::size_t last = stream.observed.back();

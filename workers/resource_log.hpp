@@ -29,6 +29,7 @@ class ResourceLog {
     std::int64_t process = 0;
     std::vector<OpenHold> holds;       // oldest first
     std::weak_ptr<void> connection{};  // expires when the program closes it
+    std::uint64_t thread = 0;
   };
 
   /// Fills in the request's `based_on`, and a provisional `section` that identifies it.

@@ -32,6 +32,7 @@ class WaiterSearch {
     // Standbys wait for a leader by design, but a client that waits while it holds a lock does not.
     if (!holder_is_working_ || holds_a_lock(client)) {
       if (std::string sign = sign_in_redis(client); !sign.empty()) return sign;
+      if (std::string sign = sign_in_kernel(client); !sign.empty()) return sign;
     }
     return holder_is_working_ || end_.prints_wants ? "" : sign_at_real_server(client);
   }
@@ -62,6 +63,15 @@ class WaiterSearch {
       }
     }
     return {};
+  }
+
+  std::string sign_in_kernel(const UnfinishedClient& client) const {
+    const programs::Activity& activity = client.activity;
+    if (activity.waits_for_file_lock) return "was blocked on a file lock";
+    if (activity.threads_wait_for_each_other) return "had all its threads blocked on each other";
+    // A holder may use the shared directory for its work, or to renew its lock.
+    const bool polls = activity.last_shared_file_call > recently_ && !holds_a_lock(client);
+    return polls && !end_.prints_wants ? "kept polling the shared directory" : "";
   }
 
   /// The requests to a real server cannot be read, so they may also be heartbeats.

@@ -18,6 +18,7 @@ struct UnfinishedClient {
   std::string wanted_lock{};  // see WorkerSession::wanted_lock
   WorldTime last_request{};   // to a real server; zero if it sent none
   WorldTime last_reply{};
+  programs::Activity activity{};
 };
 
 struct EndOfRun {

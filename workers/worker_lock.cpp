@@ -5,6 +5,7 @@
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
 #include "workers/company.hpp"
+#include "workers/start_date.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep {
@@ -32,7 +33,9 @@ void add_worker_lock() {
   lock.parameters = {
       {"command", std::string(), "what each client runs"},
       {"service", std::string("redis"), "redis, redis:5, none, or the command of a real server"},
-      {"lease", Duration(10s), "how long its locks last: faults are drawn to match"}};
+      {"lease", Duration(10s), "how long its locks last: faults are drawn to match"},
+      {"start_date", std::string(workers::default_start_date),
+       "the date on the programs' clocks when a run starts, or now"}};
   lock.server_names = servers;
   lock.interpret = redis::interpret_any_key;  // workers::LockKeys knows later which are locks
   lock.liveness_bound = liveness_bound;

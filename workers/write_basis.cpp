@@ -34,6 +34,28 @@ std::vector<StaleWrite> stale_by_if_match(Accesses accesses) {
   return stale;
 }
 
+/// The writes that overwrote another thread's, if several threads write and each write directly
+/// follows a read by its own thread. Other programs may pass values between threads.
+std::vector<StaleWrite> stale_by_thread(Accesses accesses) {
+  std::vector<StaleWrite> stale;
+  std::map<std::uint64_t, std::size_t> unused_reads;  // by thread
+  std::optional<std::size_t> last_write;
+  for (std::size_t i = 0; i < accesses.size(); ++i) {
+    const ObservedAccess& access = accesses[i];
+    if (!access.write) {
+      unused_reads[access.thread] = i;
+      continue;
+    }
+    const bool sets_initial_value = unused_reads.empty() && !last_write;
+    const auto read = unused_reads.extract(access.thread);
+    if (!read && !sets_initial_value) return {};
+    if (!read || !access.applied) continue;
+    if (last_write && *last_write > read.mapped()) stale.push_back({i, read.mapped()});
+    last_write = i;
+  }
+  return stale;
+}
+
 /// The theory that each write adds the same increment to a read of its own.
 class ConstantIncrement {
  public:
@@ -151,6 +173,7 @@ std::vector<StaleWrite> unclear_by_order(Accesses accesses) {
 std::vector<StaleWrite> find_stale_writes(std::span<const ObservedAccess> accesses) {
   const auto names_a_version = [](const ObservedAccess& one) { return one.if_match.has_value(); };
   if (std::ranges::any_of(accesses, names_a_version)) return stale_by_if_match(accesses);
+  if (std::vector<StaleWrite> stale = stale_by_thread(accesses); !stale.empty()) return stale;
   std::optional<std::vector<StaleWrite>> fewest;
   for (const std::uint64_t increment : possible_increments(accesses)) {
     const ConstantIncrement theory(accesses, increment);

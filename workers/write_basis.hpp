@@ -1,7 +1,7 @@
 #pragma once
 // Works out which read each write of a real program is based on.
 //
-// The requests of all threads and tasks of a process look alike. Assuming that a write is based on
+// The requests of all tasks of a thread look alike. Assuming that a write is based on
 // the latest read hides every update that they lose among themselves. Assuming the opposite accuses
 // programs that read twice or write twice. So the values decide, and if they fit both a correct and
 // a racy program, the answer is "unclear".
@@ -23,7 +23,8 @@ struct ObservedAccess {
   std::uint64_t hold = 0;                   // 0: outside of all holds
   std::optional<std::uint64_t> if_match{};  // the version that a write says it is based on
   bool applied = true;                      // false if a write was rejected or never arrived
-  bool concurrent = false;  // the process had another request for this resource under way
+  bool concurrent = false;   // the process had another request for this resource under way
+  std::uint64_t thread = 0;  // All tasks of an event loop have the same.
 };
 
 /// A write that is, or may be, based on an older read than the process's latest.
