@@ -26,12 +26,14 @@ std::string typed(const std::string& word) {
   return is_plain ? text : '"' + text + '"';
 }
 
-/// From which word on a command has a password: AUTH [user] password, HELLO 3 AUTH user password.
+/// From which word on a command has a password: AUTH [user] password, HELLO 3 AUTH user password,
+/// CONFIG SET requirepass password.
 std::size_t first_secret(const Words& command) {
   if (command.empty() || equal_ignoring_case(command[0], "auth")) return 1;
-  if (!equal_ignoring_case(command[0], "hello")) return command.size();
-  const auto auth = std::find_if(command.begin(), command.end(), [](const std::string& word) {
-    return equal_ignoring_case(word, "auth");
+  const bool is_config = equal_ignoring_case(command[0], "config");
+  if (!is_config && !equal_ignoring_case(command[0], "hello")) return command.size();
+  const auto auth = std::find_if(command.begin(), command.end(), [=](const std::string& word) {
+    return equal_ignoring_case(word, is_config ? "requirepass" : "auth");
   });
   return static_cast<std::size_t>(auth - command.begin()) + 1;
 }

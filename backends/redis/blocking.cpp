@@ -22,13 +22,12 @@ Task<bool> listen_until(Connection& connection, Deadline until, std::vector<Fram
 
 }  // namespace
 
-Task<std::optional<Reply>> BlockedClients::wait(Session& session, Words command,
-                                                Connection& connection,
+Task<std::optional<Reply>> BlockedClients::wait(Session& session, Connection& connection,
                                                 std::vector<Frame>& backlog) {
   Blocked blocked;
   blocked.session = &session;
-  blocked.command = std::move(command);
   waiting_.push_back(&blocked);
+  database_.track_ready_keys(true);
   const std::chrono::milliseconds asked(session.hold_ms);
   const Duration length = asked > 0ms ? std::min(asked, without_end) : without_end;
   std::vector<Task<bool>> ends;
@@ -36,6 +35,7 @@ Task<std::optional<Reply>> BlockedClients::wait(Session& session, Words command,
   ends.push_back(listen_until(connection, env_.wall_now() + length, backlog));
   const auto first = co_await when_any(std::move(ends));
   std::erase(waiting_, &blocked);
+  database_.track_ready_keys(!waiting_.empty());
   session.blocked = false;
   if (!first.value) co_return std::nullopt;
   co_return blocked.reply.value_or(Reply::nil_array());
@@ -46,24 +46,34 @@ Task<bool> BlockedClients::until_served(Blocked& blocked) {
   co_return true;
 }
 
-bool BlockedClients::has_list_for(const Words& command) const {
-  return std::any_of(command.begin() + 1, command.end() - 1, [this](const std::string& key) {
-    const auto found = database_.keys().find(key);
-    return found != database_.keys().end() && std::holds_alternative<List>(found->second.value);
-  });
+void BlockedClients::serve_from(const ReadyKey& ready, Blocked& blocked, std::int64_t now_us) {
+  Session& session = *blocked.session;
+  if (blocked.reply || session.db != ready.db) return;
+  const auto wait = std::find_if(session.waits.begin(), session.waits.end(),
+                                 [&](const Session::Wait& each) { return each.key == ready.key; });
+  if (wait == session.waits.end()) return;
+  // A key of another type leaves the client blocked. It is not an error, as it is at the start.
+  const Keyspace::Keys& keys = database_.keyspaces().at(ready.db).keys;
+  const auto found = keys.find(ready.key);
+  if (found == keys.end() || type_name(found->second.value) != session.awaited_type) return;
+  Reply reply = database_.execute(session, wait->retry, now_us);
+  if (!reply.is_nil()) blocked.reply = std::move(reply);
 }
 
 void BlockedClients::serve(std::int64_t now_us) {
-  for (Blocked* blocked : waiting_) {
-    if (blocked->reply) continue;
-    if (database_.replication().is_replica()) {
+  if (database_.replication().is_replica()) {
+    for (Blocked* blocked : waiting_) {
+      if (blocked->reply) continue;
       blocked->reply = Reply::error(
           "UNBLOCKED force unblock from blocking operation, instance state changed "
           "(master -> replica?)");
       blocked->session->close = true;
-    } else if (has_list_for(blocked->command)) {
-      Reply reply = database_.execute(*blocked->session, blocked->command, now_us);
-      if (!reply.is_nil()) blocked->reply = std::move(reply);
+    }
+  }
+  // Serving BLMOVE makes its destination ready in turn.
+  for (auto keys = database_.take_ready_keys(); !keys.empty(); keys = database_.take_ready_keys()) {
+    for (const ReadyKey& ready : keys) {
+      for (Blocked* blocked : waiting_) serve_from(ready, *blocked, now_us);
     }
   }
 }

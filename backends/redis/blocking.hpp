@@ -1,7 +1,7 @@
 #pragma once
-// Clients that wait in BLPOP or BRPOP. They are served when a command, a transaction or a script is
-// over, who has waited longest first; what one of them got is gone, whether or not it lives to hear
-// of it (https://redis.io/docs/latest/commands/blpop/).
+// Clients that wait in a blocking command. They are served when a command, a transaction or a
+// script is over, who has waited longest first; what one of them got is gone, whether or not it
+// lives to hear of it (https://redis.io/docs/latest/commands/blpop/).
 
 #include <optional>
 #include <vector>
@@ -16,11 +16,11 @@ class BlockedClients {
  public:
   BlockedClients(Env& env, Database& database) : env_(env), database_(database) {}
 
-  /// The reply to `command`, for which `session` is blocked; nothing: its client is gone. What the
+  /// The reply to the command for which `session` is blocked; nothing: its client is gone. What the
   /// client sends meanwhile is appended to `backlog`.
-  Task<std::optional<Reply>> wait(Session& session, Words command, Connection& connection,
+  Task<std::optional<Reply>> wait(Session& session, Connection& connection,
                                   std::vector<Frame>& backlog);
-  /// Pops for those whose lists have something now.
+  /// Serves those whose keys have something now.
   void serve(std::int64_t now_us);
   /// Lets those answer who were served: once that is on the disk, where it has to be.
   void answer() { served_.notify(); }
@@ -29,10 +29,9 @@ class BlockedClients {
  private:
   struct Blocked {
     Session* session = nullptr;
-    Words command;
     std::optional<Reply> reply;
   };
-  bool has_list_for(const Words& command) const;
+  void serve_from(const ReadyKey& ready, Blocked& blocked, std::int64_t now_us);
   Task<bool> until_served(Blocked& blocked);
 
   Env& env_;

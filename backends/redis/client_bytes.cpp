@@ -1,114 +1,89 @@
 #include "backends/redis/client_bytes.hpp"
 
-#include <algorithm>
+#include <limits>
 #include <optional>
 
-#include "backends/redis/messages.hpp"
+#include "backends/redis/command.hpp"
 #include "backends/redis/resp_reader.hpp"
 #include "backends/redis/text.hpp"
 
 namespace lockstep::redis {
 namespace {
 
-/// As a person types it: "SET job me NX PX 10000".
-Words inline_words(const std::string& line) {
-  Words words;
-  for (std::size_t at = 0; at < line.size();) {
-    const std::size_t end = std::min(line.find(' ', at), line.size());
-    if (end > at) words.push_back(line.substr(at, end - at));
-    at = end + 1;
-  }
-  return words;
+constexpr std::size_t longest_inline_request = std::size_t{64} << 10;
+constexpr std::string_view tls_handshake = "\x16\x03";
+
+ProgramMessage protocol_error(std::string text) {
+  ProgramMessage message;
+  message.protocol_error = std::move(text);
+  return message;
 }
 
-bool is(const Words& words, std::size_t at, std::string_view what) {
-  return at < words.size() && equal_ignoring_case(words[at], what);
+/// As a person types it: SET job "my name" NX.
+ProgramMessage inline_request(const std::string& line) {
+  auto words = split_arguments(line);
+  if (!words) return protocol_error("unbalanced quotes in request");
+  ProgramMessage message;
+  message.command.words = std::move(*words);
+  return message;
 }
 
-/// A reply whose type RESP3 tells more exactly; `head` takes the place of an array's '*'.
-void append_resp3(std::string& out, const Reply& reply, char head) {
-  if (reply.is_nil()) {
-    out += "_\r\n";
-    return;
+/// The arguments that follow `head`, such as "*3". Returns nothing until all have arrived.
+std::optional<ProgramMessage> array_request(const std::string& head, RespReader& reader) {
+  const auto count = parse_integer(std::string_view(head).substr(1));
+  if (!count || *count > std::numeric_limits<std::int32_t>::max()) {
+    return protocol_error("invalid multibulk length");
   }
-  if (reply.kind != Reply::Kind::array) {
-    out += to_resp(reply);
-    return;
+  ProgramMessage message;
+  for (std::int64_t left = *count; left > 0; --left) {
+    const auto line = reader.line();
+    if (!line) return std::nullopt;
+    if (!line->starts_with('$')) {
+      return protocol_error("expected '$', got '" + (*line + "\r").substr(0, 1) + "'");
+    }
+    const auto size = parse_integer(std::string_view(*line).substr(1));
+    if (!size || *size < 0 || *size > longest_string) {
+      return protocol_error("invalid bulk length");
+    }
+    auto word = reader.text_of(static_cast<std::size_t>(*size));
+    if (!word) return std::nullopt;
+    message.command.words.push_back(std::move(*word));
   }
-  const std::size_t count = reply.elements.size() / (head == '%' ? 2 : 1);
-  out += head + std::to_string(count) + "\r\n";
-  for (const Reply& element : reply.elements) append_resp3(out, element, '*');
+  return message;
 }
 
-Reply hello(bool resp3) {
-  const auto text = [](const char* value) { return Reply::bulk(value); };
-  return Reply::array({text("server"), text("redis"), text("version"), text("7.0.15"),
-                       text("proto"), Reply::integer(resp3 ? 3 : 2), text("id"), Reply::integer(1),
-                       text("mode"), text("standalone"), text("role"), text("master"),
-                       text("modules"), Reply::array({})});
+std::optional<ProgramMessage> take_request(std::string& bytes) {
+  RespReader reader(bytes);
+  std::optional<ProgramMessage> message;
+  if (const auto head = reader.line()) {
+    message = head->starts_with('*') ? array_request(*head, reader) : inline_request(*head);
+  } else if (bytes.size() > longest_inline_request) {
+    message = protocol_error("too big inline request");
+  }
+  if (message) bytes.erase(0, message->protocol_error.empty() ? reader.at() : bytes.size());
+  return message;
 }
 
 }  // namespace
 
-/// What a connection is asked about itself is answered here: the server gets a PING in its place,
-/// so that replies keep their order.
-ClientBytes::Asked ClientBytes::begin(Words& words) {
-  if (is(words, 0, "hello")) {
-    wants_resp3_ = words.size() > 1 ? words[1] == "3" : resp3_;
-    words = {"PING"};
-    return Asked::hello;
-  }
-  const bool sets = is(words, 1, "setname") || is(words, 1, "setinfo") ||
-                    is(words, 1, "no-evict") || is(words, 1, "no-touch");
-  if (is(words, 0, "client") && sets) {
-    words = {"PING"};
-    return Asked::setting;
-  }
-  if (is(words, 0, "hgetall") || (is(words, 0, "config") && is(words, 1, "get"))) return Asked::map;
-  return is(words, 0, "zscore") ? Asked::number : Asked::command;
-}
-
 Frame ClientBytes::take(std::string& bytes) {
-  RespReader reader(bytes);
-  const auto head = reader.line();
-  if (!head) return {};
-  CommandMessage command;
-  if (head->starts_with('*')) {
-    for (std::size_t left = RespReader::number_in(*head); left > 0; --left) {
-      auto word = reader.bulk();
-      if (!word) return {};
-      command.words.push_back(std::move(*word));
-    }
-  } else {
-    command.words = inline_words(*head);
+  if (on_unsupported_ && bytes.starts_with(tls_handshake)) {
+    bytes.clear();
+    on_unsupported_("TLS");
   }
-  bytes.erase(0, reader.at());
-  if (command.words.empty()) return take(bytes);  // an empty line is no command
-  asked_.push_back(begin(command.words));
-  return make_frame(std::move(command));
+  while (auto message = take_request(bytes)) {
+    // Redis ignores empty lines and empty arrays.
+    if (message->command.words.empty() && message->protocol_error.empty()) continue;
+    message->on_unsupported = on_unsupported_;
+    return make_frame(std::move(*message));
+  }
+  return {};
 }
 
-std::string ClientBytes::bytes_of(const Frame& frame) {
+std::string ClientBytes::bytes_of(const Frame& frame) const {
   const auto* const message = content_of<ReplyMessage>(frame);
   if (!message) return "";
-  std::string out;
-  if (message->pushed) {
-    if (!resp3_) return to_resp(message->reply);
-    append_resp3(out, message->reply, '>');
-    return out;
-  }
-  const Asked asked = asked_.empty() ? Asked::command : asked_.front();
-  if (!asked_.empty()) asked_.pop_front();
-  Reply reply = message->reply;
-  if (asked == Asked::setting) reply = Reply::ok();
-  if (asked == Asked::hello) {
-    resp3_ = wants_resp3_;
-    reply = hello(resp3_);
-  }
-  if (!resp3_) return to_resp(reply);
-  if (asked == Asked::number && reply.kind == Reply::Kind::bulk) return "," + reply.text + "\r\n";
-  append_resp3(out, reply, asked == Asked::map || asked == Asked::hello ? '%' : '*');
-  return out;
+  return message->resp3 ? to_resp3(message->reply) : to_resp(message->reply);
 }
 
 }  // namespace lockstep::redis

@@ -1,4 +1,6 @@
 // Hashes: re-entrant locks count their holds in one.
+#include <cmath>
+
 #include "backends/redis/commands.hpp"
 #include "backends/redis/text.hpp"
 
@@ -105,8 +107,31 @@ Reply hincrby_command(Call& call) {
   return Reply::integer(number);
 }
 
+Reply hincrbyfloat_command(Call& call) {
+  const auto by = parse_wide_float(call.word(3));
+  if (!by) return not_a_valid_float();
+  if (std::isinf(*by)) return Reply::error("ERR value is NaN or Infinity");
+  auto hash = modify_or_create<Hash>(call);
+  if (hash.wrong()) return wrong_type();
+  const std::string* const known = hash.value->find(call.word(2));
+  const auto value = parse_wide_float(known ? *known : "0");
+  if (!value) return Reply::error("ERR hash value is not a float");
+  const auto sum = add_floats(*value, *by);
+  if (!sum) return sum.error();
+  hash.value->set(call.word(2), *sum);
+  finish_change(call, hash, event_hash, "hincrbyfloat");
+  call.db.log_as("HSET", call.key(), call.word(2), *sum);
+  return Reply::bulk(*sum);
+}
+
+Reply hstrlen_command(Call& call) {
+  Reply value = hget_command(call);
+  return value.is_error() ? value : count_reply(value.text.size());
+}
+
 Reply hgetall_command(Call& call) {
-  return list_fields(call, true, true);
+  Reply reply = list_fields(call, true, true);
+  return reply.is_error() ? reply : std::move(reply).in_form(Reply::Form::map);
 }
 Reply hkeys_command(Call& call) {
   return list_fields(call, true, false);

@@ -85,10 +85,16 @@ Reply expire(Call& call, ExpiryUnit unit) {
   return Reply::integer(1);
 }
 
+/// EXISTS, TYPE and TTL do not reset what OBJECT IDLETIME shows. For built-in locks they still
+/// count as a use, so that saved runs with eviction replay with the same digest.
+const Entry* inspect(Call& call, const std::string& key) {
+  return call.session.from_program ? call.db.peek(key) : call.db.read(key);
+}
+
 /// -2: no key; -1: no deadline; otherwise what `show` makes of the deadline.
 template <class Show>
 Reply deadline_of(Call& call, Show show) {
-  const Entry* const entry = call.db.read(call.key());
+  const Entry* const entry = inspect(call, call.key());
   if (!entry) return Reply::integer(-2);
   if (entry->expires_ms == forever) return Reply::integer(-1);
   return Reply::integer(show(entry->expires_ms));
@@ -144,6 +150,12 @@ Reply del_command(Call& call) {
 
 Reply exists_command(Call& call) {
   std::int64_t alive = 0;
+  for (std::size_t i = 1; i < call.size(); ++i) alive += inspect(call, call.word(i)) != nullptr;
+  return Reply::integer(alive);
+}
+
+Reply touch_command(Call& call) {
+  std::int64_t alive = 0;
   for (std::size_t i = 1; i < call.size(); ++i) alive += call.db.read(call.word(i)) != nullptr;
   return Reply::integer(alive);
 }
@@ -184,17 +196,34 @@ Reply pexpiretime_command(Call& call) {
 }
 
 Reply type_command(Call& call) {
-  const Entry* const entry = call.db.read(call.key());
+  const Entry* const entry = inspect(call, call.key());
   return Reply::status(entry ? std::string(type_name(entry->value)) : "none");
 }
 
 Reply keys_command(Call& call) {
   std::vector<Reply> found;
   for (const auto& [key, entry] : call.db.keys()) {
-    const bool dead = entry.expires_ms != forever && entry.expires_ms < call.db.expiry_clock_ms();
-    if (!dead && matches(call.key(), key)) found.push_back(Reply::bulk(key));
+    if (!call.db.dead(entry) && matches(call.key(), key)) found.push_back(Reply::bulk(key));
   }
   return Reply::array(std::move(found));
+}
+
+Reply object_idletime_command(Call& call) {
+  const Entry* const entry = call.db.peek(call.word(2));
+  if (!entry) return Reply::nil();
+  if (counts_hits(call.db.config().policy)) {
+    return Reply::error(
+        "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when "
+        "switching between policies at runtime LRU and LFU data will take some time to adjust.");
+  }
+  // In Redis, all keys that hold the same small number share one object and its idle time.
+  constexpr std::int64_t shared_integers = 10'000;
+  const auto* const text = std::get_if<std::string>(&entry->value);
+  const std::int64_t number = text ? parse_integer(*text).value_or(-1) : -1;
+  if (number >= 0 && number < shared_integers) {
+    return call.db.unsupported("OBJECT IDLETIME of a number below 10000");
+  }
+  return Reply::integer(call.db.expiry_clock_ms() / 1000 - entry->used_s);
 }
 
 }  // namespace lockstep::redis

@@ -1,6 +1,5 @@
 // Lists: fair locks queue their waiters in one.
 #include <algorithm>
-#include <limits>
 
 #include "backends/redis/commands.hpp"
 #include "backends/redis/expiry.hpp"
@@ -37,9 +36,7 @@ Reply pop(Call& call, End end) {
   std::int64_t count = 1;
   if (counted) {
     const auto parsed = parse_integer(call.word(2));
-    if (!parsed || *parsed < 0) {
-      return Reply::error("ERR value is out of range, must be positive");
-    }
+    if (!parsed || *parsed < 0) return not_positive();
     count = *parsed;
   }
   auto list = modify_as<List>(call);
@@ -53,27 +50,73 @@ Reply pop(Call& call, End end) {
   return counted ? Reply::array(std::move(taken)) : std::move(taken.front());
 }
 
-/// From the first of the keys that has a list. It is the server that waits (blocking.hpp).
-Reply pop_or_block(Call& call, End end) {
-  const auto seconds = parse_score(call.words.back());
-  if (!seconds) return Reply::error("ERR timeout is not a float or out of range");
-  // Redis 7.0 cuts it to whole milliseconds, and what overflows them is negative.
-  const Score ms = *seconds * 1000;
-  if (ms <= -1 || ms >= static_cast<Score>(std::numeric_limits<std::int64_t>::max())) {
-    return Reply::error("ERR timeout is negative");
+std::optional<End> parse_end(std::string_view word) {
+  if (equal_ignoring_case(word, "left")) return End::head;
+  return equal_ignoring_case(word, "right") ? std::optional(End::tail) : std::nullopt;
+}
+
+/// Moves an element from the first key to the second, which may be the same.
+Reply move_element(Call& call, End from, End to) {
+  const std::string& target_key = call.word(2);
+  auto source = modify_as<List>(call);
+  if (source.absent()) return Reply::nil();
+  if (source.wrong()) return wrong_type();
+  auto target = modify_or_create<List>(call, target_key);
+  if (target.wrong()) return wrong_type();
+  const bool rotates = source.entry == target.entry;
+  // The database records the change of one key at a time, so the source loses its element last.
+  const std::string element = from == End::head ? source.value->front() : source.value->back();
+  if (rotates) take(*source.value, from);
+  target.value->insert(to == End::head ? target.value->begin() : target.value->end(), element);
+  finish_change(call, target_key, target, event_list, to == End::head ? "lpush" : "rpush");
+  source = modify_as<List>(call);
+  if (!rotates) take(*source.value, from);
+  finish_change(call, source, event_list, from == End::head ? "lpop" : "rpop");
+  return Reply::bulk(element);
+}
+
+Reply move_or_block(Call& call, End from, End to) {
+  const auto ms = parse_timeout(call.words.back());
+  if (!ms) return ms.error();
+  Reply reply = move_element(call, from, to);
+  if (reply.is_nil()) block(call, "list", {{call.key(), call.words}}, *ms);
+  return reply;
+}
+
+Reply move_between_named_ends(Call& call, Reply (*move)(Call&, End, End)) {
+  const auto from = parse_end(call.word(3));
+  const auto to = parse_end(call.word(4));
+  return from && to ? move(call, *from, *to) : syntax_error();
+}
+
+struct PositionOptions {
+  std::int64_t rank = 1;  // which match is the first to be returned; negative: from the tail
+  std::optional<std::int64_t> count;
+  std::int64_t most_compared = 0;
+};
+
+std::optional<Reply> parse_position_options(const Call& call, PositionOptions& options) {
+  for (std::size_t at = 3; at < call.size(); at += 2) {
+    if (at + 1 == call.size()) return syntax_error();
+    const std::string option = uppercase(call.word(at));
+    const auto number = parse_integer(call.word(at + 1));
+    if (option == "RANK") {
+      if (!number) return not_an_integer();
+      options.rank = *number;
+      if (options.rank != 0) continue;
+      return Reply::error(
+          "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or "
+          "use negative to start from the end of the list");
+    }
+    if (option != "COUNT" && option != "MAXLEN") return syntax_error();
+    if (!number || *number < 0) return Reply::error("ERR " + option + " can't be negative");
+    if (option == "COUNT") {
+      options.count = number;
+    } else {
+      options.most_compared = *number;
+    }
   }
-  for (std::size_t i = 1; i + 1 < call.size(); ++i) {
-    const Words plain = words(end == End::head ? "LPOP" : "RPOP", call.word(i));
-    Call one{call.db, call.session, plain};
-    Reply popped = pop(one, end);
-    if (popped.is_error()) return popped;
-    if (popped.is_nil()) continue;
-    call.db.log_as(plain[0], plain[1]);
-    return Reply::array({Reply::bulk(call.word(i)), std::move(popped)});
-  }
-  call.session.blocked = true;
-  call.session.hold_ms = static_cast<std::int64_t>(ms);
-  return Reply::nil_array();
+  return std::nullopt;
 }
 
 /// Removes up to `count` equal elements from one end (0: all); gives how many went.
@@ -121,11 +164,50 @@ Reply lpop_command(Call& call) {
 Reply rpop_command(Call& call) {
   return pop(call, End::tail);
 }
-Reply blpop_command(Call& call) {
-  return pop_or_block(call, End::head);
+Reply rpoplpush_command(Call& call) {
+  return move_element(call, End::tail, End::head);
 }
-Reply brpop_command(Call& call) {
-  return pop_or_block(call, End::tail);
+Reply brpoplpush_command(Call& call) {
+  return move_or_block(call, End::tail, End::head);
+}
+Reply lmove_command(Call& call) {
+  return move_between_named_ends(call, move_element);
+}
+Reply blmove_command(Call& call) {
+  return move_between_named_ends(call, move_or_block);
+}
+
+Reply linsert_command(Call& call) {
+  const bool after = equal_ignoring_case(call.word(2), "after");
+  if (!after && !equal_ignoring_case(call.word(2), "before")) return syntax_error();
+  auto list = modify_as<List>(call);
+  if (list.wrong()) return wrong_type();
+  if (list.absent()) return Reply::integer(0);
+  const auto pivot = std::find(list.value->begin(), list.value->end(), call.word(3));
+  if (pivot == list.value->end()) return Reply::integer(-1);
+  list.value->insert(pivot + after, call.word(4));
+  finish_change(call, list, event_list, "linsert");
+  return count_reply(list.value->size());
+}
+
+Reply lpos_command(Call& call) {
+  PositionOptions options;
+  if (auto refusal = parse_position_options(call, options)) return *std::move(refusal);
+  const auto list = read_as<List>(call);
+  if (list.wrong()) return wrong_type();
+  const std::int64_t size = list.value ? std::ssize(*list.value) : 0;
+  const std::int64_t compared =
+      options.most_compared > 0 ? std::min(options.most_compared, size) : size;
+  std::int64_t to_skip = options.rank > 0 ? options.rank - 1 : -(options.rank + 1);
+  std::vector<Reply> found;
+  for (std::int64_t i = 0; i < compared; ++i) {
+    const std::int64_t place = options.rank > 0 ? i : size - 1 - i;
+    if ((*list.value)[static_cast<std::size_t>(place)] != call.word(2) || to_skip-- > 0) continue;
+    found.push_back(Reply::integer(place));
+    if (std::ssize(found) == options.count.value_or(1)) break;
+  }
+  if (options.count) return Reply::array(std::move(found));
+  return found.empty() ? Reply::nil() : found.front();
 }
 
 Reply llen_command(Call& call) {

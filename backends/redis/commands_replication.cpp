@@ -1,5 +1,6 @@
 // Replication as clients and Sentinels see it: REPLICAOF, ROLE, WAIT, CLIENT KILL.
 #include "backends/redis/commands.hpp"
+#include "backends/redis/functions.hpp"
 #include "backends/redis/text.hpp"
 
 namespace lockstep::redis {
@@ -38,7 +39,12 @@ void Database::follow(const std::string& host, std::int64_t port) {
   if (!was_master) return;
   // What we granted on our own authority is granted no more; whatever we say from now on, our
   // master has said.
-  for (auto& [key, entry] : keys_) tell(key, &entry, nullptr, ChangeCause::restart);
+  const int selected = selected_;
+  for (auto& [index, space] : spaces_) {
+    select(index);
+    for (auto& [key, entry] : space.keys) tell(key, &entry, nullptr, ChangeCause::restart);
+  }
+  select(selected);
 }
 
 void Database::follow_nobody() {
@@ -47,14 +53,22 @@ void Database::follow_nobody() {
   replication_.master_port = 0;
   replication_.link_up = false;
   ++replication_.turns;
-  for (auto& [key, entry] : keys_) {
-    if (!dead(entry)) tell(key, nullptr, &entry, ChangeCause::restart);
+  const int selected = selected_;
+  for (auto& [index, space] : spaces_) {
+    select(index);
+    for (auto& [key, entry] : space.keys) {
+      if (!dead(entry)) tell(key, nullptr, &entry, ChangeCause::restart);
+    }
   }
+  select(selected);
 }
 
 void Database::forget_everything() {
-  keys_.clear();
-  lasting_ = 0;
+  for (auto& [index, space] : spaces_) {
+    space.keys.clear();
+    space.lasting = 0;
+  }
+  functions_.reset();
   used_memory_ = 0;
 }
 
@@ -63,6 +77,7 @@ Reply replicaof_command(Call& call) {
     call.db.follow_nobody();
     return Reply::ok();
   }
+  if (call.session.from_program) return call.db.unsupported(uppercase(call.word(0)));
   constexpr std::int64_t largest_port = 65535;
   const auto port = parse_integer(call.word(2));
   if (!port || *port < 0 || *port > largest_port) return Reply::error("ERR Invalid master port");
@@ -80,28 +95,6 @@ Reply role_command(Call& call) {
                        Reply::integer(state.master_port),
                        Reply::bulk(state.link_up ? "connected" : "connect"),
                        Reply::integer(state.link_up ? state.offset : -1)});
-}
-
-/// The section that Sentinels read. Other sections are not modelled.
-Reply info_command(Call& call) {
-  const bool named = call.size() > 1;
-  const std::string section = named ? lowercase(call.word(1)) : "default";
-  if (section != "replication" && section != "default" && section != "all") return Reply::bulk("");
-  const ReplicationState& state = call.db.replication();
-  std::string text = "# Replication\r\n";
-  const auto add = [&text](std::string_view name, const std::string& value) {
-    text.append(name).append(":").append(value).append("\r\n");
-  };
-  add("role", state.is_replica() ? "slave" : "master");
-  if (state.is_replica()) {
-    add("master_host", state.master_host);
-    add("master_port", std::to_string(state.master_port));
-    add("master_link_status", state.link_up ? "up" : "down");
-    add("slave_repl_offset", std::to_string(state.offset));
-  }
-  add("connected_slaves", std::to_string(state.replicas.size()));
-  add("master_repl_offset", std::to_string(state.offset));
-  return Reply::bulk(std::move(text));
 }
 
 /// Answers at once when enough replicas are known to have received what the session wrote; the
@@ -132,7 +125,10 @@ Reply wait_command(Call& call) {
 /// CLIENT KILL TYPE normal, as Sentinels send it to a server whose role they change: whoever is
 /// connected finds out, and asks anew who the master is. The caller stays.
 Reply client_kill_command(Call& call) {
-  if (!equal_ignoring_case(call.word(2), "type")) return syntax_error();
+  // Unlike Redis, this ends connections lazily and does not count them.
+  if (call.session.from_program || call.size() != 4 || !equal_ignoring_case(call.word(2), "type")) {
+    return call.db.unsupported("CLIENT KILL");
+  }
   if (!equal_ignoring_case(call.word(3), "normal")) {
     return Reply::error("ERR Unknown client type '" + call.word(3) + "'");
   }

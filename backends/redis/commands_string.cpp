@@ -63,6 +63,7 @@ Reply set(Call& call, const std::string& value, const SetOptions& options, const
   const std::string& key = call.key();
   Entry* entry = call.db.modify(key);
   Reply old;
+  if (options.get && !entry) call.db.announce(event_miss, "keymiss", key);
   if (options.get && entry) {
     const auto* text = std::get_if<std::string>(&entry->value);
     if (!text) return wrong_type();
@@ -117,6 +118,13 @@ Reply get_one(Call& call, const std::string& key) {
   return found.value ? Reply::bulk(*found.value) : Reply::nil();
 }
 
+/// For commands that return the value which they change: a missing key counts as a miss.
+Found<std::string> read_and_modify(Call& call) {
+  const auto found = modify_as<std::string>(call);
+  if (found.absent()) call.db.announce(event_miss, "keymiss", call.key());
+  return found;
+}
+
 }  // namespace
 
 Reply set_command(Call& call) {
@@ -145,7 +153,7 @@ Reply get_command(Call& call) {
 }
 
 Reply getset_command(Call& call) {
-  auto found = modify_as<std::string>(call);
+  auto found = read_and_modify(call);
   if (found.wrong()) return wrong_type();
   const Reply old = found.value ? Reply::bulk(*found.value) : Reply::nil();
   if (found.absent()) found = as<std::string>(&call.db.create(call.key(), std::string()));
@@ -158,7 +166,7 @@ Reply getset_command(Call& call) {
 }
 
 Reply getdel_command(Call& call) {
-  const auto found = modify_as<std::string>(call);
+  const auto found = read_and_modify(call);
   if (found.wrong()) return wrong_type();
   if (found.absent()) return Reply::nil();
   Reply old = Reply::bulk(*found.value);
@@ -171,7 +179,7 @@ Reply getdel_command(Call& call) {
 Reply getex_command(Call& call) {
   SetOptions options;
   if (!parse_options(call, 2, true, options)) return syntax_error();
-  const auto found = modify_as<std::string>(call);
+  const auto found = read_and_modify(call);
   if (found.absent()) return Reply::nil();
   if (found.wrong()) return wrong_type();
   Reply value = Reply::bulk(*found.value);
@@ -216,6 +224,35 @@ Reply mset_command(Call& call) {
     call.db.announce(event_string, "set", key);
   }
   return Reply::ok();
+}
+
+Reply msetnx_command(Call& call) {
+  if (call.size() % 2 == 0) return wrong_arity("msetnx");
+  for (std::size_t i = 1; i < call.size(); i += 2) {
+    if (call.db.modify(call.word(i))) return Reply::integer(0);
+  }
+  mset_command(call);
+  return Reply::integer(1);
+}
+
+Reply setrange_command(Call& call) {
+  const auto offset = parse_integer(call.word(2));
+  if (!offset) return not_an_integer();
+  if (*offset < 0) return Reply::error("ERR offset is out of range");
+  auto found = modify_as<std::string>(call);
+  if (found.wrong()) return wrong_type();
+  const std::string& part = call.word(3);
+  if (part.empty()) return count_reply(found.value ? found.value->size() : 0);
+  if (*offset > longest_string - std::ssize(part)) {
+    return Reply::error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+  }
+  if (found.absent()) found = as<std::string>(&call.db.create(call.key(), std::string()));
+  const auto first = static_cast<std::size_t>(*offset);
+  found.value->resize(std::max(found.value->size(), first + part.size()));
+  found.value->replace(first, part.size(), part);
+  call.db.changed(call.key(), *found.entry);
+  call.db.announce(event_string, "setrange", call.key());
+  return count_reply(found.value->size());
 }
 
 Reply append_command(Call& call) {
@@ -268,6 +305,22 @@ Reply decrby_command(Call& call) {
     return Reply::error("ERR decrement would overflow");
   }
   return increment(call, -*by);
+}
+
+Reply incrbyfloat_command(Call& call) {
+  auto found = modify_as<std::string>(call);
+  if (found.wrong()) return wrong_type();
+  const auto value = parse_wide_float(found.value ? *found.value : "0");
+  const auto by = parse_wide_float(call.word(2));
+  if (!value || !by) return not_a_valid_float();
+  const auto sum = add_floats(*value, *by);
+  if (!sum) return sum.error();
+  if (found.absent()) found = as<std::string>(&call.db.create(call.key(), std::string()));
+  *found.value = *sum;
+  call.db.changed(call.key(), *found.entry);
+  call.db.announce(event_string, "incrbyfloat", call.key());
+  call.db.log_as("SET", call.key(), *sum, "KEEPTTL");
+  return Reply::bulk(*sum);
 }
 
 }  // namespace lockstep::redis

@@ -6,18 +6,21 @@
 namespace lockstep::redis {
 
 void Database::watch(Session& session, const std::string& key) {
-  const auto same = [&key](const Session::Watch& watch) { return watch.key == key; };
+  const auto same = [&](const Session::Watch& watch) {
+    return watch.key == key && watch.db == selected_;
+  };
   if (std::any_of(session.watched.begin(), session.watched.end(), same)) return;
-  const auto found = keys_.find(key);
-  session.watched.push_back({key, found != keys_.end() && dead(found->second)});
-  watchers_[key].push_back(&session);
+  const auto found = space_->keys.find(key);
+  session.watched.push_back({key, found != space_->keys.end() && dead(found->second), selected_});
+  space_->watchers[key].push_back(&session);
 }
 
 void Database::unwatch(Session& session) {
   for (const Session::Watch& watch : session.watched) {
-    const auto found = watchers_.find(watch.key);
+    auto& watchers = spaces_[watch.db].watchers;
+    const auto found = watchers.find(watch.key);
     std::erase(found->second, &session);
-    if (found->second.empty()) watchers_.erase(found);
+    if (found->second.empty()) watchers.erase(found);
   }
   session.watched.clear();
 }
@@ -31,12 +34,12 @@ void Database::discard(Session& session) {
 }
 
 void Database::touch_watchers(std::string_view key) {
-  const auto found = watchers_.find(key);
-  if (found == watchers_.end()) return;
-  const bool gone = !keys_.contains(key);
+  const auto found = space_->watchers.find(key);
+  if (found == space_->watchers.end()) return;
+  const bool gone = !space_->keys.contains(key);
   for (Session* const session : found->second) {
     for (Session::Watch& watch : session->watched) {
-      if (watch.key != key) continue;
+      if (watch.key != key || watch.db != selected_) continue;
       // The removal of a key that was dead when it was watched is no change.
       if (watch.expired && gone) {
         watch.expired = false;

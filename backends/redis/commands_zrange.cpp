@@ -1,5 +1,6 @@
-// Sorted sets by rank and by score: reading ranges, counting them and removing them.
+// Sorted sets by rank, by score and by name: reading ranges, counting them and removing them.
 #include <algorithm>
+#include <functional>
 
 #include "backends/redis/commands.hpp"
 #include "backends/redis/expiry.hpp"
@@ -24,51 +25,88 @@ std::optional<Bound> parse_bound(std::string_view text) {
   return Bound{*score, open};
 }
 
-struct Bounds {
-  Bound low;
-  Bound high;
+/// Whether a member lies before a bound of a range.
+using LiesBefore = std::function<bool(const SortedSet::Member&)>;
+
+std::optional<LiesBefore> parse_score_limit(std::string_view text, bool is_low) {
+  const auto bound = parse_bound(text);
+  if (!bound) return std::nullopt;
+  return [score = bound->score, or_equal = bound->open == is_low](const SortedSet::Member& member) {
+    return member.score < score || (or_equal && member.score == score);
+  };
+}
+
+/// "-", "+", "[name" or "(name".
+std::optional<LiesBefore> parse_name_limit(std::string_view text, bool is_low) {
+  if (text == "-" || text == "+") {
+    return [all = text == "+"](const SortedSet::Member&) { return all; };
+  }
+  if (!text.starts_with('(') && !text.starts_with('[')) return std::nullopt;
+  return [name = text.substr(1),
+          or_equal = text.starts_with('(') == is_low](const SortedSet::Member& member) {
+    return member.name < name || (or_equal && member.name == name);
+  };
+}
+
+enum class RangeBy : std::uint8_t { rank, score, name };
+
+/// A parsed range. It refers to the words of the command.
+struct MemberRange {
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+  LiesBefore below{};  // empty: the range is by rank
+  LiesBefore within{};
+
+  /// The ranks in the range: they are neighbors.
+  Span ranks_in(const SortedSet& set) const {
+    const auto& members = set.members();
+    if (!below) return clamp_range(first, last, members.size());
+    const auto begin = std::find_if_not(members.begin(), members.end(), below);
+    const auto end = std::find_if_not(begin, members.end(), within);
+    return {static_cast<std::size_t>(begin - members.begin()),
+            static_cast<std::size_t>(end - members.begin())};
+  }
 };
 
-std::optional<Bounds> parse_bounds(const std::string& low, const std::string& high) {
-  const auto from = parse_bound(low);
-  const auto to = parse_bound(high);
-  if (!from || !to) return std::nullopt;
-  return Bounds{*from, *to};
+tl::expected<MemberRange, Reply> parse_range(RangeBy by, const std::string& low,
+                                             const std::string& high) {
+  if (by == RangeBy::rank) {
+    const auto first = parse_integer(low);
+    const auto last = parse_integer(high);
+    if (!first || !last) return tl::unexpected(not_an_integer());
+    return MemberRange{*first, *last};
+  }
+  const auto parse = by == RangeBy::score ? parse_score_limit : parse_name_limit;
+  auto below = parse(low, true);
+  auto within = parse(high, false);
+  if (below && within) return MemberRange{0, 0, *std::move(below), *std::move(within)};
+  return tl::unexpected(Reply::error(by == RangeBy::score
+                                         ? "ERR min or max is not a float"
+                                         : "ERR min or max not valid string range item"));
 }
 
-Reply not_a_float() {
-  return Reply::error("ERR min or max is not a float");
-}
-
-/// The ranks whose scores lie within the bounds: they are neighbours.
-Span ranks_within(const SortedSet& set, const Bounds& bounds) {
-  const auto& members = set.members();
-  const auto below = [&](const SortedSet::Member& m) {
-    return m.score < bounds.low.score || (bounds.low.open && m.score == bounds.low.score);
-  };
-  const auto within = [&](const SortedSet::Member& m) {
-    return m.score < bounds.high.score || (!bounds.high.open && m.score == bounds.high.score);
-  };
-  const auto first = std::find_if_not(members.begin(), members.end(), below);
-  const auto last = std::find_if_not(first, members.end(), within);
-  return {static_cast<std::size_t>(first - members.begin()),
-          static_cast<std::size_t>(last - members.begin())};
+/// Redis leaves ranges of names undefined unless all scores are equal.
+std::optional<Reply> refuse_mixed_scores(Call& call, RangeBy by, const SortedSet& set) {
+  if (by != RangeBy::name || set.members().front().score == set.members().back().score) {
+    return std::nullopt;
+  }
+  return call.db.unsupported(uppercase(call.word(0)) + " by name on members with different scores");
 }
 
 struct RangeOptions {
-  bool by_score = false;
+  RangeBy by = RangeBy::rank;
   bool reverse = false;
+  bool general = false;  // ZRANGE and ZRANGESTORE take the two above as options
+  bool stores = false;
   bool with_scores = false;
-  bool limited = false;
   std::int64_t offset = 0;
   std::int64_t count = -1;
 };
 
-/// Reads the options from word 4 on; `full` allows those that ZRANGE alone knows.
-std::optional<Reply> parse_options(const Call& call, bool full, RangeOptions& options) {
-  for (std::size_t i = 4; i < call.size(); ++i) {
+std::optional<Reply> parse_options(const Call& call, RangeOptions& options) {
+  for (std::size_t i = options.stores ? 5 : 4; i < call.size(); ++i) {
     const std::string option = lowercase(call.word(i));
-    if (option == "withscores") {
+    if (option == "withscores" && !options.stores) {
       options.with_scores = true;
     } else if (option == "limit" && i + 2 < call.size()) {
       const auto offset = parse_integer(call.word(i + 1));
@@ -76,65 +114,63 @@ std::optional<Reply> parse_options(const Call& call, bool full, RangeOptions& op
       if (!offset || !count) return not_an_integer();
       options.offset = *offset;
       options.count = *count;
-      options.limited = true;
       i += 2;
-    } else if (full && option == "rev") {
+    } else if (options.general && !options.reverse && option == "rev") {
       options.reverse = true;
-    } else if (full && option == "byscore") {
-      options.by_score = true;
+    } else if (options.general && options.by == RangeBy::rank &&
+               (option == "byscore" || option == "bylex")) {
+      options.by = option == "byscore" ? RangeBy::score : RangeBy::name;
     } else {
       return syntax_error();
     }
   }
-  if (options.limited && options.count != -1 && !options.by_score) {
+  if (options.count != -1 && options.by == RangeBy::rank) {
     return Reply::error(
         "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+  }
+  if (options.with_scores && options.by == RangeBy::name) {
+    return Reply::error("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
   }
   return std::nullopt;
 }
 
 /// The members of a span, lowest or highest first, after LIMIT.
-Reply list(const SortedSet& set, Span span, const RangeOptions& options) {
-  std::vector<Reply> out;
+std::vector<SortedSet::Member> members_in(const SortedSet& set, Span span, RangeOptions options) {
+  if (options.by == RangeBy::rank) {
+    const std::size_t all = set.members().size();
+    if (options.reverse) span = {all - span.last, all - span.first};
+    options.offset = 0;
+  }
+  std::vector<SortedSet::Member> out;
   const auto size = static_cast<std::int64_t>(span.last - span.first);
-  if (options.offset < 0) return Reply::array({});
+  if (options.offset < 0) return out;
   std::int64_t left = options.count < 0 ? size : options.count;
   for (std::int64_t i = options.offset; i < size && left > 0; ++i, --left) {
     const auto step = static_cast<std::size_t>(i);
-    const std::size_t rank = options.reverse ? span.last - 1 - step : span.first + step;
-    const SortedSet::Member& member = set.members()[rank];
-    out.push_back(Reply::bulk(member.name));
-    if (options.with_scores) out.push_back(Reply::bulk(format_score(member.score)));
+    out.push_back(set.members()[options.reverse ? span.last - 1 - step : span.first + step]);
   }
-  return Reply::array(std::move(out));
+  return out;
 }
 
-Reply range(Call& call, RangeOptions options, bool full) {
-  if (auto refusal = parse_options(call, full, options)) return *std::move(refusal);
-  const std::string& from = call.word(2);
-  const std::string& to = call.word(3);
-  if (options.by_score) {
-    const auto bounds = options.reverse ? parse_bounds(to, from) : parse_bounds(from, to);
-    if (!bounds) return not_a_float();
-    const auto set = read_as<SortedSet>(call);
-    if (set.wrong()) return wrong_type();
-    if (set.absent()) return Reply::array({});
-    return list(*set.value, ranks_within(*set.value, *bounds), options);
-  }
-  const auto first = parse_integer(from);
-  const auto last = parse_integer(to);
-  if (!first || !last) return not_an_integer();
-  const auto set = read_as<SortedSet>(call);
+Reply range(Call& call, RangeOptions options) {
+  if (auto refusal = parse_options(call, options)) return *std::move(refusal);
+  const std::size_t key = options.stores ? 2 : 1;
+  const bool high_first = options.reverse && options.by != RangeBy::rank;
+  const auto wanted =
+      parse_range(options.by, call.word(key + 1 + high_first), call.word(key + 2 - high_first));
+  if (!wanted) return wanted.error();
+  const auto set = as<SortedSet>(call.db.read(call.word(key)));
   if (set.wrong()) return wrong_type();
-  if (set.absent()) return Reply::array({});
-  Span span = clamp_range(*first, *last, set.value->members().size());
-  if (options.reverse && span.first != span.last) {
-    const std::size_t size = set.value->members().size();
-    span = {size - span.last, size - span.first};
+  std::vector<SortedSet::Member> members;
+  if (set.value) {
+    if (auto refusal = refuse_mixed_scores(call, options.by, *set.value))
+      return *std::move(refusal);
+    members = members_in(*set.value, wanted->ranks_in(*set.value), options);
   }
-  options.offset = 0;
-  options.count = -1;
-  return list(*set.value, span, options);
+  if (!options.stores) return scored_reply(call, members, options.with_scores);
+  SortedSet result;
+  for (const SortedSet::Member& member : members) result.set(member.name, member.score);
+  return store_result(call, std::move(result), members.size(), event_zset, "zrangestore");
 }
 
 Reply rank(Call& call, bool reverse) {
@@ -149,36 +185,44 @@ Reply rank(Call& call, bool reverse) {
   return Reply::nil();
 }
 
-Reply remove_span(Call& call, Found<SortedSet>& set, Span span, std::string_view event) {
-  if (span.first == span.last) return Reply::integer(0);
-  set.value->erase_ranks(span.first, span.last);
-  finish_change(call, set, event_zset, event);
-  return Reply::integer(static_cast<std::int64_t>(span.last - span.first));
+/// Counts the members of a range. With an `event` to announce, it also removes them.
+Reply count_range(Call& call, RangeBy by, std::string_view event = {}) {
+  const auto wanted = parse_range(by, call.word(2), call.word(3));
+  if (!wanted) return wanted.error();
+  auto set = event.empty() ? read_as<SortedSet>(call) : modify_as<SortedSet>(call);
+  if (set.wrong()) return wrong_type();
+  if (set.absent()) return Reply::integer(0);
+  if (auto refusal = refuse_mixed_scores(call, by, *set.value)) return *std::move(refusal);
+  const Span span = wanted->ranks_in(*set.value);
+  if (!event.empty() && span.first != span.last) {
+    set.value->erase_ranks(span.first, span.last);
+    finish_change(call, set, event_zset, event);
+  }
+  return count_reply(span.last - span.first);
 }
 
 }  // namespace
 
 Reply zrange_command(Call& call) {
-  return range(call, {}, true);
+  return range(call, {.general = true});
 }
-
+Reply zrangestore_command(Call& call) {
+  return range(call, {.general = true, .stores = true});
+}
 Reply zrevrange_command(Call& call) {
-  RangeOptions options;
-  options.reverse = true;
-  return range(call, options, false);
+  return range(call, {.reverse = true});
 }
-
 Reply zrangebyscore_command(Call& call) {
-  RangeOptions options;
-  options.by_score = true;
-  return range(call, options, false);
+  return range(call, {.by = RangeBy::score});
 }
-
 Reply zrevrangebyscore_command(Call& call) {
-  RangeOptions options;
-  options.by_score = true;
-  options.reverse = true;
-  return range(call, options, false);
+  return range(call, {.by = RangeBy::score, .reverse = true});
+}
+Reply zrangebylex_command(Call& call) {
+  return range(call, {.by = RangeBy::name});
+}
+Reply zrevrangebylex_command(Call& call) {
+  return range(call, {.by = RangeBy::name, .reverse = true});
 }
 
 Reply zrank_command(Call& call) {
@@ -189,33 +233,19 @@ Reply zrevrank_command(Call& call) {
 }
 
 Reply zcount_command(Call& call) {
-  const auto bounds = parse_bounds(call.word(2), call.word(3));
-  if (!bounds) return not_a_float();
-  const auto set = read_as<SortedSet>(call);
-  if (set.wrong()) return wrong_type();
-  if (set.absent()) return Reply::integer(0);
-  const Span span = ranks_within(*set.value, *bounds);
-  return Reply::integer(static_cast<std::int64_t>(span.last - span.first));
+  return count_range(call, RangeBy::score);
 }
-
+Reply zlexcount_command(Call& call) {
+  return count_range(call, RangeBy::name);
+}
 Reply zremrangebyscore_command(Call& call) {
-  const auto bounds = parse_bounds(call.word(2), call.word(3));
-  if (!bounds) return not_a_float();
-  auto set = modify_as<SortedSet>(call);
-  if (set.wrong()) return wrong_type();
-  if (set.absent()) return Reply::integer(0);
-  return remove_span(call, set, ranks_within(*set.value, *bounds), "zremrangebyscore");
+  return count_range(call, RangeBy::score, "zremrangebyscore");
 }
-
+Reply zremrangebylex_command(Call& call) {
+  return count_range(call, RangeBy::name, "zremrangebylex");
+}
 Reply zremrangebyrank_command(Call& call) {
-  const auto first = parse_integer(call.word(2));
-  const auto last = parse_integer(call.word(3));
-  if (!first || !last) return not_an_integer();
-  auto set = modify_as<SortedSet>(call);
-  if (set.wrong()) return wrong_type();
-  if (set.absent()) return Reply::integer(0);
-  const Span span = clamp_range(*first, *last, set.value->members().size());
-  return remove_span(call, set, span, "zremrangebyrank");
+  return count_range(call, RangeBy::rank, "zremrangebyrank");
 }
 
 }  // namespace lockstep::redis

@@ -91,7 +91,7 @@ Reply add(Call& call, const AddOptions& options, std::size_t first) {
   std::vector<Score> scores;
   for (std::size_t i = first; i < call.size(); i += 2) {
     const auto score = parse_score(call.word(i));
-    if (!score) return Reply::error("ERR value is not a valid float");
+    if (!score) return not_a_valid_float();
     scores.push_back(*score);
   }
   auto set = modify_as<SortedSet>(call);
@@ -108,7 +108,7 @@ Reply add(Call& call, const AddOptions& options, std::size_t first) {
   }
   if (result.not_a_number) return Reply::error("ERR resulting score is not a number (NaN)");
   if (options.increment) {
-    return result.score ? Reply::bulk(format_score(*result.score)) : Reply::nil();
+    return result.score ? score_reply(*result.score) : Reply::nil();
   }
   return Reply::integer(result.added + (options.count_changed ? result.updated : 0));
 }
@@ -118,9 +118,7 @@ Reply pop(Call& call, bool lowest) {
   std::size_t count = 1;
   if (call.size() == 3) {
     const auto parsed = parse_integer(call.word(2));
-    if (!parsed || *parsed < 0) {
-      return Reply::error("ERR value is out of range, must be positive");
-    }
+    if (!parsed || *parsed < 0) return not_positive();
     count = static_cast<std::size_t>(*parsed);
   }
   auto set = modify_as<SortedSet>(call);
@@ -130,11 +128,11 @@ Reply pop(Call& call, bool lowest) {
     const auto& members = set.value->members();
     const std::size_t rank = lowest ? 0 : members.size() - 1;
     taken.push_back(Reply::bulk(members[rank].name));
-    taken.push_back(Reply::bulk(format_score(members[rank].score)));
+    taken.push_back(score_reply(members[rank].score));
     set.value->erase_ranks(rank, rank + 1);
   }
   if (!taken.empty()) finish_change(call, set, event_zset, lowest ? "zpopmin" : "zpopmax");
-  return Reply::array(std::move(taken));
+  return pairs_reply(std::move(taken), call.size() == 3 && call.session.resp3);
 }
 
 }  // namespace
@@ -179,7 +177,7 @@ Reply zscore_command(Call& call) {
   const auto set = read_as<SortedSet>(call);
   if (set.wrong()) return wrong_type();
   const SortedSet::Member* const member = set.value ? set.value->find(call.word(2)) : nullptr;
-  return member ? Reply::bulk(format_score(member->score)) : Reply::nil();
+  return member ? score_reply(member->score) : Reply::nil();
 }
 
 Reply zmscore_command(Call& call) {
@@ -188,7 +186,7 @@ Reply zmscore_command(Call& call) {
   std::vector<Reply> scores;
   for (std::size_t i = 2; i < call.size(); ++i) {
     const SortedSet::Member* const member = set.value ? set.value->find(call.word(i)) : nullptr;
-    scores.push_back(member ? Reply::bulk(format_score(member->score)) : Reply::nil());
+    scores.push_back(member ? score_reply(member->score) : Reply::nil());
   }
   return Reply::array(std::move(scores));
 }

@@ -130,6 +130,8 @@ std::optional<std::string> Config::set(std::string_view name, std::string_view v
     return set_integer(min_replicas, value, 0);
   } else if (key == "min-replicas-max-lag") {
     return set_integer(min_replicas_max_lag_s, value, 0);
+  } else if (key == "requirepass") {
+    password = value;
   }
   return std::nullopt;
 }
@@ -142,7 +144,30 @@ std::vector<std::pair<std::string, std::string>> Config::list() const {
           {"maxmemory-samples", std::to_string(samples)},
           {"min-replicas-max-lag", std::to_string(min_replicas_max_lag_s)},
           {"min-replicas-to-write", std::to_string(min_replicas)},
-          {"notify-keyspace-events", print_events(events)}};
+          {"notify-keyspace-events", print_events(events)},
+          {"requirepass", password}};
+}
+
+std::vector<std::pair<std::string, std::string>> Config::fixed() const {
+  std::vector<std::pair<std::string, std::string>> all = {
+      {"appendonly", append_only ? "yes" : "no"},
+      {"busy-reply-threshold", "5000"},
+      {"cluster-enabled", "no"},
+      {"databases", "16"},
+      {"hz", "10"},
+      {"lua-time-limit", "5000"},
+      {"maxclients", "10000"},
+      {"port", "6379"},
+      {"protected-mode", "no"},
+      {"proto-max-bulk-len", "536870912"},
+      {"replica-read-only", "yes"},
+      {"slave-read-only", "yes"},
+      {"timeout", "0"}};
+  if (!persistent) {
+    all.emplace_back("appendfsync", "everysec");
+    all.emplace_back("save", "");
+  }
+  return all;
 }
 
 bool Config::known(std::string_view name) {

@@ -55,12 +55,17 @@ struct Config {
   std::uint32_t events = 0;
   std::int64_t min_replicas = 0;  // to write
   std::int64_t min_replicas_max_lag_s = 10;
+  std::string password;     // requirepass; empty: none
+  bool persistent = false;  // the server keeps snapshots or an append-only file
+  bool append_only = false;
 
   /// Sets one parameter by name (any case); on failure says why, in Redis's words. Unknown
   /// names are for the caller to refuse: see `known`.
   std::optional<std::string> set(std::string_view name, std::string_view value);
-  /// All parameters as CONFIG GET shows them.
+  /// The parameters that `set` can change, as CONFIG GET shows them.
   std::vector<std::pair<std::string, std::string>> list() const;
+  /// The parameters for which the model has only one value.
+  std::vector<std::pair<std::string, std::string>> fixed() const;
   static bool known(std::string_view name);
 };
 

@@ -4,6 +4,7 @@
 #include "backends/redis/command.hpp"
 #include "backends/redis/script.hpp"
 #include "backends/redis/text.hpp"
+#include "backends/redis/unsupported.hpp"
 
 namespace lockstep::redis {
 namespace {
@@ -16,8 +17,7 @@ constexpr std::string_view read_only = "READONLY You can't write against a read 
 
 Reply unknown_command(const Words& words, const Command* known_container) {
   if (known_container) {
-    std::string name(known_container->name);
-    for (char& c : name) c = static_cast<char>(c - 'a' + 'A');
+    const std::string name = uppercase(known_container->name);
     return Reply::error("ERR unknown subcommand '" + words[1].substr(0, 128) + "'. Try " + name +
                         " HELP.");
   }
@@ -51,18 +51,30 @@ Reply Database::execute(Session& session, const Words& words, std::int64_t now_u
   now_us_ = now_us;
   script_us_ = 0;
   acting_session_ = session.id;
+  session.active_us = now_us;
+  session.pushes_first = false;
+  select(session.db);
   Reply reply = dispatch(session, words);
   if (!effects_.empty()) flush_effects();
   return reply;
 }
 
+Reply Database::unsupported(const std::string& what) {
+  if (unsupported_.empty()) unsupported_ = in_script_ ? what + " (called from a script)" : what;
+  return Reply::error("ERR the simulated Redis does not support " + what);
+}
+
 std::optional<Reply> Database::refuse(Session& session, const Command* command,
                                       const Words& words) {
   if (!command || command->has(container)) {
+    if (const auto name = unsupported_command(words)) return unsupported(*name);
     const bool lacks_subcommand = command && words.size() < 2;
     return lacks_subcommand ? wrong_arity(command->name) : unknown_command(words, command);
   }
   if (!command->takes(words.size())) return wrong_arity(command->name);
+  if (!session.authenticated && !config_.password.empty() && !command->has(before_auth)) {
+    return Reply::error("NOAUTH Authentication required.");
+  }
   if (config_.maxmemory > 0 && !loading_ && !replication_.is_replica() && !make_room()) {
     if (needs_memory(session, *command)) return Reply::error(std::string(out_of_memory));
   }
@@ -70,8 +82,8 @@ std::optional<Reply> Database::refuse(Session& session, const Command* command,
     if (lacks_replicas()) return Reply::error(std::string(no_replicas));
     if (refuses_writes_as_replica()) return Reply::error(std::string(read_only));
   }
-  if (session.subscribed() && !command->has(for_subscribers)) {
-    return Reply::error("ERR Can't execute '" + lowercase(words[0]) +
+  if (session.restricted_to_pubsub() && !command->has(for_subscribers)) {
+    return Reply::error("ERR Can't execute '" + std::string(command->name) +
                         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
                         "allowed in this context");
   }
@@ -81,6 +93,7 @@ std::optional<Reply> Database::refuse(Session& session, const Command* command,
 Reply Database::dispatch(Session& session, const Words& words) {
   if (words.empty()) return Reply::error("ERR Protocol error: empty command");
   const Command* const command = find_command(words);
+  session.last_command = command ? command->name : std::string_view();
   if (std::optional<Reply> refusal = refuse(session, command, words)) {
     if (command && command->name == "exec") {
       discard(session);
@@ -103,14 +116,22 @@ Reply Database::run(Session& session, const Command& command, const Words& words
   Call call{*this, session, words};
   Reply reply = command.run(call);
   if (keeps_log_ && changes_ != changes && !command.has(logs_itself)) {
-    effects_.push_back(logged_as_ ? *std::move(logged_as_) : words);
+    add_effect(logged_as_ ? *std::move(logged_as_) : words);
   }
   if (logged_as_) logged_as_.reset();
   return reply;
 }
 
+void Database::add_effect(Words words) {
+  if (effects_db_ != selected_) effects_.push_back(redis::words("SELECT", selected_));
+  effects_db_ = selected_;
+  effects_.push_back(std::move(words));
+}
+
 void Database::flush_effects() {
   if (effects_.empty()) return;
+  // Each piece of the log starts in database 0, because a replica reads the pieces one by one.
+  if (std::exchange(effects_db_, 0) != 0) effects_.push_back({"SELECT", "0"});
   const bool several = effects_.size() > 1;
   if (several) append_resp(log_, {"MULTI"});
   for (const Words& effect : effects_) append_resp(log_, effect);
@@ -121,8 +142,9 @@ void Database::flush_effects() {
 Reply Database::exec(Session& session) {
   bool expired = false;
   for (const Session::Watch& watch : session.watched) {
-    const auto found = keys_.find(watch.key);
-    expired |= !watch.expired && found != keys_.end() && dead(found->second);
+    const Keys& keys = spaces_[watch.db].keys;
+    const auto found = keys.find(watch.key);
+    expired |= !watch.expired && found != keys.end() && dead(found->second);
   }
   if (session.transaction_broken) {
     discard(session);
@@ -136,16 +158,33 @@ Reply Database::exec(Session& session) {
   discard(session);
   std::vector<Reply> replies;
   replies.reserve(queued.size());
+  in_exec_ = true;
   for (const Words& words : queued) {
     replies.push_back(run(session, *find_command(words), words));
-    session.held_back = session.blocked = false;  // nothing blocks inside a transaction
+    session.held_back = false;  // nothing blocks inside a transaction
   }
+  in_exec_ = false;
   return Reply::array(std::move(replies));
+}
+
+/// A script that declares flags is refused as a whole, before it has done anything.
+std::optional<Reply> Database::refuse_script(const Script& script, bool read_only_command) {
+  if (script.read_only) return std::nullopt;
+  if (script_started_without_room_ && !script.allows_oom) {
+    return Reply::error(std::string(out_of_memory));
+  }
+  if (lacks_replicas()) return Reply::error(std::string(no_replicas));
+  if (refuses_writes_as_replica()) return Reply::error(std::string(read_only));
+  if (!read_only_command) return std::nullopt;
+  return Reply::error("ERR Can not execute a script with write flag using *_ro command.");
 }
 
 Reply Database::call_from_script(Session& session, const Script& script, const Words& words) {
   ++script_us_;
   const Command* const command = find_command(words);
+  if (!command || command->has(container)) {
+    if (const auto name = unsupported_command(words)) return unsupported(*name);
+  }
   const bool lacks_subcommand = command && command->has(container) && words.size() < 2;
   if (!command || (command->has(container) && !lacks_subcommand)) {
     return Reply::error("ERR Unknown Redis command called from script");
@@ -156,7 +195,7 @@ Reply Database::call_from_script(Session& session, const Script& script, const W
   if (command->has(unscripted)) {
     return Reply::error("ERR This Redis command is not allowed from script");
   }
-  if (command->has(writes) && script.read_only) {
+  if (script_read_only_ && (command->has(writes) || command->has(publishes))) {
     return Reply::error("ERR Write commands are not allowed from read-only scripts.");
   }
   if (command->has(writes) && !script_wrote_) {

@@ -36,6 +36,13 @@ std::int64_t value_size(const Value& value) {
     }
   } else if (const auto* list = std::get_if<List>(&value)) {
     for (const std::string& element : *list) bytes += static_cast<std::int64_t>(element.size()) + 2;
+  } else if (const auto* set = std::get_if<Set>(&value)) {
+    for (const std::string& member : set->members()) bytes += dictionary_entry + text_size(member);
+  } else if (const auto* stream = std::get_if<Stream>(&value)) {
+    for (const StreamEntry& entry : stream->entries) {
+      for (const std::string& word : entry.fields)
+        bytes += static_cast<std::int64_t>(word.size()) + 4;
+    }
   } else {
     for (const auto& member : std::get<SortedSet>(value).members()) {
       bytes += static_cast<std::int64_t>(member.name.size()) + 12;
@@ -60,9 +67,11 @@ void Database::charge(const std::string& key, Entry& entry) {
 
 void Database::charge_all() {
   used_memory_ = 0;
-  for (auto& [key, entry] : keys_) {
-    entry.cost = 0;
-    charge(key, entry);
+  for (auto& [index, space] : spaces_) {
+    for (auto& [key, entry] : space.keys) {
+      entry.cost = 0;
+      charge(key, entry);
+    }
   }
 }
 
@@ -88,31 +97,37 @@ bool Database::make_room() {
     charging_ = true;
     charge_all();
   }
-  while (empty_server + used_memory_ > config_.maxmemory) {
-    const std::string* const victim = choose_victim();
-    if (!victim) return false;
-    const std::string key = *victim;
-    erase(key, ChangeCause::evicted);
-    announce(event_evicted, "evicted", key);
-    if (keeps_log_) effects_.push_back({"DEL", key});
+  const auto full = [this] { return empty_server + used_memory_ > config_.maxmemory; };
+  const int selected = selected_;
+  for (const auto& [index, space] : spaces_) {
+    select(index);
+    while (full()) {
+      const std::string* const victim = choose_victim();
+      if (!victim) break;
+      const std::string key = *victim;
+      erase(key, ChangeCause::evicted);
+      announce(event_evicted, "evicted", key);
+      if (keeps_log_) add_effect({"DEL", key});
+    }
   }
-  return true;
+  select(selected);
+  return !full();
 }
 
 const std::string* Database::choose_victim() {
   const EvictionPolicy policy = config_.policy;
   if (policy == EvictionPolicy::noeviction) return nullptr;
   const bool sparing = spares_lasting_keys(policy);
-  const auto all = static_cast<std::int64_t>(keys_.size());
-  const std::int64_t candidates = sparing ? all - lasting_ : all;
+  const auto all = static_cast<std::int64_t>(space_->keys.size());
+  const std::int64_t candidates = sparing ? all - space_->lasting : all;
   if (candidates == 0) return nullptr;
 
   const bool at_random =
       policy == EvictionPolicy::volatile_random || policy == EvictionPolicy::allkeys_random;
-  Keys::iterator best = keys_.end();
+  Keys::iterator best = space_->keys.end();
   for (std::int64_t drawn = 0; drawn < (at_random ? 1 : config_.samples); ++drawn) {
     auto skip = random_.below(static_cast<std::uint64_t>(candidates));
-    auto at = keys_.begin();
+    auto at = space_->keys.begin();
     const auto counts = [&] { return !sparing || at->second.expires_ms != forever; };
     while (!counts() || skip-- > 0) ++at;
     const auto worse = [policy](const Entry& left, const Entry& right) {
@@ -120,7 +135,7 @@ const std::string* Database::choose_victim() {
       if (counts_hits(policy)) return left.hits < right.hits;
       return left.used_s < right.used_s;
     };
-    if (best == keys_.end() || worse(at->second, best->second)) best = at;
+    if (best == space_->keys.end() || worse(at->second, best->second)) best = at;
   }
   return &best->first;
 }

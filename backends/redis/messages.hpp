@@ -1,6 +1,7 @@
 #pragma once
 // What a Redis client and server send each other, as typed messages.
 
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -21,6 +22,23 @@ struct CommandMessage {
     for (const std::string& word : words) digest.fold(std::string_view(word));
   }
   std::string describe() const { return as_typed(words); }
+};
+
+/// Receives the name of a feature that a real program used and the simulated Redis lacks.
+using UnsupportedHandler = std::function<void(const std::string& what)>;
+
+/// What a real program sent: a command, or bytes that are none.
+struct ProgramMessage {
+  CommandMessage command;
+  std::string protocol_error;  // the server answers with it and closes the connection
+  /// The server calls it directly. A reply could be lost to a fault, and the run would then go on
+  /// without the effects that the command has on a real server.
+  UnsupportedHandler on_unsupported;
+
+  void fold(Digest& digest) const { command.fold(digest); }
+  std::string describe() const {
+    return protocol_error.empty() ? command.describe() : "(" + protocol_error + ")";
+  }
 };
 
 /// A whole copy of a master's database, for a replica that begins to follow it.
@@ -47,6 +65,7 @@ struct StreamMessage {
 struct ReplyMessage {
   Reply reply;
   bool pushed = false;
+  bool resp3 = false;  // the protocol that the connection used at that moment
 
   void fold(Digest& digest) const { fold(digest, reply); }
   std::string describe() const { return redis::describe(reply); }

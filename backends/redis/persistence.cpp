@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "backends/redis/functions.hpp"
 #include "backends/redis/text.hpp"
 
 namespace lockstep::redis {
@@ -38,6 +39,18 @@ std::optional<Words> take_command(std::string_view& in) {
   return words;
 }
 
+void append_stream(std::string& out, const std::string& key, const Stream& stream) {
+  for (const StreamEntry& entry : stream.entries) {
+    Words words{"XADD", key, entry.id.text()};
+    words.insert(words.end(), entry.fields.begin(), entry.fields.end());
+    append_resp(out, words);
+  }
+  if (!stream.entries.empty() && stream.entries.back().id == stream.last_id) return;
+  // A stream remembers its last ID after that entry is deleted.
+  append_resp(out, {"XADD", key, stream.last_id.text(), "", ""});
+  append_resp(out, {"XDEL", key, stream.last_id.text()});
+}
+
 void append_value(std::string& out, const std::string& key, const Entry& entry) {
   if (const auto* text = std::get_if<std::string>(&entry.value)) {
     append_resp(out, {"SET", key, *text});
@@ -52,6 +65,12 @@ void append_value(std::string& out, const std::string& key, const Entry& entry) 
     Words words{"RPUSH", key};
     words.insert(words.end(), list->begin(), list->end());
     append_resp(out, words);
+  } else if (const auto* set = std::get_if<Set>(&entry.value)) {
+    Words words{"SADD", key};
+    words.insert(words.end(), set->members().begin(), set->members().end());
+    append_resp(out, words);
+  } else if (const auto* stream = std::get_if<Stream>(&entry.value)) {
+    append_stream(out, key, *stream);
   } else {
     Words words{"ZADD", key};
     for (const auto& member : std::get<SortedSet>(entry.value).members()) {
@@ -92,10 +111,18 @@ std::string words_in_log(std::string_view bytes) {
 
 std::string commands_of(const Database& database) {
   std::string out;
-  for (const auto& [key, entry] : database.keys()) {
-    append_value(out, key, entry);
-    if (entry.expires_ms == forever) continue;
-    append_resp(out, {"PEXPIREAT", key, std::to_string(entry.expires_ms)});
+  if (const FunctionLibraries* const functions = database.functions_if_any()) {
+    for (const std::string& code : functions->sources())
+      append_resp(out, {"FUNCTION", "LOAD", code});
+  }
+  for (const auto& [index, space] : database.keyspaces()) {
+    if (index != 0) append_resp(out, words("SELECT", index));
+    for (const auto& [key, entry] : space.keys) {
+      append_value(out, key, entry);
+      if (entry.expires_ms == forever) continue;
+      append_resp(out, {"PEXPIREAT", key, std::to_string(entry.expires_ms)});
+    }
+    if (index != 0) append_resp(out, {"SELECT", "0"});
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// Replies as RESP2 bytes and as text.
+// Replies as RESP2 and RESP3 bytes, and as text.
 #include "backends/redis/reply.hpp"
 
 namespace lockstep::redis {
@@ -6,7 +6,8 @@ namespace {
 
 void append_line(std::string& out, char type, std::string_view text) {
   out += type;
-  out.append(text);
+  // An error may quote an argument, and a line break in it would end the reply early.
+  for (const char c : text) out += c == '\r' || c == '\n' ? ' ' : c;
   out += "\r\n";
 }
 
@@ -28,6 +29,30 @@ void append_reply(std::string& out, const Reply& reply) {
       append_line(out, '*', std::to_string(reply.elements.size()));
       for (const Reply& element : reply.elements) append_reply(out, element);
       return;
+  }
+}
+
+void append_reply3(std::string& out, const Reply& reply) {
+  using Form = Reply::Form;
+  if (reply.is_nil()) {
+    out += "_\r\n";
+  } else if (reply.form == Form::boolean) {
+    append_line(out, '#', reply.number != 0 ? "t" : "f");
+  } else if (reply.form == Form::real || reply.form == Form::big_number) {
+    append_line(out, reply.form == Form::real ? ',' : '(', reply.text);
+  } else if (reply.form == Form::verbatim) {
+    constexpr std::string_view format = "txt:";
+    append_line(out, '=', std::to_string(format.size() + reply.text.size()));
+    out.append(format).append(reply.text).append("\r\n");
+  } else if (reply.kind == Reply::Kind::array) {
+    char type = '*';
+    if (reply.form == Form::map) type = '%';
+    if (reply.form == Form::set) type = '~';
+    if (reply.form == Form::push) type = '>';
+    append_line(out, type, std::to_string(reply.elements.size() / (type == '%' ? 2 : 1)));
+    for (const Reply& element : reply.elements) append_reply3(out, element);
+  } else {
+    append_reply(out, reply);
   }
 }
 
@@ -55,6 +80,12 @@ std::string redis_string(std::string_view text) {
 std::string to_resp(const Reply& reply) {
   std::string out;
   append_reply(out, reply);
+  return out;
+}
+
+std::string to_resp3(const Reply& reply) {
+  std::string out;
+  append_reply3(out, reply);
   return out;
 }
 

@@ -13,11 +13,14 @@ namespace lockstep::redis {
 /// leading '-') or a bulk string; `integer` and `elements` are used by their kinds alone.
 struct Reply {
   enum class Kind : std::uint8_t { nil, nil_array, status, error, integer, bulk, array };
+  /// The more exact type that RESP3 has for a value. RESP2 does not show it.
+  enum class Form : std::uint8_t { plain, boolean, real, big_number, verbatim, map, set, push };
 
   Kind kind = Kind::nil;
   std::int64_t number = 0;
   std::string text;
   std::vector<Reply> elements;
+  Form form = Form::plain;
 
   static Reply nil() { return {}; }
   static Reply nil_array() { return make(Kind::nil_array, {}); }
@@ -38,12 +41,22 @@ struct Reply {
     return reply;
   }
 
+  /// The same value with a RESP3 type. The elements of a map are keys and values in turn.
+  Reply in_form(Form type) && {
+    form = type;
+    return std::move(*this);
+  }
+
   bool is_nil() const { return kind == Kind::nil || kind == Kind::nil_array; }
   bool is_error() const { return kind == Kind::error; }
   bool is_ok() const { return kind == Kind::status && text == "OK"; }
   bool is(std::int64_t value) const { return kind == Kind::integer && number == value; }
 
-  bool operator==(const Reply&) const = default;
+  /// Compares what RESP2 shows.
+  bool operator==(const Reply& other) const {
+    return kind == other.kind && number == other.number && text == other.text &&
+           elements == other.elements;
+  }
 
  private:
   static Reply make(Kind kind, std::string text) {
@@ -56,6 +69,8 @@ struct Reply {
 
 /// The bytes a server would put on the wire (RESP2).
 std::string to_resp(const Reply& reply);
+/// The same for a client that sent HELLO 3.
+std::string to_resp3(const Reply& reply);
 
 /// A command as a client puts it on the wire: an array of bulk strings (RESP2).
 void append_resp(std::string& out, const std::vector<std::string>& words);

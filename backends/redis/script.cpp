@@ -20,7 +20,8 @@ void stop(lua_State* lua, lua_Debug*) {
 /// Turns whatever was thrown into a table {err, source, line}. Redis does it in Lua.
 int describe_error(lua_State* lua) {
   if (!lua_istable(lua, 1) || is_protected(lua, 1)) {
-    const char* const text = lua_tostring(lua, 1);
+    const char* text = lua_tostring(lua, 1);
+    if (lua_isboolean(lua, 1)) text = lua_toboolean(lua, 1) != 0 ? "true" : "false";
     lua_pushfstring(lua, "ERR %s", text ? text : luaL_typename(lua, 1));
     lua_createtable(lua, 0, 3);
     lua_insert(lua, -2);
@@ -73,32 +74,45 @@ Reply error_reply(lua_State* lua, const Script& script) {
 
 /// Reads "#!lua flags=a,b"; gives an error text, or none.
 std::optional<std::string> parse_shebang(std::string_view line, Script& script) {
-  line.remove_prefix(2);
-  const std::size_t space = line.find(' ');
-  const std::string_view engine = line.substr(0, space);
-  if (engine != "lua") return "ERR Unexpected engine in script shebang: " + std::string(engine);
-  if (space == std::string_view::npos) return std::nullopt;
-  std::string_view flags = line.substr(space + 1);
-  if (!flags.starts_with("flags=")) {
-    return "ERR Unknown lua shebang option: " + std::string(flags);
-  }
-  flags.remove_prefix(6);
-  while (!flags.empty()) {
-    const std::size_t comma = std::min(flags.find(','), flags.size());
-    const std::string_view flag = flags.substr(0, comma);
-    flags.remove_prefix(std::min(comma + 1, flags.size()));
-    if (flag == "no-writes") {
-      script.read_only = true;
-    } else if (flag == "allow-oom") {
-      script.allows_oom = true;
-    } else if (flag != "allow-stale" && flag != "no-cluster" && flag != "allow-cross-slot-keys") {
-      return "ERR Unexpected flag in script shebang: " + std::string(flag);
+  const auto parts = split_arguments(line);
+  if (!parts) return "ERR Invalid engine in script shebang";
+  if (parts->front() != "#!lua")
+    return "ERR Unexpected engine in script shebang: " + parts->front();
+  script.declares_flags = true;
+  for (std::size_t i = 1; i < parts->size(); ++i) {
+    std::string_view flags = (*parts)[i];
+    if (!flags.starts_with("flags=")) return "ERR Unknown lua shebang option: " + (*parts)[i];
+    flags.remove_prefix(6);
+    for (std::size_t at = 0; !flags.empty() && at <= flags.size();) {
+      const std::string_view flag = flags.substr(at, flags.find(',', at) - at);
+      if (!set_script_flag(script, flag)) {
+        return "ERR Unexpected flag in script shebang: " + std::string(flag);
+      }
+      at += flag.size() + 1;
     }
   }
   return std::nullopt;
 }
 
+/// Calls the function below `arguments` on the stack, within the limit of instructions.
+int call_limited(lua_State* lua, RunningScript& script, int arguments, int on_error) {
+  lua_sethook(lua, stop, LUA_MASKCOUNT, instruction_limit);
+  const int status = lua_pcall(lua, arguments, 1, on_error);
+  if (lua_gethookcount(lua) != instruction_limit) {
+    script.unsupported("more than 100 million Lua instructions");
+  }
+  return status;
+}
+
 }  // namespace
+
+bool set_script_flag(Script& script, std::string_view flag) {
+  script.read_only |= flag == "no-writes";
+  script.allows_oom |= flag == "allow-oom";
+  // The others matter only in a cluster, or with replica-serve-stale-data no.
+  return flag == "no-writes" || flag == "allow-oom" || flag == "allow-stale" ||
+         flag == "no-cluster" || flag == "allow-cross-slot-keys";
+}
 
 ScriptEngine::ScriptEngine() = default;
 ScriptEngine::~ScriptEngine() = default;
@@ -148,6 +162,40 @@ tl::expected<const Script*, std::string> ScriptEngine::compile(std::string_view 
   return &scripts_.emplace(std::string(text), std::move(script)).first->second;
 }
 
+tl::expected<std::vector<Script>, std::string> ScriptEngine::load_library(std::string_view code,
+                                                                          ScriptHost& host) {
+  open();
+  lua_State* const lua = lua_.get();
+  reset_sandbox(lua, *running_);
+  if (luaL_loadbuffer(lua, code.data(), code.size(), "@user_function") != 0) {
+    return tl::unexpected("ERR Error compiling function: " + one_line(lua_tostring(lua, -1)));
+  }
+  // The library's globals are a view of this table, which gets the usual ones once it is loaded.
+  push_loading_globals(lua, *running_);
+  lua_pushvalue(lua, 2);
+  protect(lua);
+  lua_setfenv(lua, 1);
+  std::vector<Script> functions;
+  running_->host = &host;
+  running_->registered = &functions;
+  lua_pushvalue(lua, 1);
+  const int status = call_limited(lua, *running_, 0, 0);
+  running_->registered = nullptr;
+  running_->host = nullptr;
+  if (status != 0) {
+    const std::string why = lua_isstring(lua, -1)  ? "ERR " + one_line(text_at(lua, -1))
+                            : lua_istable(lua, -1) ? error_field(lua, "err")
+                                                   : "";
+    return tl::unexpected("ERR Error registering functions: " + why);
+  }
+  lua_pushnil(lua);
+  lua_setfield(lua, 2, "redis");
+  lua_getmetatable(lua, 2);
+  lua_pushvalue(lua, LUA_GLOBALSINDEX);
+  lua_setfield(lua, -2, "__index");
+  return functions;
+}
+
 Reply ScriptEngine::run(const Script& script, std::span<const std::string> keys,
                         std::span<const std::string> arguments, ScriptHost& host) {
   const ScriptInput input{&script, keys, arguments};
@@ -167,13 +215,15 @@ Reply ScriptEngine::interpret(const ScriptInput& input, ScriptHost& host) {
   lua_State* const lua = lua_.get();
   running_->host = &host;
   running_->calls.clear();
-  running_->repeatable = true;
-  reset_sandbox(lua, *running_, input.keys, input.arguments);
-  lua_sethook(lua, stop, LUA_MASKCOUNT, instruction_limit);
+  running_->repeatable = !input.script->is_function;
+  reset_sandbox(lua, *running_);
   lua_rawgeti(lua, LUA_REGISTRYINDEX, on_error_);
   lua_rawgeti(lua, LUA_REGISTRYINDEX, input.script->reference);
-  const int status = lua_pcall(lua, 0, 1, 1);
-  Reply reply = status == 0 ? reply_from(lua) : error_reply(lua, *input.script);
+  push_list(lua, input.keys);
+  push_list(lua, input.arguments);
+  if (!input.script->is_function) set_keys_and_arguments(lua);
+  const int status = call_limited(lua, *running_, lua_gettop(lua) - 2, 1);
+  Reply reply = status == 0 ? reply_from(lua, *running_) : error_reply(lua, *input.script);
   lua_settop(lua, 0);
   running_->host = nullptr;
   if (running_->repeatable) memory_.keep(input, running_->calls, running_->replies, reply);

@@ -22,7 +22,7 @@ bool make_call(lua_State* lua) {
     return false;
   }
   const Reply& reply = script.make_call();
-  push_reply(lua, reply);
+  push_reply(lua, reply, script.resp3);
   if (!reply.is_error()) return true;
   lua_pushboolean(lua, 1);
   lua_setfield(lua, -2, "ignore_error_stats_update");
@@ -48,6 +48,7 @@ void make_error_reply(lua_State* lua) {
   std::string text = lua_tostring(lua, 1);
   if (text.starts_with('-')) text.erase(0, 1);
   if (text.find(' ') == std::string::npos) text.insert(0, "ERR ");
+  text.resize(text.find_last_not_of("\r\n") + 1);
   push_error(lua, text);
 }
 
@@ -79,10 +80,7 @@ void push_sha1(lua_State* lua) {
 }
 
 int redis_sha1hex(lua_State* lua) {
-  if (lua_gettop(lua) != 1) {
-    push_error(lua, "ERR wrong number of arguments");
-    return lua_error(lua);
-  }
+  if (lua_gettop(lua) != 1) return raise_error(lua, "ERR wrong number of arguments");
   push_sha1(lua);
   return 1;
 }
@@ -102,10 +100,30 @@ int always_false(lua_State* lua) {
 }
 
 int redis_setresp(lua_State* lua) {
-  if (lua_gettop(lua) != 1) return luaL_error(lua, "redis.setresp() requires one argument.");
-  const lua_Number version = lua_tonumber(lua, 1);
-  if (version != 2) return luaL_error(lua, "RESP version must be 2 here: RESP3 is not modelled.");
+  if (lua_gettop(lua) != 1) return raise_error(lua, "ERR redis.setresp() requires one argument.");
+  const std::int64_t version = truncated(lua_tonumber(lua, 1));
+  if (version != 2 && version != 3) return raise_error(lua, "ERR RESP version must be 2 or 3.");
+  RunningScript& script = running(lua);
+  script.repeatable = false;
+  script.resp3 = version == 3;
+  script.host->use_resp3(script.resp3);
   return 0;
+}
+
+/// The simulated server has no log, so this only checks its arguments.
+int redis_log(lua_State* lua) {
+  if (lua_gettop(lua) < 2)
+    return raise_error(lua, "ERR redis.log() requires two arguments or more.");
+  if (!lua_isnumber(lua, 1))
+    return raise_error(lua, "ERR First argument must be a number (log level).");
+  const std::int64_t level = truncated(lua_tonumber(lua, 1));
+  return level >= 0 && level <= 3 ? 0 : raise_error(lua, "ERR Invalid debug level.");
+}
+
+int redis_set_repl(lua_State* lua) {
+  constexpr lua_Number replicate_all = 3;
+  if (lua_gettop(lua) == 1 && lua_tonumber(lua, 1) == replicate_all) return 0;
+  return raise_unsupported(lua, "redis.set_repl with another mode than REPL_ALL");
 }
 
 struct Constant {
@@ -123,12 +141,11 @@ constexpr luaL_Reg functions[] = {{"call", redis_call},
                                   {"error_reply", redis_error_reply},
                                   {"status_reply", redis_status_reply},
                                   {"sha1hex", redis_sha1hex},
-                                  {"log", nothing},
+                                  {"log", redis_log},
                                   {"debug", nothing},
-                                  {"set_repl", nothing},
+                                  {"set_repl", redis_set_repl},
                                   {"replicate_commands", always_true},
                                   {"breakpoint", always_false},
-                                  {"acl_check_cmd", always_true},
                                   {"setresp", redis_setresp}};
 
 }  // namespace
@@ -147,11 +164,8 @@ const Reply& RunningScript::make_call() {
 
 void push_redis_library(lua_State* lua, RunningScript& script) {
   lua_newtable(lua);
-  for (const luaL_Reg& function : functions) {
-    lua_pushlightuserdata(lua, &script);
-    lua_pushcclosure(lua, function.func, 1);
-    lua_setfield(lua, -2, function.name);
-  }
+  for (const luaL_Reg& function : functions) add_function(lua, script, function);
+  add_unsupported_function(lua, script, "redis", "acl_check_cmd");
   for (const Constant& constant : constants) {
     lua_pushnumber(lua, constant.value);
     lua_setfield(lua, -2, constant.name);

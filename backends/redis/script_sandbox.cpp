@@ -46,31 +46,6 @@ int raise_read_only(lua_State* lua) {
   return luaL_error(lua, read_only);
 }
 
-int raise_unknown_global(lua_State* lua) {
-  const char* const name = lua_type(lua, 2) == LUA_TSTRING ? lua_tostring(lua, 2) : "?";
-  return luaL_error(lua, "Script attempted to access nonexistent global variable '%s'", name);
-}
-
-/// Pops a table and pushes its read-only proxy.
-void protect(lua_State* lua) {
-  lua_newtable(lua);
-  lua_createtable(lua, 0, 3);
-  lua_pushvalue(lua, -3);
-  lua_setfield(lua, -2, "__index");
-  lua_pushcfunction(lua, raise_read_only);
-  lua_setfield(lua, -2, "__newindex");
-  lua_pushboolean(lua, 0);
-  lua_setfield(lua, -2, "__metatable");
-  lua_setmetatable(lua, -2);
-
-  push_registered(lua, proxies_key);
-  lua_pushvalue(lua, -2);
-  lua_pushvalue(lua, -4);
-  lua_rawset(lua, -3);
-  lua_pop(lua, 1);
-  lua_remove(lua, -2);
-}
-
 /// Refuses to go on when the first argument is a read-only table.
 void refuse_protected(lua_State* lua) {
   if (!is_protected(lua, 1)) return;
@@ -105,7 +80,7 @@ int protected_call(lua_State* lua) {
   if (status != 0 && lua_istable(lua, -1) && !is_protected(lua, lua_gettop(lua))) {
     lua_pushliteral(lua, "err");
     lua_rawget(lua, -2);
-    if (lua_type(lua, -1) == LUA_TSTRING) {
+    if (lua_isstring(lua, -1)) {
       lua_replace(lua, -2);
     } else {
       lua_pop(lua, 1);
@@ -144,11 +119,18 @@ int to_string(lua_State* lua) {
   return 1;
 }
 
-/// Memory in use depends on what ran before: scripts are told a constant.
+/// Memory in use depends on what other runs did in this interpreter, so scripts must not see it.
 int collect_garbage(lua_State* lua) {
-  const char* const what = luaL_optstring(lua, 1, "collect");
-  lua_pushnumber(lua, what[0] == 'c' && what[1] == 'o' && what[2] == 'u' ? 64 : 0);
+  if (std::string_view(luaL_optstring(lua, 1, "collect")) != "collect") {
+    return raise_unsupported(lua, "collectgarbage with an option");
+  }
+  lua_pushnumber(lua, 0);
   return 1;
+}
+
+/// Its name is an upvalue.
+int unsupported_function(lua_State* lua) {
+  return raise_unsupported(lua, lua_tostring(lua, lua_upvalueindex(2)));
 }
 
 /// Compiled code could do anything at all, so only text is taken.
@@ -200,7 +182,7 @@ void tame_globals(lua_State* lua, RunningScript& script) {
   set_function(lua, script, "pcall", protected_call);
   set_function(lua, script, "tostring", to_string);
   set_function(lua, script, "collectgarbage", collect_garbage);
-  set_function(lua, script, "gcinfo", collect_garbage);
+  add_unsupported_function(lua, script, "_G", "gcinfo");
   set_function(lua, script, "loadstring", load_string);
 
   lua_getfield(lua, -1, LUA_TABLIBNAME);
@@ -211,6 +193,14 @@ void tame_globals(lua_State* lua, RunningScript& script) {
   lua_pop(lua, 1);
   push_redis_library(lua, script);
   lua_setfield(lua, -2, "redis");
+  push_cjson_library(lua, script);
+  lua_setfield(lua, -2, "cjson");
+  push_cmsgpack_library(lua, script);
+  lua_setfield(lua, -2, "cmsgpack");
+  push_struct_library(lua, script);
+  lua_setfield(lua, -2, "struct");
+  push_bit_library(lua, script);
+  lua_setfield(lua, -2, "bit");
 }
 
 void protect_strings(lua_State* lua) {
@@ -224,17 +214,53 @@ void protect_strings(lua_State* lua) {
   lua_pop(lua, 2);
 }
 
-void set_list(lua_State* lua, const char* name, std::span<const std::string> list) {
-  lua_createtable(lua, static_cast<int>(list.size()), 0);
-  int place = 0;
-  for (const std::string& each : list) {
-    lua_pushlstring(lua, each.data(), each.size());
-    lua_rawseti(lua, -2, ++place);
+}  // namespace
+
+int raise_unknown_global(lua_State* lua) {
+  const char* const name = lua_tostring(lua, 2);
+  if (!name) {
+    return luaL_error(lua, "Second argument to luaProtectedTableError must be a string or number");
   }
-  lua_setfield(lua, -2, name);
+  return luaL_error(lua, "Script attempted to access nonexistent global variable '%s'", name);
 }
 
-}  // namespace
+void protect(lua_State* lua) {
+  lua_newtable(lua);
+  lua_createtable(lua, 0, 3);
+  lua_pushvalue(lua, -3);
+  lua_setfield(lua, -2, "__index");
+  lua_pushcfunction(lua, raise_read_only);
+  lua_setfield(lua, -2, "__newindex");
+  lua_pushboolean(lua, 0);
+  lua_setfield(lua, -2, "__metatable");
+  lua_setmetatable(lua, -2);
+
+  push_registered(lua, proxies_key);
+  lua_pushvalue(lua, -2);
+  lua_pushvalue(lua, -4);
+  lua_rawset(lua, -3);
+  lua_pop(lua, 1);
+  lua_remove(lua, -2);
+}
+
+int raise_unsupported(lua_State* lua, const char* what) {
+  running(lua).unsupported(what);
+  return luaL_error(lua, "the simulated Redis does not support %s", what);
+}
+
+void add_function(lua_State* lua, RunningScript& script, luaL_Reg function) {
+  lua_pushlightuserdata(lua, &script);
+  lua_pushcclosure(lua, function.func, 1);
+  lua_setfield(lua, -2, function.name);
+}
+
+void add_unsupported_function(lua_State* lua, RunningScript& script, const char* library,
+                              const char* name) {
+  lua_pushlightuserdata(lua, &script);
+  lua_pushfstring(lua, "%s.%s", library, name);
+  lua_pushcclosure(lua, unsupported_function, 2);
+  lua_setfield(lua, -2, name);
+}
 
 bool is_protected(lua_State* lua, int index) {
   if (lua_type(lua, index) != LUA_TTABLE) return false;
@@ -253,8 +279,8 @@ void open_sandbox(lua_State* lua, RunningScript& script) {
 
   lua_pushvalue(lua, LUA_GLOBALSINDEX);
   tame_globals(lua, script);
-  for (const char* name :
-       {LUA_TABLIBNAME, LUA_STRLIBNAME, LUA_MATHLIBNAME, LUA_COLIBNAME, "redis"}) {
+  for (const char* name : {LUA_TABLIBNAME, LUA_STRLIBNAME, LUA_MATHLIBNAME, LUA_COLIBNAME, "redis",
+                           "cjson", "cmsgpack", "struct", "bit"}) {
     lua_getfield(lua, -1, name);
     protect(lua);
     lua_setfield(lua, -2, name);
@@ -275,17 +301,30 @@ void open_sandbox(lua_State* lua, RunningScript& script) {
   lua_pop(lua, 1);
 }
 
-void reset_sandbox(lua_State* lua, RunningScript& script, std::span<const std::string> keys,
-                   std::span<const std::string> arguments) {
+void reset_sandbox(lua_State* lua, RunningScript& script) {
   lua_settop(lua, 0);
+  script.resp3 = false;
   if (script.serials > 0) {
     script.serials = 0;
     lua_pushnil(lua);
     register_top(lua, names_key);
   }
+}
+
+void push_list(lua_State* lua, std::span<const std::string> list) {
+  lua_createtable(lua, static_cast<int>(list.size()), 0);
+  int place = 0;
+  for (const std::string& each : list) {
+    lua_pushlstring(lua, each.data(), each.size());
+    lua_rawseti(lua, -2, ++place);
+  }
+}
+
+void set_keys_and_arguments(lua_State* lua) {
   push_registered(lua, globals_key);
-  set_list(lua, "KEYS", keys);
-  set_list(lua, "ARGV", arguments);
+  lua_insert(lua, -3);
+  lua_setfield(lua, -3, "ARGV");
+  lua_setfield(lua, -2, "KEYS");
   lua_pop(lua, 1);
 }
 

@@ -30,10 +30,12 @@ ScriptEngine& engine_of_this_thread() {
   return engine;
 }
 
-Config config_of(const Settings& settings) {
+Config config_of(const Settings& settings, const StorageOptions& storage) {
   Config config;
   config.min_replicas = settings.number("min_replicas_to_write");
   config.min_replicas_max_lag_s = settings.number("min_replicas_max_lag");
+  config.persistent = storage.persistence != Persistence::none;
+  config.append_only = storage.persistence == Persistence::aof;
   const auto limit = std::to_string(settings.number("maxmemory"));
   if (auto why = config.set("maxmemory", limit)) throw std::invalid_argument("maxmemory: " + *why);
   if (auto why = config.set("maxmemory-policy", settings.text("maxmemory_policy"))) {
@@ -42,12 +44,19 @@ Config config_of(const Settings& settings) {
   return config;
 }
 
+std::int64_t wall_clock_us(const Env& env) {
+  return std::chrono::floor<std::chrono::microseconds>(env.wall_now().time_since_epoch()).count();
+}
+
 DatabaseOptions options_of(Env& env, const Settings& settings) {
+  const StorageOptions storage = storage_options(settings);
   DatabaseOptions options;
-  options.config = config_of(settings);
+  options.config = config_of(settings, storage);
+  options.node = env.id();
+  options.started_us = wall_clock_us(env);
   options.random = env.random().fork(1);
   options.engine = &engine_of_this_thread();
-  options.keeps_log = Storage::keeps_log(storage_options(settings));
+  options.keeps_log = Storage::keeps_log(storage);
   return options;
 }
 
@@ -63,15 +72,18 @@ class Server {
   }
 
   Env& env() { return env_; }
-  std::int64_t now_us() const {
-    return std::chrono::floor<std::chrono::microseconds>(env_.wall_now().time_since_epoch())
-        .count();
-  }
+  std::int64_t now_us() const { return wall_clock_us(env_); }
 
   std::uint64_t open(Connection& connection) {
     const std::uint64_t id = ++sessions_;
     peers_[id] = {&connection, connection.peer()};
     return id;
+  }
+  void connect(Session& session, const Connection& connection) {
+    session.born = evictions();
+    session.peer = connection.peer();
+    session.peer_port = connection.ports().from;
+    database_.connect(session, now_us());
   }
   std::uint64_t evictions() const { return database_.replication().evictions; }
   void close(Session& session) {
@@ -85,6 +97,19 @@ class Server {
     if (database_.has_log()) pass_on();
     session.written_upto = database_.replication().offset;
     return reply;
+  }
+  /// Runs what a real program sent. Returns nothing when it needed an unsupported feature.
+  std::optional<Reply> execute(Session& session, const ProgramMessage& message) {
+    session.from_program = true;
+    if (!message.protocol_error.empty()) {
+      session.close = true;
+      return Reply::error("ERR Protocol error: " + message.protocol_error);
+    }
+    database_.take_unsupported();  // of other clients
+    Reply reply = execute(session, message.command.words);
+    if (!database_.met_unsupported() || !message.on_unsupported) return reply;
+    message.on_unsupported(database_.take_unsupported());
+    return std::nullopt;
   }
   Storage& storage() { return storage_; }
   Replication& replication() { return replication_; }
@@ -111,6 +136,7 @@ class Server {
       ReplyMessage message;
       message.reply = std::move(reply);
       message.pushed = true;
+      message.resp3 = session.resp3;
       (void)peer->second.connection->send(make_frame(std::move(message)));
     }
   }
@@ -132,6 +158,8 @@ class Server {
     Note note(std::in_place_type<KeyChange>);
     auto& told = std::get<KeyChange>(note);
     told.key = change.key;
+    // Keys of one name in two databases are two locks.
+    if (change.db != 0) told.key.insert(0, "[db" + std::to_string(change.db) + "]");
     if (change.before) told.before = describe(change.before->value);
     if (change.after) {
       told.after = describe(change.after->value);
@@ -181,9 +209,16 @@ bool begins_replication(const Words& words) {
   return !words.empty() && equal_ignoring_case(words[0], "psync");
 }
 
+/// CLIENT REPLY OFF and SKIP hold back everything but what pub/sub sends.
+bool is_silenced(Session& session, const Reply& reply) {
+  const bool silenced = session.replies_off || session.replies_to_skip > 0;
+  if (session.replies_to_skip > 0) --session.replies_to_skip;
+  return silenced && reply.form != Reply::Form::push;
+}
+
 Task<void> converse(std::shared_ptr<Server> server, ConnectionPtr connection) {
   Session session(server->open(*connection));
-  session.born = server->evictions();
+  server->connect(session, *connection);
   std::vector<Frame> backlog;  // what came while it was blocked
   for (;;) {
     Result<Frame> frame;
@@ -195,15 +230,22 @@ Task<void> converse(std::shared_ptr<Server> server, ConnectionPtr connection) {
     }
     if (!frame) break;
     const auto* command = content_of<CommandMessage>(*frame);
+    const auto* program = command ? nullptr : content_of<ProgramMessage>(*frame);
     // Who was evicted (CLIENT KILL) finds out with its next command, which is not executed.
-    if (command == nullptr || session.born != server->evictions()) break;
-    if (begins_replication(command->words)) {
+    if ((!command && !program) || session.born != server->evictions()) break;
+    if (command && begins_replication(command->words)) {
       co_await server->replication().serve(*connection, session.id);
       break;
     }
-    ReplyMessage answer(server->execute(session, command->words));
+    ReplyMessage answer(command ? server->execute(session, command->words) : Reply());
+    if (program) {
+      std::optional<Reply> reply = server->execute(session, *program);
+      if (!reply) break;
+      answer.reply = std::move(*reply);
+      if (session.pushes_first) server->push(session);
+    }
     if (session.blocked) {
-      auto popped = co_await server->blocked().wait(session, command->words, *connection, backlog);
+      auto popped = co_await server->blocked().wait(session, *connection, backlog);
       if (!popped) break;
       answer.reply = std::move(*popped);
     }
@@ -216,7 +258,9 @@ Task<void> converse(std::shared_ptr<Server> server, ConnectionPtr connection) {
           session.hold_upto, session.hold_replicas, session.hold_ms);
       answer.reply = Reply::integer(received);
     }
-    if (!connection->send(make_frame(std::move(answer)))) break;
+    answer.resp3 = session.resp3;
+    const bool silenced = is_silenced(session, answer.reply);
+    if (!silenced && !connection->send(make_frame(std::move(answer)))) break;
     server->push(session);
     server->push();
     if (session.close) break;

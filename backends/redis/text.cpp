@@ -2,8 +2,10 @@
 #include "backends/redis/text.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 
 namespace lockstep::redis {
 namespace {
@@ -27,6 +29,37 @@ bool take_class(std::string_view& pattern, char c) {
   }
   pattern.remove_prefix(std::min(at + 1, pattern.size()));
   return found != negated;
+}
+
+bool is_space(char c) {
+  return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
+/// Takes what follows a backslash in double quotes off the front of `line`.
+char take_escape(std::string_view& line) {
+  unsigned char byte = 0;
+  const char* const digits = line.data() + 1;
+  if (line.size() >= 3 && line[0] == 'x' &&
+      std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
+    line.remove_prefix(3);
+    return static_cast<char>(byte);
+  }
+  const char letter = line.front();
+  line.remove_prefix(1);
+  const std::size_t control = std::string_view("nrtba").find(letter);
+  return control == std::string_view::npos ? letter : "\n\r\t\b\a"[control];
+}
+
+/// Moves the rest of a quoted argument from `line` to `word`; false when it is not closed properly.
+bool take_quoted(std::string_view& line, char quote, std::string& word) {
+  while (!line.empty()) {
+    const char c = line.front();
+    line.remove_prefix(1);
+    if (c == quote) return line.empty() || is_space(line.front());
+    const bool escapes = c == '\\' && !line.empty() && (quote == '"' || line.front() == quote);
+    word += escapes ? take_escape(line) : c;
+  }
+  return false;
 }
 
 }  // namespace
@@ -71,6 +104,49 @@ std::string format_score(Score value) {
   return std::string(buffer, done.ptr);
 }
 
+std::optional<WideFloat> parse_wide_float(const std::string& text) {
+  if (text.empty() || is_space(text.front())) return std::nullopt;
+  char* end = nullptr;
+  errno = 0;
+  const WideFloat value = std::strtold(text.c_str(), &end);
+  const bool out_of_range = errno == ERANGE && (std::isinf(value) || value == 0);
+  if (end != text.c_str() + text.size() || out_of_range || std::isnan(value)) return std::nullopt;
+  return value;
+}
+
+std::string format_wide_float(WideFloat value) {
+  char buffer[5000];  // the largest value has 4,933 digits before the point
+  const auto done =
+      std::to_chars(buffer, buffer + sizeof buffer, value, std::chars_format::fixed, 17);
+  std::string text(buffer, done.ptr);
+  text.resize(text.find_last_not_of('0') + 1);
+  if (text.back() == '.') text.pop_back();
+  return text == "-0" ? "0" : text;
+}
+
+std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
+  std::uint64_t value = 0;
+  const char* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, value);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
+  return value;
+}
+
+std::optional<std::vector<std::string>> split_arguments(std::string_view line) {
+  std::vector<std::string> words;
+  for (;;) {
+    while (!line.empty() && is_space(line.front())) line.remove_prefix(1);
+    if (line.empty()) return words;
+    const std::size_t end = std::min(line.find_first_of(" \n\r\t\"'"), line.size());
+    std::string& word = words.emplace_back(line.substr(0, end));
+    line.remove_prefix(end);
+    if (line.empty() || is_space(line.front())) continue;
+    const char quote = line.front();
+    line.remove_prefix(1);
+    if (!take_quoted(line, quote, word)) return std::nullopt;
+  }
+}
+
 bool matches(std::string_view pattern, std::string_view text) {
   while (!pattern.empty()) {
     if (pattern.front() == '*') {
@@ -101,6 +177,14 @@ bool matches(std::string_view pattern, std::string_view text) {
 std::string lowercase(std::string_view text) {
   std::string out(text);
   std::transform(out.begin(), out.end(), out.begin(), [](char c) { return lowercase(c); });
+  return out;
+}
+
+std::string uppercase(std::string_view text) {
+  std::string out(text);
+  for (char& c : out) {
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  }
   return out;
 }
 

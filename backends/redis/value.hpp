@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "backends/redis/stream.hpp"
 #include "backends/redis/text.hpp"
 
 namespace lockstep::redis {
@@ -91,13 +92,29 @@ class SortedSet {
   std::vector<Member> members_;
 };
 
-using Value = std::variant<std::string, Hash, List, SortedSet>;
+/// Integers in rising order, as Redis lists a small set of integers, and then the other members by
+/// their bytes. A real server lists any other set in an order that changes with each start.
+class Set {
+ public:
+  bool contains(std::string_view member) const;
+  /// True when the member is new.
+  bool add(std::string_view member);
+  bool erase(std::string_view member);
+  const std::vector<std::string>& members() const { return members_; }
+  bool empty() const { return members_.empty(); }
+  bool operator==(const Set&) const = default;
 
-/// "string", "hash", "list" or "zset".
+ private:
+  std::vector<std::string> members_;
+};
+
+using Value = std::variant<std::string, Hash, List, SortedSet, Set, Stream>;
+
+/// "string", "hash", "list", "zset", "set" or "stream".
 std::string_view type_name(const Value& value);
 
 /// A value in one line for notes and people: a string as it is, {field: value, ...},
-/// [element, ...] or (member score, ...).
+/// [element, ...], (member score, ...), {member, ...} or the length of a stream.
 std::string describe(const Value& value);
 
 /// No deadline: the key lives until it is deleted.

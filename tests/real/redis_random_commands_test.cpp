@@ -105,6 +105,45 @@ const std::vector<std::string_view> shapes = {
     "ZCOUNT KEY BOUND BOUND",
     "ZREMRANGEBYSCORE KEY BOUND BOUND",
     "ZREMRANGEBYRANK KEY NUMBER NUMBER",
+    "MSETNX KEY VALUE KEY VALUE",
+    "SETRANGE KEY SMALL VALUE",
+    "INCRBYFLOAT KEY SCORE",
+    "SETBIT KEY SMALL SMALL",
+    "BITFIELD KEY OVERFLOW SAT INCRBY i5 SMALL NUMBER SET u3 SMALL NUMBER",
+    "RENAME KEY KEY",
+    "RENAMENX KEY KEY",
+    "COPY KEY KEY",
+    "COPY KEY KEY DB SMALL REPLACE",
+    "MOVE KEY SMALL",
+    "SELECT SMALL",
+    "SWAPDB SMALL SMALL",
+    "FLUSHDB",
+    "HINCRBYFLOAT KEY MEMBER SCORE",
+    "HSTRLEN KEY MEMBER",
+    "HSCAN KEY 0",
+    "LINSERT KEY AFTER MEMBER MEMBER",
+    "LPOS KEY MEMBER RANK NUMBER COUNT NUMBER",
+    "LMOVE KEY KEY LEFT RIGHT",
+    "RPOPLPUSH KEY KEY",
+    "LMPOP 2 KEY KEY RIGHT COUNT NUMBER",
+    "SADD KEY SMALL SMALL",
+    "SREM KEY SMALL",
+    "SMOVE KEY KEY SMALL",
+    "SCARD KEY",
+    "SMISMEMBER KEY SMALL SMALL",
+    "SINTERSTORE KEY KEY KEY",
+    "SUNIONSTORE KEY KEY KEY",
+    "SDIFFSTORE KEY KEY KEY",
+    "ZMPOP 2 KEY KEY MIN COUNT NUMBER",
+    "ZRANGESTORE KEY KEY NUMBER NUMBER",
+    "ZUNIONSTORE KEY 2 KEY KEY WEIGHTS SCORE SCORE",
+    "ZINTERSTORE KEY 2 KEY KEY AGGREGATE MAX",
+    "ZDIFF 2 KEY KEY WITHSCORES",
+    "XADD KEY MAXLEN NUMBER SMALL MEMBER VALUE",
+    "XDEL KEY SMALL",
+    "XTRIM KEY MINID SMALL",
+    "XRANGE KEY SMALL + COUNT NUMBER",
+    "XREAD STREAMS KEY KEY SMALL SMALL",
     "MULTI",
     "MULTI",
     "EXEC",
@@ -196,6 +235,7 @@ class Writer {
     if (word == "NUMBER") {
       return {pick({"0", "1", "2", "-1", "-2", "5", "100", "-100", "x", "9223372036854775807"})};
     }
+    if (word == "SMALL") return {pick({"0", "0", "1", "2"})};
     if (word == "SCORE") {
       return {pick({"0", "1", "2", "1.5", "0.1", "-1", "inf", "-inf", "1e3", "nan", "x", "-0"})};
     }
@@ -247,6 +287,8 @@ std::string converse(Pair& pair, std::uint64_t seed) {
     for (const std::string look : {"TYPE", "PTTL", "GET", "HGETALL"}) {
       if (differs({look, key}, 0)) return story;
     }
+    if (differs({"XRANGE", key, "-", "+"}, 0)) return story;
+    if (differs({"SMISMEMBER", key, "0", "1", "2"}, 0)) return story;
     if (differs({"LRANGE", key, "0", "-1"}, 0)) return story;
     if (differs({"ZRANGE", key, "0", "-1", "WITHSCORES"}, 0)) return story;
   }

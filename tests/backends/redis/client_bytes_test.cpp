@@ -9,14 +9,9 @@ namespace lockstep::redis {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::StartsWith;
 
 Words words_of(const Frame& frame) {
-  return frame ? content_of<CommandMessage>(frame)->words : Words();
-}
-Frame replied(Reply reply, bool pushed = false) {
-  return make_frame(ReplyMessage{std::move(reply), pushed});
+  return frame ? content_of<ProgramMessage>(frame)->command.words : Words();
 }
 
 TEST(ClientBytes, AreCommandsOnceTheyAreWhole) {
@@ -33,26 +28,20 @@ TEST(ClientBytes, AreCommandsOnceTheyAreWhole) {
   EXPECT_EQ(bytes, "");
 }
 
-TEST(ClientBytes, AreRepliesInTheVersionThatTheClientAskedFor) {
-  ClientBytes client;
-  std::string bytes = "GET k\r\nHELLO 3\r\nGET k\r\nHGETALL h\r\n";
-  while (client.take(bytes)) {
-  }
-  EXPECT_EQ(client.bytes_of(replied(Reply::nil())), "$-1\r\n");
-  EXPECT_THAT(client.bytes_of(replied(Reply::status("PONG"))),
-              StartsWith("%7\r\n$6\r\nserver\r\n"));
-  EXPECT_EQ(client.bytes_of(replied(Reply::nil())), "_\r\n");
-  EXPECT_EQ(client.bytes_of(replied(Reply::array({Reply::bulk("a"), Reply::bulk("b")}))),
-            "%1\r\n$1\r\na\r\n$1\r\nb\r\n");
-  EXPECT_EQ(client.bytes_of(replied(Reply::array({Reply::bulk("message")}), true)),
-            ">1\r\n$7\r\nmessage\r\n");
+TEST(ClientBytes, RepliesUseTheProtocolThatTheConnectionHadWhenTheyWereSent) {
+  const ClientBytes client;
+  const Reply map = Reply::array({Reply::bulk("a"), Reply::nil()}).in_form(Reply::Form::map);
+  EXPECT_EQ(client.bytes_of(make_frame(ReplyMessage{map, false, false})),
+            "*2\r\n$1\r\na\r\n$-1\r\n");
+  EXPECT_EQ(client.bytes_of(make_frame(ReplyMessage{map, false, true})), "%1\r\n$1\r\na\r\n_\r\n");
 }
 
-TEST(ClientBytes, WhatAConnectionSaysOfItselfIsAccepted) {
-  ClientBytes client;
-  std::string bytes = "CLIENT SETINFO LIB-NAME redis-py\r\n";
-  EXPECT_THAT(words_of(client.take(bytes)), ElementsAre("PING"));
-  EXPECT_EQ(client.bytes_of(replied(Reply::status("PONG"))), "+OK\r\n");
+TEST(ClientBytes, ATlsHandshakeIsReportedAsUnsupported) {
+  std::string reported;
+  ClientBytes client([&reported](const std::string& what) { reported = what; });
+  std::string bytes = "\x16\x03\x01\x02\n";
+  EXPECT_FALSE(client.take(bytes));
+  EXPECT_EQ(reported, "TLS");
 }
 
 }  // namespace
