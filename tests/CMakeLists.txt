@@ -66,6 +66,12 @@ target_compile_definitions(real_tests PRIVATE
   LOCKSTEP_CLOCK_SHIM="$<TARGET_FILE:lockstep_clock_shim>"
   LOCKSTEP_PROGRAM="$<TARGET_FILE:lockstep>")
 add_dependencies(real_tests lockstep)
+# Unlike tests/real/, this comparison needs only redis-server, so it runs by default.
+lockstep_test(redis_conformance DEPENDS lockstep::backends lockstep::sim)
+target_sources(redis_conformance_tests PRIVATE real/process.cpp real/redis_process.cpp
+  real/shifted_clock.cpp)
+target_compile_definitions(redis_conformance_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
+  LOCKSTEP_CLOCK_SHIM="$<TARGET_FILE:lockstep_clock_shim>")
 lockstep_test(harness DEPENDS lockstep::harness)
 target_compile_definitions(harness_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 lockstep_test(workers DEPENDS lockstep::workers lockstep::harness)

@@ -177,7 +177,7 @@ class Server {
   Storage storage_;
   Replication replication_;
   BlockedClients blocked_;
-  std::uint64_t sessions_ = 0;
+  std::uint64_t sessions_ = 2;  // Redis uses the first two client IDs for its script engines
   std::map<std::uint64_t, Peer> peers_;
   Signal mortal_;
 };
