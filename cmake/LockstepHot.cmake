@@ -4,7 +4,7 @@ set(hot_sources
   "backends/(raft|etcd|zookeeper)/[a-z_]+|backends/queue"
   "backends/(etcd/locks/mutex|zookeeper/locks/sequence)"
   "backends/redis/(client|server|database|dispatch|reply|script[a-z_]*|text)"
-  "backends/redis/commands(_string|_key)?"
+  "backends/redis/commands(_string|_key|_script)?"
   "backends/redis/locks/(polling|setpx)|backends/redis/redlock/(instances|redlock)"
   "workloads/(session|resource|turns)|harness/recorder")
 list(JOIN hot_sources "|" hot_sources)

@@ -285,45 +285,54 @@ constexpr Command subcommands[] = {
     {"script|load", script_load_command, 3, unscripted},
 };
 
-constexpr std::size_t slots = 1024;  // a power of two, a good deal above the number of commands
-static_assert(std::size(table) < 256, "the index has one byte for each slot");
+constexpr std::size_t slots = 512;  // a power of two, a good deal above the number of commands
 
-/// From its length and three of its characters: the names differ in these, all but a few.
-constexpr std::size_t hash(std::string_view name) {
-  if (name.empty()) return 0;
-  auto h = static_cast<std::uint32_t>(name.size());
-  for (const std::size_t at : {std::size_t{0}, name.size() / 2, name.size() - 1}) {
-    h = (h ^ static_cast<unsigned char>(lowercase(name[at]))) * 16777619u;
-  }
-  return (h ^ h >> 15) % slots;
+/// The last eight characters in one number, with the bit set that makes a letter lowercase. Every
+/// command is looked up, so most names are compared as such a number alone.
+constexpr std::uint64_t packed(std::string_view name) {
+  std::uint64_t letters = 0;
+  for (const char c : name) letters = letters << 8 | static_cast<unsigned char>(c | 0x20);
+  return letters;
 }
 
+constexpr std::size_t first_slot(std::uint64_t letters) {
+  return static_cast<std::size_t>(letters * 0x9e3779b97f4a7c15u >> 48) % slots;
+}
+
+struct Slot {
+  std::uint64_t letters = 0;
+  const Command* command = nullptr;  // null: free
+  bool letters_suffice = false;      // the name is shorter than eight, and has only letters
+};
+
 constexpr auto build_index() {
-  std::array<std::uint8_t, slots> index{};  // one more than the place in the table; 0: free
-  std::uint8_t number = 0;
+  std::array<Slot, slots> index{};
   for (const Command& command : table) {
-    std::size_t slot = hash(command.name);
-    while (index[slot] != 0) slot = (slot + 1) % slots;
-    index[slot] = ++number;
+    const std::string_view name = command.name;
+    std::size_t slot = first_slot(packed(name));
+    while (index[slot].command) slot = (slot + 1) % slots;
+    index[slot] = {packed(name), &command, name.size() < 8 && name.find('_') == name.npos};
   }
   return index;
 }
 constexpr auto command_index = build_index();
 
-bool same(std::string_view name, std::string_view lower_name) {
-  if (name.size() != lower_name.size()) return false;
-  for (std::size_t i = 0; i < name.size(); ++i) {
-    if (lowercase(name[i]) != lower_name[i]) return false;
-  }
-  return true;
-}
-
 const Command* find(std::string_view name) {
-  for (std::size_t slot = hash(name); command_index[slot] != 0; slot = (slot + 1) % slots) {
-    const Command& command = table[command_index[slot] - 1u];
-    if (same(name, command.name)) return &command;
+  const std::uint64_t letters = packed(name);
+  for (std::size_t at = first_slot(letters); command_index[at].command; at = (at + 1) % slots) {
+    const Slot& slot = command_index[at];
+    if (slot.letters != letters) continue;
+    if (slot.letters_suffice || equal_ignoring_case(name, slot.command->name)) return slot.command;
   }
   return nullptr;
+}
+
+[[gnu::noinline]] const Command* find_subcommand(const Words& words, const Command* outer) {
+  const std::string name = words[0] + "|" + words[1];
+  for (const Command& inner : subcommands) {
+    if (equal_ignoring_case(name, inner.name)) return &inner;
+  }
+  return outer;
 }
 
 }  // namespace
@@ -331,11 +340,7 @@ const Command* find(std::string_view name) {
 const Command* find_command(const Words& words) {
   const Command* const command = find(words[0]);
   if (!command || !command->has(container) || words.size() < 2) return command;
-  const std::string name = words[0] + "|" + words[1];
-  for (const Command& inner : subcommands) {
-    if (same(name, inner.name)) return &inner;
-  }
-  return command;
+  return find_subcommand(words, command);
 }
 
 std::size_t implemented_command_count() {

@@ -227,7 +227,8 @@ void Database::expire_some() {
       ++expired;
       expire(here->first);
     }
-    space_->expiry_cursor = at == space_->keys.end() ? std::string() : at->first;
+    space_->expiry_cursor.clear();
+    if (at != space_->keys.end()) space_->expiry_cursor = at->first;
   } while (sampled > 0 && expired * 10 > sampled);
 }
 

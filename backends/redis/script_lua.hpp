@@ -95,14 +95,14 @@ int raise_unsupported(lua_State* lua, const char* what);
 /// True when the value at `index` is one of the sandbox's read-only tables.
 bool is_protected(lua_State* lua, int index);
 
-// script_cjson.cpp, script_cmsgpack.cpp, script_struct.cpp, script_bit.cpp
+// lua_cjson.cpp, lua_cmsgpack.cpp, lua_struct.cpp, lua_bit.cpp
 
 void push_cjson_library(lua_State* lua, RunningScript& script);
 void push_cmsgpack_library(lua_State* lua, RunningScript& script);
 void push_struct_library(lua_State* lua, RunningScript& script);
 void push_bit_library(lua_State* lua, RunningScript& script);
 
-// script_functions.cpp
+// lua_functions.cpp
 
 /// Pushes the only globals that a library sees while it is loaded.
 void push_loading_globals(lua_State* lua, RunningScript& script);

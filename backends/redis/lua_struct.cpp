@@ -1,7 +1,7 @@
 // The Lua library `struct`, with the sizes and the byte order of x86-64.
 #include <limits>
 
-#include "backends/redis/script_binary.hpp"
+#include "backends/redis/lua_binary.hpp"
 #include "backends/redis/script_lua.hpp"
 
 namespace lockstep::redis {

@@ -1,7 +1,7 @@
 // The Lua library `cmsgpack`: MessagePack (https://msgpack.org) without binary and extension types.
 #include <cmath>
 
-#include "backends/redis/script_binary.hpp"
+#include "backends/redis/lua_binary.hpp"
 #include "backends/redis/script_lua.hpp"
 
 namespace lockstep::redis {
