@@ -143,7 +143,8 @@ class JsonReader {
  private:
   void expect(std::string_view token, const char* wanted) {
     if (token == token_) return;
-    luaL_error(lua_, "Expected %s but found %s at character %d", wanted, token_.data(),
+    push_text(lua_, token_);
+    luaL_error(lua_, "Expected %s but found %s at character %d", wanted, lua_tostring(lua_, -1),
                static_cast<int>(token_start_ - text_ + 1));
   }
 
@@ -163,7 +164,7 @@ class JsonReader {
   }
 
   void push_table(bool is_object, int depth) {
-    if (depth > deepest_json || lua_checkstack(lua_, 3) == 0) {
+    if (depth > deepest_json || lua_checkstack(lua_, 5) == 0) {
       luaL_error(lua_, "Found too many nested data structures (%d) at character %d", depth,
                  static_cast<int>(at_ - text_));
     }
@@ -282,7 +283,7 @@ class JsonReader {
   lua_State* lua_;
   const char* text_;
   const char* at_;
-  std::string_view token_;  // a literal: its name in cjson's errors, or what is wrong with it
+  std::string_view token_;  // its name in cjson's errors, or what is wrong with it
   const char* token_start_ = nullptr;
   std::string& string_;
   lua_Number number_ = 0;
