@@ -75,12 +75,26 @@ std::string padded(std::string_view text, std::size_t width) {
   return std::string(text) + std::string(taken < width ? width - taken : 0, ' ');
 }
 
+namespace {
+
+/// An option and its quoted value count as one word, so that they can be pasted.
+std::size_t end_of_word(std::string_view text) {
+  const std::size_t space = text.find(' ');
+  if (!text.starts_with("--") || space == text.npos || !text.substr(space).starts_with(" '")) {
+    return space;
+  }
+  const std::size_t closing = text.find('\'', space + 2);
+  return closing == text.npos ? space : text.find(' ', closing);
+}
+
+}  // namespace
+
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width) {
   std::string out;
   std::size_t column = indent;
   bool first = true;
   while (!text.empty()) {
-    const std::size_t end = text.find(' ');
+    const std::size_t end = end_of_word(text);
     const std::string_view word = text.substr(0, end);
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     const std::size_t length = columns(word);

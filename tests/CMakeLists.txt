@@ -75,7 +75,9 @@ target_compile_definitions(redis_conformance_tests PRIVATE LOCKSTEP_SOURCE_DIR="
 lockstep_test(harness DEPENDS lockstep::harness)
 target_compile_definitions(harness_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 lockstep_test(workers DEPENDS lockstep::workers lockstep::harness)
-target_compile_definitions(workers_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+target_compile_definitions(workers_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
+  LOCKSTEP_WITNESS="$<TARGET_FILE:lockstep_witness>")
+add_dependencies(workers_tests lockstep_witness)
 lockstep_test(formats DEPENDS lockstep::formats)
 target_link_libraries(formats_tests PRIVATE ZLIB::ZLIB)
 target_compile_definitions(formats_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}"

@@ -75,9 +75,12 @@ void RedisWatch::note(const redis::Words& command, Connection& connection, World
   const std::string& name = command[0];
   if (is_one_of(name, {"subscribe", "psubscribe"})) connection.subscribed = true;
   if (is_one_of(name, {"unsubscribe", "punsubscribe"})) connection.subscribed = false;
+  if (command.size() == 2 && is_one_of(name, {"select"})) {
+    connection.key_prefix = command[1] == "0" ? "" : "[db" + command[1] + "]";
+  }
   if (command.size() < 2 || is_one_of(name, {"client", "select", "auth", "hello"})) return;
   Client& client = clients_[connection.client];
-  const std::string& key = command[1];
+  const std::string key = connection.key_prefix + command[1];
   const std::string last_read = std::exchange(client.last_read, {});
   if (is_one_of(name, {"get", "exists", "watch", "ttl", "pttl", "hget", "hexists"})) {
     client.last_read = key;
@@ -86,8 +89,8 @@ void RedisWatch::note(const redis::Words& command, Connection& connection, World
     conditional_.insert(key);
   }
   for (const std::string& written : conditionally_written(command)) {
-    conditional_.insert(written);
-    client.last_tests[written] = now;
+    conditional_.insert(connection.key_prefix + written);
+    client.last_tests[connection.key_prefix + written] = now;
   }
 }
 

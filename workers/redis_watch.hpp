@@ -32,6 +32,7 @@ class RedisWatch {
     NodeId client{};
     bool awaits_reply = false;
     bool subscribed = false;
+    std::string key_prefix{};  // as the server reports keys outside database 0: "[db2]"
   };
   struct Client {
     std::map<std::string, WorldTime> last_tests;

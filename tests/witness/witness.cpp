@@ -115,6 +115,9 @@ void do_step(char* step) {
   if (!strcmp(verb, "write")) append(words[1], words[2], false);
   if (!strcmp(verb, "sync")) append(words[1], words[2], true);
   if (!strcmp(verb, "read")) show_file(words[1]);
+#ifdef __x86_64__
+  if (!strcmp(verb, "cycles")) printf("{\"holds\": \"%llu\"}\n", __builtin_ia32_rdtsc());
+#endif
   if (!strcmp(verb, "exit")) exit(atoi(words[1]));
 }
 

@@ -108,10 +108,25 @@ TEST_F(Workers, ThreadsThatUpdateInTurnsLoseUpdates) {
             "fail");
 }
 
-TEST_F(Workers, TwoThreadsThatEachAddOnceDoNotPass) {
+TEST_F(Workers, TwoThreadsThatEachAddOnceLoseAnUpdate) {
   scenario.clients = 1;
   EXPECT_EQ(result(run_python(std::string("rounds = 1") + two_threads_add), "no-lost-update"),
-            "unknown");
+            "fail");
+}
+
+TEST_F(Workers, ThreadsThatAddDifferentAmountsLoseAnUpdate) {
+  scenario.clients = 1;
+  const Outcome outcome = run_python(R"(
+def add(amount):
+    time.sleep(amount / 10)
+    seen = get()
+    time.sleep(1)
+    put(seen + amount)
+say("holds")
+in_threads(add, 1, 2)
+say("releases")
+)");
+  EXPECT_EQ(result(outcome, "no-lost-update"), "fail");
 }
 
 TEST_F(Workers, IfMatchShowsThatTwoThreadsUpdatedOneVersion) {

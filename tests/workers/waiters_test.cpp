@@ -44,6 +44,46 @@ say("releases")
   EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
 }
 
+TEST_F(Workers, PollingALockInAnotherDatabaseIsAPossibleDeadlock) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+wire = socket.create_connection(("redis", 6379))
+def send(line):
+    wire.sendall(line + b"\r\n")
+    return wire.recv(99)
+send(b"SELECT 2")
+while send(b"SETNX k mine") != b":1\r\n":
+    time.sleep(1)
+say("holds")
+say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
+}
+
+TEST_F(Workers, WaitingForAFileLockOrAMutexThatIsNeverReleasedIsAPossibleDeadlock) {
+  LOCKSTEP_NEEDS_A_DISK();
+  scenario.duration = 5s;
+  const std::string prelude = R"(
+import fcntl
+path, mutex = "/dev/shm/shared/lock", threading.Lock()
+def try_mkdir():
+    try: return not os.mkdir(path)
+    except FileExistsError: time.sleep(1)
+def work(acquire):
+    while not acquire(): pass
+    say("holds", me)
+    say("releases", me)
+)";
+  for (const char* stuck :
+       {"while True: work(lambda: not fcntl.flock(os.open(path, os.O_CREAT), fcntl.LOCK_EX))",
+        "work(try_mkdir)", "in_threads(work, mutex.acquire, mutex.acquire)"}) {
+    EXPECT_EQ(result(run_python(prelude + stuck), "deadlock-freedom"), "unknown") << stuck;
+  }
+  const std::string idle = "work(mutex.acquire); threading.Event().wait()";
+  EXPECT_EQ(result(run_python(prelude + idle), "deadlock-freedom"), "not-tested");
+}
+
 TEST_F(Workers, PollingARealServerInVainIsAPossibleDeadlock) {
   const std::string server = own_file() + "-server";
   std::ofstream(server) << R"(
