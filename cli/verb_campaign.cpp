@@ -163,7 +163,8 @@ void tell_property(const reports::SweepProperty& one, const reports::SweepSummar
   if (violated && !one.claimed) text += " (not promised by this lock)";
   if (!violated && one.not_tested > 0) text += "; not tested in " + grouped(one.not_tested);
   terminal.out << fmt::format("  {}  {:<20} {}\n",
-                              reports::row_label(result, terminal.colours_on_out()), reports::printable(one.property),
+                              reports::row_label(result, terminal.colours_on_out()),
+                              reports::printable(one.property),
                               result == CheckResult::not_tested ? not_tested_text(one) : text);
 }
 

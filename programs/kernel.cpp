@@ -110,7 +110,8 @@ Task<void> Kernel::live(Thread& thread) {
 Task<Reply> Kernel::answer(Thread& thread) {
   CallProgress& progress = thread.progress;
   // The program ran in no simulated time, except for its calls. That time passes now.
-  co_await run_at(thread, clocks_.reached() + (progress.must_wait ? 0s : scheduling_delay(0s)));
+  const Duration delay = progress.must_wait ? 0s : scheduling_delay(0s);
+  co_await run_at(thread, clocks_.reached() + delay);
   if (progress.shared_file == CallProgress::SharedFile::not_used && !progress.must_wait &&
       !progress.reply) {
     progress.reply = answer_now(thread);

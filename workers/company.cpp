@@ -231,8 +231,14 @@ void Company::leave(Record& record) {
 Nondeterminism Company::find_nondeterminism() const {
   const programs::HostFiles& files = programs_.host_files();
   if (!files.changed().empty()) {
+    constexpr std::size_t most_named = 8;
+    std::vector<std::string> names(files.changed().begin(), files.changed().end());
+    if (names.size() > most_named) {
+      names.resize(most_named);
+      names.emplace_back("and others");
+    }
     return {fmt::format("A file that the programs read has changed on this machine: {}",
-                        *files.changed().begin())};
+                        fmt::join(names, ", "))};
   }
   const std::string use = files.find_use_of_cpu_randomness();
   if (use.empty()) return {};

@@ -45,8 +45,8 @@ class RedisWatch::WatchedCodec final : public programs::Codec {
 
   Frame take(std::string& bytes) override {
     Frame frame = codec_->take(bytes);
-    if (const auto* command = content_of<redis::CommandMessage>(frame)) {
-      watch_.note(command->words, *connection_, client_.world().now());
+    if (const auto* message = content_of<redis::ProgramMessage>(frame)) {
+      watch_.note(message->command.words, *connection_, client_.world().now());
     }
     return frame;
   }

@@ -138,8 +138,6 @@ TEST_F(UsersFiles, DoNotIncludeAnUneditedResultThatTheCommandReads) {
   EXPECT_EQ(lockstep_with({"shrink", path("out"), "-o", path("out")}).code, ExitCode::met);
   EXPECT_TRUE(fs::exists(path("out/shrink.json")));
 }
-  EXPECT_EQ(content(path("out") + "/" + manifest_name), manifest);
-}
 
 TEST_F(UsersFiles, AreNotOverwrittenByAnOptionThatNamesOneFile) {
   const std::string own = file("own", "<?xml version=\"1.0\"?>\n<testsuite name=\"pytest\"/>\n");

@@ -66,7 +66,8 @@ def bind_first():
     try: name[0] == "\0" and new().bind(name)
     except OSError: pass
     connect()
-for way in connect, lambda: new().sendto(b"!", name), lambda: new().sendmsg([b"!"], [], 0, name), bind_first:
+for way in (connect, lambda: new().sendto(b"!", name), lambda: new().sendmsg([b"!"], [], 0, name),
+            bind_first):
     try: way()
     except OSError: pass
 print("tried"))";
@@ -105,7 +106,8 @@ print([int(status[name], 16) & ~0x1fb for name in ("CapPrm", "CapEff", "CapBnd")
 
 TEST_F(Confinement, KernelSettingsAreReadOnlyAndOnlyHarmlessDevicesWork) {
   EXPECT_THAT(run_python(R"(
-print(bool(os.statvfs("/proc/sys").f_flag & os.ST_RDONLY), bool(os.statvfs("/dev").f_flag & os.ST_NODEV))
+has = lambda path, flag: bool(os.statvfs(path).f_flag & flag)
+print(has("/proc/sys", os.ST_RDONLY), has("/dev", os.ST_NODEV))
 print(open("/dev/null", "w").write("text"), open("/dev/zero", "rb").read(1), len(os.openpty())))"),
               ElementsAre("True True", "4 b'\\x00' 2"));
 }

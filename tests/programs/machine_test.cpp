@@ -23,7 +23,7 @@ TEST_F(SimulatedMachine, StampsASharedFileWithTheClockOfItsWriter) {
 TEST_F(SimulatedMachine, LooksTheSameInEveryRunOfASeed) {
   const std::string code = R"(
 for path in "/tmp/file", "/dev/shm/shared/file": open(path, "w").close()
-print(os.stat("/tmp/file").st_ctime_ns, os.stat("/tmp").st_mtime_ns, os.stat("/var/tmp").st_mtime_ns)
+print(os.stat("/tmp/file").st_ctime_ns, [os.stat(at).st_mtime_ns for at in ("/tmp", "/var/tmp")])
 print(os.stat("/dev/shm/shared/file"))
 for name in """self/stat 2/stat 2/status 2/statm 2/task/2/stat 2/mountinfo 2/cgroup 1/stat stat
                meminfo uptime cpuinfo""".split():

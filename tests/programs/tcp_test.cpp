@@ -99,8 +99,9 @@ TEST_F(Tcp, DataThatIsAcknowledgedAfterAPartitionEndsNothing) {
 TEST_F(Tcp, AnotherNodeReachesOnlyListenersOnAnExternalAddress) {
   Stage stage;
   add_python(stage, "server", R"(
-listeners = [socket.create_server((host, 7000 + i)) for i, host in enumerate(["127.0.0.1", "server", ""])]
-listeners += [socket.create_server(("::", 7003 + i), family=socket.AF_INET6, dualstack_ipv6=i == 1) for i in (0, 1)]
+listen = socket.create_server
+listeners = [listen((host, 7000 + i)) for i, host in enumerate(["127.0.0.1", "server", ""])]
+listeners += [listen(("::", 7003 + i), family=socket.AF_INET6, dualstack_ipv6=i) for i in (0, 1)]
 time.sleep(9))");
   add_python(stage, "client", R"(
 time.sleep(1)
