@@ -2,8 +2,10 @@
 
 #include <sys/uio.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
+#include <functional>
 #include <string_view>
 
 #include "programs/memory_map.hpp"
@@ -64,6 +66,8 @@ bool is_of_libc(std::uint64_t at, int pid) {
 
 /// Where `bytes` are in memory that the process may write to; 0 unless they are there once.
 std::uint64_t only_place_of(std::string_view bytes, int pid) {
+  // string::find is slow here: it stops at every match of the first byte, which is zero.
+  const std::boyer_moore_horspool_searcher searcher(bytes.begin(), bytes.end());
   std::uint64_t found = 0;
   for (const Mapping& mapping : memory_map(pid)) {
     if (mapping.permissions != "rw-p") continue;
@@ -72,9 +76,9 @@ std::uint64_t only_place_of(std::string_view bytes, int pid) {
     const iovec here{text.data(), text.size()};
     const iovec there{pointer_to(from), text.size()};
     if (::process_vm_readv(pid, &here, 1, &there, 1, 0) <= 0) continue;
-    for (std::size_t at = 0; (at = text.find(bytes, at)) != std::string::npos; ++at) {
+    for (auto at = text.begin(); (at = std::search(at, text.end(), searcher)) != text.end(); ++at) {
       if (found != 0) return 0;
-      found = from + at;
+      found = from + static_cast<std::uint64_t>(at - text.begin());
     }
   }
   return found;
