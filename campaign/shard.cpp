@@ -141,11 +141,7 @@ std::optional<Chosen> read_gitlab(const Engine& engine, const Environment& envir
   if (count > 0 || jobs <= 1 || name.ends_with(fmt::format(" {}/{}", index, jobs))) {
     return read_consecutive(engine, environment, index, count);
   }
-  if (name.ends_with(']')) return std::nullopt;
-  return refuse(
-      fmt::format("{}={} may number a shard or a job of a matrix: pass --shard '*/{}' to divide "
-                  "the seeds, or --shard 1/1 to run all seeds in each job",
-                  engine.index, index, jobs));
+  return std::nullopt;
 }
 
 /// Azure Pipelines numbers the jobs of a matrix too.

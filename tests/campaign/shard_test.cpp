@@ -136,7 +136,7 @@ TEST(Shard, GitLabShardsParallelJobsButNotTheJobsOfAMatrix) {
   EXPECT_EQ(chosen("", job("sweep 2/4")), "2-of-4 CI_NODE_INDEX");
   EXPECT_EQ(chosen("", job("sweep: [redlock]")), "1-of-1 ");
   EXPECT_EQ(chosen("*/4", job("sweep: [b]")), "2-of-4 CI_NODE_INDEX");
-  EXPECT_THAT(chosen("", job("")), testing::ContainsRegex("^error: .*'\\*/4'.* --shard 1/1"));
+  EXPECT_EQ(chosen("", job("")), "1-of-1 ");
 }
 
 TEST(Shard, AzureShardsParallelJobsButNotTheJobsOfAMatrix) {
