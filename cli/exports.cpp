@@ -45,9 +45,16 @@ Checked<std::vector<Export>> exports_of(const std::vector<std::string>& asked, T
                          fmt::format("name a file: --export {}={}", kind, report->file_name));
     }
     if (lies_in(file, folder)) {
-      return wrong_usage("the folder of -o is made anew, and holds no other files",
+      return wrong_usage("Lockstep chooses the names of the files in the directory of -o",
                          "--export " + one,
                          fmt::format("--export {} puts it there, as {}", kind, report->file_name));
+    }
+    const auto same_file = [&](const Export& other) {
+      return other.file == file && other.report != report;
+    };
+    if (!file.empty() && file != "-" && std::ranges::any_of(exports, same_file)) {
+      return wrong_usage("two exports have the same file", "--export " + one,
+                         "give each export a file of its own");
     }
     if (!file.empty()) {
       if (const Checked<void> ok = check_output_file(file); !ok) return complain(ok.error());

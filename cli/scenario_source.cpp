@@ -114,7 +114,7 @@ tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& type
 Checked<Scenario> starting_point(const std::string& word) {
   std::error_code absent;
   if (find_backend(word) == nullptr && workers::names_program(word)) {
-    return scenario_of_program(word);
+    return scenario_of_program(workers::command_for(word));
   }
   if (looks_like_file(word) || (find_backend(word) == nullptr && fs::is_regular_file(word, absent)))
     return load_scenario(word);

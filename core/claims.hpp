@@ -22,6 +22,8 @@ struct Claims {
   bool service_told = true;    // the record has all that its service does
   /// For so long nobody else is let in after a holder was given up: what it had sent comes before.
   Duration lock_delay{};
+  /// The clients' own code is under test too, so a wait cycle among them violates a guarantee.
+  bool includes_clients = false;
 };
 
 /// In words, for a person: "no two hold it at once; tells its client when to stop".

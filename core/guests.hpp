@@ -67,6 +67,9 @@ class Guests {
   virtual std::optional<Duration> start_date() const { return std::nullopt; }
   /// Looks for the reason why two runs of these programs differ. This can be slow.
   virtual Nondeterminism find_nondeterminism() const { return {}; }
+  /// Whether a client has been waiting for a lock that nobody has acquired since the faults ended.
+  /// The run then continues, although other locks are acquired.
+  virtual bool has_unserved_waiter() const { return false; }
   /// Called for each message that one node sends to another on a connection.
   virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
 };

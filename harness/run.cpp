@@ -230,9 +230,13 @@ class Run {
       if (held >= wanted && acquire_began_after_heal()) world_.stop();
     });
     bound_ = backend_.liveness_bound(scenario_.lock_settings);
-    world_.run_until(world_.now() + bound_ + 1ms);
+    const WorldTime limit = world_.now() + bound_ + 1ms;
+    world_.run_until(limit);
     recorder_.on_acquired({});
-    if (!guests_) wind_down();  // guests don't know that the run is over
+    if (!guests_) return wind_down();  // guests don't know that the run is over
+    while (world_.now() < limit && guests_->undecided().empty() && guests_->has_unserved_waiter()) {
+      world_.run_until(std::min(limit, world_.now() + 1s));
+    }
   }
 
   bool acquire_began_after_heal() const { return world_.now() > outcome_.record.healed_at; }

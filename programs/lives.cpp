@@ -250,7 +250,10 @@ void Kernel::end_process(Process& process, const Thread* caller) {
     thread->ready = nullptr;
     if (thread.get() != caller) thread->life = Task<void>(nullptr);  // with what it had borrowed
   }
-  if (&process != processes_.front().get()) return;
+  if (&process != processes_.front().get()) {
+    if (run_.on_child_ended) run_.on_child_ended(env_, process.own_pid);
+    return;
+  }
   over_ = true;
   ended_.notify();
 }

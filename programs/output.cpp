@@ -31,18 +31,18 @@ Output::Stream Output::stream_of(const Location& file) const {
   return inode == inodes_[error] ? error : none;
 }
 
-std::size_t Output::take(Stream stream, std::string_view text) {
+std::size_t Output::take(Stream stream, std::string_view text, int pid) {
   const std::size_t end = text.find('\n');
   const std::size_t size = end == std::string_view::npos ? text.size() : end + 1;
   total_ += size;
   std::string& line = lines_[stream];
   line += text.substr(0, end);
-  if (end != std::string_view::npos || line.size() > longest_line) tell(stream);
+  if (end != std::string_view::npos || line.size() > longest_line) tell(stream, pid);
   return size;
 }
 
-void Output::tell(Stream stream) {
-  const Line line{env_, stream == error, std::exchange(lines_[stream], {})};
+void Output::tell(Stream stream, int pid) {
+  const Line line{env_, stream == error, std::exchange(lines_[stream], {}), pid};
   if (run_.on_line) run_.on_line(line);
 }
 

@@ -19,7 +19,7 @@ class Output {
   /// Which of the two a program's descriptor is.
   Stream stream_of(const Location& file) const;
   /// Takes text, up to the end of its first line: how much of it that was.
-  std::size_t take(Stream stream, std::string_view text);
+  std::size_t take(Stream stream, std::string_view text, int pid = 0);
   /// What reached us by other ways than a write that we answered.
   void drain();
   /// Programs have ended: what they left without an end of line counts as a line.
@@ -27,7 +27,7 @@ class Output {
   std::size_t total() const { return total_; }
 
  private:
-  void tell(Stream stream);
+  void tell(Stream stream, int pid = 0);
 
   Env& env_;
   Run& run_;

@@ -46,6 +46,7 @@ struct Line {
   Env& env;  // whose program it is
   bool is_error = false;
   std::string text;
+  int pid = 0;  // of the writer, as the node sees it; 0 if it is unknown
 };
 
 /// Between the bytes of a real program and the typed messages of a simulated peer.
@@ -111,6 +112,8 @@ class Run {
   /// Told of each line before the program that wrote it goes on: what is scheduled for now strikes
   /// it there. Not to be changed once the World runs.
   std::function<void(const Line&)> on_line;
+  /// Called when a process other than a node's first one has ended.
+  std::function<void(Env& env, int pid)> on_child_ended;
 
   /// How bytes that programs send each other are told in the World's trace. None: as they are.
   std::function<std::string(std::string_view)> words_for;

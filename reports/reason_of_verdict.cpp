@@ -129,6 +129,12 @@ Reason without_event(const Verdict& verdict) {
             {},
             "An access of a hold that was over reached the resource among those of another."};
   }
+  if (property == "no-lost-update") {
+    return {std::nullopt,
+            {},
+            "Another write came between a read and the write that was based on it. Keep both "
+            "inside one critical section."};
+  }
   if (property == "service-exclusion") {
     return {Assumption::no_more_than_there_is,
             {},

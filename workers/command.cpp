@@ -105,8 +105,18 @@ programs::Program program_of(std::string_view command) {
   return program;
 }
 
+std::string command_for(const std::string& word) {
+  if (!is_file(word) || words_in(word) == std::vector{word}) return word;
+  std::string escaped;
+  for (const char c : word) {
+    if (std::string_view(" \t\n'\"\\").find(c) != std::string_view::npos) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
 bool names_program(const std::string& word) {
-  const std::vector<std::string> words = words_in(word);
+  const std::vector<std::string> words = words_in(command_for(word));
   if (words.empty()) return false;
   const std::string& file = words.front();
   if (file.ends_with(".toml")) return false;

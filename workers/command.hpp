@@ -25,5 +25,7 @@ programs::Program program_of(std::string_view command);
 /// Whether a word of Lockstep's own command line names a program rather than a scenario's file: it
 /// can be executed, begins as a script does, or ends in the way of one.
 bool names_program(const std::string& word);
+/// The command that such a word stands for. The name of a file stays one word, even with spaces.
+std::string command_for(const std::string& word);
 
 }  // namespace lockstep::workers

@@ -56,6 +56,9 @@ void Company::arrive(Host host) {
   start_date_ = *date;
   programs_.words_for = words_for;
   programs_.on_line = [this](const programs::Line& line) { hear(line); };
+  programs_.on_child_ended = [this](Env& env, int pid) {
+    if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
+  };
   Result<Service> service = service_in(host_->scenario.lock_settings.text("service"));
   if (!service) return programs_.give_up(service.error().text);
   service_ = std::move(*service);
@@ -150,7 +153,7 @@ void Company::hear(const programs::Line& line) {
   const std::vector<ProtocolMessage> messages =
       has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
   trace(line, !messages.empty());
-  for (const ProtocolMessage& message : messages) apply(clients_.at(node), message);
+  for (const ProtocolMessage& message : messages) apply(clients_.at(node), message, line.pid);
   if (!messages.empty()) return;
   tails_[node].add(output);
   for (const auto kind : {ProtocolMessage::Kind::holds, ProtocolMessage::Kind::releases}) {
@@ -159,17 +162,22 @@ void Company::hear(const programs::Line& line) {
   }
 }
 
-void Company::apply(Client& client, const ProtocolMessage& message) {
+void Company::apply(Client& client, const ProtocolMessage& message, int pid) {
   if (!message.error.empty()) {
     programs_.give_up(client.seen.name + " said " + message.error);
     return world_->stop();
   }
   kinds_seen_.insert(message.kind);
-  if (message.kind == ProtocolMessage::Kind::holds) last_holds_line_ = now();
+  if (message.kind == ProtocolMessage::Kind::wants) unserved_.try_emplace(message.lock, now());
+  if (message.kind == ProtocolMessage::Kind::holds) {
+    last_holds_line_ = now();
+    unserved_.erase(message.lock);
+  }
   const std::vector<OpenHold> holds = client.session->open_holds();
   cpu_times_.sample(client.session->process(), programs_.activity_of(client.seen.node).cpu_time,
                     holds.empty() ? 0 : holds.back().section);
-  client.session->apply(message);
+  client.session->apply(message, pid);
+  released_late_.merge(client.session->released_late());
   if (const std::string& lock = client.session->ambiguous_lock(); !lock.empty()) {
     problems_.distrust = fmt::format(
         "{} released {} more often than it acquired it, so a `holds` line with \"for\" may have "
@@ -203,20 +211,45 @@ std::vector<UnfinishedClient> Company::unfinished_clients() const {
     if (client.finished || world_ == nullptr) continue;
     if (!world_->node(node).alive()) continue;
     unfinished.push_back(client.seen);
-    if (client.session) unfinished.back().wanted_lock = client.session->wanted_lock();
+    if (client.session) {
+      const WorkerSession::Want want = client.session->oldest_want();
+      unfinished.back().wanted_lock = want.lock;
+      unfinished.back().wanted_since = want.since;
+    }
     unfinished.back().activity = programs_.activity_of(node);
   }
   return unfinished;
 }
 
+LockKeys Company::lock_keys() const {
+  return {host_->record, [this](const std::string& key) { return redis_.is_conditional(key); }};
+}
+
+std::vector<SuspectedWait> Company::suspected_waits(const LockKeys& keys,
+                                                    WorldTime recently) const {
+  const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
+  return find_waiters({host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
+                      unfinished_clients());
+}
+
+bool Company::has_unserved_waiter() const {
+  const WorldTime healed = host_->record.healed_at;
+  // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
+  const auto is_old = [healed](const auto& want) { return want.second <= healed; };
+  if (std::ranges::any_of(unserved_, is_old) && !unfinished_clients().empty()) return true;
+  const Duration lease = host_->scenario.lock_settings.duration("lease");
+  return !suspected_waits(lock_keys(), now() - lease).empty();
+}
+
 void Company::leave(Record& record) {
   resource_.settle(record);
-  const LockKeys keys(record,
-                      [this](const std::string& key) { return redis_.is_conditional(key); });
-  const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
-  record.suspected_waits = find_waiters(
-      {record, redis_, keys, now(), last_holds_line_, prints_wants}, unfinished_clients());
+  const LockKeys keys = lock_keys();
+  const WorldTime healed = record.healed_at;
+  if (healed != WorldTime{} && now() > healed) {
+    record.suspected_waits = suspected_waits(keys, healed + (now() - healed) / 2);
+  }
   keys.settle(record);
+  for (const auto& [section, at] : released_late_) record.beliefs.at(section - 1).to = at;
   for (const std::uint64_t section : abandoned_) {
     BeliefEnd& end = record.beliefs.at(section - 1).end;
     if (end == BeliefEnd::released) end = BeliefEnd::crashed;
@@ -268,6 +301,31 @@ void Company::collect_problems(const Record& record) {
     problems_.distrust = (loops ? "a program failed at every restart: " : "") + describe(error);
   }
   warn_about_output();
+  if (!nothing_happened && problems_.distrust.empty()) warn_about_waiting(record);
+}
+
+/// These clients may be starved or deadlocked, but the run cannot show it.
+void Company::warn_about_waiting(const Record& record) {
+  if (!record.suspected_waits.empty() || record.beliefs.empty()) return;
+  const std::vector<UnfinishedClient> clients = unfinished_clients();
+  const Belief& last = record.beliefs.back();
+  if (!acquired_after_faults(record)) {
+    const bool is_held = std::ranges::count(record.beliefs, BeliefEnd::run_ended, &Belief::end) > 0;
+    if (clients.empty() || is_held || kinds_seen_.contains(ProtocolMessage::Kind::wants)) return;
+    problems_.warnings.push_back(fmt::format(
+        "no lock was acquired after {} s, although {} was still running. It may be idle or "
+        "deadlocked: print `wants` lines to find out",
+        to_text(last.from), clients.front().name));
+    return;
+  }
+  for (const UnfinishedClient& client : clients) {
+    if (client.wanted_lock.empty() || !acquired_after_faults(record, client.wanted_lock)) continue;
+    if (now() - client.wanted_since < host_->scenario.duration / 2) continue;
+    problems_.warnings.push_back(
+        fmt::format("{} may be starved: it has waited for {} since {} s, while others acquired it",
+                    client.name, client.wanted_lock, to_text(client.wanted_since)));
+    return;
+  }
 }
 
 void Company::warn_about_output() {

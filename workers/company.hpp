@@ -31,6 +31,7 @@ class Company final : public Guests {
   Problems problems() const override { return problems_; }
   std::optional<Duration> start_date() const override { return start_date_; }
   Nondeterminism find_nondeterminism() const override;
+  bool has_unserved_waiter() const override;
   void on_send(NodeId from, NodeId to) override;
 
  private:
@@ -43,13 +44,16 @@ class Company final : public Guests {
   };
 
   void hear(const programs::Line& line);
-  void apply(Client& client, const ProtocolMessage& message);
+  void apply(Client& client, const ProtocolMessage& message, int pid);
   void introduce_services();
   void note_failure(const Env& env, const programs::Ending& ending);
   WorkerSession* session_of(NodeId client) const;
   WorldTime now() const;
   std::vector<UnfinishedClient> unfinished_clients() const;
+  LockKeys lock_keys() const;
+  std::vector<SuspectedWait> suspected_waits(const LockKeys& keys, WorldTime recently) const;
   void collect_problems(const Record& record);
+  void warn_about_waiting(const Record& record);
   void warn_about_output();
 
   programs::Run programs_;
@@ -63,8 +67,10 @@ class Company final : public Guests {
   FailureLog failures_;
   CpuTimeWatch cpu_times_;
   std::optional<Duration> start_date_;
-  std::vector<std::uint64_t> abandoned_;  // holds of programs that ended
-  std::vector<NodeSpan> restarts_;        // of programs that failed
+  std::vector<std::uint64_t> abandoned_;              // holds of programs that ended
+  std::vector<NodeSpan> restarts_;                    // of programs that failed
+  std::map<std::uint64_t, WorldTime> released_late_;  // see WorkerSession::released_late
+  std::map<std::string, WorldTime> unserved_;  // locks, and their first `wants` since a `holds`
   std::set<ProtocolMessage::Kind> kinds_seen_;
   std::map<ProtocolMessage::Kind, std::string> lookalikes_;  // the first of each kind
   WorldTime last_holds_line_{};

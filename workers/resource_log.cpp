@@ -47,6 +47,7 @@ void ResourceLog::answer(const ResourceRequest& request, const ResourceAnswer& a
   entry.access.value = answer.value;
   entry.access.version = answer.version;
   stream.observed.push_back(index);
+  stream.has_read = true;
 }
 
 /// A process that holds several locks may hold them in different threads. An access belongs to the
@@ -68,10 +69,23 @@ void ResourceLog::assign_holds() {
   }
 }
 
+/// A write that does not depend on the old value replaces it on purpose, and loses no update.
+void ResourceLog::mark_blind_writes(const Stream& stream,
+                                    std::span<const ObservedAccess> accesses) {
+  for (const std::size_t index : find_blind_writes(accesses)) {
+    ResourceEvent* const write = entries_[stream.observed[index]].event;
+    if (write == nullptr || !write->access.accepted) continue;
+    const std::uint64_t replaced = write->access.version - 1;
+    write->basis_unknown = stream.has_read && write->access.based_on != replaced;
+    write->access.based_on = replaced;
+  }
+}
+
 void ResourceLog::mark_stale_writes(const Stream& stream) {
   std::vector<ObservedAccess> accesses;
   accesses.reserve(stream.observed.size());
   for (const std::size_t index : stream.observed) accesses.push_back(entries_[index].access);
+  mark_blind_writes(stream, accesses);
   for (const StaleWrite& stale : find_stale_writes(accesses)) {
     ResourceEvent* const write = entries_[stream.observed[stale.write]].event;
     if (write == nullptr) continue;

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,10 +56,12 @@ class ResourceLog {
     std::vector<std::size_t> observed;      // entries, in the order that find_stale_writes needs
     std::vector<std::size_t> unanswered;    // entries
     std::optional<std::uint64_t> newest{};  // the newest version that the process has seen
+    bool has_read = false;
   };
 
   void assign_holds();
   void mark_stale_writes(const Stream& stream);
+  void mark_blind_writes(const Stream& stream, std::span<const ObservedAccess> accesses);
 
   std::vector<Entry> entries_;
   std::map<std::pair<std::int64_t, std::string>, Stream> streams_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 namespace lockstep::workers {
 namespace {
@@ -11,7 +12,8 @@ class WaiterSearch {
   explicit WaiterSearch(const EndOfRun& end)
       : end_(end),
         record_(end.record),
-        recently_(end.record.healed_at + (end.now - end.record.healed_at) / 2) {
+        recently_(end.recently),
+        others_progress_(acquired_after_faults(end.record)) {
     for (const ServiceEvent& event : record_.service) {
       if (event.change == GrantChange::granted) {
         existing_[event.lock] = &event;
@@ -28,6 +30,7 @@ class WaiterSearch {
 
   /// What shows that the client is waiting; empty if nothing does.
   std::string sign_of_waiting(const UnfinishedClient& client) const {
+    if (others_progress_) return sign_beside_progress(client);
     if (!client.wanted_lock.empty()) return "still wanted " + client.wanted_lock;
     // Standbys wait for a leader by design, but a client that waits while it holds a lock does not.
     if (!holder_is_working_ || holds_a_lock(client)) {
@@ -42,10 +45,36 @@ class WaiterSearch {
     return process >= 0 && record_.processes.at(static_cast<std::size_t>(process)) == client.name;
   }
 
-  bool holds_a_lock(const UnfinishedClient& client) const {
+  /// Whether a hold that is still open, and that began before the faults ended, matches.
+  template <typename Predicate>
+  bool has_old_hold(Predicate matches) const {
     return std::ranges::any_of(record_.beliefs, [&](const Belief& belief) {
-      return belief.end == BeliefEnd::run_ended && is_on(client, belief.process);
+      return belief.end == BeliefEnd::run_ended && belief.from <= record_.healed_at &&
+             matches(belief);
     });
+  }
+
+  bool holds_a_lock(const UnfinishedClient& client) const {
+    return has_old_hold([&](const Belief& belief) { return is_on(client, belief.process); });
+  }
+
+  /// Other locks are in use. A client that waits for a long hold may be a standby, so it is only
+  /// suspected if it has a long hold itself, or if no client holds the lock.
+  std::string sign_beside_progress(const UnfinishedClient& client) const {
+    const std::string& lock = client.wanted_lock;
+    if (!lock.empty() && client.wanted_since <= record_.healed_at &&
+        !acquired_after_faults(record_, lock)) {
+      const bool held = has_old_hold([&](const Belief& belief) { return belief.lock == lock; });
+      if (!held || holds_a_lock(client)) return "still wanted " + lock;
+    }
+    if (std::string sign = sign_in_redis(client); !sign.empty()) return sign;
+    return holds_a_lock(client) ? sign_in_kernel(client) : "";
+  }
+
+  /// Whether a client that waits for this key beside others that make progress is harmless.
+  bool is_in_use(const ServiceEvent& grant, const UnfinishedClient& waiter) const {
+    const auto of_holder = [&](const Belief& belief) { return belief.process == grant.holder; };
+    return grant.at > record_.healed_at || (has_old_hold(of_holder) && !holds_a_lock(waiter));
   }
 
   std::string sign_in_redis(const UnfinishedClient& client) const {
@@ -54,6 +83,7 @@ class WaiterSearch {
           record_.beliefs.empty() ? end_.redis.is_conditional(key) : end_.keys.may_be_lock(key);
       const auto grant = existing_.find(key);
       if (!is_lock || grant == existing_.end()) continue;
+      if (others_progress_ && is_in_use(*grant->second, client)) continue;
       const bool own = is_on(client, grant->second->holder);
       // Its own test created the key, or it is a holder that renews or checks its lock.
       if (own && (tested_at <= grant->second->at || holds_a_lock(client))) continue;
@@ -88,19 +118,25 @@ class WaiterSearch {
 
   const EndOfRun& end_;
   const Record& record_;
-  WorldTime recently_;                                   // what happened after this still goes on
+  WorldTime recently_;
+  bool others_progress_;
   std::map<std::string, const ServiceEvent*> existing_;  // keys, and how they were created
   bool holder_is_working_ = false;
 };
 
 }  // namespace
 
+bool acquired_after_faults(const Record& record, const std::string& lock) {
+  for (const Belief& belief : std::views::reverse(record.beliefs)) {
+    if (belief.from <= record.healed_at) break;
+    if (lock.empty() || belief.lock == lock) return true;
+  }
+  return false;
+}
+
 std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
                                         const std::vector<UnfinishedClient>& clients) {
   std::vector<SuspectedWait> waits;
-  const Record& record = end.record;
-  const bool acquired = !record.beliefs.empty() && record.beliefs.back().from > record.healed_at;
-  if (acquired || record.healed_at == WorldTime{} || end.now == record.healed_at) return waits;
   const WaiterSearch search(end);
   for (const UnfinishedClient& client : clients) {
     std::string sign = search.sign_of_waiting(client);

@@ -15,8 +15,9 @@ namespace lockstep::workers {
 struct UnfinishedClient {
   std::string name;
   NodeId node{};
-  std::string wanted_lock{};  // see WorkerSession::wanted_lock
-  WorldTime last_request{};   // to a real server; zero if it sent none
+  std::string wanted_lock{};  // see WorkerSession::oldest_want
+  WorldTime wanted_since{};
+  WorldTime last_request{};  // to a real server; zero if it sent none
   WorldTime last_reply{};
   programs::Activity activity{};
 };
@@ -25,12 +26,15 @@ struct EndOfRun {
   const Record& record;  // before LockKeys::settle
   const RedisWatch& redis;
   const LockKeys& keys;
-  WorldTime now{};
+  WorldTime recently{};       // what a client did after this, it is still doing
   WorldTime last_renewal{};   // the latest `holds` line
   bool prints_wants = false;  // then the programs say themselves when they wait
 };
 
-/// Empty if a client acquired a lock after the faults ended, or if all clients look idle.
+/// Whether a client acquired the lock, or any lock if none is named, after the faults ended.
+bool acquired_after_faults(const Record& record, const std::string& lock = {});
+
+/// The clients that seem to wait for a lock that nobody has acquired since the faults ended.
 std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
                                         const std::vector<UnfinishedClient>& clients);
 

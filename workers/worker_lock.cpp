@@ -30,6 +30,7 @@ void add_worker_lock() {
   lock.source = "docs/workers.md";
   lock.claims.knows_owners = false;
   lock.claims.service_told = false;
+  lock.claims.includes_clients = true;
   lock.parameters = {
       {"command", std::string(), "what each client runs"},
       {"service", std::string("redis"), "redis, redis:5, none, or the command of a real server"},

@@ -2,10 +2,19 @@
 
 #include <algorithm>
 
-namespace lockstep::workers {
+#include "sim/world.hpp"
 
-void WorkerSession::apply(const ProtocolMessage& message) {
+namespace lockstep::workers {
+namespace {
+
+/// A child that exits sooner after its `holds` line, such as /bin/echo, printed it for its parent.
+constexpr Duration shortest_hold_of_a_child = 10ms;
+
+}  // namespace
+
+void WorkerSession::apply(const ProtocolMessage& message, int pid) {
   using Kind = ProtocolMessage::Kind;
+  speaker_ = pid;
   active_ = true;
   if (message.kind != Kind::releases && message.kind != Kind::released) {
     wanted_.erase({message.lock, message.holder});
@@ -14,7 +23,7 @@ void WorkerSession::apply(const ProtocolMessage& message) {
   }
   switch (message.kind) {
     case Kind::wants:
-      wanted_.emplace(message.lock, message.holder);
+      wanted_[{message.lock, message.holder}] = now();
       begin("acquire", message.lock, nullptr);
       host_.reached(env_, "acquiring");
       break;
@@ -60,7 +69,9 @@ void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<Ste
   lease.token = message.token;
   lease.until = until;
   const std::uint64_t section = host_.pen.believe(process_, lease, finish(OpType::ok));
-  holds_.push_back({message.lock, message.holder, number, message.token, section, until});
+  holds_.push_back(
+      {message.lock, message.holder, number, message.token, section, until, 1, speaker_, now()});
+  tallies_[message.lock].ended_by_child = 0;
   host_.reached(env_, "granted");
 }
 
@@ -74,6 +85,9 @@ void WorkerSession::on_releases(const ProtocolMessage& message) {
     ambiguous_lock_ = message.lock;
   }
   Hold* const hold = hold_ended_by(message);
+  if (hold == nullptr && tally.ended_by_child != 0) {
+    released_late_[std::exchange(tally.ended_by_child, 0)] = now();
+  }
   if (hold == nullptr || --hold->depth > 0) return;
   begin("release", message.lock, hold);
   host_.pen.disbelieve(hold->section);
@@ -112,6 +126,27 @@ WorkerSession::Hold* WorkerSession::find_hold(const std::string& lock, const std
 
 void WorkerSession::forget(const Hold& hold) {
   holds_.erase(holds_.begin() + (&hold - holds_.data()));
+}
+
+WorldTime WorkerSession::now() const {
+  return static_cast<sim::Node&>(env_).world().now();
+}
+
+void WorkerSession::on_child_ended(int pid) {
+  std::erase_if(holds_, [&](const Hold& hold) {
+    if (hold.pid != pid || now() - hold.since < shortest_hold_of_a_child) return false;
+    host_.pen.disbelieve(hold.section);
+    tallies_[hold.lock].ended_by_child = hold.section;
+    return true;
+  });
+}
+
+WorkerSession::Want WorkerSession::oldest_want() const {
+  Want oldest{"", never};
+  for (const auto& [names, since] : wanted_) {
+    if (since < oldest.since) oldest = {names.first, since};
+  }
+  return oldest;
 }
 
 std::vector<OpenHold> WorkerSession::open_holds() const {

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,7 +21,10 @@ class WorkerSession {
   WorkerSession(Env& env, std::int64_t process, const Guests::Host& host)
       : env_(env), process_(process), host_(host) {}
 
-  void apply(const ProtocolMessage& message);
+  /// `pid` is the process that printed the message, or 0 if that is unknown.
+  void apply(const ProtocolMessage& message, int pid);
+  /// A child process has ended, and with it the holds that it was working in.
+  void on_child_ended(int pid);
   /// The process has ended. Returns the sections of the holds that it left open.
   std::vector<std::uint64_t> end(bool successfully);
 
@@ -35,8 +37,15 @@ class WorkerSession {
   bool was_active() const { return active_; }
   /// The holds that it has not ended, oldest first.
   std::vector<OpenHold> open_holds() const;
-  /// A lock for which a `wants` has had no answer; empty if there is none.
-  std::string wanted_lock() const { return wanted_.empty() ? "" : wanted_.begin()->first; }
+  struct Want {
+    std::string lock;
+    WorldTime since{};
+  };
+  /// The oldest `wants` that has had no answer. Its lock is empty if there is none.
+  Want oldest_want() const;
+  /// Holds that ended with a child process, but that the program released later. They lasted until
+  /// then, because the child had only acquired the lock for its parent.
+  std::map<std::uint64_t, WorldTime>& released_late() { return released_late_; }
   /// A lock that it released more often than it acquired it, after renewals. Those may have been
   /// the holds of other threads. Empty if there is none.
   const std::string& ambiguous_lock() const { return ambiguous_lock_; }
@@ -50,13 +59,16 @@ class WorkerSession {
     std::uint64_t section = 0;
     std::optional<SteadyTime> until{};
     std::uint64_t depth = 1;  // of a reentrant hold
+    int pid = 0;              // of the process that reported it
+    WorldTime since{};
   };
   /// Counts of the messages about one lock.
   struct Tally {
     std::int64_t unreleased = 0;   // holds less releases
     std::int64_t unconfirmed = 0;  // `releases` less `released`
     bool renewed_without_name = false;
-    bool just_released = false;  // the latest message was `releases`
+    bool just_released = false;        // the latest message was `releases`
+    std::uint64_t ended_by_child = 0;  // the section, if that is how the latest hold ended
   };
 
   void on_holds(const ProtocolMessage& message);
@@ -68,6 +80,7 @@ class WorkerSession {
   Hold* hold_ended_by(const ProtocolMessage& message);
   Hold* find_hold(const std::string& lock, const std::string& holder);
   void forget(const Hold& hold);
+  WorldTime now() const;
 
   Op& begin(std::string f, const std::string& key, const Hold* hold);
   std::int64_t finish(OpType type, std::string error = {});
@@ -81,7 +94,9 @@ class WorkerSession {
   const Guests::Host& host_;
   std::vector<Hold> holds_;    // oldest first
   std::optional<Op> pending_;  // a history allows one open operation for each process
-  std::set<std::pair<std::string, std::string>> wanted_;  // lock and holder
+  std::map<std::pair<std::string, std::string>, WorldTime> wanted_;  // by lock and holder
+  std::map<std::uint64_t, WorldTime> released_late_;                 // by section
+  int speaker_ = 0;  // the process that printed the current message
   std::map<std::string, Tally> tallies_;
   std::string ambiguous_lock_;
   bool active_ = false;

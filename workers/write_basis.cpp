@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace lockstep::workers {
@@ -169,6 +170,30 @@ std::vector<StaleWrite> unclear_by_order(Accesses accesses) {
 }
 
 }  // namespace
+
+std::vector<std::size_t> find_blind_writes(std::span<const ObservedAccess> accesses) {
+  std::vector<std::size_t> blind;
+  std::set<std::uint64_t> increments;
+  std::set<std::uint64_t> holds_with_a_read;
+  bool has_read = false;
+  bool skips_reading = false;
+  for (std::size_t i = 0; i < accesses.size(); ++i) {
+    const ObservedAccess& access = accesses[i];
+    if (!access.write) {
+      has_read = true;
+      if (access.hold != 0) holds_with_a_read.insert(access.hold);
+      continue;
+    }
+    if (access.if_match || holds_with_a_read.contains(access.hold)) continue;
+    blind.push_back(i);
+    if (!has_read) continue;
+    const ObservedAccess& before = accesses[i - 1];
+    increments.insert(difference(access.value, before.value));
+    skips_reading = skips_reading || (before.write && before.hold != access.hold);
+  }
+  if (!has_read || (skips_reading && increments.size() > 1)) return blind;
+  return {};
+}
 
 std::vector<StaleWrite> find_stale_writes(std::span<const ObservedAccess> accesses) {
   const auto names_a_version = [](const ObservedAccess& one) { return one.if_match.has_value(); };

@@ -39,4 +39,8 @@ struct StaleWrite {
 /// without retries of writes that got no answer. The result refers to them by index.
 std::vector<StaleWrite> find_stale_writes(std::span<const ObservedAccess> accesses);
 
+/// The writes that seem not to depend on any read: the process writes in one hold after another
+/// without reading, and does not count on from the last value that it knows.
+std::vector<std::size_t> find_blind_writes(std::span<const ObservedAccess> accesses);
+
 }  // namespace lockstep::workers

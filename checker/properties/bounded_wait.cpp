@@ -18,11 +18,13 @@ struct Most {
 
 /// For each acquire: how many others on its lock were called after it and answered before it.
 /// Operations are in the order of their calls, so only those that overlap are looked at.
-Most most_bypassed(const Operations& operations) {
+/// `count_unserved` includes the acquires that had not returned when the run ended.
+Most most_bypassed(const Operations& operations, bool count_unserved) {
   Most most;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const Operation& waiter = operations[i];
-    if (waiter.f() != "acquire" || waiter.outcome() != OpType::ok) continue;
+    const bool unserved = count_unserved && waiter.completed == nullptr;
+    if (waiter.f() != "acquire" || (waiter.outcome() != OpType::ok && !unserved)) continue;
     std::size_t count = 0;
     for (std::size_t j = i + 1; j < operations.size(); ++j) {
       const Operation& other = operations[j];
@@ -135,7 +137,9 @@ Verdict judge(const Case& judged) {
   const auto operations = operations_of(judged.record.history);
   if (!operations) return unknown(claimed, "no history: " + operations.error().text);
   if (judged.record.queue_is_told) return judge_queue(judged, *operations);
-  const Most most = most_bypassed(*operations);
+  // A crash also leaves an acquire open, and a simulated client gives up after its timeout.
+  const bool count_unserved = judged.claims.includes_clients && judged.record.faults.empty();
+  const Most most = most_bypassed(*operations, count_unserved);
   if (most.waiter == nullptr) {
     return waits_overlapped(*operations) ? holds(claimed, "nobody was overtaken while waiting")
                                          : not_tested(claimed, no_two_waiters);

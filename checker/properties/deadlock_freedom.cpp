@@ -62,6 +62,12 @@ class Liveness {
       if (progress && next.status == Status::unknown) continue;
       if (next.status > worst.status) worst = std::move(next);
     }
+    if (worst.status == Status::holds && !record_.suspected_waits.empty()) {
+      const SuspectedWait& wait = record_.suspected_waits.front();
+      return unknown(claimed(), fmt::format("possible deadlock: other locks were still acquired, "
+                                            "but to the end of the run {} {}",
+                                            wait.client, wait.sign));
+    }
     if (worst.status == Status::holds && judged_.locks_at_once > 1) return nobody_got_all(worst);
     return worst;
   }
@@ -195,9 +201,27 @@ class Liveness {
           if (grant.begun->holder == attempt->process() && *waiting.lock != lock) continue;
           if (grant.begun->holder >= 0) edges.push_back({attempt->process(), grant.begun->holder});
         }
+        for (const Belief* belief : unseen_holds(limit)) {
+          if (belief->lock != *waiting.lock || belief->process == attempt->process()) continue;
+          edges.push_back({attempt->process(), belief->process});
+        }
       }
     }
     return find_cycle(edges);
+  }
+
+  /// The holds at that moment of locks that are not visible in the service, such as file locks.
+  std::vector<const Belief*> unseen_holds(WorldTime at) const {
+    std::vector<const Belief*> held;
+    for (const Belief& belief : record_.beliefs) {
+      if (belief.from <= at && belief.to > at && is_invisible(belief.lock)) held.push_back(&belief);
+    }
+    return held;
+  }
+
+  bool is_invisible(const std::string& lock) const {
+    return !judged_.claims.service_told &&
+           std::ranges::count(record_.service, lock, &ServiceEvent::lock) == 0;
   }
 
   Verdict stuck(const Waiting& lock, WorldTime limit,
@@ -221,8 +245,8 @@ class Liveness {
                     *lock.lock, length_text(judged_.liveness_bound), at_text(healed_),
                     story.who(waiter.process()), found.text);
     // That clients wait for each other is their own doing, whatever the lock promises.
-    return violated(claimed() && cycle.size() < 2, limit, std::move(what), std::move(story),
-                    {found.kind});
+    const bool is_tested = cycle.size() < 2 || judged_.claims.includes_clients;
+    return violated(claimed() && is_tested, limit, std::move(what), std::move(story), {found.kind});
   }
 
   struct Standstill {
@@ -233,14 +257,11 @@ class Liveness {
   Standstill standstill(const Waiting& lock, WorldTime limit,
                         const std::vector<std::int64_t>& cycle, Story& story) const {
     if (auto found = service_gone(lock, limit)) return std::move(*found);
-    const bool invisible =
-        !judged_.claims.service_told &&
-        std::ranges::count(record_.service, *lock.lock, &ServiceEvent::lock) == 0;
-    if (invisible || service_log_missing(record_)) {
-      return {BreachKind::unsorted, "of what kind cannot be said, " + std::string(no_service_log)};
-    }
     if (cycle.size() > 1) {
       return {BreachKind::wait_cycle, "cycle: " + told_cycle(cycle, limit, story)};
+    }
+    if (is_invisible(*lock.lock) || service_log_missing(record_)) {
+      return {BreachKind::unsorted, "of what kind cannot be said, " + std::string(no_service_log)};
     }
     const Ledger ledger(record_);
     const auto live = std::count_if(
@@ -372,6 +393,13 @@ class Liveness {
         story.did(*call->invoked);
         story.granted(grant);
         step.lock = grant.lock();
+      }
+      for (const Belief* belief : unseen_holds(limit)) {
+        const Operation* call = waits_at(step.waiter, belief->lock, limit);
+        if (belief->process != step.holder || call == nullptr) continue;
+        story.did(*call->invoked);
+        story.believed(*belief);
+        step.lock = belief->lock;
       }
     }
     return tell_cycle(story, steps);

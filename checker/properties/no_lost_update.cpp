@@ -182,9 +182,8 @@ Verdict nothing_lost(const Case& judged, bool claimed) {
   if (unclear != record.resource.end()) {
     return unknown(
         claimed,
-        fmt::format("{}'s write of {} to {} at {} may be based on an old read by another of its "
-                    "threads or tasks, which would lose an update. To decide this, send the ETag "
-                    "that each write is based on in If-Match",
+        fmt::format("{}'s write of {} to {} at {} may be based on an old read, which would lose an "
+                    "update. To decide this, send the ETag that each write is based on in If-Match",
                     Story(judged).who(unclear->process), unclear->access.value,
                     unclear->access.resource, at_text(unclear->at)));
   }

@@ -75,6 +75,8 @@ struct Call {
   X(fstat)                                   \
   X(newfstatat)                              \
   X(statx)                                   \
+  X(statfs)                                  \
+  X(fstatfs)                                 \
   X(access)                                  \
   X(faccessat)                               \
   X(faccessat2)                              \

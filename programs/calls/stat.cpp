@@ -1,6 +1,7 @@
 // Calls that look at files without changing them.
 #include <dirent.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
@@ -52,6 +53,26 @@ std::optional<Reply> inspect(Kernel& kernel, Thread& thread, const FileName& nam
   return Reply();
 }
 
+/// The free space of the host changes all the time, so its file systems always look half full.
+Reply inspect_file_system(Kernel& kernel, Thread& thread, const FileName& name) {
+  const Location file = locate(kernel, thread, name);
+  const bool is_on_host = file.storage == Storage::host || file.storage == Storage::shared;
+  struct statfs system{};
+  if (!is_on_host || !file.exists() || ::fstatfs(file.pin().number(), &system) != 0) {
+    return by_kernel;
+  }
+  if (system.f_blocks == 0) return by_kernel;  // such as /sys
+  constexpr std::uint64_t size = 64ull << 30;
+  constexpr std::uint64_t inodes = 4 << 20;
+  system.f_blocks = size / static_cast<std::uint64_t>(system.f_frsize);
+  system.f_bfree = system.f_bavail = system.f_blocks / 2;
+  system.f_files = inodes;
+  system.f_ffree = inodes / 2;
+  system.f_fsid = {};
+  thread.poke(thread.argument(1), system);
+  return {};
+}
+
 /// Leaves out the processes that the node's programs must not see.
 Reply list_proc(Kernel& kernel, const Thread& thread, const Descriptor& directory) {
   std::string entries(std::min<std::uint64_t>(thread.argument(2), 1 << 16), '\0');
@@ -88,6 +109,13 @@ std::optional<Reply> newfstatat(Kernel& kernel, Thread& thread) {
 }
 std::optional<Reply> statx(Kernel& kernel, Thread& thread) {
   return inspect(kernel, thread, named_at(thread, 1, follows_symlink(thread, 2)), 4);
+}
+
+std::optional<Reply> statfs(Kernel& kernel, Thread& thread) {
+  return inspect_file_system(kernel, thread, named_by(thread, 0, true));
+}
+std::optional<Reply> fstatfs(Kernel& kernel, Thread& thread) {
+  return inspect_file_system(kernel, thread, named_by_descriptor(thread));
 }
 
 std::optional<Reply> access(Kernel& kernel, Thread& thread) {

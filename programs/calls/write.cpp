@@ -183,7 +183,7 @@ Task<Reply> write_output(Kernel& kernel, Thread& thread, WriteRequest request,
                          Output::Stream stream) {
   const std::string text = read_chunk(thread, request, 0);
   for (std::size_t at = 0; at < text.size();) {
-    at += kernel.output().take(stream, std::string_view(text).substr(at));
+    at += kernel.output().take(stream, std::string_view(text).substr(at), thread.process->own_pid);
     if (text[at - 1] != '\n') continue;
     co_await kernel.env().step("output");  // a fault that waits for this line is injected here
   }

@@ -146,6 +146,11 @@ TEST_F(Run, ExportsGoWhereTheyAreAskedTo) {
   EXPECT_THAT(names("kept"), testing::Not(testing::Contains("perfetto.json")));
 }
 
+TEST_F(Run, TwoExportsToOneFileAreRefused) {
+  const std::string file = path("report");
+  EXPECT_EQ(run({"--export", "junit=" + file, "--export", "sarif=" + file}).code, ExitCode::usage);
+}
+
 TEST_F(Run, AnExportThatHasNoPlaceOrNoSenseIsRefused) {
   EXPECT_THAT(usage_error({"--export", "perfetto"}), HasSubstr("--export perfetto=perfetto.json"));
   EXPECT_THAT(usage_error({"--export", "perfeto=x"}), HasSubstr("there is no report"));

@@ -34,6 +34,13 @@ print(subprocess.check_output(["ps", "aux"])))";
   EXPECT_EQ(run_python(code), first);
 }
 
+TEST_F(SimulatedMachine, DoesNotShowTheFreeSpaceOfTheHost) {
+  EXPECT_THAT(run_python(R"(
+for path in "/usr", "/dev/shm/shared":
+    print(os.statvfs(path).f_bavail * os.statvfs(path).f_frsize >> 30))"),
+              ElementsAre("32", "32"));
+}
+
 TEST_F(SimulatedMachine, ListsNoProcessButItsOwn) {
   const std::string code = R"(
 time.sleep(1)

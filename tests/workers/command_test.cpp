@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <fstream>
+
 #include "workers/service.hpp"
 
 namespace lockstep::workers {
@@ -20,6 +22,14 @@ TEST(Command, ACommandWithArgumentsIsAProgram) {
   EXPECT_TRUE(names_program("/bin/sh"));
   EXPECT_FALSE(names_program("redis-setpx"));
   EXPECT_FALSE(names_program("./no-such-file.py"));
+}
+
+TEST(Command, AFileWithSpacesAndQuotesInItsNameIsOneWord) {
+  const std::string file = testing::TempDir() + "it's my worker.sh";
+  std::ofstream(file) << "true\n";
+  EXPECT_TRUE(names_program(file));
+  EXPECT_THAT(words_in(command_for(file)), ElementsAre(file));
+  EXPECT_EQ(command_for("python3 worker.py"), "python3 worker.py");
 }
 
 TEST(Service, IsSimulatedOrACommand) {

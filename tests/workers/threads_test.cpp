@@ -198,5 +198,40 @@ in_threads(add, "ann", "barbara")
   EXPECT_EQ(result(outcome, "no-lost-update"), "pass");
 }
 
+TEST_F(Workers, AHoldEndsWithTheChildProcessThatWorkedInIt) {
+  LOCKSTEP_NEEDS_A_DISK();
+  const Outcome outcome = run_script(R"(
+for round in 1 2; do
+  (flock 9; echo '{"holds": "job"}'; sleep 1) 9>/dev/shm/shared/lock
+  sleep 1
+done
+)");
+  EXPECT_EQ(result(outcome, "belief-exclusion"), "pass");
+}
+
+TEST_F(Workers, AHoldThatAChildProcessReportedForItsParentContinues) {
+  for (const char* const script : {R"(/bin/echo '{"holds": "job"}'; sleep 1)",
+                                   R"([ $LOCKSTEP_NODE = client-1 ] || sleep 0.5
+(echo '{"holds": "job"}'; sleep 0.1); sleep 1; echo '{"releases": "job"}')"}) {
+    EXPECT_EQ(result(run_script(script), "belief-exclusion"), "fail") << script;
+  }
+}
+
+TEST_F(Workers, AWriteThatDependsOnNoReadLosesNoUpdate) {
+  const std::string turns = R"(
+time.sleep(int(me[-1]) / 2)
+for round in range(4):
+    say("holds")
+    put(value(round))
+    say("releases")
+    time.sleep(1)
+)";
+  const std::string unrelated = "value = lambda round: 100 + round * round";
+  EXPECT_EQ(result(run_python(unrelated + turns), "no-lost-update"), "not-tested");
+  EXPECT_EQ(result(run_python("get()\n" + unrelated + turns), "no-lost-update"), "unknown");
+  const std::string cached = "first = get()\nvalue = lambda round: first + round + 1";
+  EXPECT_EQ(result(run_python(cached + turns), "no-lost-update"), "fail");
+}
+
 }  // namespace
 }  // namespace lockstep

@@ -32,6 +32,82 @@ for lock in "ab" if me == "client-1" else "ba":
   EXPECT_EQ(result(outcome, "deadlock-freedom"), "unknown");
 }
 
+TEST_F(Workers, ADeadlockIsFoundWhileAnotherLockIsInUse) {
+  LOCKSTEP_NEEDS_A_DISK();
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  scenario.clients = 3;
+  const std::string program = R"(
+while me == "client-3":
+    say("holds", "other")
+    time.sleep(1)
+    say("releases", "other")
+for lock in "ab" if me == "client-1" else "ba":
+    take(lock)
+    say("holds", lock)
+    time.sleep(1)
+)";
+  const std::string flock = R"(
+import fcntl
+def acquire(lock): fcntl.flock(os.open("/dev/shm/shared/" + lock, os.O_CREAT), fcntl.LOCK_EX)
+)";
+  for (const std::string& lock : {std::string(), flock}) {
+    const Outcome silent = run_python(lock + "take = acquire" + program);
+    EXPECT_EQ(result(silent, "deadlock-freedom"), "unknown");
+    const Outcome outcome =
+        run_python(lock + "take = lambda lock: [say('wants', lock), acquire(lock)]" + program);
+    EXPECT_EQ(result(outcome, "deadlock-freedom"), "fail");
+    EXPECT_TRUE(verdict(outcome, "deadlock-freedom").claimed);
+    EXPECT_EQ(verdict(outcome, "deadlock-freedom").breach.kind, BreachKind::wait_cycle);
+  }
+}
+
+TEST_F(Workers, ALeakedLockFailsWhileAnotherLockIsInUse) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+if me == "client-1": acquire(me)
+while True:
+    say("wants", me)
+    if redis("SET", me, me, "NX") == "+OK":
+        say("holds", me)
+        say("releases", me)
+        redis("DEL", me)
+    else:
+        say("failed", me)
+    time.sleep(1)
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "fail");
+}
+
+TEST_F(Workers, AStandbyIsNotAccusedWhileOtherLocksAreInUse) {
+  scenario.lock_settings.put("service", std::string("redis"));
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+say("wants", "leader")
+acquire("leader")
+say("holds", "leader")
+while True:
+    say("holds")
+    time.sleep(1)
+    say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "pass");
+}
+
+TEST_F(Workers, AClientThatIsNeverServedGetsAWarning) {
+  scenario.duration = 5s;
+  const Outcome outcome = run_python(R"(
+while True:
+    say("wants")
+    time.sleep(1 if me == "client-1" else 1000)
+    say("holds")
+    say("releases")
+)");
+  EXPECT_EQ(result(outcome, "deadlock-freedom"), "pass");
+  EXPECT_THAT(outcome.program_warnings, testing::ElementsAre(testing::StartsWith("client-2")));
+}
+
 TEST_F(Workers, WaitingForAWakeUpThatNeverComesIsAPossibleDeadlock) {
   scenario.lock_settings.put("service", std::string("redis"));
   scenario.duration = 5s;
