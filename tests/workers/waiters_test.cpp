@@ -51,11 +51,11 @@ for lock in "ab" if me == "client-1" else "ba":
 import fcntl
 def acquire(lock): fcntl.flock(os.open("/dev/shm/shared/" + lock, os.O_CREAT), fcntl.LOCK_EX)
 )";
+  const std::string silently = "take = acquire" + program;
+  const std::string with_wants = "take = lambda it: [say('wants', it), acquire(it)]" + program;
   for (const std::string& lock : {std::string(), flock}) {
-    const Outcome silent = run_python(lock + "take = acquire" + program);
-    EXPECT_EQ(result(silent, "deadlock-freedom"), "unknown");
-    const Outcome outcome =
-        run_python(lock + "take = lambda lock: [say('wants', lock), acquire(lock)]" + program);
+    EXPECT_EQ(result(run_python(lock + silently), "deadlock-freedom"), "unknown");
+    const Outcome outcome = run_python(lock + with_wants);
     EXPECT_EQ(result(outcome, "deadlock-freedom"), "fail");
     EXPECT_TRUE(verdict(outcome, "deadlock-freedom").claimed);
     EXPECT_EQ(verdict(outcome, "deadlock-freedom").breach.kind, BreachKind::wait_cycle);
