@@ -89,13 +89,13 @@ file(GLOB verdict_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS verdict
 lockstep_embed(harness lockstep::verdicts ${verdict_files})
 lockstep_library(campaign COLD DEPENDS lockstep::core SQLite::SQLite3)
 # The digest of all sources, which is new after each edit; and Boost.Beast.
-set_source_files_properties(cli/build.cpp cli/folder_server.cpp PROPERTIES
+set_source_files_properties(cli/build.cpp cli/browse/folder_server.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
 lockstep_library(cli COLD LAST DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)
 lockstep_uses_headers(cli CLI11::CLI11)
 # Boost.Beast takes twice as long otherwise.
-set_source_files_properties(cli/folder_server.cpp PROPERTIES
+set_source_files_properties(cli/browse/folder_server.cpp PROPERTIES
   COMPILE_OPTIONS $<$<CONFIG:Release>:-O0> SKIP_PRECOMPILE_HEADERS ON)
 file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS scenarios/*.toml)
 lockstep_embed(cli lockstep::scenarios ${scenario_files})

@@ -7,9 +7,9 @@
 #include <system_error>
 
 #include "cli/command_line.hpp"
-#include "cli/output_guard.hpp"
-#include "cli/plug_in.hpp"
-#include "cli/scenario_source.hpp"
+#include "cli/output/guard.hpp"
+#include "cli/input/plug_in.hpp"
+#include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/shell_word.hpp"
 #include "reports/plain.hpp"

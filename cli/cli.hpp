@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/exit_code.hpp"
-#include "cli/terminal.hpp"
+#include "cli/support/terminal.hpp"
 
 namespace lockstep {
 

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "cli/check_options.hpp"
+#include "cli/check/options.hpp"
 #include "cli/command_options.hpp"
 #include "cli/export_option.hpp"
 

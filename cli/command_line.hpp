@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "cli/complaint.hpp"
-#include "cli/manual.hpp"
+#include "cli/support/complaint.hpp"
+#include "cli/commands/manual.hpp"
 #include "cli/requests.hpp"
 
 namespace lockstep {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "cli/cli.hpp"
-#include "cli/out_of_memory.hpp"
-#include "cli/plug_in.hpp"
-#include "cli/workflow_filter.hpp"
+#include "cli/support/out_of_memory.hpp"
+#include "cli/input/plug_in.hpp"
+#include "cli/support/workflow_filter.hpp"
 #include "workers/worker_lock.hpp"
 
 // Shared libraries allocate before main starts, and .preinit_array runs before they do.

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "cli/terminal.hpp"
+#include "cli/support/terminal.hpp"
 
 namespace lockstep {
 

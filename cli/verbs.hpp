@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/complaint.hpp"
+#include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
-#include "cli/terminal.hpp"
+#include "cli/support/terminal.hpp"
 
 namespace lockstep {
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <csignal>
 
-#include "cli/campaign_rows.hpp"
+#include "cli/sweep/campaign_rows.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -1,5 +1,5 @@
 // A history that is judged in parts is told as if it had been judged as a whole.
-#include "cli/check_parts.hpp"
+#include "cli/check/in_parts.hpp"
 
 #include <fmt/core.h>
 

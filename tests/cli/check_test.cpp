@@ -1,7 +1,7 @@
 #include <chrono>
 #include <thread>
 
-#include "cli/follow.hpp"
+#include "cli/check/follow.hpp"
 #include "formats/history_proto.hpp"
 #include "tests/cli/driver.hpp"
 

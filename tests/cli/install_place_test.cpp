@@ -1,5 +1,5 @@
 // A new project can be built wherever the command stands.
-#include "cli/install_place.hpp"
+#include "cli/scaffold/install_location.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

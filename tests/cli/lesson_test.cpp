@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "cli/output_manifest.hpp"
+#include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

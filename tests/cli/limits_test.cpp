@@ -1,5 +1,5 @@
 // Input past a limit ends with a message. docs/limits.md lists the limits.
-#include "cli/memory_pressure.hpp"
+#include "cli/support/memory_pressure.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

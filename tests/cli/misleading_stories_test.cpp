@@ -2,7 +2,7 @@
 // record and the trace of its run have.
 #include <algorithm>
 
-#include "cli/scenario_source.hpp"
+#include "cli/input/scenario_source.hpp"
 #include "harness/run.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/reports/true_story.hpp"

@@ -6,7 +6,7 @@
 
 #include <thread>
 
-#include "cli/folder_server.hpp"
+#include "cli/browse/folder_server.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -1,6 +1,6 @@
-#include "cli/output_folder.hpp"
+#include "cli/output/folder.hpp"
 
-#include "cli/output_manifest.hpp"
+#include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -2,7 +2,7 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-#include "cli/output_manifest.hpp"
+#include "cli/output/manifest.hpp"
 #include "reports/report.hpp"
 #include "tests/cli/driver.hpp"
 

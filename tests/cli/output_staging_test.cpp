@@ -7,7 +7,7 @@
 #include <functional>
 #include <set>
 
-#include "cli/output_folder.hpp"
+#include "cli/output/folder.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

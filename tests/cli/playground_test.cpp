@@ -1,6 +1,6 @@
 // playground: finds the page beside the command, and names it so that any browser takes it.
-#include "cli/browser.hpp"
-#include "cli/playground_page.hpp"
+#include "cli/browse/browser.hpp"
+#include "cli/browse/playground_location.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <regex>
 
-#include "cli/saved_scenarios.hpp"
+#include "cli/input/saved_scenarios.hpp"
 #include "harness/run.hpp"
 #include "reports/gravity.hpp"
 #include "tests/reports/true_story.hpp"

@@ -1,4 +1,4 @@
-#include "cli/output_manifest.hpp"
+#include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

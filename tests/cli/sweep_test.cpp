@@ -1,5 +1,5 @@
-#include "cli/progress.hpp"
-#include "cli/sweep_verdict.hpp"
+#include "cli/sweep/progress.hpp"
+#include "cli/sweep/verdict.hpp"
 #include "tests/cli/ctrl_c.hpp"
 #include "tests/cli/driver.hpp"
 

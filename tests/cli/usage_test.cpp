@@ -1,4 +1,4 @@
-#include "cli/envelope_files.hpp"
+#include "cli/output/envelope_files.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

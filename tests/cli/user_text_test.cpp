@@ -1,5 +1,5 @@
 // Text from the user never becomes a command or a line of its own, and messages use its names.
-#include "cli/workflow_filter.hpp"
+#include "cli/support/workflow_filter.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

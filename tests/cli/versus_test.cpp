@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "cli/output_manifest.hpp"
+#include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

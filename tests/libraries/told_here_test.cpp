@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/library_trial.hpp"
+#include "cli/libraries/trial.hpp"
 #include "harness/fault_class.hpp"
 #include "harness/run.hpp"
 #include "tests/generators/sample.hpp"

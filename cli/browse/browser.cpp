@@ -1,0 +1,62 @@
+#include "cli/browse/browser.hpp"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <sstream>
+#include <string_view>
+#include <vector>
+
+extern char** environ;
+
+namespace lockstep {
+namespace {
+
+/// The words of $BROWSER, or xdg-open. No shell reads them.
+std::vector<std::string> browser_command() {
+  const char* wanted = std::getenv("BROWSER");
+  std::istringstream text(wanted != nullptr && *wanted != '\0' ? wanted : "xdg-open");
+  std::vector<std::string> words;
+  for (std::string word; text >> word;) words.push_back(word);
+  return words;
+}
+
+}  // namespace
+
+bool open_browser(const std::string& url) {
+  std::vector<std::string> words = browser_command();
+  words.push_back(url);
+  std::vector<char*> pointers;
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  pid_t child = 0;
+  const int failed = posix_spawnp(&child, pointers[0], &actions, nullptr, pointers.data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  return failed == 0;
+}
+
+std::string file_url(const std::string& path) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  constexpr std::string_view plain = "/._-~";
+  std::string url = "file://";
+  for (const char letter : path) {
+    const auto byte = static_cast<unsigned char>(letter);
+    const bool is_plain = (byte >= '0' && byte <= '9') || (byte >= 'A' && byte <= 'Z') ||
+                          (byte >= 'a' && byte <= 'z') || plain.find(letter) != plain.npos;
+    if (is_plain) {
+      url += letter;
+    } else {
+      url += {'%', digits[byte / 16], digits[byte % 16]};
+    }
+  }
+  return url;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,53 @@
+// lockstep open: an output folder in a browser.
+#include <filesystem>
+
+#include "cli/browse/browser.hpp"
+#include "cli/browse/folder_server.hpp"
+#include "cli/verbs.hpp"
+#include "formats/json_writer.hpp"
+
+namespace lockstep {
+namespace {
+
+/// The page to begin with: the folder itself when it has an index, else its timeline.
+std::string first_page(const std::filesystem::path& folder) {
+  std::error_code absent;
+  if (std::filesystem::exists(folder / "index.html", absent)) return "";
+  for (const char* name : {"odds.html", "timeline.html", "versus.html", "envelope.html"}) {
+    if (std::filesystem::exists(folder / name, absent)) return name;
+  }
+  return "";
+}
+
+}  // namespace
+
+Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context) {
+  std::error_code absent;
+  if (!std::filesystem::is_directory(request.folder, absent)) {
+    return complain({ExitCode::bad_file,
+                     "there is no such folder",
+                     request.folder,
+                     {},
+                     "one is made by -o DIR: lockstep run LOCK -o DIR"});
+  }
+  Checked<FolderServer> server =
+      FolderServer::listen(request.folder, static_cast<std::uint16_t>(request.port));
+  if (!server) return complain(server.error());
+  const std::string url = server->url() + first_page(request.folder);
+  Terminal& terminal = context.terminal;
+  if (context.json) {
+    JsonWriter json{0};
+    json.object().field("schema_version", 1).field("verb", "open").field("url", url).end();
+    terminal.out << json.text() << std::endl;
+  } else {
+    terminal.out << url << std::endl;
+  }
+  if (request.browser && !open_browser(url) && !terminal.quiet) {
+    terminal.err << "no browser was found (xdg-open, or $BROWSER): open the page yourself\n";
+  }
+  if (!terminal.quiet) terminal.err << "Ctrl-C ends it" << std::endl;
+  server->run();
+  return ExitCode::met;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,47 @@
+// lockstep playground: the page with the simulator in it, which is built and installed beside the
+// command and needs neither.
+#include <filesystem>
+
+#include "cli/browse/browser.hpp"
+#include "cli/output/file.hpp"
+#include "cli/browse/playground_location.hpp"
+#include "cli/verbs.hpp"
+#include "formats/json_writer.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+
+namespace fs = std::filesystem;
+
+Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext context) {
+  fs::path page = playground_page();
+  if (page.empty()) {
+    return complain({ExitCode::bad_file,
+                     "the playground was not built with this program",
+                     {},
+                     {},
+                     "in the sources of Lockstep, build it first: ./dev playground"});
+  }
+  if (!request.file.empty()) {
+    if (const auto written = write_whole_file(request.file, content_of(page)); !written) {
+      return complain(written.error());
+    }
+    page = fs::absolute(request.file);
+  }
+  const std::string url = file_url(page);
+  Terminal& terminal = context.terminal;
+  if (context.json) {
+    JsonWriter json{0};
+    json.object().field("schema_version", 1).field("verb", "playground").field("url", url).end();
+    terminal.out << json.text() << "\n";
+  } else {
+    terminal.out << (request.file.empty() ? url : reports::printable(request.file)) << "\n";
+  }
+  const bool show = request.file.empty() && request.browser;
+  if (show && !open_browser(url) && !terminal.quiet) {
+    terminal.err << "no browser was found (xdg-open, or $BROWSER): open the page yourself\n";
+  }
+  return ExitCode::met;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,288 @@
+#include "cli/check/incident.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "checker/holds.hpp"
+#include "core/sorting.hpp"
+#include "formats/clock_text.hpp"
+#include "formats/logs/lock_event.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t most_others = 5;
+constexpr std::size_t widest_line = 140;
+
+/// Times as the files tell them; the day only where there are several.
+class Times {
+ public:
+  explicit Times(const CheckCase& checked)
+      : timed_(are_told(checked)),
+        dated_(checked.file().east.has_value()),
+        east_(checked.file().east.value_or(0)) {
+    if (!dated_) return;
+    if (checked.running) {
+      one_day_ = day_of(checked.running->first) == day_of(checked.running->last);
+      return;
+    }
+    const History& history = checked.file().history;
+    const auto [first, last] = std::minmax_element(
+        history.begin(), history.end(), [](const Op& a, const Op& b) { return a.time < b.time; });
+    one_day_ = day_of(first->time) == day_of(last->time);
+  }
+
+  /// Do the files tell any?
+  static bool are_told(const CheckCase& checked) {
+    if (const auto& all = checked.running) {
+      return all->first != WorldTime{} || all->last != WorldTime{};
+    }
+    return std::any_of(checked.file().history.begin(), checked.file().history.end(),
+                       [](const Op& op) { return op.time != WorldTime{}; });
+  }
+
+  bool are_known() const { return timed_; }
+
+  std::string operator()(WorldTime at) const {
+    if (!dated_) return length(at - WorldTime{});
+    const std::string text = clock_text(nanos(at), east_);
+    const bool no_day = text.starts_with("1970-01-0");  // times of day, beyond midnight
+    if (one_day_ || no_day) return text.substr(text.find(' ') + 1);
+    return text.starts_with("1972-") || text.starts_with("1973-") ? text.substr(5)
+                                                                  : text;  // the file says no year
+  }
+
+  /// "0.7 s", "12 ms"
+  static std::string length(Duration length) {
+    if (length < 100ms) return reports::brief(length);
+    const auto ms = std::chrono::round<std::chrono::milliseconds>(length);
+    return fmt::format("{} s", static_cast<double>(ms.count()) / 1000);
+  }
+
+ private:
+  std::string day_of(WorldTime at) const { return clock_text(nanos(at), east_).substr(0, 10); }
+
+  bool timed_;
+  bool dated_;
+  int east_;  // minutes east of UTC
+  bool one_day_ = false;
+};
+
+std::string lock_named(const std::string& key) {
+  return key.empty() ? "the lock" : reports::printable(key);
+}
+
+bool is_unseen(const Operation& release) {
+  return release.invoked->error == unseen_release;
+}
+
+/// The line that stands there; of a file that was not kept, from the disk.
+std::string line_of(const SourceFile& source, const Place& at) {
+  std::string line;
+  if (source.content.empty()) {
+    std::ifstream file(source.path, std::ios::binary);
+    file.seekg(static_cast<std::streamoff>(at.byte));
+    std::getline(file, line);
+  } else if (at.byte < source.content.size()) {
+    line = source.content.substr(at.byte, source.content.find('\n', at.byte) - at.byte);
+  }
+  if (line.ends_with('\r')) line.pop_back();
+  return line;
+}
+
+class Teller {
+ public:
+  Teller(const Incident& incident, std::ostream& out)
+      : incident_(incident), times_(incident.checked), out_(out) {}
+
+  void tell() {
+    std::vector<Overlap> worst = incident_.holdings.overlaps;
+    if (worst.empty()) {
+      nobody();
+      return;
+    }
+    sort_stably(worst, [](const Overlap& a, const Overlap& b) { return a.length() > b.length(); });
+    if (const std::vector<std::string> open = incident_.unsettled(); !open.empty()) {
+      doubts(open);
+      out_ << "as the files stand, ";
+    } else if (!incident_.decided() && incident_.skew == 0ns) {
+      out_ << "too close to tell: the files have one time for both, and by the order of their "
+              "lines\n";
+    } else if (!incident_.decided()) {
+      out_ << fmt::format("too close to tell: clocks may be {} apart, and by the files\n",
+                          Times::length(incident_.skew.value_or(0ns)));
+    }
+    out_ << sentence(worst.front()) << "\n";
+    evidence(worst.front());
+    if (worst.size() == 1) return;
+    out_ << fmt::format("  that was the longest of {} times\n",
+                        reports::grouped(worst.size() + incident_.holdings.unlisted));
+    for (std::size_t i = 1; i < std::min(worst.size(), most_others + 1); ++i) {
+      out_ << "  " << sentence(worst[i]) << "\n";
+    }
+  }
+
+ private:
+  std::string owner(std::size_t operation) const {
+    return reports::printable(owner_of(incident_.operations[operation]));
+  }
+
+  std::string sentence(const Overlap& one) const {
+    std::string text = fmt::format("{} and {} both held {}", owner(one.earlier), owner(one.later),
+                                   lock_named(one.key));
+    if (times_.are_known()) text += span(one);
+    if (one.key.empty() && incident_.checked.recorded.of_locks) {
+      text += "; no line names the lock, so all are taken for one";
+    }
+    return text;
+  }
+
+  /// " from 10:15:02.300 to 10:15:03.000 (0.7 s)"
+  std::string span(const Overlap& one) const {
+    if (!one.ended) return fmt::format(" from {} to the end of the record", times_(one.from));
+    const bool unseen = is_unseen(incident_.operations[*one.ended]);
+    if (!unseen || one.length() > 0ns) {
+      return fmt::format(" from {} to {} ({}{})", times_(one.from), times_(one.to),
+                         Times::length(one.length()), unseen ? " at least" : "");
+    }
+    const bool known = one.other && !is_unseen(incident_.operations[*one.other]);
+    const std::string other =
+        known ? fmt::format("{} let go at {}, but ", owner(*one.other),
+                            times_(incident_.operations[*one.other].invoked->time))
+              : std::string();
+    return fmt::format(" at {}; {}no line says when {} did", times_(one.from), other,
+                       owner(*one.ended));
+  }
+
+  void evidence(const Overlap& one) {
+    line(*incident_.operations[one.earlier].completed, "took it");
+    line(*incident_.operations[one.later].completed, "took it");
+    if (!one.ended) return;
+    const Operation& end = incident_.operations[*one.ended];
+    if (!is_unseen(end)) {
+      line(*end.invoked, "let it go");
+    } else if (one.length() > 0ns) {
+      line(*end.invoked, "is last known to hold it, and never said that it let go");
+    }
+  }
+
+  /// When, who, what, and the line that says so.
+  void line(const Op& op, std::string_view what) {
+    const HistoryFile& file = incident_.checked.file();
+    const Place at = file.places[static_cast<std::size_t>(&op - file.history.data())];
+    const SourceFile& source = incident_.checked.recorded.sources[at.file];
+    const std::string who = op.owner.empty() ? fmt::format("process {}", op.process) : op.owner;
+    const std::string when = times_.are_known() ? times_(op.time) + "  " : std::string();
+    out_ << fmt::format("  {}{} {}, {}:{}\n", when, reports::printable(who), what,
+                        reports::printable(source.path), to_text(at));
+    if (at.line == 0) return;
+    const std::string text = line_of(source, at);
+    if (text.size() < 3) return;  // the brace with which an object begins
+    const bool cut = text.size() > widest_line;
+    out_ << fmt::format("      {}{}\n", reports::printable(text.substr(0, widest_line)),
+                        cut ? "..." : "");
+  }
+
+  /// None are seen to, but what the files leave open may hide it.
+  void doubts(const std::vector<std::string>& doubts) {
+    out_ << "it can't be told whether two held a lock at once\n";
+    for (const std::string& doubt : doubts) out_ << "  " << reports::printable(doubt) << "\n";
+  }
+
+  void nobody() {
+    if (!incident_.checked.file().doubts.empty()) {
+      doubts(incident_.checked.file().doubts);
+      return;
+    }
+    const Holdings& all = incident_.holdings;
+    const std::optional<Handover>& closest = all.closest;
+    const std::string near =
+        !closest ? std::string()
+                 : fmt::format("{} let go of {} at {}, {} before {} had it",
+                               owner(closest->release), lock_named(closest->key),
+                               times_(incident_.operations[closest->release].invoked->time),
+                               Times::length(closest->gap), owner(closest->acquire));
+    if (!incident_.decided()) {
+      const Duration skew = incident_.skew.value_or(0ns);
+      const std::string why = skew == 0ns ? "the files have one time for both"
+                                          : "clocks may be " + Times::length(skew) + " apart";
+      out_ << fmt::format("too close to tell: {}, and\n  {}\n", why, near);
+      return;
+    }
+    out_ << fmt::format("no two held a lock at once: {} of {}\n",
+                        reports::counted(all.holds + incident_.checked.passed.holds, "hold"),
+                        reports::counted(all.locks + incident_.checked.passed.locks, "lock"));
+    if (closest && times_.are_known()) out_ << fmt::format("  the closest: {}\n", near);
+  }
+
+  const Incident& incident_;
+  Times times_;
+  std::ostream& out_;
+};
+
+}  // namespace
+
+std::vector<std::string> Incident::unsettled() const {
+  const HistoryFile& file = checked.file();
+  const bool shared = checked.model.name.ends_with("semaphore");
+  const auto file_of = [&](std::size_t operation) {
+    const Op* const op = operations[operation].completed;
+    return file.places[static_cast<std::size_t>(op - file.history.data())].file;
+  };
+  std::vector<std::string> why;
+  for (const Overlap& one : holdings.overlaps) {
+    const std::size_t earlier = file_of(one.earlier);
+    const std::size_t later = file_of(one.later);
+    const auto open =
+        std::find_if(file.unsettled.begin(), file.unsettled.end(), [&](const Unsettled& part) {
+          if (!part.file) return !shared && part.key == one.key;
+          return earlier != later && (part.file == earlier || part.file == later);
+        });
+    if (open == file.unsettled.end()) return {};
+    if (std::find(why.begin(), why.end(), open->why) == why.end()) why.push_back(open->why);
+  }
+  return why;
+}
+
+bool Incident::decided() const {
+  if (holdings.overlaps.empty() && !checked.file().doubts.empty()) return false;
+  if (!unsettled().empty()) return false;
+  return !skew || decided_within(holdings, operations, *skew, checked.same_clock());
+}
+
+bool is_incident(const CheckCase& checked) {
+  const bool dated = checked.file().east.has_value();
+  const bool of_locks =
+      std::all_of(checked.file().history.begin(), checked.file().history.end(), [](const Op& op) {
+        return op.process == nemesis_process || op.f == "acquire" || op.f == "release";
+      });
+  return of_locks && (dated || checked.recorded.of_locks ||
+                      (checked.request.model.empty() && Times::are_told(checked)));
+}
+
+void tell_incident(const Incident& incident, std::ostream& out) {
+  Teller(incident, out).tell();
+}
+
+void write_overlaps(JsonWriter& json, const Incident& incident) {
+  json.key("overlaps").array();
+  for (const Overlap& one : incident.holdings.overlaps) {
+    const auto place = [&](const Op& op) {
+      const HistoryFile& file = incident.checked.file();
+      return incident.checked.where(
+          file.places[static_cast<std::size_t>(&op - file.history.data())]);
+    };
+    json.object().field("key", one.key);
+    json.field("earlier", owner_of(incident.operations[one.earlier]));
+    json.field("earlier_at", place(*incident.operations[one.earlier].completed));
+    json.field("later", owner_of(incident.operations[one.later]));
+    json.field("later_at", place(*incident.operations[one.later].completed));
+    json.field("from_ns", nanos(one.from)).field("to_ns", nanos(one.to)).end();
+  }
+  json.end();
+}
+
+}  // namespace lockstep

@@ -1,0 +1,109 @@
+#include "cli/check/initial_state.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "checker/symbols.hpp"
+#include "formats/before_recording.hpp"
+#include "formats/op_field.hpp"
+#include "formats/shell_word.hpp"
+
+namespace lockstep {
+namespace {
+
+/// Registers have values; all else that is judged here is held.
+bool has_values(const Model& model) {
+  return model.name == "register" || model.name == "cas-register" || model.name == "kv";
+}
+
+bool is_lock(const Model& model) {
+  return model.name.ends_with("mutex") || model.name == "lease";
+}
+
+/// Tries the values that a key was seen with, one after the other, until one explains its history.
+std::map<std::string, OpValue> likely_beginnings(const CheckCase& checked, Terms terms) {
+  terms.witness = terms.core = false;
+  auto possible = possible_beginnings(checked.file().history);
+  std::map<std::string, OpValue> chosen;
+  for (const auto& [key, values] : possible) chosen.emplace(key, values.front());
+  std::map<std::string, std::size_t> tried;
+  for (bool more = true; more;) {
+    more = false;
+    HistoryFile file = checked.file();
+    begin_with(file, chosen);
+    const auto operations = operations_of(file.history);
+    if (!operations) break;
+    const Judged judged = checked.model.check(*operations, terms);
+    if (!judged) break;
+    for (const Finding& finding : judged->findings) {
+      const auto values = possible.find(finding.key);
+      if (finding.status != Status::violated || values == possible.end()) continue;
+      const std::size_t next = ++tried[finding.key];
+      if (next > values->second.size()) continue;
+      more = true;
+      if (next == values->second.size()) {
+        chosen.erase(finding.key);  // as it is judged without --initial
+      } else {
+        chosen[finding.key] = values->second[next];
+      }
+    }
+  }
+  return chosen;
+}
+
+}  // namespace
+
+Checked<void> settle_beginning(CheckCase& checked, const Terms& terms) {
+  if (!checked.request.initial) return {};
+  const std::string& initial = *checked.request.initial;
+  HistoryFile& file = checked.recorded.file;
+  if (is_lock(checked.model)) {
+    if (initial != "unknown") {
+      return wrong_usage("of a lock it is known who held it first, or not", "--initial " + initial,
+                         "add --initial unknown: who releases first held it before");
+    }
+    begin_held(file);
+    return {};
+  }
+  if (!has_values(checked.model)) {
+    return wrong_usage(fmt::format("--initial is for registers and locks, not for the model {}",
+                                   checked.model.name),
+                       "--initial " + initial);
+  }
+  if (initial != "unknown") {
+    const auto number = whole_number(initial);
+    begin_with(file, each_key(file.history, number ? OpValue{*number} : OpValue{initial}));
+    return {};
+  }
+  const std::map<std::string, OpValue> chosen = likely_beginnings(checked, terms);
+  begin_with(file, chosen);
+  for (const auto& [key, value] : chosen) {
+    if (file.notes.size() > 20) break;
+    add_note(file, fmt::format("{} is taken to have begun with {}",
+                               key.empty() ? "the register" : key, to_text(value)));
+  }
+  return {};
+}
+
+std::string hint_of_beginning(const CheckCase& checked, const Judgement& judgement) {
+  if (judgement.status != Status::violated || checked.request.initial) return {};
+  if (is_lock(checked.model)) {
+    if (!may_begin_held(checked.file().history)) return {};
+    return "somebody releases what it has not acquired: if it held the lock when the recording "
+           "began, add --initial unknown";
+  }
+  if (!has_values(checked.model)) return {};
+  const auto possible = possible_beginnings(checked.file().history);
+  for (const Finding& finding : judgement.findings) {
+    const auto values = possible.find(finding.key);
+    if (finding.status != Status::violated || values == possible.end()) continue;
+    return fmt::format(
+        "{} is seen before a write had returned: if the recording began with it, add --initial {}; "
+        "or --initial unknown",
+        to_text(values->second.front()), shell_word(to_text(values->second.front())));
+  }
+  return {};
+}
+
+}  // namespace lockstep

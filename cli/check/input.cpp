@@ -1,0 +1,286 @@
+#include "cli/check/input.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "cli/support/spread.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+/// The patterns of --line; of @FILE those in the file.
+Checked<std::vector<LinePattern>> lines_of(const CheckRequest& request) {
+  std::vector<std::string> texts;
+  for (const std::string& text : request.lines) {
+    if (!text.starts_with('@')) {
+      texts.push_back(text);
+      continue;
+    }
+    std::ifstream file(text.substr(1));
+    if (!file) return wrong_usage("there is no such file of patterns", "--line " + text);
+    for (std::string line; std::getline(file, line);) {
+      if (line.ends_with('\r')) line.pop_back();
+      texts.push_back(line);
+    }
+  }
+  auto patterns = parse_line_patterns(texts);
+  if (!patterns) return wrong_usage(patterns.error(), "--line");
+  if (patterns->empty() && !request.lines.empty()) {
+    return wrong_usage("there is no pattern in this file", "--line " + request.lines.front());
+  }
+  return std::move(*patterns);
+}
+
+/// --dates and --word.
+Checked<GapTerms> gaps_of(const CheckRequest& request) {
+  GapTerms terms;
+  if (request.dates) {
+    if (*request.dates != "day-first" && *request.dates != "month-first") {
+      return wrong_usage("dates are day-first or month-first", "--dates " + *request.dates);
+    }
+    terms.day_first = *request.dates == "day-first";
+  }
+  for (const std::string& word : request.words) {
+    const std::size_t sign = word.rfind('=');
+    if (sign == std::string::npos || sign == 0 || sign + 1 == word.size()) {
+      return wrong_usage("a word of the files and what it means have a = between them",
+                         "--word " + word, "as in --word 'Aufruf=invoke'");
+    }
+    terms.words[word.substr(0, sign)] = word.substr(sign + 1);
+  }
+  return terms;
+}
+
+Checked<std::vector<OwnField>> own_fields_of(const CheckRequest& request) {
+  std::vector<OwnField> fields;
+  for (const std::string& text : request.fields) {
+    std::optional<OwnField> field = own_field(text);
+    if (!field) {
+      return wrong_usage("a field tells the lock, the owner or the host", "--field " + text,
+                         "as in --field account_id=lock");
+    }
+    if (!request.lines.empty()) {
+      return wrong_usage("with --line, the pattern says where all stands", "--field " + text,
+                         "leave one of the two out");
+    }
+    fields.push_back(std::move(*field));
+  }
+  return fields;
+}
+
+bool is_of_locks(const Op& op) {
+  return op.process == nemesis_process || op.f == "acquire" || op.f == "release";
+}
+
+/// What is judged where nobody said: the locks, if the history knows any. What it tells of
+/// registers beside them is left out, and told.
+Checked<const Model*> model_for(HistoryFile& file) {
+  const auto other = std::find_if_not(file.history.begin(), file.history.end(), is_of_locks);
+  if (other == file.history.end()) return find_model("owner-mutex");
+  const bool locks = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
+    return op.process != nemesis_process && is_of_locks(op);
+  });
+  if (locks) {
+    add_note(file,
+             fmt::format("only acquire and release are judged; for {} add --model", other->f));
+    HistoryFile rest;
+    for (std::size_t i = 0; i < file.history.size(); ++i) {
+      if (!is_of_locks(file.history[i])) continue;
+      rest.history.push_back(std::move(file.history[i]));
+      rest.places.push_back(file.places[i]);
+    }
+    file.history = std::move(rest.history);
+    file.places = std::move(rest.places);
+    return find_model("owner-mutex");
+  }
+  const bool compares =
+      std::any_of(other, file.history.end(), [](const Op& op) { return op.f == "cas"; });
+  return wrong_usage(fmt::format("what should this be? It has operations such as {}",
+                                 reports::printable(other->f)),
+                     {},
+                     fmt::format("add --model {}register, or another of: lockstep list models",
+                                 compares ? "cas-" : ""));
+}
+
+/// Does the model read this event, as a history by itself?
+bool reads(const Model& model, const Op& op) {
+  History alone{op, op};
+  alone[0].type = OpType::invoke;
+  alone[1].type = OpType::ok;
+  const auto operations = operations_of(alone);
+  return operations && !operations->empty() &&
+         model.check(*operations, {.permits = 1, .witness = false, .core = false}).has_value();
+}
+
+/// A plug-in's model may have "enter" or "lock" for operations of its own. One that reads any name
+/// does not show by that which it knows.
+std::function<bool(const Op&)> understood_by(const Model* model) {
+  if (model == nullptr) return {};
+  return [model](const Op& op) {
+    Op nameless = op;
+    nameless.f = "?";
+    return reads(*model, op) && !reads(*model, nameless);
+  };
+}
+
+/// The models take 0 for no token, but a counter that began anew gives it, too.
+void tell_lacking_tokens(HistoryFile& file) {
+  const auto operations = operations_of(file.history);
+  if (!operations) return;
+  const auto lacking =
+      std::count_if(operations->begin(), operations->end(), [](const Operation& one) {
+        return one.outcome() == OpType::ok && one.f() == "acquire" && one.token() == 0;
+      });
+  if (lacking == 0) return;
+  add_note(file, fmt::format("{} came back without a token, or with 0, which is taken for none: "
+                             "only the other tokens are compared",
+                             reports::counted(static_cast<std::uint64_t>(lacking), "acquire")));
+}
+
+/// Is nothing asked of the files but whether two held a lock at once?
+bool can_be_brief(const CheckRequest& request, const Model* model) {
+  return request.exports.empty() && request.output.empty() && request.lines.empty() &&
+         request.words.empty() && request.fields.empty() && request.encoding.empty() &&
+         !request.initial && !request.key && !request.witness &&
+         (model == nullptr || model->name == "owner-mutex");
+}
+
+bool has_times(const History& history) {
+  return std::any_of(history.begin(), history.end(),
+                     [](const Op& op) { return op.time != WorldTime{}; });
+}
+
+}  // namespace
+
+std::string CheckCase::where(const Place& at) const {
+  if (recorded.sources.size() < 2 || at == whole_file) return to_text(at);
+  return recorded.sources[at.file].path + ":" + to_text(at);
+}
+
+std::string CheckCase::names() const {
+  std::string names;
+  for (const std::string& file : request.files) names += (names.empty() ? "" : ", ") + file;
+  return names;
+}
+
+std::string CheckCase::formats() const {
+  std::vector<std::string> formats;
+  for (const SourceFile& source : recorded.sources) {
+    if (std::find(formats.begin(), formats.end(), source.format) == formats.end()) {
+      formats.push_back(source.format);
+    }
+  }
+  return reports::listed(formats);
+}
+
+tl::unexpected<Complaint> CheckCase::refused(const HistoryError& error,
+                                             const std::string& advice) const {
+  const Place at = file().places[error.position];
+  return bad_file(recorded.sources[at.file].path, {}, FileError{at, error.text, advice});
+}
+
+SameClock CheckCase::same_clock() const {
+  return [&clocks = file().clocks](const Operation& a, const Operation& b) {
+    const auto one = clocks.find(a.process());
+    const auto other = clocks.find(b.process());
+    const bool known = one != clocks.end() && other != clocks.end();
+    return known ? one->second == other->second : a.process() == b.process();
+  };
+}
+
+Checked<const Model*> chosen_model(const CheckRequest& request) {
+  if (request.model.empty()) return nullptr;
+  if (const Model* model = find_model(request.model)) return model;
+  std::vector<std::string> known;
+  for (const Model& model : all_models()) known.emplace_back(model.name);
+  const std::string near = did_you_mean(request.model, known);
+  return wrong_usage(fmt::format("there is no model \"{}\"", request.model),
+                     "--model " + request.model, near.empty() ? "see: lockstep list models" : near);
+}
+
+Checked<Terms> terms_of(const CheckRequest& request, const Model& model) {
+  Terms terms;
+  terms.witness = request.witness;
+  terms.spread = [workers = request.workers](std::size_t count, const auto& task) {
+    spread(workers, count, task);
+  };
+  if (request.steps) terms.budget.steps = *request.steps;
+  if (request.permits) terms.permits = static_cast<std::uint32_t>(*request.permits);
+  const std::string name(model.name);
+  if (name.ends_with("semaphore") && terms.permits.value_or(0) == 0) {
+    return wrong_usage("how many permits has this semaphore?", "--model " + name,
+                       "add --permits 2, or whatever there are");
+  }
+  if (!request.lease) return terms;
+  Duration lease{};
+  if (!parse_duration(*request.lease, lease) || lease <= Duration::zero()) {
+    return wrong_usage("a lease is a length of time such as 10s or 250ms",
+                       "--lease " + *request.lease);
+  }
+  terms.lease = lease;
+  return terms;
+}
+
+Checked<std::optional<std::int64_t>> time_unit_of(const CheckRequest& request) {
+  if (!request.time_unit) return std::nullopt;
+  for (const auto& [name, worth] :
+       {std::pair("ns", std::int64_t{1}), std::pair("us", std::int64_t{1'000}),
+        std::pair("ms", std::int64_t{1'000'000}), std::pair("s", std::int64_t{1'000'000'000})}) {
+    if (*request.time_unit == name) return std::optional(worth);
+  }
+  return wrong_usage("times are in ns, us, ms or s", "--time-unit " + *request.time_unit);
+}
+
+Checked<std::optional<Duration>> skew_of(const CheckRequest& request) {
+  if (!request.clock_skew) return std::nullopt;
+  Duration skew{};
+  if (!parse_duration(*request.clock_skew, skew) || skew < Duration::zero()) {
+    return wrong_usage("how far clocks may be apart is a length of time such as 50ms",
+                       "--clock-skew " + *request.clock_skew);
+  }
+  return std::optional(skew);
+}
+
+Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, bool all) {
+  Checked<std::vector<LinePattern>> lines = lines_of(request);
+  if (!lines) return complain(lines.error());
+  const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
+  if (!unit) return complain(unit.error());
+  const Checked<GapTerms> gaps = gaps_of(request);
+  if (!gaps) return complain(gaps.error());
+  const Checked<std::vector<OwnField>> fields = own_fields_of(request);
+  if (!fields) return complain(fields.error());
+  const ReadingTerms terms{.recording = {.keyed = request.keyed,
+                                         .unit = *unit,
+                                         .gaps = *gaps,
+                                         .is_understood = understood_by(model)},
+                           .lines = std::move(*lines),
+                           .code_page = request.encoding,
+                           .in_brief = !all && can_be_brief(request, model),
+                           .fields = *fields,
+                           .reentrant = model != nullptr && model->name.starts_with("reentrant")};
+  auto recorded = read_recorded_files(request.files, terms);
+  if (!recorded) {
+    const UnreadableFile& why = recorded.error();
+    return bad_file(why.source.path, why.source.content, why.error);
+  }
+  if (model == nullptr) {
+    const Checked<const Model*> guessed = model_for(recorded->file);
+    if (!guessed) return complain(guessed.error());
+    model = *guessed;
+  }
+  if (model->name == "lease" && !has_times(recorded->file.history)) {
+    return bad_file(request.files.front(), {},
+                    {whole_file, "a lease is judged by times, and this history has none",
+                     "record when each call and each reply was, or judge it as owner-mutex"});
+  }
+  if (model->name.ends_with("fenced-mutex")) tell_lacking_tokens(recorded->file);
+  const LeftOut& left_out = recorded->left_out;
+  const Passed passed{left_out.events, left_out.operations, left_out.holds};
+  return CheckCase{request, *model, std::move(*recorded), passed, {}};
+}
+
+}  // namespace lockstep

@@ -1,0 +1,213 @@
+#include "cli/check/streaming.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <map>
+
+#include "cli/check/incident.hpp"
+#include "formats/history_stream.hpp"
+#include "formats/readable_text.hpp"
+#include "formats/recording.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t piece_size = std::size_t{1} << 18;  // its events fit into a processor's cache
+
+/// What the operations of a file are called, and mean.
+class LockActs {
+ public:
+  /// Nothing for operations that are not of locks, and for a second name of one act.
+  std::optional<bool> is_acquire(const std::string& f) {
+    for (const bool acquire : {false, true}) {
+      if (names_.at(acquire ? 1 : 0) == f) return acquire;
+    }
+    const std::string meaning = operation_meant(f);
+    const bool acquire = meaning == "acquire";
+    std::string& name = names_.at(acquire ? 1 : 0);
+    if ((!acquire && meaning != "release") || !name.empty()) return std::nullopt;
+    name = f;
+    return acquire;
+  }
+  const std::string& name(bool acquire) const { return names_.at(acquire ? 1 : 0); }
+
+ private:
+  std::array<std::string, 2> names_{};
+};
+
+/// A value that says nothing of its event: neither its lock, nor that it failed.
+bool is_plain(const OpValue& value) {
+  if (const auto* text = std::get_if<std::string>(&value.held)) {
+    const char first = text->empty() ? '0' : text->front();
+    return ((first >= 'a' && first <= 'z') || (first >= 'A' && first <= 'Z')) && *text != "false" &&
+           *text != "False" && *text != "FALSE";
+  }
+  return !std::holds_alternative<OpValue::List>(value.held);
+}
+
+class RunningCheck {
+ public:
+  /// False where the history must be read as a whole.
+  bool read(const std::string& path) {
+    std::ifstream in(path, std::ios::binary);
+    std::string piece;
+    do {
+      piece.resize(piece_size);
+      in.read(piece.data(), static_cast<std::streamsize>(piece.size()));
+      piece.resize(static_cast<std::size_t>(in.gcount()));
+      if (!(piece.empty() ? stream_.end() : stream_.add(piece)) || !judge()) return false;
+    } while (!piece.empty());
+    std::optional<RunningAnswer> answer = holds_.end();
+    if (!answer) return false;
+    answer_ = std::move(*answer);
+    return true;
+  }
+
+  /// The history that the answer is about, settled as the whole would have been.
+  bool tell(CheckCase& checked, const RecordingTerms& terms) {
+    HistoryFile& file = checked.recorded.file;
+    file.notes = std::move(stream_.file().notes);
+    file.east = stream_.file().east;
+    for (const ToldOperation& one : answer_.told) {
+      for (const OpType type : {OpType::invoke, OpType::ok}) {
+        Op op{.time = one.time, .process = one.process, .type = type};
+        op.f = acts_.name(!one.release);
+        op.key = one.lock;
+        op.owner = one.owner;
+        file.history.push_back(std::move(op));
+      }
+    }
+    if (!answer_.holdings.overlaps.empty()) places_of_told(checked.request.files.front());
+    file.places.resize(file.history.size());
+    for (std::size_t i = 0; i < places_.size(); ++i) {
+      file.places[2 * i] = file.places[2 * i + 1] = places_[i];
+    }
+    const bool other_names = acts_.name(true) != "acquire" || acts_.name(false) != "release";
+    if (other_names && answer_.told.size() < 2) return false;  // a note for each
+    if (!settle(file, terms) || !put_in_unit(file, terms.unit)) return false;
+    checked.running = std::move(answer_);
+    return true;
+  }
+
+  HistoryFormat format() const { return stream_.format().value_or(HistoryFormat::jsonl); }
+
+ private:
+  bool judge() {
+    HistoryFile& file = stream_.file();
+    for (std::size_t i = 0; i < file.history.size(); ++i) {
+      const Op& op = file.history[i];
+      if (op.process == nemesis_process || !is_plain(op.value)) return false;
+      const std::optional<bool> acquire = acts_.is_acquire(op.f);
+      if (!acquire || !holds_.add(op, *acquire, file.places[i].byte)) return false;
+    }
+    file.history.clear();
+    file.places.clear();
+    return true;
+  }
+
+  /// Lines are counted only where the answer names some.
+  void places_of_told(const std::string& path) {
+    std::map<std::size_t, Place> places;
+    for (const ToldOperation& one : answer_.told) places.emplace(one.at, Place{});
+    std::ifstream in(path, std::ios::binary);
+    std::string piece(piece_size, '\0');
+    Place at{1, 1, 0};  // of what comes next
+    std::size_t line_begin = 0;
+    for (auto next = places.begin(); next != places.end();) {
+      in.read(piece.data(), static_cast<std::streamsize>(piece.size()));
+      const std::string_view text =
+          std::string_view(piece).substr(0, static_cast<std::size_t>(in.gcount()));
+      if (text.empty()) break;
+      for (std::size_t begin = 0; begin < text.size();) {
+        const std::size_t end = std::min(text.find('\n', begin), text.size());
+        for (; next != places.end() && next->first <= at.byte + end; ++next) {
+          next->second = {at.line, next->first - line_begin + 1, next->first};
+        }
+        begin = end + 1;
+        if (end == text.size()) break;
+        ++at.line;
+        line_begin = at.byte + begin;
+      }
+      at.byte += text.size();
+    }
+    for (const ToldOperation& one : answer_.told) places_.push_back(places.at(one.at));
+  }
+
+  /// Where settle has found times to be in another unit, lengths are, too.
+  bool put_in_unit(const HistoryFile& file, std::optional<std::int64_t> asked) {
+    const auto timed =
+        std::find_if(answer_.told.begin(), answer_.told.end(),
+                     [](const ToldOperation& one) { return one.time != WorldTime{}; });
+    if (timed == answer_.told.end()) return true;
+    const auto place = static_cast<std::size_t>(timed - answer_.told.begin());
+    const std::int64_t unit = nanos(file.history[2 * place].time) / nanos(timed->time);
+    const bool found = file.east && !stream_.file().east && !asked;
+    if (found && (nanos(answer_.first) < 1'000'000'000'000'000'000 / unit ||
+                  nanos(answer_.last) >= 4'000'000'000'000'000'000 / unit)) {
+      return false;  // by these times alone it looked like that
+    }
+    const auto scale = [&](auto& time) {
+      time = std::remove_reference_t<decltype(time)>(time * unit);
+    };
+    const auto move = [&](WorldTime& time) { time = WorldTime(time.time_since_epoch() * unit); };
+    move(answer_.first);
+    move(answer_.last);
+    if (answer_.holdings.closest) scale(answer_.holdings.closest->gap);
+    for (Overlap& one : answer_.holdings.overlaps) {
+      move(one.from);
+      move(one.to);
+      scale(one.margin);
+    }
+    return true;
+  }
+
+  HistoryStream stream_{EdnKeys::none, true};
+  LockActs acts_;
+  RunningHolds holds_{[](std::int64_t a, std::int64_t b) { return a == b; }};
+  RunningAnswer answer_{};
+  std::vector<Place> places_{};
+};
+
+}  // namespace
+
+std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uintmax_t least) {
+  std::error_code problem;
+  const std::string& path = request.files.front();
+  const bool plain = request.files.size() == 1 && request.exports.empty() &&
+                     request.output.empty() && request.lines.empty() && request.words.empty() &&
+                     request.fields.empty() && request.encoding.empty() && !request.clock_skew &&
+                     !request.initial && !request.key && !request.keyed && !request.witness &&
+                     !request.dates;
+  if (!plain || !std::filesystem::is_regular_file(path, problem)) return std::nullopt;
+  if (std::filesystem::file_size(path, problem) < least) return std::nullopt;
+  std::string beginning(65536, '\0');
+  std::ifstream in(path, std::ios::binary);
+  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
+  beginning.resize(static_cast<std::size_t>(in.gcount()));
+  const FileResult<HistoryFormat> format = detect_history(beginning);
+  if (!format || readable_text(beginning)) return std::nullopt;
+  return PlainHistory{*format, std::move(beginning)};
+}
+
+std::optional<CheckCase> check_while_reading(const CheckRequest& request, const Model* model,
+                                             std::uintmax_t least) {
+  if (model == nullptr) model = find_model("owner-mutex");
+  const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
+  if (model->name != "owner-mutex" || !unit) return std::nullopt;
+  const std::optional<PlainHistory> plain = plain_history(request, least);
+  if (!plain || !begins_with_operation(plain->format, plain->beginning)) return std::nullopt;
+  RunningCheck running;
+  if (!running.read(request.files.front())) return std::nullopt;
+  CheckCase checked{request, *model, {}, {}, {}};
+  if (!running.tell(checked, {.unit = *unit})) return std::nullopt;
+  checked.recorded.sources.push_back(
+      {request.files.front(), {}, std::string(name_of(running.format()))});
+  // Of what is no incident, more is told than who held at once.
+  const bool violated = checked.running && !checked.running->holdings.overlaps.empty();
+  if (violated && !is_incident(checked)) return std::nullopt;
+  return checked;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,398 @@
+// lockstep check: judges a history that anything may have recorded.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+
+#include "checker/model.hpp"
+#include "cli/check/initial_state.hpp"
+#include "cli/check/while_written.hpp"
+#include "cli/check/incident.hpp"
+#include "cli/check/page.hpp"
+#include "cli/check/in_parts.hpp"
+#include "cli/check/streaming.hpp"
+#include "cli/output/exports.hpp"
+#include "cli/check/order_graph.hpp"
+#include "cli/verbs.hpp"
+#include "formats/history_edn.hpp"
+#include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+/// In the order of appearance.
+std::vector<std::string> keys_of(const Operations& operations) {
+  std::vector<std::string> keys;
+  for (const Operation& operation : operations) {
+    if (std::find(keys.begin(), keys.end(), operation.key()) == keys.end()) {
+      keys.push_back(operation.key());
+    }
+    if (keys.size() == 1000) break;
+  }
+  return keys;
+}
+
+/// Leaves the operations on the key that was asked for.
+Checked<void> choose_key(Operations& operations, const std::vector<std::string>& keys,
+                         const CheckRequest& request) {
+  if (!request.key) return {};
+  std::erase_if(operations, [&](const Operation& one) { return one.key() != *request.key; });
+  if (!operations.empty()) return {};
+  const std::string near = did_you_mean(*request.key, keys);
+  return wrong_usage(fmt::format("the history has no operation on the key \"{}\"", *request.key),
+                     "--key " + *request.key, near);
+}
+
+/// What helps when a model meets the operations of another sort of object.
+std::string one_key_at_a_time(const std::vector<std::string>& keys) {
+  if (keys.size() < 2) return {};
+  std::string advice = "judge one object at a time:";
+  for (std::size_t i = 0; i < std::min<std::size_t>(keys.size(), 5); ++i) {
+    advice += fmt::format("{} --key {}", i == 0 ? "" : " or", shell_word(keys[i]));
+  }
+  return advice;
+}
+
+std::string where(const CheckCase& checked, std::size_t position) {
+  return checked.where(checked.file().places[position]);
+}
+
+/// What the operation came to: "holds nothing new" is for the model to say, this is the record.
+std::string line_of(const CheckCase& checked, const Operation& operation) {
+  const bool returned = operation.completed != nullptr;
+  const std::size_t call = operation.call;
+  const Op& told = returned ? *operation.completed : *operation.invoked;
+  const std::size_t place = static_cast<std::size_t>(&told - checked.file().history.data());
+  const std::string line = fmt::format(
+      "    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}", to_text(told.time),
+      operation.process(), operation.f(), name_of(operation.outcome()), where(checked, call),
+      returned ? "returned" : "never returned; last seen", where(checked, place));
+  return reports::printable(line) + "\n";
+}
+
+std::string_view sentence(Status status) {
+  switch (status) {
+    case Status::holds: return "linearizable";
+    case Status::violated: return "not linearizable";
+    case Status::unknown: return "undecided";
+  }
+  return "?";
+}
+
+void tell_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
+                  VerbContext context) {
+  std::ostream& out = context.terminal.out;
+  if (!finding.key.empty()) out << fmt::format("  key {}\n", reports::printable(finding.key));
+  out << fmt::format("  {}\n", reports::printable(finding.explanation));
+  for (const std::size_t i : finding.conflict) out << line_of(checked, operations[i]);
+  if (!finding.cycle.empty())
+    out << "  each must come before the next, and the last before the first:\n";
+  for (const OrderStep& step : finding.cycle) {
+    out << fmt::format("    {}\n", reports::printable(describe(step, operations)));
+  }
+  if (finding.core.empty() || finding.core == finding.conflict) return;
+  out << fmt::format("  {} cannot be ordered, and without any one of them the rest can:\n",
+                     finding.core.size() == 1 ? "this" : "these");
+  for (const std::size_t i : finding.core) out << line_of(checked, operations[i]);
+}
+
+void tell_witness(const CheckCase& checked, const Operations& operations, const Finding& finding,
+                  VerbContext context) {
+  std::ostream& out = context.terminal.out;
+  out << fmt::format("  {}{}in this order:\n",
+                     finding.key.empty() ? "" : "key " + reports::printable(finding.key),
+                     finding.key.empty() ? "" : ", ");
+  for (const std::size_t i : finding.order) out << line_of(checked, operations[i]);
+}
+
+/// How much the whole history was.
+struct Totals {
+  std::size_t events;
+  std::size_t operations;
+  std::size_t processes;
+  std::size_t locks;
+};
+
+Totals totals_of(const Incident& incident, const Judgement& judgement) {
+  const CheckCase& checked = incident.checked;
+  if (const auto& all = checked.running) {
+    return {all->events, all->operations, all->processes, all->locks};
+  }
+  std::set<std::int64_t> processes;
+  for (const Operation& operation : incident.operations) processes.insert(operation.process());
+  const Passed& passed = checked.passed;
+  return {checked.file().history.size() + passed.events,
+          incident.operations.size() + passed.operations, processes.size() + passed.processes,
+          judgement.findings.size() + passed.locks};
+}
+
+constexpr std::string_view none_succeeded =
+    "no operation is known to have succeeded, so this says nothing of the lock or the data";
+
+/// What failed, or may never have happened, can be ordered whatever the lock did.
+bool shows_nothing(const Incident& incident) {
+  const CheckCase& checked = incident.checked;
+  if (checked.running) return checked.running->locks == 0;
+  return checked.passed.operations == 0 &&
+         std::ranges::none_of(incident.operations,
+                              [](const Operation& one) { return one.outcome() == OpType::ok; });
+}
+
+void tell(const Incident& incident, const Judgement& judgement, VerbContext context) {
+  const CheckCase& checked = incident.checked;
+  const Operations& operations = incident.operations;
+  // Without a hold, too, a doubt says why there is no answer.
+  const bool answered = incident.holdings.holds > 0 || !checked.file().doubts.empty();
+  if (answered) tell_incident(incident, context.terminal.out);
+  std::ostream& out = context.terminal.out;
+  out << context.terminal.paint(sentence(judgement.status), judgement.status)
+      << fmt::format("  as {}: {}\n", checked.model.name, reports::printable(checked.names()));
+  using reports::counted;
+  const Totals all = totals_of(incident, judgement);
+  out << fmt::format(
+      "  {} in {}: {} by {} on {}\n", counted(all.events, "event"), checked.formats(),
+      counted(all.operations, "operation"),
+      all.processes == 1 ? "1 process" : reports::grouped(all.processes) + " processes",
+      counted(all.locks, "key"));
+  for (const std::string& note : checked.file().notes) {
+    out << fmt::format("  {}\n", reports::printable(note));
+  }
+  if (shows_nothing(incident)) out << fmt::format("  {}\n", none_succeeded);
+  if (const std::string hint = hint_of_beginning(checked, judgement); !hint.empty()) {
+    out << fmt::format("  {}\n", reports::printable(hint));
+  }
+  if (answered && !incident.holdings.overlaps.empty()) return;
+  for (const Finding& finding : judgement.findings) {
+    if (finding.status == Status::holds) {
+      if (checked.request.witness) tell_witness(checked, operations, finding, context);
+      continue;
+    }
+    if (answered && !checked.file().doubts.empty()) continue;  // they say why
+    tell_finding(checked, operations, finding, context);
+  }
+}
+
+void write_operation(JsonWriter& json, const CheckCase& checked, const Operation& operation) {
+  json.object().field("process", operation.process()).field("f", operation.f());
+  json.field("outcome", name_of(operation.outcome()));
+  json.field("call_index", operation.call).field("call_at", where(checked, operation.call));
+  json.field("call_time_ns", nanos(operation.invoked->time));
+  if (operation.completed != nullptr) {
+    const auto place =
+        static_cast<std::size_t>(operation.completed - checked.file().history.data());
+    json.field("return_index", place).field("return_at", where(checked, place));
+    json.field("return_time_ns", nanos(operation.completed->time));
+  }
+  json.end();
+}
+
+void write_step(JsonWriter& json, const CheckCase& checked, const Operations& operations,
+                const OrderStep& step) {
+  json.object().field("order", name_of(step.kind)).field("because", describe(step, operations));
+  for (const auto& [name, point] : {std::pair("before", step.before), {"after", step.after}}) {
+    json.field(fmt::format("{}_is", name), point.end ? "end of a hold" : "beginning of a hold");
+    json.key(name);
+    write_operation(json, checked, operations[point.release.value_or(point.acquire)]);
+  }
+  json.end();
+}
+
+void tell_json(const Incident& incident, const Judgement& judgement, VerbContext context) {
+  const CheckCase& checked = incident.checked;
+  const Operations& operations = incident.operations;
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "check");
+  json.field("file", checked.names()).field("format", checked.formats());
+  json.field("model", checked.model.name).field("status", name_of(judgement.status));
+  json.field("events", checked.file().history.size()).field("operations", operations.size());
+  json.key("keys").array();
+  for (const Finding& finding : judgement.findings) {
+    json.object().field("key", finding.key).field("status", name_of(finding.status));
+    json.field("steps", finding.steps).field("explanation", finding.explanation);
+    json.key("conflict").array();
+    for (const std::size_t i : finding.conflict) write_operation(json, checked, operations[i]);
+    json.end();
+    json.key("cycle").array();
+    for (const OrderStep& step : finding.cycle) write_step(json, checked, operations, step);
+    json.end();
+    json.key("core").array();
+    for (const std::size_t i : finding.core) write_operation(json, checked, operations[i]);
+    json.end();
+    if (checked.request.witness && finding.status == Status::holds) {
+      json.key("order").array();
+      for (const std::size_t i : finding.order) write_operation(json, checked, operations[i]);
+      json.end();
+    }
+    json.end();
+  }
+  json.end();
+  std::vector<std::string> notes = checked.file().doubts;
+  const std::vector<std::string> open = incident.unsettled();
+  notes.insert(notes.begin(), open.begin(), open.end());
+  notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());
+  if (shows_nothing(incident)) notes.emplace_back(none_succeeded);
+  json.field("notes", notes);
+  write_overlaps(json, incident);
+  json.end();
+  context.terminal.out << json.text() << "\n";
+}
+
+ExitCode code_of(Status status) {
+  switch (status) {
+    case Status::holds: return ExitCode::met;
+    case Status::violated: return ExitCode::violation;
+    case Status::unknown: return ExitCode::undecided;
+  }
+  return ExitCode::internal;
+}
+
+/// Of a history there are two: the circle that cannot be ordered, and the history itself.
+Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
+  auto exports = exports_of(request.exports, Told::run, request.output);
+  if (!exports) return exports;
+  for (const Export& one : *exports) {
+    if (one.report->name == "graphviz" || one.report->name == "edn") continue;
+    return wrong_usage(fmt::format("{} tells of a run, not of a history", one.report->name),
+                       fmt::format("--export {}", one.report->name),
+                       "of a history there are: graphviz, edn");
+  }
+  return exports;
+}
+
+/// Draws the recording: -o.
+Checked<void> keep(const Incident& incident, const Judgement& judgement,
+                   const std::vector<OutputFile>& exported, VerbContext context) {
+  if (incident.holdings.holds == 0) {
+    return wrong_usage("a page shows who held a lock, and here nobody did",
+                       "-o " + incident.checked.request.output,
+                       "leave out -o for the verdict in words");
+  }
+  std::ostringstream words;
+  Terminal paper{.out = words, .err = words};
+  tell(incident, judgement, {.terminal = paper});
+  std::string command = context.command("check");
+  for (const std::string& file : incident.checked.request.files) command += " " + shell_path(file);
+  const std::string& folder = incident.checked.request.output;
+  std::vector<OutputFile> files = check_files(incident, judgement, words.str(), command);
+  files.insert(files.end(), exported.begin(), exported.end());
+  Checked<void> written = write_output(folder, files);
+  if (written && !context.terminal.quiet)
+    context.terminal.err << "kept in " << reports::printable(folder) << "\n";
+  return written;
+}
+
+bool tells_whole_seconds(const CheckCase& checked) {
+  const bool timed = std::ranges::any_of(checked.file().history,
+                                         [](const Op& op) { return op.time != WorldTime{}; });
+  return timed && std::ranges::all_of(checked.file().history, [](const Op& op) {
+           return op.time.time_since_epoch() % std::chrono::seconds(1) == Duration::zero();
+         });
+}
+
+/// Did another host take the lock in the very second, or minute, in which it was let go? Of
+/// handovers that only counts between files, each of which has its lines in order.
+bool meets_in_one_instant(const Incident& incident) {
+  const Holdings& all = incident.holdings;
+  if (!all.overlaps.empty()) {
+    return std::ranges::all_of(all.overlaps, [](const Overlap& one) {
+      return one.ended && one.length() == Duration::zero();
+    });
+  }
+  return incident.checked.recorded.writers > 1 && all.closest &&
+         all.closest->gap == Duration::zero();
+}
+
+/// Judges, tells and writes.
+Checked<ExitCode> judge(const CheckCase& checked, const Terms& terms,
+                        const std::vector<Export>& exports, std::optional<Duration> skew,
+                        VerbContext context) {
+  auto operations = operations_of(checked.file().history);
+  if (!operations) return checked.refused(operations.error(), {});
+  const std::vector<std::string> keys = keys_of(*operations);
+  if (const Checked<void> chosen = choose_key(*operations, keys, checked.request); !chosen) {
+    return complain(chosen.error());
+  }
+  Judged judged = checked.model.check(*operations, terms);
+  if (!judged) return checked.refused(judged.error(), one_key_at_a_time(keys));
+  const auto exported = write_exports(exports, [&](const Report& report) {
+    return report.name == "graphviz" ? order_graph(*judged, *operations)
+                                     : write_history_edn(checked.file().history);
+  });
+  if (!exported) return complain(exported.error());
+  if (const auto& clocks = checked.recorded.clocks; clocks && (skew || clocks->differ)) {
+    skew = std::min(skew.value_or(clocks->most), clocks->most);
+  }
+  Incident incident{checked, *operations, {}, skew};
+  if (skew || !checked.request.output.empty() || is_incident(checked)) {
+    incident.holdings = holdings_of(*operations, checked.same_clock());
+    // Nobody can tell what came first where two hosts wrote down the same second.
+    if (!skew && meets_in_one_instant(incident) && tells_whole_seconds(checked)) {
+      incident.skew = Duration::zero();
+    }
+  }
+  if (!incident.decided()) judged->status = Status::unknown;
+  if (!checked.request.output.empty()) {
+    const Checked<void> kept = keep(incident, *judged, *exported, context);
+    if (!kept) return complain(kept.error());
+  }
+  (context.json ? tell_json : tell)(incident, *judged, context);
+  return code_of(judged->status);
+}
+
+/// What was judged while it was read.
+ExitCode tell_running(const CheckCase& checked, VerbContext context) {
+  const Operations operations = operations_of(checked.file().history).value_or(Operations{});
+  const Holdings& holdings = checked.running->holdings;
+  Incident incident{checked, operations, {}};
+  if (is_incident(checked)) incident.holdings = holdings;
+  const Judgement judgement{.status = holdings.overlaps.empty() ? Status::holds : Status::violated,
+                            .findings = {}};
+  tell(incident, judgement, context);
+  return code_of(judgement.status);
+}
+
+}  // namespace
+
+Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context) {
+  const Checked<const Model*> model = chosen_model(request);
+  if (!model) return complain(model.error());
+  const auto exports = check_exports(request);
+  if (!exports) return complain(exports.error());
+  const Checked<std::optional<Duration>> skew = skew_of(request);
+  if (!skew) return complain(skew.error());
+  if (!request.output.empty()) {
+    if (const Checked<void> free = check_output(request.output); !free) {
+      return complain(free.error());
+    }
+  }
+  const std::string& first = request.files.front();
+  if ((first == "-" || request.quiet) && !request.follow) {
+    return wrong_usage("standard input and --quiet-for are for histories that grow", first,
+                       "add --follow");
+  }
+  const Checked<Terms> terms =
+      terms_of(request, *model == nullptr ? *find_model("owner-mutex") : **model);
+  if (!terms) return complain(terms.error());
+  if (request.follow && (*model == nullptr || request.files.size() > 1)) {
+    return wrong_usage("a history that grows is one file, judged by a model", "--follow",
+                       "add --model owner-mutex");
+  }
+  if (!context.json && !request.follow) {
+    const std::optional<CheckCase> running = check_while_reading(request, *model);
+    if (running) return tell_running(*running, context);
+    const std::optional<CheckCase> parted = check_in_parts(request, *model, *terms);
+    if (parted) return judge(*parted, *terms, *exports, *skew, context);
+  }
+  Checked<CheckCase> checked = request.follow ? follow_check(request, **model, *terms)
+                                              : open_check(request, *model, context.json);
+  if (!checked) return complain(checked.error());
+  if (const Checked<void> begun = settle_beginning(*checked, *terms); !begun) {
+    return complain(begun.error());
+  }
+  return judge(*checked, *terms, *exports, *skew, context);
+}
+
+}  // namespace lockstep

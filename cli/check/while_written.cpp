@@ -1,0 +1,93 @@
+#include "cli/check/while_written.hpp"
+
+#include <algorithm>
+
+#include "cli/check/follow.hpp"
+#include "formats/detect.hpp"
+
+namespace lockstep {
+namespace {
+
+/// The operations as they were after so many events.
+Operations after(const Operations& all, std::size_t events, const History& history) {
+  Operations early;
+  for (const Operation& one : all) {
+    if (one.call >= events) break;
+    early.push_back(one);
+    const Op* behind = history.data() + events;
+    if (one.completed == nullptr || one.completed < behind) continue;
+    early.back().completed = nullptr;
+    early.back().ret = forever;
+  }
+  return early;
+}
+
+/// Of so many events, how many it takes to see the violation, if there is one.
+std::optional<std::size_t> violated_after(const Model& model, const Terms& terms,
+                                          const Operations& operations, std::size_t events) {
+  const Judged judged = model.check(operations, terms);
+  if (!judged || judged->status != Status::violated) return std::nullopt;
+  for (const Finding& finding : judged->findings) {
+    if (finding.status != Status::violated || !finding.stuck) continue;
+    events = std::min<std::size_t>(events, operations[*finding.stuck].ret + 1);
+  }
+  return events;
+}
+
+/// The fewest events with which there is a violation; nothing where all of them have none.
+std::optional<std::size_t> first_violation(const CheckRequest& request, const Model& model,
+                                           const Terms& terms, const History& history) {
+  auto operations = operations_of(history);
+  if (!operations) return std::nullopt;
+  if (request.key) {
+    std::erase_if(*operations, [&](const Operation& one) { return one.key() != *request.key; });
+  }
+  Terms quick = terms;
+  quick.witness = quick.core = false;
+  const auto events = violated_after(model, quick, *operations, history.size());
+  if (!events) return std::nullopt;
+  // An operation that failed after that may have helped until then: find where nothing does.
+  const auto violated = [&](std::size_t count) {
+    return violated_after(model, quick, after(*operations, count, history), count).has_value();
+  };
+  std::size_t least = *events;
+  std::size_t most = violated(least) ? least : history.size();
+  while (least < most) {
+    const std::size_t middle = least + (most - least) / 2;
+    if (violated(middle)) {
+      most = middle;
+    } else {
+      least = middle + 1;
+    }
+  }
+  return most;
+}
+
+}  // namespace
+
+Checked<CheckCase> follow_check(const CheckRequest& request, const Model& model,
+                                const Terms& terms) {
+  Follow follow{.file = request.files.front(), .quiet = {}};
+  if (request.keyed) follow.keys = EdnKeys::independent;
+  Duration quiet{};
+  if (request.quiet && (!parse_duration(*request.quiet, quiet) || quiet <= Duration::zero())) {
+    return wrong_usage("how long nothing may be written is a length of time such as 5s",
+                       "--quiet-for " + *request.quiet);
+  }
+  if (request.quiet) follow.quiet = quiet;
+  const auto first = [&](const HistoryFile& file) -> Checked<std::optional<std::size_t>> {
+    if (const FileResult<void> calls = check_calls(file); !calls) {
+      return bad_file(request.files.front(), {}, calls.error());
+    }
+    return first_violation(request, model, terms, file.history);
+  };
+  Checked<Followed> followed = follow_history(follow, first);
+  if (!followed) return complain(followed.error());
+  CheckCase checked{request, model, {}, {}, {}};
+  checked.recorded.file = std::move(followed->file);
+  checked.recorded.sources.push_back(
+      {request.files.front(), {}, std::string(name_of(followed->format))});
+  return checked;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,108 @@
+// lockstep explain: a saved run again, with every step kept, and its story told.
+#include <fmt/core.h>
+
+#include <filesystem>
+
+#include "cli/output/exports.hpp"
+#include "cli/output/run_files.hpp"
+#include "cli/input/saved_scenarios.hpp"
+#include "cli/input/scenario_source.hpp"
+#include "cli/verbs.hpp"
+#include "core/violation.hpp"
+#include "formats/detect.hpp"
+#include "formats/json_writer.hpp"
+#include "formats/saved_outcome.hpp"
+#include "reports/outcome_json.hpp"
+#include "reports/plain.hpp"
+#include "reports/report.hpp"
+#include "reports/text.hpp"
+
+namespace lockstep {
+namespace {
+
+/// The steps that led to the first violation, cause by cause, from the trace.
+std::string steps_before(const Outcome& outcome) {
+  const Verdict* first = first_violation_of(outcome);
+  if (first == nullptr || !first->at) return "";
+  const std::vector<TraceEntry>& entries = outcome.trace.entries;
+  std::size_t end = 0;
+  while (end < entries.size() && entries[end].at <= *first->at) ++end;
+  constexpr std::size_t shown = 24;
+  const std::size_t begin = end > shown ? end - shown : 0;
+  std::string text =
+      fmt::format("\n  the last {} steps before {} is violated\n\n", end - begin, first->property);
+  for (std::size_t i = begin; i < end; ++i) {
+    const TraceEntry& entry = entries[i];
+    const std::string who =
+        entry.node < outcome.trace.nodes.size() ? outcome.trace.nodes[entry.node] : "?";
+    const bool between = entry.peer != entry.node && entry.peer < outcome.trace.nodes.size();
+    text += fmt::format("  {:>10}  {:<10} {:<8} {}{}\n", to_text(entry.at), who,
+                        name_of(entry.kind), reports::printable(entry.text),
+                        between ? "  (" + outcome.trace.nodes[entry.peer] + ")" : "");
+  }
+  return text;
+}
+
+/// A run that was saved as cut short is told as far as it went. A scenario alone has no bounds.
+Bounds bounds_of_folder(const std::filesystem::path& run) {
+  const FileResult<std::string> content = read_file((run / "outcome.json").string());
+  if (!content) return {};
+  const FileResult<SavedOutcome> saved = read_saved_outcome(*content);
+  return {.events = saved ? saved->event_limit : 0};
+}
+
+SavedRun as_saved_run(const NamedScenario& named) {
+  SavedRun saved;
+  saved.scenario = named.scenario;
+  saved.scenario_path = named.name;
+  return saved;
+}
+
+}  // namespace
+
+Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
+  const bool keep = !request.output.empty();
+  if (keep) {
+    if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
+  }
+  const auto exports = exports_of(request.exports, Told::run, request.output);
+  if (!exports) return complain(exports.error());
+  std::error_code absent;
+  const NamedScenario* named =
+      std::filesystem::exists(request.run, absent) ? nullptr : find_named_scenario(request.run);
+  const Checked<SavedRun> saved = named != nullptr ? as_saved_run(*named) : load_run(request.run);
+  if (!saved) return complain(saved.error());
+  TimedOutcome timed = timed_run(saved->scenario, true, bounds_of_folder(request.run));
+  const NamedScenario* bug =
+      named != nullptr && !named->fixed ? named : known_bug_of(saved->scenario);
+  if (bug != nullptr) timed.outcome.kept_for = bug->about.violates;
+  Terminal& terminal = context.terminal;
+  if (keep) {
+    add_counterfactuals(timed.outcome);
+  }
+  const auto exported = write_exports(*exports, timed.outcome);
+  if (!exported) return complain(exported.error());
+  if (keep) {
+    auto files = files_of(timed.outcome, timed.wall);
+    files.insert(files.end(), exported->begin(), exported->end());
+    const auto kept = write_output(request.output, files);
+    if (!kept) return complain(kept.error());
+    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
+  }
+  if (context.json) {
+    terminal.out << reports::outcome_json(timed.outcome, timed.wall);
+  } else {
+    reports::TextOptions text;
+    text.colour = terminal.colours_on_out();
+    text.again = context.command("run", saved->scenario_path);
+    if (bug != nullptr) {
+      text.bug = bug->about.story;
+      text.fix = bug->about.fix;
+    }
+    if (named == nullptr) text.replay = context.command("replay", request.run);
+    terminal.out << reports::tell(timed.outcome, text) << steps_before(timed.outcome);
+  }
+  return code_of(timed.outcome, false);
+}
+
+}  // namespace lockstep

@@ -1,0 +1,88 @@
+#include "cli/input/saved_scenarios.hpp"
+
+#include <fmt/core.h>
+
+#include <array>
+#include <map>
+#include <mutex>
+#include <stdexcept>
+
+#include "cli/input/scenario_source.hpp"
+#include "cli_embedded.hpp"
+
+namespace lockstep {
+namespace {
+
+[[noreturn]] void refuse(std::string_view file, const std::string& what) {
+  throw std::runtime_error(fmt::format("scenarios/{}: {}", file, what));
+}
+
+NamedScenario named(std::string name, const scenarios::File& file, const SavedScenario& saved,
+                    bool fixed) {
+  NamedScenario scenario;
+  scenario.name = std::move(name);
+  scenario.fixed = fixed;
+  scenario.about = saved.about;
+  Checked<Scenario> checked =
+      checked_scenario(std::string(file.name), file.text, fixed ? saved.fixed : saved.broken);
+  if (!checked) refuse(file.name, checked.error().where + ": " + checked.error().what);
+  scenario.scenario = std::move(*checked);
+  return scenario;
+}
+
+std::string name_of(const scenarios::File& file) {
+  return std::string(file.name.substr(0, file.name.rfind('.')));
+}
+
+/// A bug and its sibling. A file is read when it is first asked for: all of them take longer than
+/// most runs.
+const std::array<NamedScenario, 2>& pair_in(const scenarios::File& file) {
+  static std::mutex mutex;
+  static std::map<std::string_view, std::array<NamedScenario, 2>> read;
+  const std::lock_guard guard(mutex);
+  if (const auto known = read.find(file.name); known != read.end()) return known->second;
+  const FileResult<SavedScenario> saved = read_saved_scenario(file.text);
+  if (!saved) refuse(file.name, to_text(saved.error().at) + ": " + saved.error().text);
+  std::array pair{named(name_of(file), file, *saved, false),
+                  named(name_of(file) + "-fixed", file, *saved, true)};
+  return read[file.name] = std::move(pair);
+}
+
+}  // namespace
+
+std::vector<std::string> names_of_bugs() {
+  std::vector<std::string> names;
+  for (const scenarios::File& file : scenarios::files) names.push_back(name_of(file));
+  return names;
+}
+
+const std::vector<NamedScenario>& named_scenarios() {
+  static const std::vector<NamedScenario> all = [] {
+    std::vector<NamedScenario> pairs;
+    for (const scenarios::File& file : scenarios::files) {
+      for (const NamedScenario& one : pair_in(file)) pairs.push_back(one);
+    }
+    return pairs;
+  }();
+  return all;
+}
+
+const NamedScenario* find_named_scenario(std::string_view name) {
+  for (const scenarios::File& file : scenarios::files) {
+    if (!name.starts_with(name_of(file))) continue;
+    for (const NamedScenario& one : pair_in(file)) {
+      if (one.name == name) return &one;
+    }
+  }
+  return nullptr;
+}
+
+const NamedScenario* known_bug_of(const Scenario& scenario) {
+  for (const scenarios::File& file : scenarios::files) {
+    const NamedScenario& bug = pair_in(file).front();
+    if (bug.scenario == scenario) return &bug;
+  }
+  return nullptr;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,77 @@
+#include "cli/libraries/other_version.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "formats/shell_word.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_version(const std::string& text) {
+  return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '+';
+  });
+}
+
+/// "redis-semaphore@5.5.0" of "redis-semaphore@5.8.0"; the name may have an @ of its own.
+std::string with_version(const std::string& package, const std::string& version) {
+  return package.substr(0, package.rfind('@') + 1) + version;
+}
+
+/// The program, which names the other version, beside what it needs of the folder that it is from.
+std::string copied(const workers::Library& library, const std::string& version,
+                   const fs::path& folder) {
+  const fs::path from = fs::path(library.file).parent_path();
+  std::ostringstream program;
+  program << std::ifstream(library.file, std::ios::binary).rdbuf();
+  std::string text = program.str();
+  const std::string& package = library.npm.front();
+  text.replace(text.find(package), package.size(), with_version(package, version));
+  std::error_code there;
+  const auto anew = fs::copy_options::overwrite_existing | fs::copy_options::recursive;
+  fs::create_directories(folder, there);
+  fs::copy(from / "services", folder / "services", anew, there);
+  fs::copy(from / "worker.mjs", folder, anew, there);
+  std::string file = (folder / folder.filename()).string() + ".mjs";
+  std::ofstream(file, std::ios::binary) << text;
+  return file;
+}
+
+}  // namespace
+
+Checked<workers::Library> other_version(const workers::Library& library,
+                                        const std::string& version) {
+  const std::string where = "--against " + version;
+  if (library.npm.empty()) {
+    return wrong_usage(library.name + " is not from npm: only those can be had in two versions",
+                       where);
+  }
+  if (!is_version(version)) return wrong_usage("this is no version", where, "such as 5.5.0");
+  const fs::path folder = fs::path(library.file).parent_path() / ".." / "build" / "libraries" /
+                          "against" / (library.name + "@" + version);
+  const std::string file = copied(library, version, folder.lexically_normal());
+  std::ostringstream text;
+  text << std::ifstream(file, std::ios::binary).rdbuf();
+  Result<workers::Library> other = workers::library_in(text.str(), file);
+  if (!other) return complain({ExitCode::bad_file, other.error().text, file});
+  if (installed(*other).missing.empty()) return std::move(*other);
+  std::string command = fmt::format(
+      "npm install --ignore-scripts --legacy-peer-deps --no-audit --no-fund --prefix {}",
+      shell_word(fs::path(file).parent_path().string()));
+  for (const std::string& package : other->npm) command += " " + shell_word(package);
+  if (std::system((command + " >/dev/null 2>&1").c_str()) != 0) {
+    return complain({ExitCode::bad_file, "npm can't install that version", where, {}, command});
+  }
+  return std::move(*other);
+}
+
+}  // namespace lockstep

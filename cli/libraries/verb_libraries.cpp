@@ -1,0 +1,336 @@
+// lockstep libraries: published lock libraries, each under every fault.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <mutex>
+
+#include "cli/support/interrupt.hpp"
+#include "cli/libraries/files.hpp"
+#include "cli/libraries/terminal_table.hpp"
+#include "cli/libraries/trial.hpp"
+#include "cli/libraries/other_version.hpp"
+#include "cli/output/run_files.hpp"
+#include "cli/input/scenario_source.hpp"
+#include "cli/support/spread.hpp"
+#include "cli/verbs.hpp"
+#include "formats/json_writer.hpp"
+#include "formats/scenario_toml.hpp"
+#include "formats/shell_word.hpp"
+#include "harness/run.hpp"
+#include "programs/program.hpp"
+#include "reports/libraries_page.hpp"
+#include "reports/plain.hpp"
+#include "reports/text.hpp"
+
+namespace lockstep {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using reports::LibraryCell;
+using reports::LibraryResult;
+using reports::LibraryRow;
+using reports::LibraryTable;
+using workers::Library;
+
+template <class Thing, class Name>
+Checked<std::vector<const Thing*>> chosen(const std::vector<Thing>& all, Name name,
+                                          const std::vector<std::string>& wanted,
+                                          std::string_view what) {
+  std::vector<const Thing*> found;
+  std::vector<std::string> known;
+  for (const Thing& each : all) {
+    const std::string own(std::invoke(name, each));
+    known.push_back(own);
+    if (wanted.empty() || std::ranges::find(wanted, own) != wanted.end()) found.push_back(&each);
+  }
+  for (const std::string& word : wanted) {
+    if (std::ranges::find(known, word) != known.end()) continue;
+    const std::string near = did_you_mean(word, known);
+    return wrong_usage(
+        fmt::format("there is no {} \"{}\"", what, word), {},
+        near.empty() ? "there are: " + fmt::format("{}", fmt::join(known, " ")) : near);
+  }
+  return found;
+}
+
+/// Libraries are called as they call themselves, too: "diskcache" for diskcache-lock.
+std::vector<std::string> file_names_of(std::vector<std::string> words,
+                                       const std::vector<Library>& all) {
+  for (std::string& word : words) {
+    const auto called = std::ranges::find(all, word, &Library::title);
+    if (called != all.end() && std::ranges::find(all, word, &Library::name) == all.end()) {
+      word = called->name;
+    }
+  }
+  return words;
+}
+
+using Libraries = std::vector<const Library*>;
+using Trials = std::vector<const LibraryTrial*>;
+
+LibraryTable empty_table(const Libraries& libraries, const Trials& trials) {
+  LibraryTable table;
+  table.all_tried = trials.size() == library_trials().size();
+  for (const LibraryTrial* trial : trials) {
+    table.columns.push_back({std::string(trial->code), std::string(trial->heading)});
+  }
+  for (const Library* library : libraries) {
+    const workers::Installed found = installed(*library);
+    LibraryRow row{library->name,
+                   library->title,
+                   found.version,
+                   library->language(),
+                   library->service.substr(library->service.rfind('/') + 1),
+                   std::string(words_of(library->lifetime)),
+                   library->source,
+                   found.missing,
+                   {}};
+    row.service.resize(std::min(row.service.find(".sh"), row.service.size()));
+    for (const LibraryTrial* trial : trials) {
+      const LibraryTrial& it = *trial;
+      row.cells.push_back({.fault = std::string(it.code)});
+    }
+    table.rows.push_back(std::move(row));
+  }
+  return table;
+}
+
+/// One seed after the other, until one shows that an update is lost: nothing is worse.
+LibraryCell measured(const Library& library, const LibraryTrial& trial,
+                     const LibrariesRequest& request, const std::atomic<bool>& stop) {
+  LibraryCell worst;
+  std::uint64_t runs = 0;
+  for (std::uint64_t i = 0; i < request.runs && !stop; ++i) {
+    const LibraryCell cell = judged(run(trial_of(library, trial, request.seed + i)));
+    ++runs;
+    if (cell.result == LibraryResult::undecided || cell.result > worst.result) worst = cell;
+    if (cell.result == LibraryResult::undecided || cell.result == LibraryResult::update_lost) break;
+  }
+  worst.runs = runs;
+  worst.fault = trial.code;
+  const Remedy remedy = trial.remedy(library.lifetime);
+  worst.answerable = remedy.answerable;
+  worst.remedy = remedy.text;
+  const bool of_service = remedy.answerable == reports::Answerable::service;
+  // An update may be lost all the same: whoever looked just before the news wrote just after it.
+  const bool would_help = worst.told == "in time" && worst.result == LibraryResult::two_held;
+  if (would_help && !of_service) {
+    worst.answerable = reports::Answerable::user;
+    worst.remedy = "the library said so in time: look before each write";
+  }
+  const std::string folder = library.file.substr(0, library.file.rfind('/'));
+  const bool usual = folder == LibrariesRequest().folder;
+  worst.again = fmt::format("lockstep libraries {}{} --faults {} --seed {} --runs 1",
+                            shell_word(library.name), usual ? "" : " --in " + shell_word(folder),
+                            trial.code, worst.seed);
+  return worst;
+}
+
+std::string json_of(const LibraryTable& table) {
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "libraries");
+  json.field("interrupted", table.interrupted).key("libraries").array();
+  for (const LibraryRow& row : table.rows) {
+    json.object().field("name", row.name).field("title", row.title);
+    json.field("version", row.version).field("language", row.language);
+    json.field("service", row.service).field("ends_with", row.lifetime);
+    json.field("source", row.source).key("missing").array();
+    for (const std::string& package : row.missing) json.value(package);
+    json.end().key("cells").array();
+    for (const LibraryCell& cell : row.cells) {
+      json.object().field("fault", cell.fault).field("result", name_of(cell.result));
+      json.field("runs", cell.runs);
+      if (cell.runs > 0) json.field("seed", cell.seed).field("again", cell.again);
+      if (!cell.told.empty()) json.field("told", cell.told);
+      if (!cell.sentence.empty()) json.field("sentence", cell.sentence);
+      if (cell.result > LibraryResult::excludes) {
+        json.field("answerable", name_of(cell.answerable)).field("remedy", cell.remedy);
+      }
+      json.end();
+    }
+    json.end().end();
+  }
+  json.end().end();
+  return json.text() + "\n";
+}
+
+/// How many cells are done, in a line that changes.
+struct Counter {
+  Terminal& terminal;
+  std::size_t all;
+  void show(std::size_t done) const {
+    if (terminal.quiet || !terminal.err_is_terminal) return;
+    terminal.err << fmt::format("\r{} of {} cells\x1b[K{}", done, all,
+                                done == all ? "\r\x1b[K" : "")
+                 << std::flush;
+  }
+};
+
+/// What lets two in when nothing happens is not to be blamed on what does.
+void settle_blame(LibraryRow& row) {
+  const auto calm = std::ranges::find(row.cells, "none", &LibraryCell::fault);
+  if (calm == row.cells.end() || calm->result <= LibraryResult::excludes) return;
+  for (LibraryCell& cell : row.cells) {
+    cell.answerable = reports::Answerable::library;
+    if (cell.fault != "none") cell.remedy = "it lets two in when nothing happens, too";
+  }
+}
+
+/// One cell and one seed: the run itself, told as `run` tells it.
+ExitCode tell_run(const Scenario& scenario, VerbContext context) {
+  const Outcome outcome = run(scenario, RunOptions{.trace = true});
+  context.terminal.out << reports::tell(outcome, {.colour = context.terminal.colours_on_out()});
+  return code_of(outcome, false);
+}
+
+std::string command_of(const LibrariesRequest& request) {
+  std::string command = "lockstep libraries";
+  for (const std::string& name : request.names) command += " " + shell_word(name);
+  if (!request.faults.empty()) {
+    command += fmt::format(" --faults {}", fmt::join(request.faults, ","));
+  }
+  return command;
+}
+
+ExitCode code_of(const LibraryTable& table) {
+  if (table.interrupted) return ExitCode::interrupted;
+  ExitCode code = ExitCode::met;
+  for (const LibraryRow& row : table.rows) {
+    for (const LibraryCell& cell : row.cells) {
+      if (cell.result > LibraryResult::excludes) return ExitCode::violation;
+      const bool unsure = cell.result == LibraryResult::undecided || !row.missing.empty();
+      if (unsure) code = ExitCode::undecided;
+    }
+  }
+  return code;
+}
+
+/// What is to be done, and until when.
+struct Job {
+  const Libraries& libraries;
+  const Trials& trials;
+  const LibrariesRequest& request;
+  const std::atomic<bool>& interrupted;
+  Clock::time_point end = Clock::time_point::max();
+  bool is_over() const { return interrupted || Clock::now() >= end; }
+};
+
+/// Fills the table cell by cell, and tells each row as it is done.
+void fill(LibraryTable& table, const Job& job, Terminal& terminal, bool silent) {
+  const std::size_t columns = job.trials.size();
+  const Counter progress{terminal, table.rows.size() * columns};
+  std::vector<std::size_t> open(table.rows.size(), columns);
+  std::size_t told = 0;
+  std::size_t done = 0;
+  std::mutex mutex;
+  spread(static_cast<unsigned>(job.request.workers), progress.all, [&](std::size_t i) {
+    LibraryRow& row = table.rows[i / columns];
+    const Library& library = *job.libraries[i / columns];
+    const LibraryTrial& trial = *job.trials[i % columns];
+    const bool applies = !trial.needs_service || library.service != "none";
+    LibraryCell cell;
+    if (row.missing.empty() && applies && !job.is_over()) {
+      cell = measured(library, trial, job.request, job.interrupted);
+    }
+    const std::lock_guard guard(mutex);
+    if (cell.runs > 0) row.cells[i % columns] = std::move(cell);
+    --open[i / columns];
+    progress.show(++done);
+    for (; told < open.size() && open[told] == 0; ++told) {
+      settle_blame(table.rows[told]);
+      if (!silent) tell_library(table.rows[told], terminal);
+    }
+  });
+  table.interrupted = job.is_over();
+}
+
+Checked<void> keep(LibraryTable& table, const Job& job) {
+  std::vector<OutputFile> files =
+      library_files(table, job.libraries, job.trials, static_cast<unsigned>(job.request.workers));
+  files.push_back({"index.html", libraries_page(table)});
+  files.push_back({"libraries.json", json_of(table)});
+  files.push_back({"libraries.md", libraries_markdown(table)});
+  return write_output(job.request.output, files);
+}
+
+/// One run is asked for, and not a table.
+bool is_one_run(const Job& job) {
+  return job.request.runs == 1 && job.request.output.empty() && job.libraries.size() == 1 &&
+         job.trials.size() == 1 && installed(*job.libraries.front()).missing.empty();
+}
+
+/// Else a server would find the files of the run before, and tell of another run than its seed's.
+Checked<void> check_disks(const std::vector<const Library*>& libraries) {
+  const auto is_run = [](const Library* library) { return installed(*library).missing.empty(); };
+  if (std::ranges::none_of(libraries, is_run)) return {};
+  const std::string missing = programs::missing_here();
+  if (missing.empty()) return {};
+  return complain({ExitCode::undecided,
+                   "each node needs a disk of its own, and this machine refuses: " + missing,
+                   "libraries",
+                   {},
+                   fmt::format("it is permitted {}", programs::in_containers)});
+}
+
+}  // namespace
+
+Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
+  const auto all = workers::libraries_in(request.folder);
+  if (!all) {
+    const bool is_elsewhere = !std::filesystem::exists(request.folder);
+    return complain({ExitCode::bad_file,
+                     all.error().text,
+                     request.folder,
+                     {},
+                     is_elsewhere
+                         ? "run this from the folder of Lockstep's sources, or say --in DIR"
+                         : "docs/libraries.md has what the first lines of a file say"});
+  }
+  auto libraries = chosen(*all, &Library::name, file_names_of(request.names, *all), "library");
+  if (!libraries) return complain(libraries.error());
+  Library other;
+  if (request.against) {
+    if (libraries->size() != 1) {
+      return wrong_usage("one library is compared at a time", "--against " + *request.against);
+    }
+    Checked<Library> made = other_version(*libraries->front(), *request.against);
+    if (!made) return complain(made.error());
+    other = std::move(*made);
+    libraries->push_back(&other);
+  }
+  const auto trials = chosen(library_trials(), &LibraryTrial::code, request.faults, "fault");
+  if (!trials) return complain(trials.error());
+  if (!request.output.empty()) {
+    if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
+  }
+  if (const Checked<void> ok = check_disks(*libraries); !ok) return complain(ok.error());
+  InterruptScope interrupt;
+  Job job{*libraries, *trials, request, interrupt.flag()};
+  if (request.budget) {
+    const Checked<Duration> budget = length_of_time("--budget", *request.budget);
+    if (!budget) return complain(budget.error());
+    job.end = Clock::now() + *budget;
+  }
+  if (!context.json && is_one_run(job)) {
+    return tell_run(trial_of(*libraries->front(), *trials->front(), request.seed), context);
+  }
+  Terminal& terminal = context.terminal;
+  LibraryTable table = empty_table(*libraries, *trials);
+  table.command = command_of(request);
+  if (!context.json) tell_faults(table, terminal);
+  fill(table, job, terminal, context.json);
+  if (!context.json) tell_meaning(table, terminal);
+  if (!request.output.empty()) {
+    const Checked<void> kept = keep(table, job);
+    if (!kept) return complain(kept.error());
+    if (!terminal.quiet)
+      terminal.err << "kept in " << reports::printable(request.output) << ": open index.html\n";
+  }
+  if (context.json) terminal.out << json_of(table);
+  return code_of(table);
+}
+
+}  // namespace lockstep

@@ -1,0 +1,201 @@
+#include "cli/output/file.hpp"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+
+#include "cli/support/descriptor.hpp"
+#include "cli/output/signature.hpp"
+#include "core/digest.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A single file has no manifest, so it carries its own checksum if the file system allows that.
+constexpr const char* checksum_attribute = "user.lockstep.checksum";
+constexpr std::size_t checksum_block = std::size_t{1} << 16;
+
+tl::unexpected<Complaint> cannot_write(const std::string& path, const std::string& why,
+                                       const std::string& advice) {
+  return complain(
+      {ExitCode::bad_file, fmt::format("this file can't be written: {}", why), path, {}, advice});
+}
+
+tl::unexpected<Complaint> cannot_write(const std::string& path, int error) {
+  return cannot_write(path, std::strerror(error), "name another place, or make room there");
+}
+
+/// Where the last of a chain of symbolic links leads, be there something or not.
+fs::path without_links(const std::string& path) {
+  constexpr int longest_chain = 40;
+  fs::path place = path;
+  std::error_code problem;
+  for (int i = 0; i < longest_chain && fs::is_symlink(place, problem); ++i) {
+    const fs::path next = fs::read_symlink(place, problem);
+    if (problem) break;
+    place = place.parent_path() / next;
+  }
+  return place;
+}
+
+/// The standard output or error, where the path leads to one of them, into a file though it may
+/// be: that file may not be replaced under the program's other words. Otherwise -1.
+int stream_at(const std::string& path) {
+  struct stat named{};
+  if (::stat(path.c_str(), &named) != 0) return -1;
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat open{};
+    const bool is_open = ::fstat(stream, &open) == 0;
+    if (is_open && open.st_dev == named.st_dev && open.st_ino == named.st_ino) return stream;
+  }
+  return -1;
+}
+
+/// Where the content is written before it takes the file's name.
+fs::path beside(const fs::path& place) {
+  const fs::path folder = place.has_parent_path() ? place.parent_path() : fs::path(".");
+  std::error_code absent;
+  for (int number = 1;; ++number) {
+    fs::path unused = folder / fmt::format(".lockstep-file.{}.{}", ::getpid(), number);
+    if (!fs::exists(fs::symlink_status(unused, absent))) return unused;
+  }
+}
+
+Checked<void> check_folder(const std::string& path, const fs::path& place) {
+  const fs::path folder = place.parent_path();
+  std::error_code problem;
+  if (!place.has_filename()) {
+    return cannot_write(path, "it names a folder", "name a file in it");
+  }
+  if (folder.empty() || fs::is_directory(folder, problem)) return {};
+  const bool there = fs::exists(folder, problem);
+  return cannot_write(path,
+                      there ? fmt::format("{} is no folder", folder.string())
+                            : fmt::format("there is no folder {}", folder.string()),
+                      there ? "name another place" : "make it first, or name another place");
+}
+
+enum class Kind { file, folder, stream };  // stream: written to as it stands
+
+/// What is there, if anything, behind all links.
+Kind kind_of(const std::string& path) {
+  std::error_code problem;
+  const fs::file_status status = fs::status(path, problem);
+  if (fs::is_directory(status)) return Kind::folder;
+  const bool special = fs::exists(status) && !fs::is_regular_file(status);
+  return special || stream_at(path) >= 0 ? Kind::stream : Kind::file;
+}
+
+bool write_through(const std::string& path, const std::string& content) {
+  if (const int stream = stream_at(path); stream >= 0) return write_all(stream, content);
+  const Descriptor target(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOCTTY));
+  return target.number() >= 0 && write_all(target.number(), content);
+}
+
+bool replace(const fs::path& place, const std::string& content) {
+  const fs::path fresh = beside(place);
+  std::error_code absent;
+  const fs::file_status before = fs::status(place, absent);
+  errno = 0;
+  bool written = write_new_file(fresh.string(), content);
+  if (written) {
+    const std::string checksum = checksum_of(content);
+    ::setxattr(fresh.c_str(), checksum_attribute, checksum.data(), checksum.size(), 0);
+  }
+  if (written && fs::exists(before)) {
+    written = ::chmod(fresh.c_str(), static_cast<mode_t>(before.permissions())) == 0;
+  }
+  written = written && ::rename(fresh.c_str(), place.c_str()) == 0;
+  if (written) return true;
+  const int why = errno;
+  fs::remove(fresh, absent);
+  errno = why;
+  return false;
+}
+
+}  // namespace
+
+Checked<void> check_output_file(const std::string& path) {
+  switch (kind_of(path)) {
+    case Kind::folder: return cannot_write(path, "it is a folder", "name a file in it");
+    case Kind::stream:
+      if (stream_at(path) >= 0 || ::access(path.c_str(), W_OK) == 0) return {};
+      return cannot_write(path, errno);
+    case Kind::file: break;
+  }
+  const fs::path place = without_links(path);
+  if (Checked<void> ok = check_folder(path, place); !ok) return ok;
+  const fs::path trial = beside(place);
+  std::error_code absent;
+  if (!write_new_file(trial.string(), {})) return cannot_write(path, errno);
+  fs::remove(trial, absent);
+  return {};
+}
+
+Checked<void> check_overwrite(const std::string& path) {
+  std::error_code absent;
+  if (kind_of(path) != Kind::file || !fs::exists(path, absent) || fs::is_empty(path, absent)) {
+    return {};
+  }
+  std::array<char, 64> stored{};
+  const bool has_checksum =
+      ::getxattr(path.c_str(), checksum_attribute, stored.data(), stored.size() - 1) > 0;
+  if (has_checksum) {
+    if (checksum_of_file(path) == stored.data()) return {};
+  } else if (const Signature signature = signature_of(path);
+             signature == Signature::report || signature == Signature::page) {
+    return {};
+  }
+  return wrong_usage(has_checksum ? "this file was changed after lockstep wrote it"
+                                  : "this file exists, and lockstep did not write it as a report",
+                     path, "delete the file, or name another one");
+}
+
+std::string checksum_of(std::string_view content) {
+  Digest digest;
+  for (std::size_t at = 0; at < content.size(); at += checksum_block) {
+    digest.fold(content.substr(at, checksum_block));
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+std::string checksum_of_file(const fs::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  std::string block(checksum_block, '\0');
+  Digest digest;
+  while (in.read(block.data(), checksum_block).gcount() > 0) {
+    digest.fold(std::string_view(block.data(), static_cast<std::size_t>(in.gcount())));
+  }
+  return in.eof() ? fmt::format("{:016x}", digest.value()) : std::string();
+}
+
+bool lies_in(const std::string& path, const std::string& folder) {
+  if (path.empty() || folder.empty()) return false;
+  const auto plain = [](const fs::path& place) { return fs::absolute(place).lexically_normal(); };
+  return plain(path).parent_path() == plain(fs::path(folder) / "file").parent_path();
+}
+
+Checked<void> write_whole_file(const std::string& path, const std::string& content) {
+  const Kind kind = kind_of(path);
+  if (kind == Kind::folder) return cannot_write(path, "it is a folder", "name a file in it");
+  if (kind == Kind::stream) {
+    if (write_through(path, content)) return {};
+    return cannot_write(path, errno);
+  }
+  const fs::path place = without_links(path);
+  if (Checked<void> ok = check_folder(path, place); !ok) return ok;
+  if (replace(place, content)) return {};
+  return cannot_write(path, errno);
+}
+
+}  // namespace lockstep

@@ -1,0 +1,111 @@
+#include "cli/output/run_files.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "checker/check_result.hpp"
+#include "formats/history_jsonl.hpp"
+#include "formats/history_proto.hpp"
+#include "formats/lesson.hpp"
+#include "formats/scenario_toml.hpp"
+#include "harness/counterfactual.hpp"
+#include "harness/plug_in.hpp"
+#include "harness/run.hpp"
+#include "reports/outcome_json.hpp"
+#include "reports/report.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::uint64_t most_events_again = 300'000;  // of a run that is repeated with a change
+
+}  // namespace
+
+std::string written(const Report& report, const Outcome& outcome,
+                    const reports::Background& background) {
+  const bool page = report.name == "timeline";
+  return page ? reports::timeline_page(outcome, background) : report.write(outcome);
+}
+
+std::vector<OutputFile> files_of(const Outcome& outcome, std::optional<Duration> wall,
+                                 const reports::Background& background) {
+  std::vector<OutputFile> files;
+  files.push_back({"scenario.toml", write_scenario(outcome.scenario)});
+  files.push_back({"history.jsonl", write_history_jsonl(outcome.record.history)});
+  files.push_back({"history.pb", write_history_proto(outcome.record.history)});
+  files.push_back({"outcome.json", reports::outcome_json(outcome, wall)});
+  for (const Report& report : all_reports()) {
+    const std::string name(report.file_name);
+    const auto same = [&](const OutputFile& file) { return file.name == name; };
+    if (!report.on_request && std::none_of(files.begin(), files.end(), same)) {
+      files.push_back({name, written(report, outcome, background)});
+    }
+  }
+  return files;
+}
+
+ExitCode code_of(const Outcome& outcome, bool violation_expected) {
+  if (!outcome.failure.empty()) return ExitCode::internal;
+  if (!outcome.diverged.empty()) return ExitCode::diverged;
+  Status claimed = Status::holds;
+  bool violated = false;
+  for (const Verdict& verdict : outcome.verdicts) {
+    violated = violated || verdict.status == Status::violated;
+    if (verdict.claimed && verdict.tested) claimed = worse(claimed, verdict.status);
+  }
+  if (violation_expected && violated) return ExitCode::met;
+  const bool cut_short = !outcome.gave_up.empty() && claimed != Status::violated;
+  if (claimed == Status::unknown || cut_short) return ExitCode::undecided;
+  if (claimed != Status::violated && !tested_safety(outcome.verdicts)) return ExitCode::undecided;
+  if (violation_expected) return ExitCode::violation;
+  return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
+}
+
+void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed) {
+  if (outcome.stats.events > most_events_again) return;
+  std::vector<Alternative> tried = alternatives(outcome);
+  const bool violated =
+      std::any_of(outcome.verdicts.begin(), outcome.verdicts.end(),
+                  [](const Verdict& verdict) { return verdict.status == Status::violated; });
+  if (fixed != nullptr && violated) {
+    Scenario scenario = fixed->scenario;
+    scenario.seed = outcome.scenario.seed;
+    std::string why = fixed->about.fix;
+    std::replace(why.begin(), why.end(), '\n', ' ');
+    while (why.ends_with(' ') || why.ends_with('.')) why.pop_back();
+    tried.push_back({.change = "with the fix, " + fixed->name + " (" + why + ")",
+                     .scenario = std::move(scenario),
+                     .fix = why});
+  }
+  outcome.counterfactuals = try_out(outcome, tried);
+}
+
+reports::Background background_of(const Outcome& outcome, const NamedScenario& saved) {
+  const ScenarioAbout& about = saved.about;
+  reports::Background background{
+      .title = about.title, .bug = about.bug, .source = about.source, .fixed = saved.fixed};
+  if (saved.fixed) return background;
+  background.cause = about.cause;
+  background.story = about.story;
+  for (const Lesson& lesson : all_lessons()) {
+    if (lesson.scenario == saved.name) background.question = lesson.question;
+  }
+  const NamedScenario* fixed = find_named_scenario(saved.name + "-fixed");
+  if (fixed == nullptr || outcome.stats.events > most_events_again) return background;
+  Scenario scenario = fixed->scenario;
+  scenario.seed = outcome.scenario.seed;
+  const bool token = scenario.resource == ResourcePolicy::fence_all &&
+                     outcome.scenario.resource == ResourcePolicy::none;
+  if (token) background.remedy = "With a fencing token";
+  background.mended = std::make_shared<const Outcome>(watched_run(scenario));
+  return background;
+}
+
+TimedOutcome timed_run(const Scenario& scenario, bool trace, const Bounds& bounds) {
+  const auto begin = std::chrono::steady_clock::now();
+  TimedOutcome timed{watched_run(scenario, RunOptions{.trace = trace}, bounds), {}};
+  timed.wall = std::chrono::steady_clock::now() - begin;
+  return timed;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,105 @@
+// lockstep new: a small project with a lock, workload, fault or model of one's own.
+#include <fmt/core.h>
+
+#include <filesystem>
+#include <system_error>
+
+#include "cli/scaffold/install_location.hpp"
+#include "cli/scaffold/new_project.hpp"
+#include "cli/output/staging.hpp"
+#include "cli/verbs.hpp"
+#include "formats/json_writer.hpp"
+#include "formats/shell_word.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+tl::unexpected<Complaint> cannot_write(const std::string& folder, const std::string& why) {
+  return complain({ExitCode::bad_file,
+                   fmt::format("the project can't be written: {}", why),
+                   folder,
+                   {},
+                   "nothing was kept; name another folder with -o"});
+}
+
+/// All of it or nothing: written beside the folder, and given its name at the end.
+Checked<void> write_project(const std::string& folder, const std::vector<OutputFile>& files) {
+  std::error_code failed;
+  const bool is_empty_directory = fs::is_directory(folder, failed) && fs::is_empty(folder, failed);
+  if (fs::exists(fs::symlink_status(folder, failed)) && !is_empty_directory) {
+    return complain({ExitCode::bad_file,
+                     "there is something already",
+                     folder,
+                     {},
+                     "name another folder with -o, or remove it"});
+  }
+  try {
+    const fs::path path = fs::weakly_canonical(fs::absolute(folder));
+    StagingDirectory staging(path.has_filename() ? path : path.parent_path());
+    for (const OutputFile& file : files) {
+      staging.add_directories(fs::path(file.name).parent_path());
+      staging.add(file);
+    }
+    staging.publish();
+  } catch (const std::system_error& failure) {
+    return cannot_write(folder, failure.code().message());
+  }
+  return {};
+}
+
+void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
+  terminal.out << fmt::format("{}: {}, and what must hold of it\n", reports::printable(folder),
+                              file);
+  if (terminal.quiet) return;
+  terminal.out << fmt::format("\n  cd {}\n  lockstep run ./{} --faults gc-pause --seed 9\n",
+                              shell_path(folder), file);
+}
+
+void tell(const NewRequest& request, const std::string& folder,
+          const std::vector<OutputFile>& files, Terminal& terminal) {
+  if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
+  terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
+                              files.front().name);
+  if (terminal.quiet) return;
+  std::string library = "lib" + files.front().name;
+  library.replace(library.rfind('.'), std::string::npos, ".so");
+  terminal.out << "\n";
+  for (const std::string& step : steps_to_be_found()) terminal.out << "  " << step << "\n";
+  terminal.out << fmt::format("  cd {}\n  cmake -B build && cmake --build build\n",
+                              shell_path(folder));
+  if (request.what == "lock") {
+    terminal.out << fmt::format("  lockstep sweep --plugin build/{} {} --faults {}\n", library,
+                                request.name, faults_that_find(request.what, request.on));
+  } else {
+    terminal.out << fmt::format("  lockstep list --plugin build/{}\n  ctest --test-dir build\n",
+                                library);
+  }
+}
+
+}  // namespace
+
+Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
+  const Checked<std::vector<OutputFile>> files =
+      new_project(request.what, request.name, request.on);
+  if (!files) return complain(files.error());
+  const std::string folder = request.output.empty() ? request.name : request.output;
+  if (const Checked<void> written = write_project(folder, *files); !written) {
+    return complain(written.error());
+  }
+  if (!context.json) {
+    tell(request, folder, *files, context.terminal);
+    return ExitCode::met;
+  }
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "new").field("folder", folder);
+  json.key("files").array();
+  for (const OutputFile& file : *files) json.value(file.name);
+  json.end().end();
+  context.terminal.out << json.text() << "\n";
+  return ExitCode::met;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,118 @@
+#include "cli/sweep/verdict.hpp"
+
+#include <fmt/core.h>
+
+#include "cli/sweep/files.hpp"
+#include "reports/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+/// Why nothing is known of a property that no run violated; empty: the runs tell.
+std::string open_because(const FinishedSweep& sweep) {
+  const SweepResult& result = sweep.result;
+  const std::string runs = reports::counted(result.runs, "run");
+  if (result.interrupted) return "interrupted after " + runs;
+  if (result.diverged > 0) return "runs of this sweep can't be repeated";
+  if (const std::string why = untested(sweep); !why.empty()) return why;
+  if (result.given_up > 0) return reports::counted(result.given_up, "run") + " gave up";
+  return {};
+}
+
+void add_broken_runs(const SweepResult& result, reports::CheckSuite& suite) {
+  if (result.failures > 0) suite.cases.push_back({"no bug ends a run", result.first_failure});
+  if (result.given_up > 0) {
+    suite.cases.push_back(
+        {.name = "every run can be checked",
+         .undecided = true,
+         .remark = fmt::format("seed {}: {}", *result.first_given_up_seed, result.first_given_up),
+         .is_error = true});
+  }
+  if (result.diverged == 0) return;
+  reports::CheckCase diverged{"a run can be repeated"};
+  diverged.failure = fmt::format("two runs of seed {} differ", *result.first_diverged_seed);
+  diverged.detail = result.first_divergence;
+  suite.cases.push_back(std::move(diverged));
+}
+
+std::string violated_in(std::uint64_t count, std::uint64_t runs) {
+  return fmt::format("violated in {} of {}", count, reports::counted(runs, "run"));
+}
+
+/// The same result as on the terminal, as if the lock did not guarantee the property.
+reports::CheckCase case_of(const reports::SweepProperty& property,
+                           const reports::SweepSummary& summary, const std::string& open) {
+  reports::CheckCase one{property.property};
+  one.otherwise = result_of(property, summary);
+  if (one.otherwise == CheckResult::fail) {
+    one.remark = violated_in(property.violated, summary.runs);
+  } else if (one.otherwise == CheckResult::not_tested) {
+    one.remark = not_tested_text(property);
+  } else if (!open.empty() || one.otherwise == CheckResult::unknown) {
+    one.undecided = true;
+    one.remark = !open.empty() ? open
+                               : fmt::format("unknown in {} of {}", property.inconclusive(),
+                                             reports::counted(summary.runs, "run"));
+  } else if (one.otherwise == CheckResult::metric) {
+    one.remark = "measured in each run, not checked";
+  }
+  return one;
+}
+
+reports::CheckCase search_of(const FinishedSweep& sweep, const std::string& open) {
+  reports::CheckCase search{"breaks"};
+  if (violating_seed(sweep.result, true)) return search;
+  search.undecided = !open.empty();
+  (search.undecided ? search.remark : search.failure) =
+      search.undecided ? open : "nothing was violated";
+  return search;
+}
+
+}  // namespace
+
+ExitCode code_of(const FinishedSweep& sweep, bool violation_expected) {
+  const SweepResult& result = sweep.result;
+  if (result.interrupted) return ExitCode::interrupted;
+  if (result.failures > 0) return ExitCode::internal;
+  if (result.diverged > 0) return ExitCode::diverged;
+  if (violating_seed(result, violation_expected)) {
+    return violation_expected ? ExitCode::met : ExitCode::violation;
+  }
+  if (sweep.planned == 0) return ExitCode::met;  // others have all the seeds
+  if (!untested(sweep).empty()) return ExitCode::undecided;
+  if (violation_expected) return ExitCode::violation;
+  bool unknown = result.given_up > 0;
+  for (const auto& [name, count] : result.properties) unknown = unknown || count.open > 0;
+  return unknown ? ExitCode::undecided : ExitCode::met;
+}
+
+reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected,
+                             const SeeRun& see) {
+  reports::CheckSuite suite{
+      "lockstep sweep " + sweep.options.base.lock, std::to_string(sweep.options.base.seed), {}};
+  const std::string open = open_because(sweep);
+  const reports::SweepSummary summary = summary_of(sweep);
+  suite.warnings = reports::doubts(summary);
+  if (violation_expected) {
+    suite.cases.push_back(search_of(sweep, open));
+    add_broken_runs(sweep.result, suite);
+    return suite;
+  }
+  for (const reports::SweepProperty& property : summary.properties) {
+    suite.cases.push_back(case_of(property, summary, open));
+    const PropertyCount count = count_of(sweep.result, property.property);
+    reports::CheckCase& one = suite.cases.back();
+    if (count.broken > 0) one.failure = violated_in(count.broken, summary.runs);
+    if (property.first_seed) one.detail = see(property.property, *property.first_seed);
+  }
+  if (sweep.result.runs == 0) {
+    reports::CheckCase none{"runs"};
+    none.undecided = true;
+    none.remark = open;
+    suite.cases.push_back(std::move(none));
+  }
+  add_broken_runs(sweep.result, suite);
+  return suite;
+}
+
+}  // namespace lockstep
