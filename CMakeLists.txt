@@ -72,7 +72,7 @@ lockstep_library(nemesis DEPENDS lockstep::core lockstep::sim)
 lockstep_library(programs DEPENDS lockstep::core lockstep::sim)
 include(LockstepVdso)
 # It asks the header for more than others in its group would.
-set_source_files_properties(formats/toml_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(formats/syntax/toml_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE ZLIB::ZLIB)
 lockstep_uses_headers(formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

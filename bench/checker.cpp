@@ -18,8 +18,8 @@
 #include "checker/model.hpp"
 #include "checker/monitors/holds.hpp"
 #include "checker/monitors/permits.hpp"
-#include "formats/history_jsonl.hpp"
-#include "formats/history_proto.hpp"
+#include "formats/history/jsonl.hpp"
+#include "formats/history/proto.hpp"
 
 namespace lockstep::bench {
 namespace {

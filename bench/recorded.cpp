@@ -9,7 +9,7 @@
 #include "checker/interned.hpp"
 #include "checker/linearizable.hpp"
 #include "core/digest.hpp"
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep::bench {
 namespace {

@@ -11,7 +11,7 @@
 #include "cli/input/plug_in.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/text/shell_word.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

@@ -8,7 +8,7 @@
 // an error with a place (tests/formats/mutation_test.cpp finds it within 300 scenarios).
 #define TOML_ASSERT(expression) static_assert(true)
 #define TOML_EXCEPTIONS 0
-// Its parser is compiled in formats/toml_parser.cpp alone, not wherever a table is read.
+// Its parser is compiled in formats/syntax/toml_parser.cpp alone, not wherever a table is read.
 #define TOML_HEADER_ONLY 0
 
 // A letter from U+00A1 to U+0499 outside of quotes reaches what toml++ 3.3 says is unreachable.

@@ -9,7 +9,7 @@ set(LOCKSTEP_LUA "" CACHE PATH "The sources of Lua 5.1, for scripts of the simul
 # source belongs to the header of its own folder that it includes first.
 file(GLOB own CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp ${CMAKE_CURRENT_SOURCE_DIR}/wasm/*.cpp)
 # The parser of TOML has no header of ours, and asks for more of its own than others in its group would.
-set(toml_parser ${PROJECT_SOURCE_DIR}/formats/toml_parser.cpp)
+set(toml_parser ${PROJECT_SOURCE_DIR}/formats/syntax/toml_parser.cpp)
 set_source_files_properties(${toml_parser} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set(sources ${own} ${toml_parser})
 foreach(folder core sim backends workloads checker nemesis)

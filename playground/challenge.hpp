@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/scenario.hpp"
-#include "formats/file_error.hpp"
+#include "formats/text/file_error.hpp"
 
 namespace lockstep::playground {
 

@@ -10,7 +10,7 @@
 
 #include "backends/backend.hpp"
 #include "core/random.hpp"
-#include "formats/scenario_fields.hpp"
+#include "formats/scenario/fields.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "workloads/workload.hpp"

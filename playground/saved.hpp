@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/scenario.hpp"
-#include "formats/saved_scenario.hpp"
+#include "formats/scenario/saved_scenario.hpp"
 
 namespace lockstep::playground {
 

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "backends/backend.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "playground/challenge.hpp"

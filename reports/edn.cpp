@@ -1,5 +1,5 @@
 // The report "edn": the history as Jepsen writes it, for Knossos and other checkers.
-#include "formats/history_edn.hpp"
+#include "formats/history/edn.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "checker/check_result.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"

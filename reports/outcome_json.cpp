@@ -4,8 +4,8 @@
 #include <fmt/core.h>
 
 #include "checker/check_result.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/scenario_fields.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/fields.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
 

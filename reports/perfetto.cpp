@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/sorting.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/report.hpp"
 #include "reports/story.hpp"
 #include "reports/timeline_lanes.hpp"

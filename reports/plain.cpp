@@ -3,7 +3,7 @@
 
 #include <fmt/core.h>
 
-#include "formats/utf8.hpp"
+#include "formats/text/utf8.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <stdexcept>
 
-#include "formats/gzip.hpp"
+#include "formats/text/gzip.hpp"
 #include "reports/gravity.hpp"
 #include "reports/html.hpp"
 #include "reports/tale.hpp"

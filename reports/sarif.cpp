@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"
 

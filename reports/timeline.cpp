@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "formats/gzip.hpp"
+#include "formats/text/gzip.hpp"
 #include "reports/html.hpp"
 #include "reports/picture/sentence.hpp"
 #include "reports/prevention.hpp"

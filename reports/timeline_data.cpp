@@ -7,8 +7,8 @@
 #include <map>
 
 #include "checker/check_result.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 #include "reports/story.hpp"
 #include "reports/timeline_lanes.hpp"

@@ -6,7 +6,7 @@
 
 #include "checker/check_result.hpp"
 #include "core/sorting.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/html.hpp"
 #include "reports/plain.hpp"
 #include "reports/report.hpp"

@@ -10,10 +10,10 @@
 #include <optional>
 #include <stdexcept>
 
-#include "formats/detect.hpp"
-#include "formats/history_jsonl.hpp"
-#include "formats/scenario_toml.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/history/jsonl.hpp"
+#include "formats/scenario/toml.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
 #include "reports/outcome_json.hpp"
 #include "reports/report.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/plain.hpp"
 #include "reports/story.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/outcome.hpp"
-#include "formats/lesson.hpp"
+#include "formats/scenario/lesson.hpp"
 #include "reports/tale.hpp"
 
 namespace lockstep {

@@ -8,8 +8,8 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 #include "reports/timeline.hpp"
 

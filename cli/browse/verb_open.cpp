@@ -4,7 +4,7 @@
 #include "cli/browse/browser.hpp"
 #include "cli/browse/folder_server.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {
 namespace {

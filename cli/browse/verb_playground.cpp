@@ -6,7 +6,7 @@
 #include "cli/output/file.hpp"
 #include "cli/browse/playground_location.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

@@ -9,7 +9,7 @@
 
 #include "cli/support/complaint.hpp"
 #include "core/time.hpp"
-#include "formats/history_stream.hpp"
+#include "formats/history/stream.hpp"
 
 namespace lockstep {
 

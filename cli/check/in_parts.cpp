@@ -8,7 +8,7 @@
 #include "checker/holds.hpp"
 #include "checker/linearizable.hpp"
 #include "cli/check/streaming.hpp"
-#include "formats/history_parts.hpp"
+#include "formats/history/parts.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "checker/holds.hpp"
 #include "core/sorting.hpp"
-#include "formats/clock_text.hpp"
+#include "formats/time/timestamp.hpp"
 #include "formats/logs/lock_event.hpp"
 #include "reports/plain.hpp"
 

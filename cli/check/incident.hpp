@@ -5,7 +5,7 @@
 #include "checker/overlaps.hpp"
 #include "cli/check/input.hpp"
 #include "cli/support/terminal.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "checker/symbols.hpp"
-#include "formats/before_recording.hpp"
-#include "formats/op_field.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/import/initial_state.hpp"
+#include "formats/history/op_field.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep {
 namespace {

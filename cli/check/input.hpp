@@ -10,7 +10,7 @@
 #include "checker/running_holds.hpp"
 #include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
-#include "formats/recorded_files.hpp"
+#include "formats/import/recorded_files.hpp"
 
 namespace lockstep {
 

@@ -10,8 +10,8 @@
 #include "checker/holds.hpp"
 #include "checker/linearizable.hpp"
 #include "checker/property.hpp"
-#include "formats/clock_text.hpp"
-#include "formats/history_jsonl.hpp"
+#include "formats/time/timestamp.hpp"
+#include "formats/history/jsonl.hpp"
 #include "reports/plain.hpp"
 #include "reports/recording_page.hpp"
 

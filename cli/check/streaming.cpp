@@ -7,9 +7,9 @@
 #include <map>
 
 #include "cli/check/incident.hpp"
-#include "formats/history_stream.hpp"
-#include "formats/readable_text.hpp"
-#include "formats/recording.hpp"
+#include "formats/history/stream.hpp"
+#include "formats/text/decoding.hpp"
+#include "formats/import/recording.hpp"
 
 namespace lockstep {
 namespace {

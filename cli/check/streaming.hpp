@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/check/input.hpp"
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep {
 

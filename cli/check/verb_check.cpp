@@ -15,9 +15,9 @@
 #include "cli/output/exports.hpp"
 #include "cli/check/order_graph.hpp"
 #include "cli/verbs.hpp"
-#include "formats/history_edn.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/history/edn.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

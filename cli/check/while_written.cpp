@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/check/follow.hpp"
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,8 +9,8 @@
 #include "checker/property.hpp"
 #include "cli/requests.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "formats/detect.hpp"
-#include "formats/placed_json.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/syntax/placed_json.hpp"
 #include "harness/strategies/strategy.hpp"
 
 namespace lockstep {

@@ -6,7 +6,7 @@
 
 #include "cli/output/file.hpp"
 #include "cli/output/run_files.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/shrink.hpp"
 #include "harness/witness_pattern.hpp"
 

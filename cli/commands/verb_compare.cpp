@@ -6,7 +6,7 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/compare.hpp"
 #include "reports/plain.hpp"
 

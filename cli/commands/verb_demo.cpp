@@ -5,8 +5,8 @@
 
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
 #include "reports/plain.hpp"
 #include "reports/text.hpp"

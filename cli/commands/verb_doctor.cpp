@@ -11,7 +11,7 @@
 #include "cli/build.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "programs/program.hpp"
 

@@ -9,7 +9,7 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/verbs.hpp"
 #include "core/scenario.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "reports/report.hpp"

@@ -9,7 +9,7 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/scoreboard.hpp"
 #include "harness/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"

@@ -3,7 +3,7 @@
 
 #include "cli/build.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {
 

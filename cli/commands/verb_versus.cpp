@@ -3,7 +3,7 @@
 #include "cli/output/run_files.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 #include "reports/versus.hpp"
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 #include "harness/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
 #include "reports/plain.hpp"

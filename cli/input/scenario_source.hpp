@@ -6,7 +6,7 @@
 
 #include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"
 

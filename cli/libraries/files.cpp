@@ -8,7 +8,7 @@
 #include <iterator>
 
 #include "cli/support/spread.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/run.hpp"
 #include "reports/library_report.hpp"
 #include "reports/timeline.hpp"

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "formats/shell_word.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep {
 namespace {

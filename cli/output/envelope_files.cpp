@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "checker/property.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

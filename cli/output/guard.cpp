@@ -7,7 +7,7 @@
 #include <type_traits>
 
 #include "cli/output/file.hpp"
-#include "formats/recorded_files.hpp"
+#include "formats/import/recorded_files.hpp"
 
 namespace lockstep {
 namespace {

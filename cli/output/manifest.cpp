@@ -6,9 +6,9 @@
 
 #include "cli/output/file.hpp"
 #include "cli/output/signature.hpp"
-#include "formats/detect.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/placed_json.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/syntax/placed_json.hpp"
 
 namespace lockstep {
 namespace {

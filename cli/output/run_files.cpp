@@ -4,10 +4,10 @@
 #include <chrono>
 
 #include "checker/check_result.hpp"
-#include "formats/history_jsonl.hpp"
-#include "formats/history_proto.hpp"
-#include "formats/lesson.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/history/jsonl.hpp"
+#include "formats/history/proto.hpp"
+#include "formats/scenario/lesson.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/counterfactual.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"

@@ -8,8 +8,8 @@
 #include "cli/output/run_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/toml.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "formats/shell_word.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep {
 

@@ -8,8 +8,8 @@
 #include "cli/scaffold/new_project.hpp"
 #include "cli/output/staging.hpp"
 #include "cli/verbs.hpp"
-#include "formats/json_writer.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
 #include "reports/plain.hpp"
 
 namespace lockstep {

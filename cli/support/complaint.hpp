@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cli/exit_code.hpp"
-#include "formats/file_error.hpp"
+#include "formats/text/file_error.hpp"
 
 namespace lockstep {
 

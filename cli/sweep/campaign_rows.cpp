@@ -12,7 +12,7 @@
 #include "checker/property.hpp"
 #include "cli/build.hpp"
 #include "core/digest.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/usual_trials.hpp"
 #include "harness/witness_pattern.hpp"
 #include "reports/plain.hpp"

@@ -5,7 +5,7 @@
 
 #include "cli/output/folder.hpp"
 #include "cli/sweep/job.hpp"
-#include "formats/json_writer.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/odds.hpp"
 #include "reports/sweep_text.hpp"
 

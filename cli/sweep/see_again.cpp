@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "cli/input/scenario_source.hpp"
-#include "formats/shell_word.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/strategies/strategy.hpp"
 
 namespace lockstep {

@@ -7,9 +7,9 @@
 #include <charconv>
 #include <utility>
 
-#include "formats/clock_text.hpp"
-#include "formats/logs/lock_words.hpp"
-#include "formats/logs/vocabulary.hpp"
+#include "formats/time/timestamp.hpp"
+#include "formats/logs/heuristics/lock_words.hpp"
+#include "formats/logs/heuristics/vocabulary.hpp"
 
 namespace lockstep {
 namespace {

@@ -16,7 +16,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "formats/json_objects.hpp"
+#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/lock_event.hpp"
 
 namespace lockstep {

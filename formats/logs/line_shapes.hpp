@@ -6,7 +6,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "formats/json_objects.hpp"
+#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/lock_event.hpp"
 
 namespace lockstep {

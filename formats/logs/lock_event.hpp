@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/time.hpp"
-#include "formats/clock_text.hpp"
-#include "formats/history_file.hpp"
+#include "formats/time/timestamp.hpp"
+#include "formats/history/file.hpp"
 
 namespace lockstep {
 

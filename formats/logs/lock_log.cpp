@@ -7,20 +7,20 @@
 #include <fstream>
 #include <set>
 
-#include "formats/detect.hpp"
-#include "formats/logs/export_columns.hpp"
-#include "formats/logs/json_record.hpp"
-#include "formats/logs/last_lines.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/logs/records/export_columns.hpp"
+#include "formats/logs/records/json_record.hpp"
+#include "formats/logs/last_activity.hpp"
 #include "formats/logs/line_shapes.hpp"
-#include "formats/logs/lock_words.hpp"
-#include "formats/logs/log_line.hpp"
+#include "formats/logs/heuristics/lock_words.hpp"
+#include "formats/logs/records/log_line.hpp"
 #include "formats/logs/newest_first.hpp"
-#include "formats/logs/record_fields.hpp"
-#include "formats/logs/store_answers.hpp"
-#include "formats/logs/whole_names.hpp"
-#include "formats/logs/xml_events.hpp"
-#include "formats/readable_text.hpp"
-#include "formats/text_lines.hpp"
+#include "formats/logs/records/record_fields.hpp"
+#include "formats/logs/records/query_results.hpp"
+#include "formats/logs/heuristics/name_boundaries.hpp"
+#include "formats/logs/records/xml_events.hpp"
+#include "formats/text/decoding.hpp"
+#include "formats/text/lines.hpp"
 
 namespace lockstep {
 namespace {
@@ -306,7 +306,7 @@ bool begins_as_long_log(std::string_view text) {
 }
 
 /// Gives the lines of a file to a reader, from `at` on. False where the reader has enough, or where
-/// lines are not as they stand there (formats/readable_text.hpp).
+/// lines are not as they stand there (formats/text/decoding.hpp).
 bool read_lines(const std::filesystem::path& path, Place at, LogReader& reader) {
   std::ifstream in(path, std::ios::binary);
   in.seekg(static_cast<std::streamoff>(at.byte));

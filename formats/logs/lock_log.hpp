@@ -11,7 +11,7 @@
 
 #include "formats/logs/line_pattern.hpp"
 #include "formats/logs/lock_event.hpp"
-#include "formats/logs/own_fields.hpp"
+#include "formats/logs/records/user_fields.hpp"
 #include "formats/logs/regular_holds.hpp"
 
 namespace lockstep {

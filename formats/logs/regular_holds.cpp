@@ -12,7 +12,7 @@ bool has_digit(std::string_view text) {
   return text.find_first_of("0123456789") != std::string_view::npos;
 }
 
-/// What the lock will be called: see settle_topics of formats/logs/told_together.cpp.
+/// What the lock will be called: see settle_topics of formats/logs/heuristics/name_resolution.cpp.
 const std::string& lock_in(const LockEvent& event) {
   const bool by_somebody = !event.host.empty() || !event.who.empty();
   const bool is_topic = event.key.empty() && by_somebody && !has_digit(event.topic);

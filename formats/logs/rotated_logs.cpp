@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "core/sorting.hpp"
-#include "formats/logs/log_line.hpp"
-#include "formats/text_lines.hpp"
+#include "formats/logs/records/log_line.hpp"
+#include "formats/text/lines.hpp"
 
 namespace lockstep {
 namespace {

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "formats/json_writer.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/scenario/toml.hpp"
 #include "harness/run.hpp"
 #include "playground/challenge.hpp"
 #include "playground/change.hpp"

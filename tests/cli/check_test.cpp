@@ -2,7 +2,7 @@
 #include <thread>
 
 #include "cli/check/follow.hpp"
-#include "formats/history_proto.hpp"
+#include "formats/history/proto.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

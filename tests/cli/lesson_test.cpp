@@ -1,6 +1,6 @@
 // Each lesson shows its bug and its fix, names commands that run, and made its page in
 // docs/lessons.
-#include "formats/lesson.hpp"
+#include "formats/scenario/lesson.hpp"
 
 #include <fstream>
 #include <sstream>

@@ -1,4 +1,4 @@
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

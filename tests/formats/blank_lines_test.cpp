@@ -1,9 +1,9 @@
-#include "formats/blank_lines.hpp"
+#include "formats/text/blank_lines.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/detect.hpp"
-#include "formats/text_lines.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/text/lines.hpp"
 
 namespace lockstep {
 namespace {

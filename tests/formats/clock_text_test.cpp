@@ -1,4 +1,4 @@
-#include "formats/clock_text.hpp"
+#include "formats/time/timestamp.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "formats/history_jsonl.hpp"
-#include "formats/history_proto.hpp"
+#include "formats/history/jsonl.hpp"
+#include "formats/history/proto.hpp"
 
 namespace lockstep {
 namespace {

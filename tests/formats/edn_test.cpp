@@ -1,4 +1,4 @@
-#include "formats/edn.hpp"
+#include "formats/syntax/edn.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,9 +1,9 @@
 // What rows leave open is settled by those around them, or refused with the option that does.
-#include "formats/event_gaps.hpp"
+#include "formats/import/event_gaps.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/history_csv.hpp"
+#include "formats/history/csv.hpp"
 
 namespace lockstep {
 namespace {

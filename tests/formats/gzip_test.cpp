@@ -1,4 +1,4 @@
-#include "formats/gzip.hpp"
+#include "formats/text/gzip.hpp"
 
 #include <gtest/gtest.h>
 #include <zlib.h>

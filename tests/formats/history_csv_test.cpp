@@ -1,8 +1,8 @@
-#include "formats/history_csv.hpp"
+#include "formats/history/csv.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep {
 namespace {

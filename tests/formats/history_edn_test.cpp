@@ -1,9 +1,9 @@
-#include "formats/history_edn.hpp"
+#include "formats/history/edn.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 #include "tests/formats/random_data.hpp"
 #include "tests/formats/shared_data.hpp"
 

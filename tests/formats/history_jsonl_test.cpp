@@ -1,4 +1,4 @@
-#include "formats/history_jsonl.hpp"
+#include "formats/history/jsonl.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

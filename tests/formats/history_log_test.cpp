@@ -1,8 +1,8 @@
-#include "formats/history_log.hpp"
+#include "formats/history/log.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,5 @@
 // A history in parts is the same history, and of each lock a part ends where it is free.
-#include "formats/history_parts.hpp"
+#include "formats/history/parts.hpp"
 
 #include <fmt/core.h>
 #include <gtest/gtest.h>

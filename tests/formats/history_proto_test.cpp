@@ -1,4 +1,4 @@
-#include "formats/history_proto.hpp"
+#include "formats/history/proto.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,11 +1,11 @@
 // Whatever the pieces in which a history comes, it reads as the whole file does.
-#include "formats/history_stream.hpp"
+#include "formats/history/stream.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "formats/history_csv.hpp"
-#include "formats/history_log.hpp"
+#include "formats/history/csv.hpp"
+#include "formats/history/log.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {

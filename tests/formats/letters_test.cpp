@@ -1,8 +1,8 @@
-#include "formats/letters.hpp"
+#include "formats/text/unicode.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/readable_text.hpp"
+#include "formats/text/decoding.hpp"
 
 namespace lockstep {
 namespace {

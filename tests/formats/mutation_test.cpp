@@ -2,12 +2,12 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "formats/detect.hpp"
-#include "formats/history_jsonl.hpp"
-#include "formats/history_proto.hpp"
-#include "formats/readable_text.hpp"
-#include "formats/saved_outcome.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/history/jsonl.hpp"
+#include "formats/history/proto.hpp"
+#include "formats/text/decoding.hpp"
+#include "formats/scenario/saved_outcome.hpp"
+#include "formats/scenario/toml.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {

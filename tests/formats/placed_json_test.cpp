@@ -1,4 +1,4 @@
-#include "formats/placed_json.hpp"
+#include "formats/syntax/placed_json.hpp"
 
 #include <gtest/gtest.h>
 

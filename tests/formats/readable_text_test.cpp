@@ -1,4 +1,4 @@
-#include "formats/readable_text.hpp"
+#include "formats/text/decoding.hpp"
 
 #include <gtest/gtest.h>
 

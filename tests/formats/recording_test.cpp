@@ -1,10 +1,10 @@
 // What recordings leave open, and how it is settled.
-#include "formats/recording.hpp"
+#include "formats/import/recording.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "formats/scenario_fields.hpp"
-#include "formats/scenario_toml.hpp"
+#include "formats/scenario/fields.hpp"
+#include "formats/scenario/toml.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {

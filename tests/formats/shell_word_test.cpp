@@ -1,4 +1,4 @@
-#include "formats/shell_word.hpp"
+#include "formats/text/shell_word.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "formats/utf8.hpp"
+#include "formats/text/utf8.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,5 @@
 // Dates and times, of which a text begins with one or does not.
-#include "formats/clock_text.hpp"
+#include "formats/time/timestamp.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

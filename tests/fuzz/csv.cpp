@@ -1,5 +1,5 @@
 // Histories as tables.
-#include "formats/history_csv.hpp"
+#include "formats/history/csv.hpp"
 
 #include "tests/fuzz/targets.hpp"
 

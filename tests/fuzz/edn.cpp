@@ -1,7 +1,7 @@
 // Jepsen's histories: what was read and written reads as what was written.
-#include "formats/edn.hpp"
+#include "formats/syntax/edn.hpp"
 
-#include "formats/history_edn.hpp"
+#include "formats/history/edn.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,5 +1,5 @@
 // JSON that knows where its values stand: every one inside the text.
-#include "formats/placed_json.hpp"
+#include "formats/syntax/placed_json.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,6 +1,6 @@
 // Histories as JSON Lines: what was read reads the same after it was written, and by the careful
 // reader alone.
-#include "formats/history_jsonl.hpp"
+#include "formats/history/jsonl.hpp"
 
 #include "tests/fuzz/targets.hpp"
 

@@ -1,7 +1,7 @@
 // Logs of any kind: what they tell of locks becomes a history that keeps the rules.
 #include "formats/logs/lock_log.hpp"
 
-#include "formats/readable_text.hpp"
+#include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,8 +1,8 @@
 // Jepsen's logs, and telling formats apart.
-#include "formats/history_log.hpp"
+#include "formats/history/log.hpp"
 
-#include "formats/detect.hpp"
-#include "formats/readable_text.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

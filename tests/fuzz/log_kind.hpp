@@ -2,7 +2,7 @@
 // Logs of one product, whether or not they begin as such.
 
 #include "formats/logs/lock_log.hpp"
-#include "formats/readable_text.hpp"
+#include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,5 +1,5 @@
 // What is JSON stays the same, and what is none may become so.
-#include "formats/mended_json.hpp"
+#include "formats/syntax/lenient_json.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,5 @@
 // What a replay compares itself with.
-#include "formats/saved_outcome.hpp"
+#include "formats/scenario/saved_outcome.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

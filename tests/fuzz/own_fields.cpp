@@ -1,5 +1,5 @@
 // What --field says, in the first line, and an entry: a value that is found stands in the entry.
-#include "formats/logs/own_fields.hpp"
+#include "formats/logs/records/user_fields.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 // Histories as Protocol Buffers: what was read reads the same after it was written, and by the
 // generated parser alone.
-#include "formats/history_proto.hpp"
+#include "formats/history/proto.hpp"
 
 #include "tests/fuzz/targets.hpp"
 

@@ -1,7 +1,7 @@
 // Histories as people have them: once settled, they keep the rules.
-#include "formats/recording.hpp"
+#include "formats/import/recording.hpp"
 
-#include "formats/detect.hpp"
+#include "formats/history/detect.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,5 +1,5 @@
 // Scenarios: what was read reads the same after it was written.
-#include "formats/saved_scenario.hpp"
+#include "formats/scenario/saved_scenario.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,5 +1,5 @@
 // Answers of stores of logs: each entry has a place in the answer.
-#include "formats/logs/store_answers.hpp"
+#include "formats/logs/records/query_results.hpp"
 
 #include "tests/fuzz/targets.hpp"
 

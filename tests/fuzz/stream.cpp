@@ -1,9 +1,9 @@
 // Histories that come in pieces: they read as the whole file does.
-#include "formats/history_stream.hpp"
+#include "formats/history/stream.hpp"
 
-#include "formats/code_pages.hpp"
-#include "formats/detect.hpp"
-#include "formats/readable_text.hpp"
+#include "formats/text/code_pages.hpp"
+#include "formats/history/detect.hpp"
+#include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

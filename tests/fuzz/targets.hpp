@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "formats/file_error.hpp"
+#include "formats/text/file_error.hpp"
 
 #define LOCKSTEP_FUZZ_TARGETS(X) \
   X(jsonl)                       \

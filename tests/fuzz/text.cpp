@@ -1,8 +1,8 @@
 // Text of any encoding: it becomes UTF-8, also where the code page is named.
-#include "formats/bare_name.hpp"
-#include "formats/letters.hpp"
-#include "formats/readable_text.hpp"
-#include "formats/utf8.hpp"
+#include "formats/text/clean_name.hpp"
+#include "formats/text/unicode.hpp"
+#include "formats/text/decoding.hpp"
+#include "formats/text/utf8.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

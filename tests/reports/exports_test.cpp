@@ -9,7 +9,7 @@
 #include <set>
 #include <sstream>
 
-#include "formats/history_edn.hpp"
+#include "formats/history/edn.hpp"
 #include "reports/graphviz.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"

@@ -1,9 +1,9 @@
 // What lines of logs say about locks, whoever wrote the program.
-#include "formats/logs/lock_words.hpp"
+#include "formats/logs/heuristics/lock_words.hpp"
 
 #include <gtest/gtest.h>
 
-#include "formats/logs/log_line.hpp"
+#include "formats/logs/records/log_line.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,5 @@
 // Messages between hosts say how far their clocks can be apart.
-#include "formats/logs/message_bounds.hpp"
+#include "formats/logs/clock_skew_bounds.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
 // What lines of a log say together, and none of them alone.
-#include "formats/logs/told_together.hpp"
+#include "formats/logs/heuristics/name_resolution.hpp"
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "formats/logs/lock_log.hpp"
-#include "formats/logs/one_calendar.hpp"
+#include "formats/logs/date_inference.hpp"
 
 namespace lockstep {
 namespace {

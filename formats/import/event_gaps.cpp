@@ -1,0 +1,283 @@
+// Dates and times first, for the order of events says all else.
+#include "formats/import/event_gaps.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "formats/history/edn.hpp"
+#include "formats/history/op_words.hpp"
+#include "formats/text/shell_word.hpp"
+#include "formats/import/time_order.hpp"
+
+namespace lockstep {
+namespace {
+
+class Filler {
+ public:
+  Filler(HistoryFile& file, const GapTerms& terms) : file_(file), terms_(terms) {
+    for (EventGap& gap : file.gaps) {
+      if (gap.of == EventGap::Of::type) types_.emplace(gap.event, &gap);
+      if (gap.of == EventGap::Of::process) processes_.emplace(gap.event, &gap);
+    }
+  }
+
+  FileResult<void> fill() {
+    settle_dates();
+    borrow_times();
+    if (types_.empty() && processes_.empty()) return {};
+    order_ = time_order_of(file_.history).events;
+    know_by_owner();
+    if (!processes_.empty()) {
+      if (FileResult<void> found = find_processes(); !found) return found;
+    }
+    use_known_words();
+    if (types_.empty()) return {};
+    if (is_one_line_each()) {
+      for (const auto& [event, gap] : types_) file_.history[event].type = OpType::ok;
+      add_note(file_, "no column says what came of a call: each line is taken for what was done");
+      return {};
+    }
+    return find_types();
+  }
+
+ private:
+  static bool has(const std::vector<EventGap>& gaps, EventGap::Of what) {
+    return std::any_of(gaps.begin(), gaps.end(),
+                       [&](const EventGap& gap) { return gap.of == what; });
+  }
+
+  void settle_dates() {
+    if (!has(file_.gaps, EventGap::Of::date)) return;
+    std::map<std::size_t, std::int64_t> swaps;
+    for (const EventGap& gap : file_.gaps) {
+      if (gap.of == EventGap::Of::date) swaps.emplace(gap.event, gap.swap);
+    }
+    bool day_first = file_.dates == DayOrder::day_first;
+    const bool told = terms_.day_first || file_.dates != DayOrder::settled;
+    if (terms_.day_first) day_first = *terms_.day_first;
+    if (!told) {
+      const auto span = [&](bool swapped) {
+        std::int64_t first = INT64_MAX;
+        std::int64_t last = INT64_MIN;
+        for (const auto& [event, swap] : swaps) {
+          const std::int64_t time = nanos(file_.history[event].time) + (swapped ? swap : 0);
+          first = std::min(first, time);
+          last = std::max(last, time);
+        }
+        return last - first;
+      };
+      day_first = span(true) < span(false);
+      add_note(file_,
+               fmt::format("the {0} is taken to stand first in dates; else add --dates {1}",
+                           day_first ? "day" : "month", day_first ? "month-first" : "day-first"));
+    }
+    if (!day_first) return;
+    for (const auto& [event, swap] : swaps) file_.history[event].time += Duration(swap);
+  }
+
+  /// Of the event above, or, where the newest stands first, below.
+  void borrow_times() {
+    std::set<std::size_t> lacking;
+    for (const EventGap& gap : file_.gaps) {
+      if (gap.of == EventGap::Of::time) lacking.insert(gap.event);
+    }
+    if (lacking.empty() || lacking.size() == file_.history.size()) return;
+    History& history = file_.history;
+    std::vector<std::size_t> timed;
+    for (std::size_t i = 0; i < history.size(); ++i) {
+      if (!lacking.contains(i)) timed.push_back(i);
+    }
+    const bool reversed = history[timed.front()].time > history[timed.back()].time;
+    for (const std::size_t i : lacking) {
+      const auto behind = std::upper_bound(timed.begin(), timed.end(), i);
+      const bool below = behind == timed.begin() || (reversed && behind != timed.end());
+      history[i].time = history[below ? *behind : *(behind - 1)].time;
+    }
+    add_note(file_,
+             fmt::format("{} without a time: taken for that of the one before",
+                         lacking.size() == 1 ? "1 event is"
+                                             : fmt::format("{} events are", lacking.size())));
+  }
+
+  void know_by_owner() {
+    std::map<std::string, std::int64_t> known;
+    for (std::size_t i = 0; i < file_.history.size(); ++i) {
+      const Op& op = file_.history[i];
+      if (!op.owner.empty() && !processes_.contains(i)) known.emplace(op.owner, op.process);
+    }
+    std::erase_if(processes_, [&](const auto& one) {
+      Op& op = file_.history[one.first];
+      const auto process = known.find(op.owner);
+      if (process == known.end()) return false;
+      op.process = process->second;
+      return true;
+    });
+  }
+
+  /// Who has an open call that this may answer; or whose reply lacks the call that this is.
+  FileResult<void> find_processes() {
+    std::map<std::int64_t, std::size_t> open;  // process -> its call
+    std::vector<std::size_t> floating;         // calls of nobody
+    const auto same = [&](std::size_t a, std::size_t b) {
+      return file_.history[a].f == file_.history[b].f &&
+             file_.history[a].key == file_.history[b].key;
+    };
+    for (const std::size_t i : order_) {
+      Op& op = file_.history[i];
+      const auto gap = processes_.find(i);
+      if (gap != processes_.end() && types_.contains(i)) return misread(open_gap(*gap->second));
+      if (gap != processes_.end() && op.type == OpType::invoke) {
+        floating.push_back(i);
+        continue;
+      }
+      if (gap != processes_.end()) {
+        std::vector<std::int64_t> able;
+        for (const auto& [process, call] : open) {
+          if (same(call, i)) able.push_back(process);
+        }
+        if (able.size() != 1) return misread(open_gap(*gap->second));
+        op.process = able.front();
+      } else if (op.type != OpType::invoke && !open.contains(op.process)) {
+        const auto call = std::find_if(floating.begin(), floating.end(),
+                                       [&](std::size_t one) { return same(one, i); });
+        if (call != floating.end()) {
+          file_.history[*call].process = op.process;
+          floating.erase(call);
+        }
+      }
+      if (op.type == OpType::invoke) {
+        open[op.process] = i;
+      } else {
+        open.erase(op.process);
+      }
+    }
+    if (!floating.empty()) return misread(open_gap(*processes_.at(floating.front())));
+    return {};
+  }
+
+  void use_known_words() {
+    std::erase_if(types_, [&](const auto& one) {
+      const auto word = terms_.words.find(one.second->word);
+      if (word == terms_.words.end()) return false;
+      const std::optional<OpType> type = type_named(word->second);
+      if (type) file_.history[one.first].type = *type;
+      return type.has_value();
+    });
+  }
+
+  /// Nobody says of anything what it was, and no call is followed by a reply to it.
+  bool is_one_line_each() const {
+    if (types_.size() != file_.history.size()) return false;
+    std::map<std::int64_t, const Op*> open;
+    for (const std::size_t i : order_) {
+      const Op& op = file_.history[i];
+      if (!types_.at(i)->word.empty()) return false;
+      const Op*& call = open[op.process];
+      if (call != nullptr && (call->f != op.f || call->key != op.key)) return true;
+      call = call == nullptr ? &op : nullptr;
+    }
+    return std::any_of(open.begin(), open.end(), [](const auto& one) { return one.second; });
+  }
+
+  /// A process calls, then it has a reply: whatever stands where a call must be is one.
+  FileResult<void> find_types() {
+    std::set<std::int64_t> open;
+    std::map<std::string, OpType> meanings;
+    std::vector<std::size_t> replies;
+    for (const std::size_t i : order_) {
+      Op& op = file_.history[i];
+      if (op.process == nemesis_process) continue;
+      const bool waits = open.contains(op.process);
+      if (const auto gap = types_.find(i); gap != types_.end()) {
+        op.type = waits ? OpType::info : OpType::invoke;
+        const auto [meaning, is_new] = meanings.try_emplace(gap->second->word, op.type);
+        const bool two = !gap->second->word.empty() && meaning->second != op.type;
+        if (two) return misread(open_gap(*gap->second));  // here a call, and there a reply
+        if (waits) replies.push_back(i);
+      }
+      if (op.type == OpType::invoke) {
+        open.insert(op.process);
+      } else {
+        open.erase(op.process);
+      }
+    }
+    for (const auto& [word, type] : meanings) {
+      if (!word.empty() && type == OpType::invoke) {
+        add_note(file_, fmt::format("\"{:.60}\" is taken for invoke", word));
+      }
+    }
+    return tell_replies(replies);
+  }
+
+  /// Who releases a lock later had acquired it.
+  FileResult<void> tell_replies(const std::vector<std::size_t>& replies) {
+    std::set<std::pair<std::int64_t, std::string>> released;
+    std::set<std::size_t> sure;
+    for (auto i = order_.rbegin(); i != order_.rend(); ++i) {
+      const Op& op = file_.history[*i];
+      const std::pair lock(op.process, op.key);
+      const std::string_view act = lock_act_meant(op.f);
+      if (act == "release") released.insert(lock);
+      if (act == "acquire" && op.type != OpType::invoke && released.erase(lock) == 1)
+        sure.insert(*i);
+    }
+    std::set<std::string> ok;  // the words of those that are sure
+    for (const std::size_t i : replies) {
+      if (sure.contains(i)) ok.insert(types_.at(i)->word);
+    }
+    for (const std::size_t i : replies) {
+      Op& op = file_.history[i];
+      const EventGap& gap = *types_.at(i);
+      const bool told = op.f == "read" && op.value != OpValue{};
+      const bool is_ok = gap.word.empty()
+                             ? sure.contains(i) || lock_act_meant(op.f) == "release" || told
+                             : ok.contains(gap.word);
+      if (!is_ok && !gap.word.empty()) return misread(open_gap(gap));
+      op.type = is_ok ? OpType::ok : OpType::info;
+      add_note(file_, gap.word.empty()
+                          ? "nothing says what came of some calls: what was released had been "
+                            "acquired, and of others it is not known"
+                          : fmt::format("\"{:.60}\" is taken for ok", gap.word));
+    }
+    return {};
+  }
+
+  HistoryFile& file_;
+  const GapTerms& terms_;
+  std::map<std::size_t, const EventGap*> types_;  // by event
+  std::map<std::size_t, const EventGap*> processes_;
+  std::vector<std::size_t> order_;
+};
+
+void translate(HistoryFile& file, const std::map<std::string, std::string>& words) {
+  if (words.empty()) return;
+  for (Op& op : file.history) {
+    for (std::string* name : {&op.f, &op.key, &op.owner}) {
+      if (const auto word = words.find(*name); word != words.end()) *name = word->second;
+    }
+  }
+}
+
+}  // namespace
+
+FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& terms) {
+  translate(file, terms.words);
+  if (file.gaps.empty()) return {};
+  FileResult<void> filled = Filler(file, terms).fill();
+  file.gaps.clear();
+  return filled;
+}
+
+FileError open_gap(const EventGap& gap) {
+  if (gap.of == EventGap::Of::process) {
+    return {gap.at, "process is a number or a name, and nothing else tells whose line this is"};
+  }
+  if (gap.word.empty())
+    return {gap.at, "type is invoke, ok, fail or info, and nothing stands here"};
+  return {gap.at, fmt::format("type is invoke, ok, fail or info, not \"{:.60}\"", gap.word),
+          "say which of them it is: --word " + shell_quoted(gap.word + "=ok")};
+}
+
+}  // namespace lockstep

@@ -1,0 +1,130 @@
+#include "formats/import/initial_state.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t most_values = 16;  // of one key, to be tried one after the other
+
+bool is_nil(const OpValue& value) {
+  return std::holds_alternative<std::monostate>(value.held);
+}
+
+/// What an operation saw: nothing where it only wrote.
+OpValue seen_by(const Op& reply) {
+  if (reply.f == "read" || reply.f == "get") return reply.value;
+  const auto* list = std::get_if<OpValue::List>(&reply.value.held);
+  return reply.f == "cas" && list != nullptr && !list->empty() ? list->front() : OpValue{};
+}
+
+/// An operation that was over before the first event.
+void put_before(HistoryFile& file, std::vector<Op> operations) {
+  if (operations.empty()) return;
+  add_note(file,
+           fmt::format("the counts include {} for what was so before the recording",
+                       operations.size() == 1 ? "1 operation"
+                                              : fmt::format("{} operations", operations.size())));
+  std::int64_t process = 0;
+  for (const Op& op : file.history) process = std::max(process, op.process);
+  History history;
+  for (Op& op : operations) {
+    op.process = ++process;
+    op.time = file.history.front().time;
+    for (const OpType type : {OpType::invoke, OpType::ok}) {
+      op.type = type;
+      history.push_back(op);
+    }
+  }
+  const Place first = file.places.front();
+  file.places.insert(file.places.begin(), history.size(), first);
+  history.insert(history.end(), std::make_move_iterator(file.history.begin()),
+                 std::make_move_iterator(file.history.end()));
+  file.history = std::move(history);
+  for (std::size_t i = 0; i < file.history.size(); ++i) {
+    file.history[i].index = static_cast<std::int64_t>(i);
+  }
+}
+
+std::string owner_of(const Op& op) {
+  return op.owner.empty() ? "\n" + std::to_string(op.process) : op.owner;
+}
+
+/// The replies to releases of owners that had not acquired before, as far as the history knows.
+std::vector<Op> first_releases(const History& history) {
+  std::vector<Op> releases;
+  std::set<std::pair<std::string, std::string>> known;
+  for (const Op& op : history) {
+    const bool lock = op.f == "acquire" || op.f == "release";
+    if (!lock || op.process == nemesis_process || op.type == OpType::fail) continue;
+    if (op.f == "release" && op.type != OpType::ok) continue;
+    const bool is_new = known.emplace(op.key, owner_of(op)).second;
+    if (is_new && op.f == "release") releases.push_back(op);
+  }
+  return releases;
+}
+
+}  // namespace
+
+std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& history) {
+  std::map<std::string, std::vector<OpValue>> values;
+  std::set<std::string> written;
+  std::set<std::int64_t> early;  // calls from before that
+  for (const Op& op : history) {
+    if (op.process == nemesis_process) continue;
+    if (op.type == OpType::invoke) {
+      if (written.count(op.key) == 0) early.insert(op.process);
+      continue;
+    }
+    const bool counts = early.erase(op.process) == 1 && op.type == OpType::ok;
+    if (!counts) continue;
+    std::vector<OpValue>& of_key = values[op.key];
+    const OpValue seen = seen_by(op);
+    const bool known = std::find(of_key.begin(), of_key.end(), seen) != of_key.end();
+    if (!is_nil(seen) && !known && of_key.size() < most_values) of_key.push_back(seen);
+    if (op.f != "read" && op.f != "get") written.insert(op.key);
+  }
+  std::erase_if(values, [](const auto& one) { return one.second.empty(); });
+  return values;
+}
+
+void begin_with(HistoryFile& file, const std::map<std::string, OpValue>& values) {
+  const bool texts = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
+    return op.f == "put" || op.f == "get" || op.f == "append";
+  });
+  std::vector<Op> writes;
+  for (const auto& [key, value] : values) {
+    writes.push_back(Op{.f = texts ? "put" : "write", .key = key, .value = value});
+  }
+  put_before(file, std::move(writes));
+}
+
+void begin_held(HistoryFile& file) {
+  std::vector<Op> acquires;
+  for (Op& release : first_releases(file.history)) {
+    if (release.owner.empty()) release.owner = "process " + std::to_string(release.process);
+    for (Op& op : file.history) {  // a process that has no name gets one, for another acquired
+      if (op.process == release.process && op.owner.empty()) op.owner = release.owner;
+    }
+    acquires.push_back(Op{.f = "acquire", .key = release.key, .owner = release.owner});
+  }
+  put_before(file, std::move(acquires));
+}
+
+bool may_begin_held(const History& history) {
+  return !first_releases(history).empty();
+}
+
+std::map<std::string, OpValue> each_key(const History& history, const OpValue& value) {
+  std::map<std::string, OpValue> values;
+  for (const Op& op : history) {
+    if (op.process != nemesis_process) values.emplace(op.key, value);
+  }
+  return values;
+}
+
+}  // namespace lockstep

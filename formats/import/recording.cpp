@@ -1,0 +1,193 @@
+#include "formats/import/recording.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <set>
+
+#include "formats/history/independent_keys.hpp"
+#include "formats/text/unicode.hpp"
+#include "formats/history/op_words.hpp"
+#include "formats/import/time_order.hpp"
+
+namespace lockstep {
+namespace {
+
+FileResult<void> split_keys(HistoryFile& file, bool keyed) {
+  if (!keyed && !values_have_keys(file.history)) return {};
+  for (std::size_t i = 0; i < file.history.size(); ++i) {
+    if (!file.history[i].key.empty()) continue;  // the reader of EDN has done it
+    if (!split_key(file.history[i])) return misread(no_key(file.places[i]));
+  }
+  if (!keyed) add_note(file, "values are taken for [key value], as with --keyed");
+  return {};
+}
+
+/// A number of milliseconds since 1970, read as nanoseconds, is 17 to 67 minutes.
+void find_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
+  if (file.east) return;  // dates
+  constexpr std::array<std::pair<std::int64_t, std::string_view>, 3> units = {
+      {{1'000'000, "milliseconds"}, {1'000, "microseconds"}, {1, "nanoseconds"}}};
+  const auto all_within = [&](std::int64_t least, std::int64_t most) {
+    return std::all_of(file.history.begin(), file.history.end(), [&](const Op& op) {
+      return nanos(op.time) >= least && nanos(op.time) < most;
+    });
+  };
+  std::string_view name;
+  for (const auto& [worth, called] : units) {
+    if (unit || !name.empty() ||
+        !all_within(1'000'000'000'000'000'000 / worth, 4'000'000'000'000'000'000 / worth)) {
+      continue;
+    }
+    unit = worth;
+    name = called;
+  }
+  if (!unit) return;
+  for (Op& op : file.history) op.time = WorldTime(Duration(nanos(op.time) * *unit));
+  if (name.empty()) return;
+  file.east = 0;
+  if (*unit == 1) return;
+  add_note(file, fmt::format("times are taken for {} since 1970; if they are nanoseconds, add "
+                             "--time-unit ns",
+                             name));
+}
+
+/// The names that the model knows, each as its own meaning. The first call of one is asked about,
+/// and the first reply, for either may be the one with the value.
+std::map<std::string, std::string> own_names(const History& history, const RecordingTerms& terms) {
+  std::map<std::string, std::string> names;
+  if (!terms.is_understood) return names;
+  std::set<std::pair<std::string_view, OpType>> asked;
+  for (const Op& op : history) {
+    if (asked.emplace(op.f, op.type).second && terms.is_understood(op)) names.emplace(op.f, op.f);
+  }
+  return names;
+}
+
+void name_operations(HistoryFile& file, const RecordingTerms& terms) {
+  std::map<std::string, std::string> meanings = own_names(file.history, terms);
+  for (Op& op : file.history) {
+    if (op.f == "acquire" || op.f == "release" || op.process == nemesis_process) continue;
+    const auto [meaning, is_new] = meanings.try_emplace(op.f);
+    if (is_new) meaning->second = operation_meant(op.f);
+    if (meaning->second == op.f) continue;
+    if (is_new) add_note(file, fmt::format("\"{:.60}\" is taken for {}", op.f, meaning->second));
+    op.f = meaning->second;
+  }
+}
+
+void refuse_tries(HistoryFile& file) {
+  for (Op& op : file.history) {
+    if (op.type != OpType::ok || (op.f != "acquire" && op.f != "release")) continue;
+    const auto* text = std::get_if<std::string>(&op.value.held);
+    if (text == nullptr || (*text != "false" && *text != "FALSE" && *text != "False")) continue;
+    op.type = OpType::fail;
+    op.value = {};
+    add_note(file, fmt::format("an {} that returned false is taken for one that failed", op.f));
+  }
+}
+
+std::optional<std::int64_t> number_in(const OpValue& value) {
+  const auto* text = std::get_if<std::string>(&value.held);
+  std::int64_t number = 0;
+  if (text == nullptr) return std::nullopt;
+  const char* end = text->data() + text->size();
+  const auto read = std::from_chars(text->data(), end, number);
+  return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
+}
+
+void join_numbers(HistoryFile& file) {
+  const bool numbers = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
+    return std::holds_alternative<std::int64_t>(op.value.held);
+  });
+  if (!numbers) return;
+  for (Op& op : file.history) {
+    const std::optional<std::int64_t> number = number_in(op.value);
+    if (!number) continue;
+    op.value = OpValue{*number};
+    add_note(file, fmt::format("\"{}\" stands there as text and is taken for the number", *number));
+  }
+}
+
+/// Is there a reply, and no call at all?
+bool only_replies(const History& history) {
+  bool any = false;
+  for (const Op& op : history) {
+    if (op.process == nemesis_process) continue;
+    if (op.type == OpType::invoke) return false;
+    any = true;
+  }
+  return any;
+}
+
+void add_calls(HistoryFile& file) {
+  HistoryFile whole;
+  whole.history.reserve(2 * file.history.size());
+  whole.places.reserve(2 * file.history.size());
+  for (std::size_t i = 0; i < file.history.size(); ++i) {
+    Op& op = file.history[i];
+    if (op.process != nemesis_process) {
+      Op call = op;
+      call.type = OpType::invoke;
+      call.error.clear();
+      whole.history.push_back(std::move(call));
+      whole.places.push_back(file.places[i]);
+    }
+    whole.history.push_back(std::move(op));
+    whole.places.push_back(file.places[i]);
+  }
+  file.history = std::move(whole.history);
+  file.places = std::move(whole.places);
+  add_note(file, "there are no calls: each operation is taken to have happened at its line's time");
+}
+
+}  // namespace
+
+std::string operation_meant(std::string_view f) {
+  constexpr auto known = std::to_array<std::string_view>(
+      {"acquire", "release", "renew", "read", "write", "cas", "get", "put", "append", "add"});
+  std::string plain = plain_word(f);
+  if (std::find(known.begin(), known.end(), plain) != known.end()) return plain;
+  const std::string_view act = lock_act_meant(f);
+  return std::string(act.empty() ? f : act);
+}
+
+std::optional<std::size_t> first_earlier(const History& history) {
+  std::int64_t latest = INT64_MIN;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const std::int64_t time = nanos(history[i].time);
+    if (time == 0) continue;
+    if (time < latest) return i;
+    latest = time;
+  }
+  return std::nullopt;
+}
+
+FileResult<void> settle(HistoryFile& file, const RecordingTerms& terms) {
+  if (const FileResult<void> split = split_keys(file, terms.keyed); !split) return split;
+  find_unit(file, terms.unit);
+  name_operations(file, terms);
+  refuse_tries(file);
+  join_numbers(file);
+  const bool replies = only_replies(file.history);
+  const std::optional<std::size_t> earlier = first_earlier(file.history);
+  if (earlier && terms.in_order) {
+    const Place at = file.places[*earlier];
+    const bool reversed = order_by_time(file);
+    add_note(file, reversed ? "the newest event stands first: the file was read from its end"
+                            : fmt::format("at {} times go back: events were put in the order of "
+                                          "their times",
+                                          to_text(at)));
+  }
+  if (replies) add_calls(file);
+  if (replies || (earlier && terms.in_order)) loosen_ties(file);
+  for (std::size_t i = 0; i < file.history.size(); ++i) {
+    file.history[i].index = static_cast<std::int64_t>(i);
+  }
+  return {};
+}
+
+}  // namespace lockstep

@@ -1,0 +1,119 @@
+// Where a message took no time at all, the receiver's clock is ahead by what the lines differ. So
+// the quickest message each way bounds the difference from both sides, as in NTP (RFC 5905, section
+// 8).
+#include "formats/logs/clock_skew_bounds.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "formats/text/unicode.hpp"
+#include "formats/logs/records/log_line.hpp"
+#include "formats/text/lines.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t most_lines = 1'000'000;
+
+/// True: it was sent; false: received. By the first word that says so.
+std::optional<bool> direction_of(std::string_view word) {
+  constexpr auto sends =
+      std::to_array<std::string_view>({"sent", "sending", "sends", "publishing", "published"});
+  constexpr auto receives = std::to_array<std::string_view>(
+      {"received", "receiving", "receives", "consumed", "consuming", "got"});
+  const std::string plain = plain_word(word);
+  if (std::find(sends.begin(), sends.end(), plain) != sends.end()) return true;
+  if (std::find(receives.begin(), receives.end(), plain) != receives.end()) return false;
+  return std::nullopt;
+}
+
+/// "7f3a-01" of "id=7f3a-01," and of "[7f3a-01]".
+std::string id_in(std::string_view word) {
+  word.remove_prefix(word.find_last_of("=:([\"'") + 1);  // nothing where there is none
+  word = word.substr(0, word.find_last_not_of(",.;:)]\"'") + 1);
+  const bool fits = word.size() >= 4 && word.find_first_of("0123456789") != std::string_view::npos;
+  return fits ? std::string(word) : std::string();
+}
+
+bool may_tell_of_messages(std::string_view line) {
+  for (const std::string_view part : {"sen", "Sen", "ublish", "eceiv", "onsum", "got "}) {
+    if (line.find(part) != std::string_view::npos) return true;
+  }
+  return false;
+}
+
+/// The quickest message from one host to another, by their own clocks.
+struct Quickest {
+  Duration took = Duration::max();
+  std::string id{};
+};
+
+}  // namespace
+
+std::vector<MessageLine> message_lines(std::string_view text, const std::string& host) {
+  std::vector<MessageLine> found;
+  TextLines lines(text);
+  while (const std::optional<PlacedText> line = lines.next()) {
+    if (found.size() >= most_lines || !may_tell_of_messages(line->text)) continue;
+    const LogRecord record = read_log_line(line->text, line->at);
+    if (!record.time || record.time->open.day != ClockDay::whole) continue;
+    std::optional<bool> sent;
+    for (std::size_t at = 0; at < record.text.size();) {
+      const std::size_t end = std::min(record.text.find(' ', at), record.text.size());
+      const std::string_view word = std::string_view(record.text).substr(at, end - at);
+      at = end + 1;
+      if (!sent) {
+        sent = direction_of(word);
+      } else if (std::string id = id_in(word); !id.empty()) {
+        found.push_back({record.host.empty() ? host : record.host, std::move(id),
+                         WorldTime(Duration(record.time->ns)), *sent, line->at});
+        break;
+      }
+    }
+  }
+  return found;
+}
+
+std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
+                                      const std::vector<std::string>& hosts) {
+  struct Ends {
+    const MessageLine* sent = nullptr;
+    const MessageLine* received = nullptr;
+    bool once = true;  // a message that was sent again can't be told from the first
+  };
+  std::map<std::string, Ends> messages;
+  for (const MessageLine& line : lines) {
+    Ends& ends = messages[line.id];
+    const MessageLine*& end = line.sent ? ends.sent : ends.received;
+    ends.once = ends.once && end == nullptr;
+    end = &line;
+  }
+  std::map<std::pair<std::string, std::string>, Quickest> ways;  // from, to
+  for (const auto& [id, ends] : messages) {
+    if (!ends.once || ends.sent == nullptr || ends.received == nullptr) continue;
+    Quickest& way = ways[{ends.sent->host, ends.received->host}];
+    const Duration took = ends.received->time - ends.sent->time;
+    if (took < way.took) way = {took, id};
+  }
+  std::optional<ClockBound> bound;
+  bool differ = false;
+  for (const std::string& one : hosts) {
+    for (const std::string& other : hosts) {
+      if (one == other) continue;
+      const auto way = ways.find({one, other});
+      if (way == ways.end()) return std::nullopt;
+      const Duration most = std::max(way->second.took, -way->second.took);
+      differ = differ || way->second.took < Duration(0);
+      if (bound && bound->most >= most) continue;
+      bound = ClockBound{.most = most,
+                         .message = fmt::format("{} from {} to {}", way->second.id, one, other)};
+    }
+  }
+  if (bound) bound->differ = differ;
+  return bound;
+}
+
+}  // namespace lockstep

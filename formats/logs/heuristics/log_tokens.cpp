@@ -1,0 +1,163 @@
+#include "formats/logs/heuristics/log_tokens.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "formats/text/unicode.hpp"
+
+namespace lockstep {
+namespace {
+
+/// So much of the word as says one thing: of "lock=mail,host=a" the first pair, and the whole of
+/// lock="price import".
+std::size_t end_of_word(std::string_view text, std::size_t at) {
+  const std::size_t end = std::min(text.find_first_of(" \t\r\n", at), text.size());
+  const std::size_t sign = text.substr(0, end).find_first_of("=:", at);
+  if (sign == std::string_view::npos || sign + 1 >= end) return end;
+  const char quote = text[sign + 1];
+  if (quote == '"' || quote == '\'') {
+    const std::size_t close = text.find(quote, sign + 2);
+    if (close != std::string_view::npos) return close + 1;
+  }
+  const std::size_t comma = text.substr(0, end).find_first_of(",;", sign);
+  if (comma == std::string_view::npos || comma + 1 >= end) return end;
+  const std::string_view next = text.substr(comma + 1, end - comma - 1);
+  return next.find_first_of("=:") == std::string_view::npos ? end : comma + 1;
+}
+
+/// "acquired=false" says that it was not.
+bool split_answer(std::string_view word, bool ends, std::vector<LogToken>& tokens) {
+  const std::size_t sign = word.find_first_of("=:");
+  if (sign == std::string_view::npos || sign == 0) return false;
+  const std::string_view answer = word.substr(sign + 1);
+  const std::optional<bool> yes = yes_or_no(answer);
+  if (!yes) return false;
+  const std::optional<LockWord> part = lock_word(word.substr(0, sign));
+  if (!part || *part < LockWord::takes || *part > LockWord::leaving) return false;
+  tokens.push_back({word.substr(0, sign), *part, *yes && ends});
+  if (!*yes) tokens.push_back({answer, LockWord::fails, ends});
+  return true;
+}
+
+/// "lock_acquired", "LockAcquired" and "lock.acquired" are the words in them, where each is one.
+bool split_event_name(std::string_view text, std::vector<LogToken>& tokens) {
+  std::vector<LogToken> parts;
+  for (std::size_t begin = 0; begin < text.size();) {
+    std::size_t end = begin + 1;
+    const auto upper = [&](std::size_t i) { return text[i] >= 'A' && text[i] <= 'Z'; };
+    while (end < text.size() &&
+           std::string_view("_.-:/").find(text[end]) == std::string_view::npos &&
+           !(upper(end) && !upper(end - 1))) {
+      ++end;
+    }
+    const std::optional<LockWord> part = lock_word(text.substr(begin, end - begin));
+    if (!part || end == begin + 1) return false;  // "node-a" is a name
+    parts.push_back({text.substr(begin, end - begin), *part});
+    begin = end;
+    if (begin < text.size() && !upper(begin)) ++begin;
+  }
+  tokens.insert(tokens.end(), parts.begin(), parts.end());
+  return parts.size() > 1;
+}
+
+/// Is it written without blanks, as Chinese, Japanese and Korean are?
+bool is_unspaced(std::string_view word) {
+  return std::any_of(word.begin(), word.end(), [](char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return byte >= 0xE3 && byte <= 0xED;
+  });
+}
+
+/// What is left between the words are endings, or names where they have letters or digits.
+void split_unspaced(std::string_view word, bool ends, std::vector<LogToken>& tokens) {
+  const std::vector<std::string_view> words = words_without_blanks(word);
+  for (const std::string_view one : words) {
+    const std::optional<LockWord> part = lock_word(one);
+    std::string_view name = one;
+    while (!name.empty() &&
+           std::string_view(":,.;()[]'\"").find(name.front()) != std::string_view::npos) {
+      name.remove_prefix(1);
+    }
+    name = name.substr(0, name.find_last_not_of(":,.;()[]'\"") + 1);
+    const bool counts = words.size() == 1 || !is_unspaced(name);
+    if (part) {
+      tokens.push_back({one, *part});
+    } else if (!name.empty() && counts) {
+      tokens.push_back({name});
+    }
+  }
+  if (!tokens.empty()) tokens.back().ends = ends;
+}
+
+}  // namespace
+
+std::vector<LogToken> tokens_of(std::string_view text) {
+  std::vector<LogToken> tokens;
+  constexpr std::string_view blanks = " \t\r\n";
+  for (std::size_t at = text.find_first_not_of(blanks); at < text.size() && tokens.size() < 60;
+       at = text.find_first_not_of(blanks, at)) {
+    const char open = text[at];
+    if (open == '"' || open == '\'' || open == '`') {
+      const std::size_t close = text.find(open, at + 1);
+      if (close != std::string_view::npos && close > at + 1) {
+        tokens.push_back({.text = text.substr(at + 1, close - at - 1), .quoted = true});
+        at = close + 1;
+        while (at < text.size() &&
+               std::string_view(",.;:)").find(text[at]) != std::string_view::npos) {
+          tokens.back().ends = tokens.back().ends || (text[at] != ':' && text[at] != ')');
+          ++at;
+        }
+        continue;
+      }
+    }
+    const std::size_t end = end_of_word(text, at);
+    std::string_view word = text.substr(at, end - at);
+    at = end;
+    const bool opens = word[0] == '(' || word[0] == '{' || word.find_first_not_of("-=>|") != 0;
+    if (opens && !tokens.empty()) tokens.back().stops = true;
+    const std::size_t call = word.find('(');  // unlock(orders)
+    if (call != 0 && call != std::string_view::npos && lock_word(word.substr(0, call))) {
+      at -= word.size() - call;
+      word = word.substr(0, call);
+    }
+    const std::size_t first = word.find_first_not_of("([{<#\"'");
+    if (first == std::string_view::npos) continue;
+    word.remove_prefix(first);
+    const std::size_t last = word.find_last_not_of(",.;:)]}>!\"'");
+    if (last == std::string_view::npos) continue;
+    const bool ends = word.find_first_of(",;.", last + 1) != std::string_view::npos;
+    const bool stops = last + 1 < word.size();
+    word = word.substr(0, last + 1);
+    if (word.find_first_not_of("-=>") == std::string_view::npos) continue;
+    if (split_answer(word, ends, tokens)) continue;
+    if (is_unspaced(word)) {
+      split_unspaced(word, ends, tokens);
+      continue;
+    }
+    if (const std::optional<LockWord> part = lock_word(word);
+        part && word.find_first_of(":=/_.") == std::string_view::npos) {
+      tokens.push_back({word, *part, ends, stops});
+    } else if (!split_event_name(word, tokens)) {
+      tokens.push_back({word, LockWord::name, ends, stops});
+    }
+  }
+  return tokens;
+}
+
+std::optional<bool> yes_or_no(std::string_view word) {
+  if (is_one_of(word, {"true", "True", "TRUE", "t", "yes", "Yes", "YES", "1"})) return true;
+  if (is_one_of(word, {"false", "False", "FALSE", "f", "no", "No", "NO", "0"})) return false;
+  return std::nullopt;
+}
+
+bool any(std::span<const LogToken> tokens, LockWord part) {
+  return std::any_of(tokens.begin(), tokens.end(),
+                     [&](const LogToken& token) { return token.part == part; });
+}
+
+bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::find(words.begin(), words.end(), word) != words.end();
+}
+
+}  // namespace lockstep

@@ -1,0 +1,111 @@
+#include "formats/logs/records/query_results.hpp"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "formats/syntax/json_depth.hpp"
+#include "formats/syntax/json_objects.hpp"
+#include "formats/logs/records/json_record.hpp"
+
+namespace lockstep {
+namespace {
+
+std::optional<PlacedText> next_of(JsonObjects& objects) {
+  return objects.next().value_or(std::nullopt);
+}
+
+void hear_object(const PlacedText& object, const HearEntry& hear) {
+  if (const std::optional<LogRecord> entry = read_json_record(object)) hear(*entry, object.text);
+}
+
+/// {"hits": {"hits": [{"_source": ENTRY}, ...]}}
+void read_hits(JsonObjects& hits, const HearEntry& hear) {
+  while (const std::optional<PlacedText> hit = next_of(hits)) hear_object(*hit, hear);
+}
+
+/// {"data": {"result": [{"stream": LABELS, "values": [["NANOSECONDS", "LINE"], ...]}, ...]}}
+void read_streams(JsonObjects& streams, const HearEntry& hear) {
+  while (std::optional<PlacedText> rest = next_of(streams)) {
+    nlohmann::json stream = nlohmann::json::parse(without_deep_json(rest->text), nullptr, false);
+    if (!stream.is_object() || !stream["values"].is_array()) continue;
+    nlohmann::json entry = nlohmann::json::object();
+    for (const auto& label : stream["stream"].items()) {
+      if (label.value().is_string()) entry[label.key()] = label.value();
+    }
+    for (const nlohmann::json& value : stream["values"]) {
+      if (!value.is_array() || value.size() < 2 || !value[0].is_string() || !value[1].is_string())
+        continue;
+      const std::size_t at = std::min(rest->text.find(value[0].dump(), 1), rest->text.size());
+      rest = PlacedText{rest->text.substr(at), rest->of(at)};
+      entry["timestamp"] = value[0];
+      entry["message"] = value[1];
+      hear_object({entry.dump(), rest->at}, hear);
+    }
+  }
+}
+
+/// {"results": [[{"field": NAME, "value": TEXT}, ...], ...]}
+void read_results(JsonObjects& cells, const HearEntry& hear) {
+  for (std::optional<PlacedText> cell = next_of(cells); cell;) {
+    const Place at = cell->at;
+    nlohmann::json entry = nlohmann::json::object();
+    for (bool same_row = true; cell && same_row;) {
+      nlohmann::json one = nlohmann::json::parse(without_deep_json(cell->text), nullptr, false);
+      const bool whole = one.is_object() && one["field"].is_string() && one["value"].is_string();
+      // "@log" is the group of logs, and no message.
+      if (whole && one["field"] != "@log") entry[one["field"].get<std::string>()] = one["value"];
+      const char* end = &cell->text.back();
+      cell = next_of(cells);
+      same_row = cell && std::count(end, &cell->text.front(), ']') == 0;
+    }
+    hear_object({entry.dump(), at}, hear);
+  }
+}
+
+struct LogStore {
+  std::string_view list;   // the member that has the entries
+  std::string_view first;  // how the first of them begins
+  void (*read)(JsonObjects& objects, const HearEntry& hear);
+
+  /// Where the first entry stands.
+  std::size_t entries_in(std::string_view text) const {
+    for (std::size_t at = text.find(list); at < text.size(); at = text.find(list, at + 1)) {
+      const std::size_t object = text.find_first_not_of(" \t\r\n:[", at + list.size());
+      if (object == std::string_view::npos || text[object] != '{') continue;
+      const bool listed = text.substr(at, object - at).find('[') != std::string_view::npos;
+      const std::size_t name = std::min(text.find('"', object), text.size());
+      if (listed && text.substr(name).starts_with(first)) return object;
+    }
+    return std::string_view::npos;
+  }
+};
+
+constexpr auto log_stores = std::to_array<LogStore>({
+    {"\"hits\"", "\"_", read_hits},
+    {"\"result\"", "\"stream\"", read_streams},
+    {"\"results\"", "\"field\"", read_results},
+});
+
+}  // namespace
+
+bool read_store_answer(std::string_view text, const HearEntry& hear) {
+  constexpr std::size_t longest_preamble = 4096;
+  JsonObjects document(text);
+  const std::optional<PlacedText> page = next_of(document);
+  if (!page) return false;
+  const auto* store = std::ranges::find_if(log_stores, [&](const LogStore& one) {
+    return one.entries_in(page->text.substr(0, longest_preamble)) != std::string_view::npos;
+  });
+  if (store == log_stores.end()) return false;
+  for (std::optional<PlacedText> one = page; one; one = next_of(document)) {
+    const std::size_t at = store->entries_in(one->text);
+    if (at == std::string_view::npos) continue;
+    JsonObjects objects(one->text.substr(at), one->of(at));
+    store->read(objects, hear);
+  }
+  return true;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,79 @@
+#include "formats/logs/records/user_fields.hpp"
+
+#include <array>
+
+namespace lockstep {
+namespace {
+
+/// What follows the name and its sign.
+std::optional<std::string_view> behind_name(std::string_view entry, std::string_view name) {
+  constexpr std::string_view before_a_name = " \t\"'{[(,;|";
+  if (name.empty()) return std::nullopt;
+  for (std::size_t at = entry.find(name); at < entry.size(); at = entry.find(name, at + 1)) {
+    if (at > 0 && before_a_name.find(entry[at - 1]) == std::string_view::npos) continue;
+    const std::size_t sign = entry.find_first_not_of("\\\"' ", at + name.size());
+    if (sign < entry.size() && (entry[sign] == ':' || entry[sign] == '=')) {
+      return entry.substr(sign + 1);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<OwnField> own_field(std::string_view text) {
+  const std::size_t sign = text.rfind('=');
+  if (sign == 0 || sign == std::string_view::npos) return std::nullopt;
+  const std::string name(text.substr(0, sign));
+  const std::string_view tells = text.substr(sign + 1);
+  if (tells == "lock" || tells == "key") return OwnField{name, OwnField::Tells::lock};
+  if (tells == "owner" || tells == "who") return OwnField{name, OwnField::Tells::owner};
+  if (tells == "host") return OwnField{name, OwnField::Tells::host};
+  return std::nullopt;
+}
+
+std::optional<std::string_view> value_in(std::string_view entry, std::string_view name) {
+  const std::optional<std::string_view> rest = behind_name(entry, name);
+  if (!rest) {
+    const std::size_t dot = name.find('.');
+    const auto within = dot < name.size() ? behind_name(entry, name.substr(0, dot)) : std::nullopt;
+    return within ? value_in(*within, name.substr(dot + 1)) : std::nullopt;
+  }
+  const std::size_t begin = rest->find_first_not_of(" \\");
+  if (begin == std::string_view::npos) return std::nullopt;
+  std::string_view value = rest->substr(begin);
+  if (value.starts_with('"') || value.starts_with('\'')) {
+    value = value.substr(1, value.find(value.front(), 1) - 1);
+    value = value.substr(0, value.find_last_not_of('\\') + 1);
+  } else {
+    value = value.substr(0, value.find_first_of(" \t\r\n,;\\\"{}[])"));
+    if (value == "null") return std::nullopt;
+  }
+  return value.empty() ? std::nullopt : std::optional(value);
+}
+
+const OwnField* take_own_fields(LogRecord& record, std::span<const OwnField> fields,
+                                const FieldValues& values) {
+  const std::array<std::string*, 3> told = {&record.key, &record.who, &record.host};
+  std::array<bool, 3> begun{};
+  const OwnField* lacking = nullptr;
+  for (const OwnField& field : fields) {
+    const std::optional<std::string_view> value = values(field.name);
+    if (!value) {
+      lacking = &field;
+      continue;
+    }
+    const auto which = static_cast<std::size_t>(field.tells);
+    if (begun[which]) {
+      told[which]->append(1, '/').append(*value);
+    } else {
+      *told[which] = *value;
+    }
+    begun[which] = true;
+    if (field.tells == OwnField::Tells::owner) record.is_owner = true;
+    if (field.tells == OwnField::Tells::lock) record.more_keys.clear();
+  }
+  return lacking;
+}
+
+}  // namespace lockstep

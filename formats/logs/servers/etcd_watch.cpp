@@ -1,0 +1,155 @@
+// What `etcdctl watch --prefix` prints of locks: a key a client below the lock's name, the oldest
+// of which holds (etcd.io/docs/latest/dev-guide/api_concurrency_reference_v3), or one key a lock,
+// whose value is its owner.
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "formats/time/timestamp.hpp"
+#include "formats/syntax/json_depth.hpp"
+#include "formats/logs/lock_log.hpp"
+#include "formats/logs/servers/lock_queue.hpp"
+#include "formats/text/lines.hpp"
+
+namespace lockstep {
+namespace {
+
+using nlohmann::json;
+
+/// "locks/orders/694d77aa9e38260f": the number is that of the client's lease.
+std::size_t lease_at(std::string_view key) {
+  const std::size_t slash = key.rfind('/');
+  const bool lease = slash != std::string_view::npos && key.size() - slash > 8 &&
+                     key.find_first_not_of("0123456789abcdef", slash + 1) == std::string_view::npos;
+  return lease ? slash : std::string_view::npos;
+}
+
+class EtcdReader {
+ public:
+  explicit EtcdReader(LockLog& log) : log_(log), queue_(log) {}
+
+  void put(std::string_view key, std::string_view value, LockEvent event) {
+    const std::size_t lease = lease_at(key);
+    event.key = key.substr(0, lease);
+    if (lease != std::string_view::npos) {
+      if (!waiting_.emplace(key).second) return;
+      event.who = "lease " + std::string(key.substr(lease + 1));
+      queue_.joins(std::move(event));
+      return;
+    }
+    const auto owner = owners_.find(event.key);
+    if (owner != owners_.end() && owner->second == value) return;  // renewed
+    event.who = value;
+    event.act = LockAct::takes;
+    owners_.insert_or_assign(event.key, event.who);
+    log_.events.push_back(std::move(event));
+  }
+
+  void removed(std::string_view key, LockEvent event) {
+    const std::size_t lease = lease_at(key);
+    event.key = key.substr(0, lease);
+    if (lease != std::string_view::npos) {
+      waiting_.erase(std::string(key));
+      event.who = "lease " + std::string(key.substr(lease + 1));
+      queue_.leaves(event);
+      return;
+    }
+    const auto owner = owners_.find(event.key);
+    if (owner == owners_.end()) return;
+    event.who = owner->second;
+    event.act = LockAct::lets_go;
+    owners_.erase(owner);
+    log_.events.push_back(std::move(event));
+  }
+
+ private:
+  LockLog& log_;
+  LockQueue queue_;
+  std::set<std::string> waiting_;              // keys that stand for clients
+  std::map<std::string, std::string> owners_;  // of locks that are one key
+};
+
+std::string from_base64(std::string_view text) {
+  constexpr std::string_view digits =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+  std::string bytes;
+  std::uint32_t bits = 0;
+  int count = 0;
+  for (const char c : text) {
+    const std::size_t digit = digits.find(c);
+    if (digit == std::string_view::npos) break;
+    bits = bits << 6 | static_cast<std::uint32_t>(digit);
+    count += 6;
+    if (count < 8) continue;
+    count -= 8;
+    bytes += static_cast<char>(bits >> count & 0xff);
+  }
+  return bytes;
+}
+
+/// etcdctl watch -w json: {"Header":{...},"Events":[{"type":1,"kv":{"key":"bG9jaw==",...}}]}
+void read_json(std::string_view text, Place at, EtcdReader& reader) {
+  const json parsed = json::parse(without_deep_json(text), nullptr, false);
+  if (!parsed.is_object()) return;
+  for (const char* name : {"Events", "events"}) {
+    if (!parsed.contains(name) || !parsed[name].is_array()) continue;
+    for (const json& event : parsed[name]) {
+      if (!event.is_object() || !event.contains("kv") || !event["kv"].is_object()) continue;
+      const json& kv = event["kv"];
+      const auto text_of = [&](const char* field) {
+        return kv.contains(field) && kv[field].is_string()
+                   ? from_base64(kv[field].get<std::string>())
+                   : std::string();
+      };
+      const json type = event.value("type", json());
+      const bool removed = type == 1 || type == "DELETE";
+      removed ? reader.removed(text_of("key"), {.at = at})
+              : reader.put(text_of("key"), text_of("value"), {.at = at});
+    }
+  }
+}
+
+}  // namespace
+
+bool is_etcd_watch(std::string_view beginning) {
+  if (beginning.starts_with('{')) {
+    return beginning.find("\"kv\":{") != std::string_view::npos &&
+           beginning.find("vents\":[") != std::string_view::npos;
+  }
+  TextLines lines(beginning);
+  std::optional<PlacedText> line = lines.next();
+  while (line && line->text.empty()) line = lines.next();
+  return line && (line->text.ends_with("PUT") || line->text.ends_with("DELETE")) &&
+         line->text.find('"') == std::string_view::npos && lines.next().has_value();
+}
+
+LockLog read_etcd_watch(std::string_view text) {
+  LockLog log;
+  EtcdReader reader(log);
+  TextLines lines(text);
+  while (const std::optional<PlacedText> line = lines.next()) {
+    if (line->text.starts_with('{')) {
+      read_json(line->text, line->at, reader);
+      continue;
+    }
+    const bool put = line->text.ends_with("PUT");
+    if (!put && !line->text.ends_with("DELETE")) continue;
+    LockEvent event{.at = line->at};
+    const std::optional<ClockText> time = read_clock(line->text);  // of `| ts`, where it was used
+    if (time) event.time = WorldTime(Duration(time->ns));
+    if (time) log.east = time->east.value_or(0);
+    const auto rest = [&](const std::optional<PlacedText>& one) {
+      std::string_view after = one ? one->text : std::string_view();
+      if (time) after.remove_prefix(std::min(time->length, after.size()));
+      return after.substr(std::min(after.find_first_not_of(' '), after.size()));
+    };
+    const std::string key(rest(lines.next()));
+    const std::string value(rest(lines.next()));
+    put ? reader.put(key, value, event) : reader.removed(key, event);
+  }
+  log.notes.emplace_back(
+      "a watch shows what etcd granted: who worked on after its lease had ended is not seen in it");
+  return log;
+}
+
+}  // namespace lockstep

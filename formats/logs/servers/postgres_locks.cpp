@@ -1,0 +1,189 @@
+// PostgreSQL's view pg_locks, as psql prints it once or every second (\watch), or as CSV: who holds
+// which lock at one instant (postgresql.org/docs/current/view-pg-locks.html).
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "formats/time/timestamp.hpp"
+#include "formats/logs/lock_log.hpp"
+#include "formats/syntax/table_rows.hpp"
+#include "formats/text/lines.hpp"
+
+namespace lockstep {
+namespace {
+
+using Row = std::map<std::string, std::string, std::less<>>;
+
+std::string cell(const Row& row, std::string_view name) {
+  const auto found = row.find(name);
+  return found == row.end() ? std::string() : found->second;
+}
+
+/// Advisory locks have numbers; others are on a relation or a row. Empty for the lock that every
+/// transaction has on itself.
+std::string lock_of(const Row& row) {
+  const std::string objid = cell(row, "objid");
+  if (cell(row, "locktype") == "advisory" || !objid.empty()) {
+    const std::string classid = cell(row, "classid");
+    return classid.empty() || classid == "0" ? objid : classid + "," + objid;
+  }
+  std::string name;
+  for (const char* part : {"relation", "page", "tuple"}) {
+    const std::string value = cell(row, part);
+    if (!value.empty()) name += (name.empty() ? "" : ",") + value;
+  }
+  return name;
+}
+
+/// Others may hold a lock in these modes, too.
+bool is_exclusive(const Row& row) {
+  const std::string mode = cell(row, "mode");
+  return mode.empty() || mode == "ExclusiveLock" || mode == "AccessExclusiveLock";
+}
+
+/// One look at the view after the other: who is new took the lock, who is gone let it go.
+class Snapshots {
+ public:
+  explicit Snapshots(LockLog& log) : log_(log) {}
+
+  void begin() {
+    end();
+    open_ = true;
+  }
+  /// Of the rows that follow.
+  void time(const ClockText& clock) {
+    now_ = WorldTime(Duration(clock.ns));
+    log_.east = clock.east.value_or(0);
+  }
+  void row(const Row& row, Place at) {
+    if (const auto clock = read_clock(cell(row, row.contains("now") ? "now" : "ts"))) {
+      if (has_rows_ && WorldTime(Duration(clock->ns)) != now_) begin();  // below one heading
+      time(*clock);
+    }
+    has_rows_ = true;
+    const std::string granted = cell(row, "granted");
+    const bool holds = granted == "t" || granted == "true";
+    if (!holds || !is_exclusive(row) || lock_of(row).empty()) return;
+    LockEvent event{.act = LockAct::takes,
+                    .time = now_,
+                    .who = "session " + cell(row, "pid"),
+                    .key = lock_of(row),
+                    .at = at};
+    seen_.insert_or_assign({event.who, event.key}, std::move(event));
+  }
+  void end() {
+    if (!open_) return;
+    for (auto& [name, event] : held_) {
+      if (seen_.count(name) != 0) continue;
+      event.act = LockAct::lets_go;
+      event.time = now_;
+      log_.events.push_back(event);
+    }
+    for (const auto& [name, event] : seen_) {
+      if (held_.count(name) == 0) log_.events.push_back(event);
+    }
+    held_ = std::exchange(seen_, {});
+    open_ = has_rows_ = false;
+  }
+
+ private:
+  using Held = std::map<std::pair<std::string, std::string>, LockEvent>;
+
+  LockLog& log_;
+  WorldTime now_{};
+  Held held_;
+  Held seen_;
+  bool open_ = false;
+  bool has_rows_ = false;
+};
+
+bool is_header(std::string_view line) {
+  const auto has = [&](std::string_view name) { return line.find(name) != std::string_view::npos; };
+  return has("granted") && has("pid") && (has("locktype") || has("objid"));
+}
+
+std::vector<std::string> cells_of(std::string_view line, char separator) {
+  TableRows rows(line, separator);
+  std::vector<std::string> cells;
+  const FileResult<std::span<const Cell>> row = rows.next();
+  if (!row) return cells;
+  for (const Cell& one : *row) cells.emplace_back(one.text);
+  return cells;
+}
+
+/// Tables, and the records of psql's expanded display: a line for each column.
+class ViewReader {
+ public:
+  explicit ViewReader(LockLog& log) : snapshots_(log) {}
+
+  void read(const PlacedText& line) {
+    const std::string_view text = line.text;
+    if (is_header(text)) {
+      separator_ = separator_of(text);
+      names_ = cells_of(text, separator_);
+      return snapshots_.begin();
+    }
+    const std::vector<std::string> cells = cells_of(text, separator_);
+    if (text.starts_with("-[ RECORD ")) {
+      end_record();
+      if (text.starts_with("-[ RECORD 1 ]")) snapshots_.begin();
+      record_at_ = line.at;
+    } else if (record_at_ && cells.size() == 2) {
+      record_[cells[0]] = cells[1];
+    } else if (!names_.empty() && cells.size() == names_.size()) {
+      Row row;
+      for (std::size_t i = 0; i < cells.size(); ++i) row[names_[i]] = cells[i];
+      snapshots_.row(row, line.at);
+    } else if (text.starts_with("(0 rows)")) {
+      end_record();
+      snapshots_.begin();
+    } else if (const auto clock =
+                   read_clock(text.substr(std::min(text.find_first_not_of(' '), text.size())))) {
+      end();  // the title of the next look
+      snapshots_.time(*clock);
+    }
+  }
+
+  void end() {
+    end_record();
+    snapshots_.end();
+  }
+
+ private:
+  void end_record() {
+    if (record_at_) snapshots_.row(std::exchange(record_, {}), *record_at_);
+    record_at_.reset();
+  }
+
+  Snapshots snapshots_;
+  std::vector<std::string> names_;
+  char separator_ = '|';
+  Row record_;
+  std::optional<Place> record_at_;
+};
+
+}  // namespace
+
+bool is_postgres_locks(std::string_view beginning) {
+  if (beginning.find("-[ RECORD 1 ]") != std::string_view::npos) return is_header(beginning);
+  TextLines lines(beginning);
+  for (int i = 0; i < 20; ++i) {
+    const std::optional<PlacedText> line = lines.next();
+    if (!line) return false;
+    if (is_header(line->text)) return true;
+  }
+  return false;
+}
+
+LockLog read_postgres_locks(std::string_view text) {
+  LockLog log;
+  ViewReader reader(log);
+  TextLines lines(text);
+  while (const std::optional<PlacedText> line = lines.next()) reader.read(*line);
+  reader.end();
+  return log;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,207 @@
+#include "formats/text/decoding.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstring>
+
+#include "formats/text/blank_lines.hpp"
+#include "formats/text/code_pages.hpp"
+#include "formats/text/unicode.hpp"
+#include "formats/text/utf8.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
+
+enum class Order : std::uint8_t { none, little, big };
+
+/// By the mark, or by the zeros that Latin letters have in every other byte.
+Order utf16_order(std::string_view bytes) {
+  if (bytes.starts_with("\xFF\xFE")) return Order::little;
+  if (bytes.starts_with("\xFE\xFF")) return Order::big;
+  const std::string_view head = bytes.substr(0, 256);
+  std::array<std::size_t, 2> zeros{};
+  for (std::size_t i = 0; i < head.size(); ++i) zeros[i % 2] += head[i] == '\0' ? 1 : 0;
+  const std::size_t most = head.size() / 2;
+  if (most < 4) return Order::none;
+  if (zeros[0] == 0 && zeros[1] * 4 > most * 3) return Order::little;
+  if (zeros[1] == 0 && zeros[0] * 4 > most * 3) return Order::big;
+  return Order::none;
+}
+
+std::string from_utf16(std::string_view bytes, Order order) {
+  const auto unit = [&](std::size_t i) {
+    const auto first = static_cast<unsigned char>(bytes[i]);
+    const auto second = static_cast<unsigned char>(bytes[i + 1]);
+    return static_cast<std::uint32_t>(order == Order::little ? second << 8 | first
+                                                             : first << 8 | second);
+  };
+  std::string text;
+  text.reserve(bytes.size() / 2);
+  for (std::size_t i = 0; i + 1 < bytes.size(); i += 2) {
+    std::uint32_t point = unit(i);
+    const bool high = point >= 0xD800 && point < 0xDC00 && i + 3 < bytes.size();
+    if (high && unit(i + 2) >= 0xDC00 && unit(i + 2) < 0xE000) {
+      point = 0x10000 + ((point - 0xD800) << 10) + (unit(i += 2) - 0xDC00);
+    }
+    if (point == 0xFEFF) continue;  // the mark
+    append_character(text, point >= 0xD800 && point < 0xE000 ? 0xFFFD : point);
+  }
+  return text;
+}
+
+bool is_ascii(std::string_view bytes) {
+  std::size_t i = 0;
+  for (std::uint64_t eight = 0; i + sizeof eight <= bytes.size(); i += sizeof eight) {
+    std::memcpy(&eight, bytes.data() + i, sizeof eight);
+    if ((eight & 0x8080808080808080u) != 0) return false;
+  }
+  return std::all_of(bytes.begin() + static_cast<std::ptrdiff_t>(i), bytes.end(),
+                     [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+}
+
+/// Text has no control characters but those that lay it out; binary files do, soon.
+bool looks_like_text(std::string_view bytes) {
+  const std::string_view head = bytes.substr(0, 4096);
+  return std::none_of(head.begin(), head.end(), [](char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return byte < 0x20 && c != '\t' && c != '\n' && c != '\r' && c != '\f' && c != '\x1b';
+  });
+}
+
+void drop_colours(std::string& text) {
+  std::size_t to = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\x1b' && i + 1 < text.size() && text[i + 1] == '[') {
+      const std::size_t end = text.find_first_not_of("0123456789;:", i + 2);
+      if (end != std::string::npos && text[end] == 'm') {
+        i = end;
+        continue;
+      }
+    }
+    text[to++] = text[i];
+  }
+  text.resize(to);
+}
+
+/// Blanks, digits and letters that look like plain ones: a no-break space, and the full width that
+/// editors of Chinese and Japanese write.
+void fold_wide(std::string& text) {
+  std::string folded;
+  folded.reserve(text.size());
+  for (std::string_view rest = text; !rest.empty();) {
+    if (static_cast<unsigned char>(rest.front()) < 0x80) {
+      folded += rest.front();
+      rest.remove_prefix(1);
+      continue;
+    }
+    const char32_t c = take_character(rest);
+    const char32_t narrow = c >= 0xFF01 && c <= 0xFF5E ? c - 0xFF01 + '!' : 0;
+    const bool blank = c == 0xA0 || c == 0x202F || c == 0x2009 || c == 0x2007 || c == 0x3000;
+    const bool counts =
+        (narrow >= '0' && narrow <= ':') || ((narrow | 0x20) >= 'a' && (narrow | 0x20) <= 'z');
+    if (c == 0xFEFF || c == 0x200B || c == 0x200E || c == 0x200F) continue;  // they can't be seen
+    append_character(folded, blank ? U' ' : counts ? narrow : c);
+  }
+  text = std::move(folded);
+}
+
+/// Are there accents that stand behind their letters, or parts of Hangul?
+bool has_accents_apart(std::string_view text) {
+  for (std::size_t i = 0; i + 1 < text.size(); ++i) {
+    const auto byte = [&](std::size_t j) { return static_cast<unsigned char>(text[j]); };
+    if (byte(i) == 0xCC || byte(i) == 0xCD || (byte(i) == 0xE1 && byte(i + 1) >= 0x84) ||
+        (byte(i) == 0xE3 && byte(i + 1) == 0x82 && i + 2 < text.size() &&
+         (byte(i + 2) == 0x99 || byte(i + 2) == 0x9A))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+bool is_plain(std::string_view line) {
+  return is_ascii(line) && line.find('\x1b') == std::string_view::npos &&
+         line.find('\0') == std::string_view::npos;
+}
+
+std::string plain_line(std::string_view line) {
+  std::string text(line);
+  if (std::any_of(text.begin(), text.end(), [](char c) { return c > ' '; })) {
+    std::erase(text, '\0');  // what a file that was cut while it was written is filled up with
+  }
+  if (valid_utf8(text) != text) text = from_windows(text);
+  fold_wide(text);
+  if (has_accents_apart(text)) text = composed(text);
+  drop_colours(text);
+  return text;
+}
+
+/// ``` before and after: blanks in their place leave every line where it was.
+void blank_fences(std::string& text) {
+  const std::size_t first = std::min(text.find('\n'), text.size());
+  std::fill_n(text.begin(), first, ' ');
+  const std::size_t last = text.rfind("\n```");
+  if (last == std::string::npos) return;
+  std::fill(text.begin() + static_cast<std::ptrdiff_t>(last) + 1, text.end(), ' ');
+}
+
+}  // namespace
+
+std::optional<std::string> plain_lines(std::string_view text) {
+  if (is_plain(text)) return std::nullopt;
+  std::string plain;
+  plain.reserve(text.size());
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t blank = leading_blank_lines(text.substr(begin)).bytes;
+    const std::size_t end =
+        blank > 0 ? begin + blank : std::min(text.find('\n', begin), text.size() - 1) + 1;
+    const std::string_view line = text.substr(begin, end - begin);
+    if (blank > 0 || is_plain(line)) {
+      plain += line;
+    } else {
+      plain += plain_line(line);
+    }
+    begin = end;
+  }
+  return plain == text ? std::nullopt : std::optional(std::move(plain));
+}
+
+std::optional<std::string> readable_text(std::string_view bytes, const std::string& code_page) {
+  std::optional<std::string> text;
+  if (const Order order = utf16_order(bytes); order != Order::none) {
+    text = from_utf16(bytes, order);
+  } else if (bytes.starts_with(utf8_mark)) {
+    text = std::string(bytes.substr(utf8_mark.size()));
+  } else if (const std::string_view likely =
+                 code_page.empty() && !is_ascii(bytes) ? likely_code_page(bytes) : code_page;
+             !likely.empty() && likely != "CP1252") {
+    text = from_code_page(bytes, std::string(likely));
+  }
+  const auto now = [&] { return text ? std::string_view(*text) : bytes; };
+  if (std::optional<std::string> plain = plain_lines(now())) text = std::move(plain);
+  if (now().find('\n') == std::string_view::npos && now().find('\r') != std::string_view::npos) {
+    if (!text) text = std::string(bytes);
+    std::replace(text->begin(), text->end(), '\r', '\n');
+  }
+  if (now().starts_with("```")) {
+    if (!text) text = std::string(bytes);
+    blank_fences(*text);
+  }
+  return text;
+}
+
+bool begins_in_lines(std::string_view text) {
+  if (!looks_like_text(text)) return false;
+  text.remove_prefix(leading_blank_lines(text).bytes);
+  for (int i = 0; i < 10 && !text.empty(); ++i) {  // a title may stand above, or "OK"
+    const std::string_view line = text.substr(0, text.find('\n'));
+    if (line.size() > 100'000) return false;
+    if (line.find_first_of(" ,;\t") != std::string_view::npos) return true;
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return false;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,497 @@
+// One cursor over the text; each form takes what it knows or leaves the cursor where it was.
+#include "formats/time/timestamp.hpp"
+
+#include <fmt/core.h>
+
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include "formats/time/month_names.hpp"
+#include "formats/time/zone_names.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::int64_t second = 1'000'000'000;
+
+struct Day {
+  int year = 1972;  // a leap year: 29 February is a day of it
+  int month = 0;
+  int day = 0;
+  ClockDay known = ClockDay::without_year;
+  DayOrder order = DayOrder::settled;
+};
+
+class Cursor {
+ public:
+  explicit Cursor(std::string_view text) : text_(text) {}
+
+  std::size_t at() const { return at_; }
+  void back_to(std::size_t at) { at_ = at; }
+  char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
+  bool eat(char c) {
+    if (peek() != c || at_ == text_.size()) return false;
+    ++at_;
+    return true;
+  }
+  bool eat_any(std::string_view of) {
+    if (at_ == text_.size() || of.find(text_[at_]) == std::string_view::npos) return false;
+    ++at_;
+    return true;
+  }
+  bool eat_word(std::string_view word) {
+    if (!text_.substr(at_).starts_with(word)) return false;
+    at_ += word.size();
+    return true;
+  }
+  void blanks() {
+    while (eat(' ')) {
+    }
+  }
+  /// So many digits at least and at most.
+  bool number(std::size_t least, std::size_t most, int& out) {
+    const std::size_t begin = at_;
+    out = 0;
+    while (at_ - begin < most && is_digit(peek())) out = out * 10 + (text_[at_++] - '0');
+    if (at_ - begin >= least && !is_digit(peek())) return true;
+    at_ = begin;
+    return false;
+  }
+  /// "Dec", "Dezember": the month's number.
+  bool month(int& out) {
+    std::size_t end = at_;
+    const auto in_word = [&] {
+      const auto byte = static_cast<unsigned char>(text_[end]);
+      return byte >= 0x80 || ((byte | 0x20) >= 'a' && (byte | 0x20) <= 'z');
+    };
+    while (end < text_.size() && end - at_ < longest_month && in_word()) ++end;
+    if (end - at_ < 3 || end == text_.size()) return false;
+    const std::size_t behind = text_.find_first_not_of("., -/", end);  // a day or a year
+    const bool fits = behind != text_.npos && (is_digit(text_[behind]) || text_[behind] == 'd');
+    const std::optional<int> named =
+        fits ? month_named(text_.substr(at_, end - at_)) : std::nullopt;
+    if (!named) return false;
+    at_ = end;
+    out = *named;
+    return true;
+  }
+  /// What stands between a day, the name of its month and its year: "4. Dezember", "4 de mayo de".
+  void between_names() {
+    eat_any("./-");
+    blanks();
+    if (eat_word("de ") || eat_word("del ")) blanks();
+  }
+  void weekday() {
+    for (const std::string_view name : {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}) {
+      if (!eat_word(name)) continue;
+      eat(',');
+      blanks();
+      return;
+    }
+  }
+  /// Behind a point: nanoseconds; finer digits are passed.
+  std::int64_t fraction() {
+    std::int64_t ns = 0;
+    std::int64_t worth = second / 10;
+    for (; is_digit(peek()); ++at_, worth /= 10) ns += (text_[at_] - '0') * worth;
+    return ns;
+  }
+  /// A word of capital letters alone; nothing where it goes on with others.
+  std::string capitals() {
+    std::size_t end = at_;
+    while (end < text_.size() && text_[end] >= 'A' && text_[end] <= 'Z') ++end;
+    const bool whole = end == text_.size() ||
+                       std::string_view(" ]),;|\t\"").find(text_[end]) != std::string_view::npos;
+    std::string word(text_.substr(at_, whole ? end - at_ : 0));
+    at_ += word.size();
+    return word;
+  }
+  static bool is_digit(char c) { return c >= '0' && c <= '9'; }
+
+ private:
+  static constexpr std::size_t longest_month = 24;  // in bytes
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+};
+
+int full_year(int year) {
+  return year < 100 ? year + 2000 : year;
+}
+
+/// 20261204T101502 and 20261204-10:15:02
+bool packed_day(Cursor& in, Day& day) {
+  const std::size_t begin = in.at();
+  int all = 0;
+  const bool fits =
+      in.number(8, 8, all) && (in.peek() == 'T' || in.peek() == '-' || in.peek() == ' ');
+  day.year = all / 10000;
+  day.month = all / 100 % 100;
+  day.day = all % 100;
+  day.known = ClockDay::whole;
+  if (fits && day.year > 1999 && day.year < 2100 && day.month < 13 && day.day < 32) return true;
+  in.back_to(begin);
+  day = {};
+  return false;
+}
+
+/// 2026年12月4日, 2026년 12월 4일
+bool day_with_signs(Cursor& in, Day& day) {
+  const auto part = [&](std::size_t digits, int& out, std::string_view han,
+                        std::string_view hangul) {
+    if (!in.number(digits == 4 ? 4 : 1, digits, out) ||
+        !(in.eat_word(han) || in.eat_word(hangul))) {
+      return false;
+    }
+    in.blanks();
+    return true;
+  };
+  const std::size_t begin = in.at();
+  day.known = ClockDay::whole;
+  if (part(4, day.year, "年", "년") && part(2, day.month, "月", "월") &&
+      part(2, day.day, "日", "일")) {
+    return true;
+  }
+  in.back_to(begin);
+  day = {};
+  return false;
+}
+
+/// 4 Dec 2026, 04/Dec/2026, 4. Dezember 2026, 4 de diciembre de 2026
+bool day_before_name(Cursor& in, Day& day) {
+  const std::size_t begin = in.at();
+  if (in.number(1, 2, day.day) &&
+      std::string_view("/.- ").find(in.peek()) != std::string_view::npos) {
+    in.between_names();
+    if (in.month(day.month)) {
+      in.between_names();
+      if (in.number(2, 4, day.year)) {
+        day.year = full_year(day.year);
+        day.known = ClockDay::whole;
+        return true;
+      }
+    }
+  }
+  in.back_to(begin);
+  day = {};
+  return false;
+}
+
+/// 2026-12-04, 2026/12/04, 04.12.2026, 5/12/24
+bool numbered_day(Cursor& in, Day& day) {
+  if (day_with_signs(in, day) || packed_day(in, day) || day_before_name(in, day)) return true;
+  const std::size_t begin = in.at();
+  int first = 0;
+  int second_part = 0;
+  if (in.number(4, 4, day.year)) {
+    const char between = in.peek();
+    if (in.eat_any("-/.") && in.number(1, 2, day.month) && in.eat(between) &&
+        in.number(1, 2, day.day)) {
+      day.known = ClockDay::whole;
+      return true;
+    }
+  } else if (in.number(1, 2, first)) {
+    const char between = in.peek();
+    if (in.eat_any("/.-") && in.number(1, 2, second_part) && in.eat(between) &&
+        in.number(2, 4, day.year)) {
+      day.year = full_year(day.year);
+      const bool day_first = second_part < 13 && (between != '/' || first > 12);
+      day.day = day_first ? first : second_part;
+      day.month = day_first ? second_part : first;
+      day.known = ClockDay::whole;
+      if (between == '/') {
+        day.order = first > 12         ? DayOrder::day_first
+                    : second_part > 12 ? DayOrder::month_first
+                                       : DayOrder::open;
+      }
+      return true;
+    }
+  }
+  in.back_to(begin);
+  day = {};
+  return false;
+}
+
+/// I0701, W1204: the level, month and day of Kubernetes' and other programs of Google's (glog).
+bool day_behind_level(Cursor& in, Day& day) {
+  const std::size_t begin = in.at();
+  int both = 0;
+  if (in.eat_any("IWEF") && in.number(4, 4, both) && in.peek() == ' ') {
+    day.month = both / 100;
+    day.day = both % 100;
+    return true;
+  }
+  in.back_to(begin);
+  return false;
+}
+
+/// Dec 4, 2026 and Dec  4
+bool named_day(Cursor& in, Day& day) {
+  const std::size_t begin = in.at();
+  if (in.month(day.month)) {
+    in.blanks();
+    if (in.number(1, 2, day.day)) {
+      const std::size_t end = in.at();
+      in.eat(',');
+      in.blanks();
+      int year = 0;
+      if (in.number(4, 4, year) && in.peek() != ':') {
+        day.year = year;
+        day.known = ClockDay::whole;
+      } else {
+        in.back_to(end);
+      }
+      return true;
+    }
+  }
+  in.back_to(begin);
+  day = {};
+  return false;
+}
+
+/// Halves of the day, before or behind the time.
+std::optional<int> half_of_day(Cursor& in) {
+  for (const std::string_view morning : {"AM", "am", "a.m.", "a. m.", "上午", "午前", "오전"}) {
+    if (in.eat_word(morning)) return 0;
+  }
+  for (const std::string_view evening : {"PM", "pm", "p.m.", "p. m.", "下午", "午後", "오후"}) {
+    if (in.eat_word(evening)) return 12;
+  }
+  return std::nullopt;
+}
+
+/// What stands between hours, minutes and seconds: ':', and behind a date also a point or a sign.
+bool between_parts(Cursor& in, bool dated) {
+  if (in.eat(':')) return true;
+  const std::size_t begin = in.at();
+  for (const std::string_view sign : {"时", "時", "点", "點", "分", "시", "분"}) {
+    if (!in.eat_word(sign)) continue;
+    in.blanks();
+    return true;
+  }
+  if (dated && in.eat('.') && Cursor::is_digit(in.peek())) return true;
+  in.back_to(begin);
+  return false;
+}
+
+/// 101502 behind a date
+bool packed_time(Cursor& in, int& hour, int& minute, int& seconds) {
+  int all = 0;
+  if (!in.number(6, 6, all)) return false;
+  hour = all / 10000;
+  minute = all / 100 % 100;
+  seconds = all % 100;
+  return true;
+}
+
+/// 10:15, 10:15:02.118, 10:00:00 AM, 上午10:15:02, and behind a date also 10.15.02 and 101502
+bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
+  const std::size_t begin = in.at();
+  const auto none = [&] {
+    in.back_to(begin);
+    return false;
+  };
+  int hour = 0;
+  int minute = 0;
+  int seconds = 0;
+  std::optional<int> half = half_of_day(in);
+  in.blanks();
+  ns = 0;
+  bool to_seconds = dated && packed_time(in, hour, minute, seconds);
+  if (!to_seconds) {
+    if (!in.number(1, 2, hour) || !between_parts(in, dated) || !in.number(2, 2, minute))
+      return none();
+    if (between_parts(in, dated)) {
+      if (!in.number(2, 2, seconds)) return none();
+      to_seconds = true;
+    }
+  }
+  std::size_t end = in.at();
+  if (to_seconds && in.eat_any(".,") && Cursor::is_digit(in.peek())) {
+    ns = in.fraction();
+  } else {
+    in.back_to(end);
+  }
+  if (!in.eat_word("秒")) in.eat_word("초");
+  end = in.at();
+  in.blanks();
+  const std::optional<int> behind = half ? std::nullopt : half_of_day(in);
+  if (behind) half = behind;
+  if (!behind && !in.eat_word("Uhr")) in.back_to(end);
+  if (half && hour == 12) hour = 0;
+  hour += half.value_or(0);
+  if (hour > 24 || minute > 59 || seconds > 60) return none();
+  ns += ((hour * 60 + minute) * std::int64_t{60} + seconds) * second;
+  return true;
+}
+
+/// CET, and IST, which is that of India, Ireland and Israel: its name stays, and no offset.
+std::optional<int> named_zone(Cursor& in, std::string& unknown) {
+  const std::size_t begin = in.at();
+  const std::string name = in.capitals();
+  if (const std::optional<int> east = zone_named(name)) return east;
+  if (is_doubtful_zone(name)) {
+    unknown = name;
+  } else {
+    in.back_to(begin);
+  }
+  return std::nullopt;
+}
+
+/// Z, UTC, {GMT}, +01:00, +0100, +01, CET
+std::optional<int> zone(Cursor& in, std::string& unknown) {
+  const std::size_t begin = in.at();
+  in.blanks();
+  const bool braced = in.eat('{');
+  if (in.eat('Z') || in.eat_word("UTC") || in.eat_word("GMT")) {
+    if (braced) in.eat('}');
+    return 0;
+  }
+  if (!braced) {
+    const std::optional<int> named = named_zone(in, unknown);
+    if (named || !unknown.empty()) return named;
+  }
+  const int sign = in.peek() == '-' ? -1 : 1;
+  int hours = 0;
+  int minutes = 0;
+  if (!braced && in.eat_any("+-")) {
+    if (in.number(4, 4, hours)) return sign * (hours / 100 * 60 + hours % 100);
+    if (in.number(2, 2, hours)) {
+      if (in.eat(':')) in.number(2, 2, minutes);
+      return sign * (hours * 60 + minutes);
+    }
+  }
+  in.back_to(begin);
+  return std::nullopt;
+}
+
+/// Digits alone are an instant since 1970 in whatever unit gives a date from 2001 to 2096.
+std::optional<ClockText> epoch(std::string_view text) {
+  std::size_t digits = 0;
+  std::int64_t number = 0;
+  while (digits < text.size() && digits < 20 && Cursor::is_digit(text[digits])) ++digits;
+  if (digits != 10 && digits != 13 && digits != 16 && digits != 19) return std::nullopt;
+  if (text[0] == '0' || text[0] > '3') return std::nullopt;
+  for (const char c : text.substr(0, digits)) number = number * 10 + (c - '0');
+  for (std::size_t i = digits; i < 19; ++i) number *= 10;
+  Cursor in(text);
+  in.back_to(digits);
+  if (digits == 10 && in.eat('.')) number += in.fraction();
+  if (digits == 10 && in.eat(',')) {  // as spreadsheets write decimals in half of Europe
+    const std::int64_t fraction = in.fraction();
+    const bool whole = in.at() > digits + 1 && (in.at() == text.size() || in.peek() == ' ' ||
+                                                in.peek() == ';' || in.peek() == '\t');
+    if (!whole) in.back_to(digits);
+    if (whole) number += fraction;
+  }
+  return ClockText{number, 0, in.at()};
+}
+
+/// When a day begins, in UTC; nothing for a day that there is not.
+std::optional<std::int64_t> midnight(int year, int month, int day) {
+  const std::chrono::year_month_day date{std::chrono::year(year),
+                                         std::chrono::month(static_cast<unsigned>(month)),
+                                         std::chrono::day(static_cast<unsigned>(day))};
+  if (!date.ok() || year < 1970 || year > 2200) return std::nullopt;
+  return std::chrono::sys_days(date).time_since_epoch().count() * std::int64_t{86400} * second;
+}
+
+/// Fri Dec  4 10:15:02 CET 2026, as `date` prints it: the year stands last.
+void year_behind(Cursor& in, Day& day, std::int64_t& ns) {
+  const std::size_t end = in.at();
+  int year = 0;
+  in.blanks();
+  const bool is_year = in.at() > end && in.number(4, 4, year);
+  const std::optional<std::int64_t> begins =
+      is_year ? midnight(year, day.month, day.day) : std::nullopt;
+  if (!begins) {
+    in.back_to(end);
+    return;
+  }
+  ns = *begins;
+  day.known = ClockDay::whole;
+}
+
+/// 2026-12-04T10:15:02.118Z and nothing behind it: what nearly all times by the million look like.
+std::optional<ClockText> plain_clock(std::string_view text) {
+  constexpr std::string_view form = "0000-00-00 00:00:00";
+  if (text.size() < form.size() || text.size() > form.size() + 11) return std::nullopt;
+  for (std::size_t i = 0; i < form.size(); ++i) {
+    const bool fits = form[i] == '0'   ? Cursor::is_digit(text[i])
+                      : form[i] == ' ' ? text[i] == ' ' || text[i] == 'T'
+                                       : text[i] == form[i];
+    if (!fits) return std::nullopt;
+  }
+  const auto two = [&](std::size_t at) { return (text[at] - '0') * 10 + (text[at + 1] - '0'); };
+  std::int64_t fraction = 0;
+  std::size_t at = form.size();
+  if (at + 1 < text.size() && (text[at] == '.' || text[at] == ',')) {
+    std::int64_t worth = second / 10;
+    for (++at; at < text.size() && Cursor::is_digit(text[at]); ++at, worth /= 10) {
+      fraction += (text[at] - '0') * worth;
+    }
+  }
+  const bool utc = at < text.size() && text[at] == 'Z';
+  const std::optional<std::int64_t> begins = midnight(two(0) * 100 + two(2), two(5), two(8));
+  const bool fits =
+      at + (utc ? 1 : 0) == text.size() && two(11) < 25 && two(14) < 60 && two(17) < 61;
+  if (!fits || !begins) return std::nullopt;
+  const std::int64_t seconds = (two(11) * 60 + two(14)) * std::int64_t{60} + two(17);
+  ClockText clock{*begins + seconds * second + fraction, std::nullopt, text.size()};
+  if (utc) clock.east = 0;
+  clock.open.zoned = utc;
+  return clock;
+}
+
+}  // namespace
+
+std::optional<ClockText> read_clock(std::string_view text) {
+  if (std::optional<ClockText> plain = plain_clock(text)) return plain;
+  Cursor in(text);
+  Day day;
+  in.weekday();
+  const bool numbered = numbered_day(in, day) || day_behind_level(in, day);
+  const bool named = !numbered && named_day(in, day);
+  const bool dated = numbered || named;
+  std::int64_t ns = 0;
+  if (dated) {
+    const std::optional<std::int64_t> begins = midnight(day.year, day.month, day.day);
+    if (!begins) return std::nullopt;
+    ns = *begins;
+    if (!in.eat_any("T:-")) in.eat(',');
+    in.blanks();
+    if (in.eat_word("um ") || in.eat_word("at ")) in.blanks();
+    if (in.eat('@')) in.blanks();
+  }
+  std::int64_t since_midnight = 0;
+  if (!time_of_day(in, since_midnight, dated)) return dated ? std::nullopt : epoch(text);
+  ClockGaps open{.order = day.order};
+  if (day.order == DayOrder::open) {
+    open.swap = midnight(day.year, day.day, day.month).value_or(ns) - ns;
+  }
+  const std::optional<int> east = zone(in, open.zone);
+  if (dated && named && day.known == ClockDay::without_year) year_behind(in, day, ns);
+  open.day = dated ? day.known : ClockDay::none;
+  open.zoned = east.has_value();
+  ns += since_midnight - east.value_or(0) * std::int64_t{60} * second;
+  return ClockText{ns, east, in.at(), std::move(open)};
+}
+
+std::string clock_text(std::int64_t ns, int east) {
+  using namespace std::chrono;
+  const nanoseconds local = nanoseconds(ns) + minutes(east);
+  const auto day = floor<days>(local);
+  const year_month_day date{sys_days(day)};
+  const hh_mm_ss time(local - day);
+  const std::int64_t fraction = time.subseconds().count();
+  const std::string text =
+      fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", static_cast<int>(date.year()),
+                  static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
+                  time.hours().count(), time.minutes().count(), time.seconds().count());
+  if (fraction % 1'000'000 == 0) return text + fmt::format(".{:03}", fraction / 1'000'000);
+  if (fraction % 1'000 == 0) return text + fmt::format(".{:06}", fraction / 1'000);
+  return text + fmt::format(".{:09}", fraction);
+}
+
+}  // namespace lockstep
