@@ -13,7 +13,7 @@ libfmt-dev           | program | text formatting
 nlohmann-json3-dev   | program | JSON: outcomes and histories
 libtomlplusplus-dev  | program | TOML: scenarios
 libprotobuf-dev      | program | histories as Protocol Buffers
-protobuf-compiler    | program | generates the code for proto/
+protobuf-compiler    | program | generates the code for formats/proto/
 libboost-dev         | program | cycles among those who wait (checker/)
 zlib1g-dev           | program | histories that were gzipped
 libsqlite3-dev       | program | the files of campaigns

@@ -26,7 +26,7 @@ constexpr std::size_t head_size = std::size_t{1} << 16;
 
 constexpr std::string_view known_formats =
     "histories are read from JSON Lines, Jepsen's EDN and logs, CSV with a header, and Protocol "
-    "Buffers (proto/history.proto)";
+    "Buffers (formats/proto/history.proto)";
 
 Place place_of(std::string_view text, std::size_t offset) {
   Place at{1, 1, offset};

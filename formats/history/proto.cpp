@@ -9,7 +9,7 @@
 #include "formats/text/pages_ahead.hpp"
 #include "formats/history/plain_record.hpp"
 #include "formats/text/utf8.hpp"
-#include "proto/history.pb.h"
+#include "formats/proto/history.pb.h"
 
 namespace lockstep {
 namespace {
@@ -141,7 +141,7 @@ class Records {
 #endif
     if (!message.ParseFromArray(bytes_.data() + pos_, static_cast<int>(*length))) {
       return misread(at_byte(pos_), fmt::format("expected a record of {} bytes as "
-                                                "proto/history.proto describes it",
+                                                "formats/proto/history.proto describes it",
                                                 *length));
     }
     pos_ += *length;

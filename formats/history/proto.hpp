@@ -1,5 +1,5 @@
 #pragma once
-// Histories as Protocol Buffers (proto/history.proto): length-delimited records.
+// Histories as Protocol Buffers (formats/proto/history.proto): length-delimited records.
 
 #include <string>
 #include <string_view>
