@@ -12,7 +12,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

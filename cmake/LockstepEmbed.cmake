@@ -1,5 +1,5 @@
 # lockstep_embed(<target> <namespace> <file>...): text files as constants of the program. A file
-# reports/timeline/style.css becomes `<namespace>::style_css`, a std::string_view that is declared
+# reports/html/timeline/style.css becomes `<namespace>::style_css`, a std::string_view that is declared
 # in the generated header "<target>_embedded.hpp", or the one named after HEADER, and stands with its name in `<namespace>::files`.
 function(lockstep_embed target namespace)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "HEADER" "")

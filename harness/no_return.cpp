@@ -10,7 +10,7 @@
 #include "core/sorting.hpp"
 #include "harness/contained.hpp"
 #include "harness/witness_pattern.hpp"
-#include "reports/story.hpp"
+#include "reports/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {

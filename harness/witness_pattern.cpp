@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
-#include "reports/story.hpp"
+#include "reports/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {

@@ -84,7 +84,7 @@ add_custom_command(OUTPUT ${page}
   COMMAND ${CMAKE_COMMAND} -DWASM=$<TARGET_FILE:lockstep_playground> -DOUTPUT=${page}
     -P ${CMAKE_CURRENT_SOURCE_DIR}/assemble.cmake
   DEPENDS lockstep_playground ${CMAKE_CURRENT_SOURCE_DIR}/assemble.cmake ${page_files}
-    ${PROJECT_SOURCE_DIR}/reports/page.css ${PROJECT_SOURCE_DIR}/reports/picture/picture.css
-    ${PROJECT_SOURCE_DIR}/reports/tale/tale.css
+    ${PROJECT_SOURCE_DIR}/reports/html/page.css ${PROJECT_SOURCE_DIR}/reports/html/picture/picture.css
+    ${PROJECT_SOURCE_DIR}/reports/html/run_summary/tale.css
   VERBATIM)
 add_custom_target(playground_page ALL DEPENDS ${page})

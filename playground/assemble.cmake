@@ -3,7 +3,7 @@
 cmake_policy(SET CMP0007 NEW)
 set(here ${CMAKE_CURRENT_LIST_DIR})
 set(style "")
-foreach(file reports/page.css reports/picture/picture.css reports/tale/tale.css playground/page/play.css)
+foreach(file reports/html/page.css reports/html/picture/picture.css reports/html/run_summary/tale.css playground/page/play.css)
   file(READ ${here}/../${file} text)
   string(APPEND style "${text}")
 endforeach()

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "harness/run.hpp"
-#include "reports/picture/moments.hpp"
-#include "reports/upshot.hpp"
+#include "reports/html/picture/moments.hpp"
+#include "reports/text/summary.hpp"
 
 namespace lockstep::playground {
 namespace {

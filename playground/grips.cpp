@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "reports/picture/sentence.hpp"
+#include "reports/html/picture/sentence.hpp"
 
 namespace lockstep::playground {
 namespace {

@@ -12,11 +12,11 @@
 #include "playground/challenge.hpp"
 #include "playground/grips.hpp"
 #include "playground/saved.hpp"
-#include "reports/html.hpp"
-#include "reports/picture/moments.hpp"
-#include "reports/picture/picture.hpp"
-#include "reports/picture/sentence.hpp"
-#include "reports/upshot.hpp"
+#include "reports/html/html.hpp"
+#include "reports/html/picture/moments.hpp"
+#include "reports/html/picture/picture.hpp"
+#include "reports/html/picture/sentence.hpp"
+#include "reports/text/summary.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep::playground {

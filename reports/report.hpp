@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "reports/check_report.hpp"
+#include "reports/export/check_report.hpp"
 
 namespace lockstep {
 

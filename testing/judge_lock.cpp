@@ -15,9 +15,9 @@
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "reports/outcome_json.hpp"
+#include "reports/export/outcome_json.hpp"
 #include "reports/report.hpp"
-#include "reports/text.hpp"
+#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {

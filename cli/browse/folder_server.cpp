@@ -21,7 +21,7 @@
 #include <sstream>
 #include <vector>
 
-#include "reports/html.hpp"
+#include "reports/html/html.hpp"
 
 namespace lockstep {
 namespace {

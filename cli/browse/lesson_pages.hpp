@@ -6,7 +6,7 @@
 
 #include "core/outcome.hpp"
 #include "formats/scenario/lesson.hpp"
-#include "reports/tale.hpp"
+#include "reports/html/run_summary.hpp"
 
 namespace lockstep {
 

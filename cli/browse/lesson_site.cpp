@@ -2,8 +2,8 @@
 #include <fmt/core.h>
 
 #include "cli/browse/lesson_pages.hpp"
-#include "reports/html.hpp"
-#include "reports/tale.hpp"
+#include "reports/html/html.hpp"
+#include "reports/html/run_summary.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,8 +10,8 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/plain.hpp"
-#include "reports/timeline.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/html/timeline.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,7 +7,7 @@
 #include "cli/browse/playground_location.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 

@@ -9,7 +9,7 @@
 #include "core/sorting.hpp"
 #include "formats/time/timestamp.hpp"
 #include "formats/logs/lock_event.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "cli/support/spread.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checker/order_cycle.hpp"
-#include "reports/graphviz.hpp"
+#include "reports/export/graphviz.hpp"
 
 namespace lockstep {
 namespace {

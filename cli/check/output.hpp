@@ -5,7 +5,7 @@
 
 #include "cli/support/complaint.hpp"
 #include "cli/support/terminal.hpp"
-#include "reports/check_report.hpp"
+#include "reports/export/check_report.hpp"
 
 namespace lockstep {
 

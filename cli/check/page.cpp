@@ -12,8 +12,8 @@
 #include "checker/property.hpp"
 #include "formats/time/timestamp.hpp"
 #include "formats/history/jsonl.hpp"
-#include "reports/plain.hpp"
-#include "reports/recording_page.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/html/recording_page.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 

@@ -20,8 +20,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "reports/plain.hpp"
-#include "reports/warnings.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/diagnosis/warnings.hpp"
 
 namespace lockstep {
 namespace {

@@ -8,7 +8,7 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/compare.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -8,8 +8,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "reports/plain.hpp"
-#include "reports/text.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,7 +7,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/shrink_files.hpp"
 #include "cli/verbs.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -16,7 +16,7 @@
 #include "formats/scenario/toml.hpp"
 #include "harness/exhaust.hpp"
 #include "harness/run.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

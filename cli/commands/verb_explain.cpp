@@ -12,10 +12,10 @@
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/saved_outcome.hpp"
-#include "reports/outcome_json.hpp"
-#include "reports/plain.hpp"
+#include "reports/export/outcome_json.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
-#include "reports/text.hpp"
+#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {

@@ -15,9 +15,9 @@
 #include "harness/fault_class.hpp"
 #include "harness/matrix.hpp"
 #include "harness/run.hpp"
-#include "reports/gravity.hpp"
-#include "reports/matrix_page.hpp"
-#include "reports/plain.hpp"
+#include "reports/diagnosis/severity.hpp"
+#include "reports/html/matrix_page.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {

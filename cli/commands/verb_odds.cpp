@@ -10,8 +10,8 @@
 #include "formats/scenario/toml.hpp"
 #include "harness/no_return.hpp"
 #include "harness/plug_in.hpp"
-#include "reports/odds_page.hpp"
-#include "reports/plain.hpp"
+#include "reports/html/odds_page.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {

@@ -8,9 +8,9 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "harness/plug_in.hpp"
-#include "reports/outcome_json.hpp"
-#include "reports/plain.hpp"
-#include "reports/text.hpp"
+#include "reports/export/outcome_json.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/text.hpp"
 #include "workers/worker_lock.hpp"
 
 namespace lockstep {

@@ -13,7 +13,7 @@
 #include "harness/scoreboard.hpp"
 #include "harness/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

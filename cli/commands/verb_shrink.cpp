@@ -5,8 +5,8 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/verbs.hpp"
 #include "harness/run.hpp"
-#include "reports/plain.hpp"
-#include "reports/text.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {

@@ -4,8 +4,8 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/plain.hpp"
-#include "reports/versus.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/html/versus.hpp"
 
 namespace lockstep {
 namespace {

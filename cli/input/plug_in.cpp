@@ -9,7 +9,7 @@
 #include "formats/history/detect.hpp"
 #include "harness/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,8 +10,8 @@
 #include "cli/support/spread.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/run.hpp"
-#include "reports/library_report.hpp"
-#include "reports/timeline.hpp"
+#include "reports/html/library_report.hpp"
+#include "reports/html/timeline.hpp"
 
 namespace lockstep {
 namespace {

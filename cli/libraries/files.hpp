@@ -5,7 +5,7 @@
 
 #include "cli/libraries/trial.hpp"
 #include "cli/output/folder.hpp"
-#include "reports/libraries_page.hpp"
+#include "reports/html/libraries_page.hpp"
 #include "workers/library.hpp"
 
 namespace lockstep {

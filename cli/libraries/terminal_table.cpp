@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -2,7 +2,7 @@
 // The table of `lockstep libraries` on the terminal: a line each, and what its words mean.
 
 #include "cli/support/terminal.hpp"
-#include "reports/libraries_page.hpp"
+#include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 

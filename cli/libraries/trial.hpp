@@ -8,7 +8,7 @@
 
 #include "core/outcome.hpp"
 #include "core/random.hpp"
-#include "reports/libraries_page.hpp"
+#include "reports/html/libraries_page.hpp"
 #include "workers/library.hpp"
 
 namespace lockstep {

@@ -21,9 +21,9 @@
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
 #include "programs/program.hpp"
-#include "reports/libraries_page.hpp"
-#include "reports/plain.hpp"
-#include "reports/text.hpp"
+#include "reports/html/libraries_page.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/text.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,7 +5,7 @@
 #include "checker/property.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "cli/output/envelope_files.hpp"
-#include "reports/html.hpp"
-#include "reports/plain.hpp"
-#include "reports/violation_words.hpp"
+#include "reports/html/html.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/violation_words.hpp"
 
 namespace lockstep {
 namespace {

@@ -11,7 +11,7 @@
 #include "harness/counterfactual.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
-#include "reports/outcome_json.hpp"
+#include "reports/export/outcome_json.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {

@@ -9,7 +9,7 @@
 #include "core/outcome.hpp"
 #include "harness/contained.hpp"
 #include "reports/report.hpp"
-#include "reports/timeline.hpp"
+#include "reports/html/timeline.hpp"
 
 namespace lockstep {
 

@@ -10,7 +10,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "core/suggest.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -15,7 +15,7 @@
 #include "formats/scenario/toml.hpp"
 #include "harness/usual_trials.hpp"
 #include "harness/witness_pattern.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

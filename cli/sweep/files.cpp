@@ -14,8 +14,8 @@
 #include "harness/odds.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/usual_trials.hpp"
-#include "reports/campaign_page.hpp"
-#include "reports/plain.hpp"
+#include "reports/html/campaign_page.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep {

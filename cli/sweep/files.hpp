@@ -7,7 +7,7 @@
 #include "cli/sweep/job.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/odds.hpp"
-#include "reports/sweep_text.hpp"
+#include "reports/text/sweep_text.hpp"
 
 namespace lockstep {
 

@@ -16,7 +16,7 @@
 #include "core/sorting.hpp"
 #include "harness/strategies/strategy.hpp"
 #include "harness/usual_trials.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

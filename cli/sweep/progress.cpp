@@ -7,7 +7,7 @@
 
 #include "campaign/rows.hpp"
 #include "core/sorting.hpp"
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -14,8 +14,8 @@
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/shrink.hpp"
-#include "reports/plain.hpp"
-#include "reports/sweep_text.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/sweep_text.hpp"
 
 namespace lockstep {
 namespace {

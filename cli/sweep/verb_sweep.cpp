@@ -21,8 +21,8 @@
 #include "harness/odds.hpp"
 #include "harness/sweep.hpp"
 #include "harness/usual_trials.hpp"
-#include "reports/plain.hpp"
-#include "reports/sweep_text.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/sweep_text.hpp"
 #include "workers/command.hpp"
 
 namespace lockstep {

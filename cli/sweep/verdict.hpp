@@ -7,7 +7,7 @@
 
 #include "cli/exit_code.hpp"
 #include "cli/sweep/job.hpp"
-#include "reports/check_report.hpp"
+#include "reports/export/check_report.hpp"
 
 namespace lockstep {
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/matrix.hpp"
-#include "reports/matrix_page.hpp"
+#include "reports/html/matrix_page.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -8,7 +8,7 @@
 
 #include "cli/input/saved_scenarios.hpp"
 #include "harness/run.hpp"
-#include "reports/gravity.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "tests/reports/true_story.hpp"
 
 namespace lockstep {

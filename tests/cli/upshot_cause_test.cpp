@@ -4,8 +4,8 @@
 #include "backends/backend.hpp"
 #include "harness/fault_class.hpp"
 #include "harness/run.hpp"
-#include "reports/story.hpp"
-#include "reports/upshot.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/text/summary.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "harness/run.hpp"
-#include "reports/story.hpp"
+#include "reports/diagnosis/story.hpp"
 
 namespace lockstep {
 namespace {

@@ -14,7 +14,7 @@
 #include "harness/fault_class.hpp"
 #include "harness/matrix_cell.hpp"
 #include "harness/run.hpp"
-#include "reports/remedy.hpp"
+#include "reports/diagnosis/remedy.hpp"
 #include "tests/reports/true_story.hpp"
 
 namespace lockstep {

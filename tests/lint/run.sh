@@ -116,7 +116,7 @@ done
 scripts_are_read() { (root=$PWD && source scripts/lint_new.sh && ! scripts_are_as_tidied); }
 git add . && git commit -qm 'all passed' && git rev-parse HEAD >.ci/tidied
 ! scripts_are_read || { echo "scripts that passed are read again" && exit 1; }
-for file in new.mjs reports/tale/tell.js scripts/javascript/package-lock.json .ci/tidied; do
+for file in new.mjs reports/html/run_summary/tell.js scripts/javascript/package-lock.json .ci/tidied; do
   echo >"$file"
   scripts_are_read || { echo "a change of $file goes unread" && exit 1; }
   git clean -qf && git checkout -q . && git rev-parse HEAD >.ci/tidied

@@ -8,7 +8,7 @@
 #include "harness/run.hpp"
 #include "playground/saved.hpp"
 #include "playground/told.hpp"
-#include "reports/upshot.hpp"
+#include "reports/text/summary.hpp"
 
 namespace lockstep::playground {
 namespace {

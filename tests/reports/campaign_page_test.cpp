@@ -1,5 +1,5 @@
 // A search as a page: the worst that was seen comes first, in words, and no link leads nowhere.
-#include "reports/campaign_page.hpp"
+#include "reports/html/campaign_page.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "reports/check_report.hpp"
+#include "reports/export/check_report.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "formats/history/edn.hpp"
-#include "reports/graphviz.hpp"
+#include "reports/export/graphviz.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"
 

@@ -1,7 +1,7 @@
 // Which violations are told as two holds that met, and which in the words of their verdict.
 #include <gtest/gtest.h>
 
-#include "reports/story.hpp"
+#include "reports/diagnosis/story.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

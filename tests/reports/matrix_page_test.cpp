@@ -1,4 +1,4 @@
-#include "reports/matrix_page.hpp"
+#include "reports/html/matrix_page.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // outcome.json is what its schema says, whatever a run was called.
-#include "reports/outcome_json.hpp"
+#include "reports/export/outcome_json.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,14 +1,14 @@
 // The picture of a run: a row for each moment, a lane for each witness, and a sentence that says
 // what came of it.
-#include "reports/picture/picture.hpp"
+#include "reports/html/picture/picture.hpp"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
 
-#include "reports/picture/remarks.hpp"
-#include "reports/picture/sentence.hpp"
-#include "reports/upshot.hpp"
+#include "reports/html/picture/remarks.hpp"
+#include "reports/html/picture/sentence.hpp"
+#include "reports/text/summary.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

@@ -1,9 +1,9 @@
 // Many runs summed up: counts, the seed that shows it, and what was not tested.
-#include "reports/sweep_text.hpp"
+#include "reports/text/sweep_text.hpp"
 
 #include <gmock/gmock.h>
 
-#include "reports/odds_page.hpp"
+#include "reports/html/odds_page.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -1,10 +1,10 @@
 // An outcome told in sentences: the story in its order, and nothing passed over.
-#include "reports/text.hpp"
+#include "reports/text/text.hpp"
 
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
-#include "reports/plain.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"
 

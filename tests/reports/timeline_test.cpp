@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/report.hpp"
-#include "reports/story.hpp"
-#include "reports/timeline_data.hpp"
-#include "reports/timeline_lanes.hpp"
-#include "reports/traced.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/html/timeline_data.hpp"
+#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "reports/story.hpp"
-#include "reports/timeline_lanes.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/html/timeline_lanes.hpp"
 
 namespace lockstep::tests {
 

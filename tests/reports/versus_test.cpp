@@ -1,5 +1,5 @@
 // Two runs side by side: where they part, and that both are there.
-#include "reports/versus.hpp"
+#include "reports/html/versus.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,0 +1,89 @@
+#include "reports/diagnosis/reason_missed_renewal.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "core/source_of.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+/// The node that the work is done at. What is wrong with it, or on the way to it, no lock notices.
+constexpr std::string_view resource_node = "resource";
+
+bool is_server(const Record& record, const std::string& node) {
+  return node != resource_node &&
+         std::ranges::find(record.processes, node) == record.processes.end();
+}
+
+bool is_of_network(const FaultSpan& fault) {
+  return fault.kind == "partition" || fault.kind == "loss" || fault.kind == "delay";
+}
+
+}  // namespace
+
+bool needs_network(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  const bool leased = lease_of(outcome) > Duration::zero() || is_of_real_programs(outcome.scenario);
+  const auto renews = [](const ServiceEvent& event) {
+    return event.change == GrantChange::renewed;
+  };
+  const auto stops = [](const Belief& belief) {
+    return belief.end == BeliefEnd::told || belief.end == BeliefEnd::deadline;
+  };
+  return !leased || std::ranges::any_of(record.service, renews) ||
+         std::ranges::any_of(record.beliefs, stops);
+}
+
+const FaultSpan* kept_from_news(const Record& record, const Incident& incident, WorldTime since) {
+  const std::string holder = client_name(record, incident.first->process);
+  const WorldTime over = incident.ended != nullptr ? incident.ended->at : incident.second->from;
+  const FaultSpan* at_server = nullptr;
+  for (const FaultSpan& fault : record.faults) {
+    if (fault.from > over || fault.to < since) continue;
+    const auto server = [&record](const std::string& node) { return is_server(record, node); };
+    const bool met = std::ranges::find(fault.targets, holder) != fault.targets.end() &&
+                     std::ranges::any_of(fault.targets, server);
+    if (is_of_network(fault) && (fault.targets.empty() || met)) return &fault;
+    const bool of_servers = !fault.targets.empty() && std::ranges::all_of(fault.targets, server);
+    const bool clock = fault.kind.starts_with("clock");
+    if (of_servers && !clock && at_server == nullptr) at_server = &fault;
+  }
+  return at_server;
+}
+
+std::optional<Reason> nobody_renewed(const Outcome& outcome, const Incident& incident) {
+  const Record& record = outcome.record;
+  const std::string holder = client_name(record, incident.first->process);
+  // A session's renewer may have died before the hold began; one that died before a renewal was
+  // that of another hold.
+  WorldTime since = incident.first->from - session_of(outcome.scenario);
+  for (const ServiceEvent& event : record.service) {
+    if (&event == incident.ended) break;
+    const bool own = event.holder == incident.first->process && event.lock == incident.first->lock;
+    if (own && event.change == GrantChange::renewed) since = std::max(since, event.at);
+  }
+  for (const FaultSpan& fault : record.faults) {
+    if (fault.kind != "dead-thread" || fault.targets.front() != holder) continue;
+    if (fault.from < since || fault.from > incident.ended->at) continue;
+    return Reason{Assumption::holder_learns_in_time, source_of(record.faults, fault),
+                  fmt::format("The thread that renews the lease of {} died at {} s. The lease ran "
+                              "out at {} s, and nothing told the thread at work.",
+                              holder, to_text(fault.from), to_text(incident.ended->at))};
+  }
+  return std::nullopt;
+}
+
+std::string awaited_at_the_end(const Record& record, const Incident& incident) {
+  const Op* last = nullptr;
+  for (const Op& op : record.history) {
+    if (incident.ended == nullptr || op.time > incident.ended->at) break;
+    if (op.process == incident.first->process) last = &op;
+  }
+  const bool waits = last != nullptr && last->f == "acquire" && last->type == OpType::invoke;
+  return waits && last->key != incident.first->lock ? last->key : "";
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,65 @@
+#include "reports/diagnosis/severity.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace lockstep::reports {
+namespace {
+
+// What says that the data was harmed, from the worst on. That a rightful holder was refused is
+// none.
+constexpr std::string_view harms[] = {"no-lost-update",  "money-conserved",   "no-overselling",
+                                      "job-once",        "permits-conserved", "no-torn-read",
+                                      "effect-exclusion"};
+
+}  // namespace
+
+std::string_view name_of(Gravity gravity) {
+  switch (gravity) {
+    case Gravity::fine: return "fine";
+    case Gravity::doubt: return "doubt";
+    case Gravity::stuck: return "stuck";
+    case Gravity::harm: return "harm";
+  }
+  return "?";
+}
+
+std::string worst_harm(const std::vector<std::string>& violated) {
+  for (const std::string_view harm : harms) {
+    if (std::ranges::find(violated, harm) != violated.end()) return std::string(harm);
+  }
+  return "";
+}
+
+Gravity gravity_of(const std::vector<std::string>& violated) {
+  if (violated.empty()) return Gravity::fine;
+  const auto any = [&](auto matters) { return std::ranges::any_of(violated, matters); };
+  if (!worst_harm(violated).empty()) return Gravity::harm;
+  const bool stuck = any([](const std::string& property) {
+    return is_standstill(property) || property == "no-starved-writer";
+  });
+  return stuck ? Gravity::stuck : Gravity::doubt;
+}
+
+bool is_standstill(std::string_view property) {
+  return property == "deadlock-freedom" || property == "no-wait-cycle" || property == "no-livelock";
+}
+
+std::vector<std::string> violated_by(const Outcome& outcome) {
+  std::vector<std::string> names;
+  for (const Verdict& verdict : outcome.verdicts) {
+    if (verdict.status == Status::violated) names.push_back(verdict.property);
+  }
+  return names;
+}
+
+std::string tag(Gravity gravity, std::string_view text) {
+  return fmt::format("<em class=\"tag {}\">{}</em>", name_of(gravity), text);
+}
+
+std::string tag_undecided(std::string_view text) {
+  return fmt::format("<em class=\"tag open\">{}</em>", text);
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,218 @@
+#include "reports/export/check_report.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "reports/text/plain.hpp"
+#include "reports/report.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/warnings.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t most_annotations = 10;
+
+/// `printable` escapes control characters and invalid UTF-8. XML 1.0 also forbids U+FFFE and
+/// U+FFFF.
+std::string in_xml(const std::string& text) {
+  std::string escaped;
+  for (const char c : printable(text)) {
+    switch (c) {
+      case '&': escaped += "&amp;"; break;
+      case '<': escaped += "&lt;"; break;
+      case '>': escaped += "&gt;"; break;
+      case '"': escaped += "&quot;"; break;
+      default: escaped += c;
+    }
+    const bool is_fffe = escaped.ends_with("\xef\xbf\xbe");
+    if (is_fffe || escaped.ends_with("\xef\xbf\xbf")) {
+      escaped.replace(escaped.size() - 3, 3, is_fffe ? "\\ufffe" : "\\uffff");
+    }
+  }
+  return escaped;
+}
+
+/// The escapes of GitHub's workflow commands; `property`: between "title=" and "::".
+std::string in_command(const std::string& text, bool property) {
+  std::string escaped;
+  for (const char c : text) {
+    const bool special = c == '%' || c == '\r' || c == '\n' || (property && (c == ':' || c == ','));
+    escaped += special ? fmt::format("%{:02X}", static_cast<unsigned char>(c)) : std::string(1, c);
+  }
+  return escaped;
+}
+
+std::string seconds(Duration length) {
+  const auto ms = length.count() / 1'000'000;
+  return fmt::format("{}.{:03}", ms / 1000, ms % 1000);
+}
+
+std::size_t count_failed(const CheckSuite& suite) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(suite.cases, [](const auto& one) { return !one.failure.empty(); }));
+}
+
+std::size_t count_with(const CheckSuite& suite, CheckResult result) {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      suite.cases, [result](const CheckCase& one) { return result_of(one) == result; }));
+}
+
+/// Why a case that does not fail the command is not a pass either.
+std::string skipped_text(const CheckCase& one) {
+  if (one.undecided) return undecided_text(one);
+  if (one.otherwise == CheckResult::not_tested) return one.remark;
+  const std::string_view prefix =
+      one.otherwise == CheckResult::fail ? unguaranteed_failure : "metric";
+  return fmt::format("{}: {}", prefix, one.remark);
+}
+
+/// The child of a <testcase>; empty for a pass.
+std::string junit_result(const CheckCase& one) {
+  if (!one.failure.empty()) {
+    return fmt::format("<failure message=\"{}\">{}</failure>", in_xml(one.failure),
+                       in_xml(one.detail));
+  }
+  if (one.is_error) return fmt::format("<error message=\"{}\"/>", in_xml(one.remark));
+  if (result_of(one) == CheckResult::pass) return {};
+  return fmt::format("<skipped message=\"{}\"/>", in_xml(skipped_text(one)));
+}
+
+/// `open` says why the run as a whole is inconclusive; it is empty if it is not.
+CheckCase case_of(const Verdict& verdict, const std::string& open) {
+  CheckCase one{verdict.property};
+  one.file = "scenario.toml";
+  if (verdict.status == Status::violated) {
+    (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
+    one.detail = "lockstep run scenario.toml";
+    one.otherwise = CheckResult::fail;
+  } else if (!open.empty() && verdict.tested) {
+    one.undecided = true;
+    one.remark = open;
+  } else if (check_result(verdict) != CheckResult::pass) {
+    one.undecided = is_inconclusive(verdict);
+    one.otherwise = check_result(verdict);
+    one.remark = verdict.explanation;
+  }
+  return one;
+}
+
+std::string step_text(const StoryStep& step) {
+  const std::string mark = step.mark.empty() ? "" : " (" + step.mark + ")";
+  return fmt::format("{} s {}: {}{}", to_text(step.at), step.who, step.text, mark);
+}
+
+}  // namespace
+
+CheckResult result_of(const CheckCase& one) {
+  if (!one.failure.empty()) return CheckResult::fail;
+  return one.undecided ? CheckResult::unknown : one.otherwise;
+}
+
+CheckSuite suite_of(const Outcome& outcome) {
+  CheckSuite suite{"lockstep " + outcome.scenario.lock, std::to_string(outcome.scenario.seed), {}};
+  const auto story = first_violation(outcome);
+  const bool program_failed = std::ranges::any_of(outcome.program_errors, &ProgramError::fatal);
+  const std::string open = !outcome.diverged.empty() ? "this run can't be repeated"
+                           : program_failed          ? "a program failed"
+                                                     : outcome.gave_up;
+  for (const Verdict& verdict : outcome.verdicts) {
+    CheckCase one = case_of(verdict, open);
+    if (story && &outcome.verdicts[story->verdict] == &verdict) {
+      for (const StoryStep& step : story->steps) one.steps.push_back(step_text(step));
+      if (!story->why.empty()) one.detail = story->why + "\n" + one.detail;
+    }
+    suite.cases.push_back(std::move(one));
+  }
+  if (!outcome.failure.empty()) suite.cases.push_back({"no bug ends a run", outcome.failure});
+  if (!outcome.diverged.empty()) {
+    suite.cases.push_back({"a run can be repeated", "two runs of it differ", outcome.diverged});
+  }
+  if (program_failed) {
+    suite.cases.push_back({.name = "programs run without errors",
+                           .undecided = true,
+                           .remark = outcome.gave_up,
+                           .is_error = true});
+  }
+  suite.warnings = warnings(outcome, !program_failed);
+  return suite;
+}
+
+std::string undecided_text(const CheckCase& one) {
+  return one.remark.empty() ? "undecided" : "undecided: " + one.remark;
+}
+
+std::string markdown_warnings(const std::vector<std::string>& warnings) {
+  std::string text;
+  for (const std::string& warning : warnings)
+    text += "\n**Warning:** " + in_markdown(warning) + "\n";
+  return text;
+}
+
+std::string junit_xml(const CheckSuite& suite) {
+  const auto errors =
+      static_cast<std::size_t>(std::ranges::count(suite.cases, true, &CheckCase::is_error));
+  const std::size_t skipped =
+      suite.cases.size() - count_with(suite, CheckResult::pass) - count_failed(suite) - errors;
+  std::string xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+  xml += fmt::format(
+      "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" skipped=\"{}\" errors=\"{}\">\n",
+      in_xml(suite.name), suite.cases.size(), count_failed(suite), skipped, errors);
+  xml +=
+      fmt::format("  <properties>\n    <property name=\"seed\" value=\"{}\"/>\n  </properties>\n",
+                  in_xml(suite.seed));
+  for (const CheckCase& one : suite.cases) {
+    xml += fmt::format("  <testcase name=\"{}\" classname=\"{}\" time=\"{}\"", in_xml(one.name),
+                       in_xml(suite.name), seconds(one.wall));
+    const std::string result = junit_result(one);
+    xml += result.empty() ? "/>\n" : ">\n    " + result + "\n  </testcase>\n";
+  }
+  if (!suite.warnings.empty()) {
+    xml += "  <system-err>";
+    for (const std::string& warning : suite.warnings) xml += "warning: " + in_xml(warning) + "\n";
+    xml += "</system-err>\n";
+  }
+  return xml + "</testsuite>\n";
+}
+
+std::string github_annotations(const CheckSuite& suite) {
+  std::string text;
+  std::size_t told = 0;
+  for (const CheckCase& one : suite.cases) {
+    if (one.failure.empty() || told == most_annotations) continue;
+    ++told;
+    text += "::error ";
+    if (!one.file.empty()) text += fmt::format("file={},", in_command(one.file, true));
+    const std::string more = one.detail.empty() ? one.failure : one.failure + "\n" + one.detail;
+    text += fmt::format("title={}::{}\n", in_command(suite.name + ": " + one.name, true),
+                        in_command(more, false));
+  }
+  return text;
+}
+
+std::string step_summary(const CheckSuite& suite) {
+  std::string text =
+      fmt::format("### {}\n\n{} of {}, from seed {}\n\n| | check | |\n|---|---|---|\n",
+                  in_markdown(suite.name), count_with(suite, CheckResult::pass),
+                  counted(suite.cases.size(), "check") + " met", suite.seed);
+  for (const CheckCase& one : suite.cases) {
+    const bool unguaranteed = result_of(one) == CheckResult::fail && one.failure.empty();
+    const std::string_view mark = unguaranteed ? unguaranteed_failure : label_of(result_of(one));
+    std::string why = one.failure.empty() ? one.remark : one.failure;
+    if (!one.failure.empty() && !one.detail.empty()) why += ": " + one.detail;
+    text += fmt::format("| {} | {} | {} |\n", mark, in_markdown(one.name), in_markdown(why));
+  }
+  return text + markdown_warnings(suite.warnings) + "\n";
+}
+
+Report junit() {
+  return {.name = "junit",
+          .summary = "one test case per property or check, as CI servers read them",
+          .file_name = "junit.xml",
+          .write = [](const Outcome& outcome) { return junit_xml(suite_of(outcome)); },
+          .on_request = true,
+          .write_checks = junit_xml};
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,300 @@
+#include "reports/html/matrix_page.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "reports/diagnosis/severity.hpp"
+#include "reports/html/html.hpp"
+#include "reports/text/plain.hpp"
+#include "reports_embedded.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+struct Heading {
+  std::string_view code;
+  std::string_view words;
+};
+// What happens, in words that fit above a column.
+constexpr Heading headings[] = {
+    {"0", "nothing strikes"},
+    {"W", "work outlasts the lease"},
+    {"G", "a client pauses"},
+    {"C", "a client crashes"},
+    {"Rf", "a server restarts"},
+    {"Rn", "a server loses data"},
+    {"Fo", "the leader changes"},
+    {"J+", "the server's clock jumps on"},
+    {"J-", "the server's clock jumps back"},
+    {"Jc", "a client's clock jumps"},
+    {"d", "clocks drift a little"},
+    {"D", "clocks drift apart"},
+    {"Ps", "a client is cut off"},
+    {"Pa", "replies do not arrive"},
+    {"S", "messages are slow"},
+    {"X", "messages are lost"},
+    {"T", "the grant comes late"},
+    {"E", "a write comes late"},
+    {"RP1", "the data checks tokens of writes"},
+    {"RP2", "the data checks all tokens"},
+    {"FIFO", "many wait: who is first?"},
+};
+
+std::string heading_of(const MatrixPageColumn& column) {
+  const auto found = std::ranges::find(headings, column.code, &Heading::code);
+  return std::string(found == std::end(headings) ? column.summary : found->words);
+}
+
+bool is_measured(const MatrixPageCell& cell) {
+  return !cell.observed.empty() && cell.observed != "-";
+}
+
+Gravity gravity_of(const MatrixPageCell& cell) {
+  if (cell.harm) return Gravity::harm;
+  if (cell.observed.find('L') != std::string::npos) return Gravity::stuck;
+  return cell.observed == "." || !is_measured(cell) ? Gravity::fine : Gravity::doubt;
+}
+
+/// What a cell shows, and what it says to those who do not see it.
+struct Sign {
+  Gravity gravity;
+  std::string_view shown;
+  std::string_view said;
+};
+constexpr Sign signs[] = {{Gravity::fine, "·", "holds"},
+                          {Gravity::doubt, "", "two believe, or one is late"},
+                          {Gravity::stuck, "∞", "nobody gets the lock again"},
+                          {Gravity::harm, "×", "the data was harmed"}};
+
+Sign sign_of(Gravity gravity) {
+  return *std::ranges::find(signs, gravity, &Sign::gravity);
+}
+
+/// The columns of tokens have codes of their own, and may have two: "ok, Rn Fo: F".
+Sign sign_of_tokens(const MatrixPageCell& cell) {
+  const std::string_view codes = cell.observed;
+  const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
+  if (cell.harm || seen('f') || seen('F')) return sign_of(Gravity::harm);
+  if (seen('d')) return {Gravity::doubt, "", "a rightful holder is refused"};
+  return sign_of(Gravity::fine);
+}
+
+/// To serve in no order is no failure.
+Sign sign_of_order(const MatrixPageCell& cell) {
+  if (cell.observed == "no") return {Gravity::fine, "<small>any</small>", " order"};
+  return {Gravity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
+}
+
+bool is_about_tokens(const MatrixPageColumn& column) {
+  return column.code.starts_with("RP");
+}
+bool is_about_order(const MatrixPageColumn& column) {
+  return column.code == "FIFO";
+}
+
+Sign sign_of(const MatrixPageColumn& column, const MatrixPageCell& cell) {
+  if (is_about_tokens(column)) return sign_of_tokens(cell);
+  return is_about_order(column) ? sign_of_order(cell) : sign_of(gravity_of(cell));
+}
+
+std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
+                    const MatrixPageCell& cell) {
+  if (!is_measured(cell)) return "<td></td>";
+  std::string mark;
+  if (!cell.why.empty()) mark += "*";
+  if (!cell.agrees) {
+    mark += "!";
+  } else if (!cell.enough) {
+    mark += "?";
+  }
+  const Sign sign = sign_of(column, cell);
+  std::string text = fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
+                                 name_of(sign.gravity), sign.shown,
+                                 mark.empty() ? mark : "<sup>" + mark + "</sup>", sign.said);
+  if (!cell.timeline.empty()) {
+    text = fmt::format("<a href=\"{}\">{}</a>", escaped(cell.timeline), text);
+  }
+  const std::string hint =
+      fmt::format("{} under {}: expected {}, observed {}; {} runs, {} met by the fault", row.lock,
+                  column.code, cell.expected, cell.observed, cell.runs, cell.overlapping_runs);
+  return fmt::format("<td{} title=\"{}\">{}</td>",
+                     cell.agrees && cell.enough ? "" : " class=\"differs\"", escaped(hint), text);
+}
+
+/// What a lock is good for, by all that was measured of it.
+enum class Use : std::uint8_t {
+  anything,
+  what_may_wait,
+  what_its_store_guards,
+  what_checks_tokens,
+  what_may_be_done_twice,
+  not_known
+};
+struct Tier {
+  Use use;
+  std::string_view title;
+  std::string_view text;
+  std::string_view count;  // "3 locks held in every test"
+};
+constexpr Tier tiers[] = {
+    {Use::anything, "For anything", "Nothing went wrong in any test.", "held in every test"},
+    {Use::what_may_wait, "For work that may wait for ever",
+     "It excludes, but after some faults nobody gets the lock again.", "may stay locked for ever"},
+    {Use::what_its_store_guards, "For data in the lock's own store",
+     "The store checks the lock as it writes, and so takes no write of a client that has lost it.",
+     "guarded only data in the lock's own store"},
+    {Use::what_checks_tokens, "For data that refuses old tokens",
+     "Two clients may overlap; data that checks the tokens takes no late write.",
+     "let two in and left it to tokens to stop the late one"},
+    {Use::what_may_be_done_twice, "For work that may be done twice",
+     "Two clients may overlap, and no test showed that the late one is always stopped.",
+     "let two in with nothing shown to stop the late one"},
+    {Use::not_known, "Not tested enough to say",
+     "Tests were left out, or their faults met too few holds.", "had too few tests to say"},
+};
+
+bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
+  const auto tells = [](const MatrixPageCell& cell) {
+    return !cell.observed.empty() && cell.enough;
+  };
+  return !matrix.lacks_columns && row.cells.size() == matrix.columns.size() &&
+         std::ranges::all_of(row.cells, tells);
+}
+
+Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
+  Gravity worst = Gravity::fine;
+  bool two = false;
+  bool checked = false;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const MatrixPageCell& cell = row.cells[i];
+    const MatrixPageColumn& column = matrix.columns[i];
+    if (column.code == "RP2") {
+      // Where the sources say otherwise, runs that found nothing are no reason to recommend it.
+      checked = is_measured(cell) && cell.enough && cell.why.empty() &&
+                sign_of_tokens(cell).gravity == Gravity::fine;
+    }
+    if (is_about_tokens(column) || is_about_order(column)) continue;
+    worst = std::max(worst, gravity_of(cell));
+    two = two || cell.observed.find_first_of("Vv") != std::string::npos;
+  }
+  if (two || worst == Gravity::harm)
+    return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
+  // One run can show that a lock lets two in; that it does not takes all tests.
+  if (!is_tested_whole(row, matrix)) return Use::not_known;
+  if (row.guards_its_data) return Use::what_its_store_guards;
+  return worst == Gravity::fine ? Use::anything : Use::what_may_wait;
+}
+
+std::string rows_of(const MatrixPage& matrix, const Tier& tier) {
+  std::string html;
+  for (const MatrixPageRow& row : matrix.rows) {
+    if (use_of(row, matrix) != tier.use) continue;
+    html += fmt::format("<tr><th scope=\"row\" title=\"{1}\">{0}</th>", escaped(row.lock),
+                        escaped(row.summary));
+    for (std::size_t i = 0; i < row.cells.size(); ++i) {
+      html += cell_of(row, matrix.columns[i], row.cells[i]);
+    }
+    html += "</tr>\n";
+  }
+  if (html.empty()) return "";
+  return fmt::format(
+      "<tbody>\n<tr class=\"tier\"><th scope=\"rowgroup\" colspan=\"{}\"><h2>{}</h2><p>{}</p></th>"
+      "</tr>\n{}</tbody>\n",
+      matrix.columns.size() + 1, tier.title, tier.text, html);
+}
+
+std::string rows_of(const MatrixPage& matrix) {
+  std::string html;
+  for (const Tier& tier : tiers) html += rows_of(matrix, tier);
+  return html;
+}
+
+/// How many locks are good for what.
+std::string lead_of(const MatrixPage& matrix) {
+  std::vector<std::string> parts;
+  for (const Tier& tier : tiers) {
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(
+        matrix.rows, [&](const MatrixPageRow& row) { return use_of(row, matrix) == tier.use; }));
+    if (count > 0) parts.push_back(fmt::format("{} {}", grouped(count), tier.count));
+  }
+  return fmt::format("Of {}, {}.", counted(matrix.rows.size(), "lock"), listed(parts));
+}
+
+std::string head_of(const MatrixPage& matrix) {
+  std::string html;
+  for (const MatrixPageColumn& column : matrix.columns) {
+    html += fmt::format("<th scope=\"col\" title=\"{}\"><span>{}</span></th>",
+                        escaped(column.summary), escaped(heading_of(column)));
+  }
+  return html;
+}
+
+std::string faults_of(const MatrixPage& matrix) {
+  std::string html;
+  for (const MatrixPageColumn& column : matrix.columns) {
+    html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", escaped(column.code), escaped(column.summary));
+  }
+  return html;
+}
+
+std::string reasons_of(const MatrixPage& matrix) {
+  std::map<std::string, std::string> where;  // reason -> the cells it is given for
+  for (const MatrixPageRow& row : matrix.rows) {
+    for (std::size_t i = 0; i < row.cells.size(); ++i) {
+      if (row.cells[i].why.empty()) continue;
+      where[row.cells[i].why] += fmt::format(" {}/{}", row.lock, matrix.columns[i].code);
+    }
+  }
+  std::string html;
+  for (const auto& [why, cells] : where) {
+    html +=
+        fmt::format("<li><strong>{}</strong>: {}</li>\n", escaped(cells.substr(1)), escaped(why));
+  }
+  return html.empty() ? "<li>nowhere</li>\n" : html;
+}
+
+std::string locks_of(const MatrixPage& matrix) {
+  std::string html;
+  for (const MatrixPageRow& row : matrix.rows) {
+    html += fmt::format("<li><strong>{0}</strong>: {1}. Claims: {2}. Sources: {3}.</li>\n",
+                        escaped(row.lock), escaped(row.summary), escaped(row.claims),
+                        escaped(row.source));
+  }
+  return html;
+}
+
+std::string summary_of(const MatrixPage& matrix) {
+  std::uint64_t cells = 0;
+  std::uint64_t agreeing = 0;
+  std::uint64_t runs = 0;
+  for (const MatrixPageRow& row : matrix.rows) {
+    for (const MatrixPageCell& cell : row.cells) {
+      if (cell.observed.empty()) continue;
+      ++cells;
+      agreeing += cell.agrees && cell.enough;
+      runs += cell.runs;
+    }
+  }
+  return fmt::format("{}, {}: {} as expected, {} not.{}", counted(cells, "cell"),
+                     counted(runs, "run"), agreeing, cells - agreeing,
+                     matrix.interrupted ? " It was interrupted: the rest was not measured." : "");
+}
+
+}  // namespace
+
+std::string matrix_page(const MatrixPage& matrix) {
+  return filled(embedded::matrix_html, {{"@BEGIN@", page_begin("Which lock may I use where?")},
+                                        {"@STYLE@", std::string(embedded::matrix_css)},
+                                        {"@SUMMARY@", escaped(summary_of(matrix))},
+                                        {"@LEAD@", escaped(lead_of(matrix))},
+                                        {"@COMMAND@", escaped(matrix.command)},
+                                        {"@HEAD@", head_of(matrix)},
+                                        {"@ROWS@", rows_of(matrix)},
+                                        {"@FAULTS@", faults_of(matrix)},
+                                        {"@WHY@", reasons_of(matrix)},
+                                        {"@LOCKS@", locks_of(matrix)}});
+}
+
+}  // namespace lockstep::reports

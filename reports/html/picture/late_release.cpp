@@ -1,0 +1,37 @@
+#include "reports/html/picture/late_release.hpp"
+
+#include <algorithm>
+
+#include "reports/diagnosis/story.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+/// A fault can have delayed its message until that end.
+bool is_held_up(const Outcome& outcome, const Op& release, const ServiceEvent& end) {
+  constexpr Duration slack = 100ms;  // from a call to its message, and from there to its effect
+  return std::ranges::any_of(outcome.record.faults, [&](const FaultSpan& span) {
+    if (span.kind != "delay" || span.fault >= outcome.scenario.faults.size()) return false;
+    const Duration longest(outcome.scenario.faults[span.fault].amount);
+    return std::ranges::count(span.targets, client_name(outcome.record, end.holder)) > 0 &&
+           span.from <= release.time + slack && span.to >= release.time &&
+           end.at - release.time <= longest + slack;
+  });
+}
+
+}  // namespace
+
+const Op* late_release(const Outcome& outcome, const ServiceEvent& end) {
+  if (end.change != GrantChange::released || end.by != end.holder) return nullptr;
+  const Op* release = nullptr;
+  bool again = false;
+  for (const Op& op : outcome.record.history) {
+    if (op.time > end.at) break;
+    if (op.process != end.holder || op.key != end.lock || op.type != OpType::invoke) continue;
+    if (op.f == "release" && is_held_up(outcome, op, end)) release = &op;
+    again = op.f != "release";
+  }
+  return again ? release : nullptr;
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,38 @@
+#include "reports/html/picture/money.hpp"
+
+#include <fmt/core.h>
+
+namespace lockstep::reports {
+
+bool moves_money(const Outcome& outcome) {
+  const Scenario& scenario = outcome.scenario;
+  return scenario.workload == "transfer" && scenario.workload_settings.contains("balance");
+}
+
+bool is_of_the_journal(const Outcome& outcome, const ResourceAccess& access) {
+  return moves_money(outcome) && access.resource == "journal";
+}
+
+std::int64_t value_meant(const Outcome& outcome, std::int64_t stored) {
+  const bool unwritten = stored == 0 && moves_money(outcome);
+  return unwritten ? outcome.scenario.workload_settings.number("balance") : stored;
+}
+
+std::string booking_in_words(const Outcome& outcome, const ResourceAccess& write) {
+  if (is_of_the_journal(outcome, write)) {
+    return write.value == 0 ? "clears the journal" : "notes a transfer in the journal";
+  }
+  std::int64_t seen = 0;
+  for (const ResourceEvent& event : outcome.record.resource) {
+    const ResourceAccess& one = event.access;
+    if (one.accepted && one.resource == write.resource && one.version == write.based_on) {
+      seen = one.value;
+    }
+  }
+  const std::int64_t more = write.value - value_meant(outcome, seen);
+  if (more == 0) return fmt::format("leaves {} in {}", write.value, write.resource);
+  return more < 0 ? fmt::format("takes {} out of {}", -more, write.resource)
+                  : fmt::format("puts {} into {}", more, write.resource);
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,60 @@
+#include "reports/html/picture/picture.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "reports/diagnosis/severity.hpp"
+#include "reports/html/picture/lanes.hpp"
+#include "reports/html/picture/names.hpp"
+#include "reports/html/picture/remarks.hpp"
+#include "reports/html/picture/sentence.hpp"
+
+namespace lockstep::reports {
+
+Picture::Picture(const Outcome& outcome) : outcome_(outcome), scene_(scene_of(outcome)) {}
+
+bool Picture::empty() const {
+  return scene_.moments.empty() || scene_.witnesses.clients().empty();
+}
+
+std::string Picture::named(std::string_view text) const {
+  return with_names(outcome_.record, scene_.witnesses, text);
+}
+
+/// When, what, how bad that is, and how long nothing happens after it.
+std::string Picture::say(std::size_t index) const {
+  const std::vector<Moment>& moments = scene_.moments;
+  const Moment& moment = moments[index];
+  const bool close = moments.back().to - moments.front().from < 2s;
+  std::string at = to_text(moment.from + (close ? 0ms : 50ms));  // with three decimals
+  if (!close) at.resize(at.size() - 2);
+  std::string html = fmt::format("<p><time>{} s</time> <b class=\"number\">{}</b> {}", at,
+                                 index + 1, named(sentence(outcome_, scene_, moment)));
+  for (const Remark& remark : remarks(outcome_, scene_, moment)) {
+    html += " " + tag(remark.gravity, remark.text);
+  }
+  html += "</p>";
+  if (index + 1 == moments.size()) return html;
+  const Duration wait = moments[index + 1].from - moment.to;
+  return wait < 1s ? html : html + "<p class=\"pass\">" + spoken(wait) + " pass</p>";
+}
+
+std::string Picture::html(std::string_view prefix) const {
+  const Lanes lanes(outcome_, scene_);
+  std::string html = fmt::format(
+      "<ol class=\"picture\" style=\"--lanes:{}\">\n<li class=\"row head\" aria-hidden=\"true\">{}"
+      "</li>\n",
+      lanes.count(), lanes.heads());
+  for (std::size_t i = 0; i < scene_.moments.size(); ++i) {
+    const std::vector<Remark> all = remarks(outcome_, scene_, scene_.moments[i]);
+    const bool harm = std::ranges::find(all, Gravity::harm, &Remark::gravity) != all.end();
+    html += fmt::format(
+        "<li class=\"row{}\" id=\"{}{}\"><div class=\"lanes\" aria-hidden=\"true\">{}</div>"
+        "<div class=\"say\">{}</div></li>\n",
+        harm ? " harmful" : "", prefix, i + 1, lanes.beside(i), say(i));
+  }
+  return html + "</ol>\n";
+}
+
+}  // namespace lockstep::reports

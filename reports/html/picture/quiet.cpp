@@ -1,0 +1,129 @@
+#include "reports/html/picture/quiet.hpp"
+
+#include <algorithm>
+
+#include "core/sorting.hpp"
+#include "reports/html/picture/steps.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t most_accesses = 3;  // of each hold
+
+class QuietStory {
+ public:
+  explicit QuietStory(const Record& record) : record_(record) {}
+
+  std::vector<StoryStep> steps() {
+    const Belief* hold = nullptr;
+    for (const Belief& belief : record_.beliefs) {
+      const bool met = std::ranges::any_of(
+          record_.faults, [&](const FaultSpan& fault) { return meets(fault, belief); });
+      if (met && (hold == nullptr || belief.from < hold->from)) hold = &belief;
+    }
+    if (hold == nullptr && !record_.beliefs.empty()) hold = &record_.beliefs.front();
+    if (hold == nullptr) return {};
+    add_hold(*hold);
+    if (const Belief* next = successor(*hold)) {
+      // Else the next would read what nobody was seen to write.
+      if (const Belief* again = last_between(*hold, *next)) add_hold(*again);
+      add_hold(*next);
+    }
+    add_first_fault();
+    sort_stably_by(steps_, &StoryStep::at);
+    return std::move(steps_);
+  }
+
+ private:
+  /// In force while the client held, and against it or against no client.
+  bool meets(const FaultSpan& fault, const Belief& belief) const {
+    if (fault.from >= belief.to || fault.to <= belief.from) return false;
+    const std::string who = client_name(record_, belief.process);
+    return std::ranges::none_of(fault.targets, [&](const std::string& target) {
+      return target != who &&
+             std::ranges::find(record_.processes, target) != record_.processes.end();
+    });
+  }
+
+  const Belief* successor(const Belief& hold) const {
+    const Belief* next = nullptr;
+    for (const Belief& belief : record_.beliefs) {
+      const bool later =
+          belief.lock == hold.lock && belief.process != hold.process && belief.from > hold.from;
+      if (later && (next == nullptr || belief.from < next->from)) next = &belief;
+    }
+    return next;
+  }
+
+  const Belief* last_between(const Belief& hold, const Belief& next) const {
+    const Belief* last = nullptr;
+    for (const Belief& belief : record_.beliefs) {
+      if (belief.lock == hold.lock && belief.from > hold.from && belief.from < next.from)
+        last = &belief;
+    }
+    return last;
+  }
+
+  void add_hold(const Belief& hold) {
+    steps_.push_back(step_of(record_.beliefs, hold, hold.from, StepKind::acquired));
+    for (const FaultSpan& fault : record_.faults) {
+      if (meets(fault, hold)) {
+        steps_.push_back(step_of(record_.faults, fault, fault.from, StepKind::fault));
+      }
+    }
+    for (const ServiceEvent& event : record_.service) {
+      const bool ends =
+          event.change != GrantChange::granted && event.change != GrantChange::renewed;
+      if (ends && event.lock == hold.lock && event.owner == hold.owner && event.at >= hold.from) {
+        steps_.push_back(step_of(record_.service, event, event.at, StepKind::grant_end));
+        break;
+      }
+    }
+    add_accesses(hold);
+    add_resumption(hold);
+  }
+
+  /// One that met no holder, where no other is told: else nothing shows what was withstood.
+  void add_first_fault() {
+    if (record_.faults.empty() || std::ranges::count(steps_, StepKind::fault, &StoryStep::kind) > 0)
+      return;
+    const FaultSpan& first = record_.faults.front();
+    if (first.from > std::ranges::max_element(steps_, {}, &StoryStep::at)->at) return;
+    steps_.push_back(step_of(record_.faults, first, first.from, StepKind::fault));
+  }
+
+  void add_accesses(const Belief& hold) {
+    std::size_t told = 0;
+    for (const ResourceEvent& event : record_.resource) {
+      const bool own = hold.section != 0 && event.access.section == hold.section;
+      if (!own || told++ >= most_accesses) continue;
+      const StepKind kind = event.access.accepted ? StepKind::accepted : StepKind::refused;
+      steps_.push_back(step_of(record_.resource, event, event.at, kind));
+    }
+  }
+
+  void add_resumption(const Belief& hold) {
+    const std::string who = client_name(record_, hold.process);
+    const NodeSpan* before = nullptr;
+    for (const NodeSpan& span : record_.nodes) {
+      if (span.node != who) continue;
+      const bool back = before != nullptr && before->state != "up" && span.state == "up";
+      if (back && before->from >= hold.from && before->from < hold.to) {
+        steps_.push_back(step_of(record_.nodes, span, span.from, StepKind::resumed));
+        return;
+      }
+      before = &span;
+    }
+  }
+
+  const Record& record_;
+  std::vector<StoryStep> steps_;
+};
+
+}  // namespace
+
+std::vector<StoryStep> quiet_steps(const Record& record) {
+  return QuietStory(record).steps();
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,56 @@
+#include "reports/html/picture/remarks.hpp"
+
+#include <algorithm>
+
+#include "reports/html/picture/sentence.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/violation_words.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+std::size_t believers(const Scene& scene, WorldTime at) {
+  const auto& clients = scene.witnesses.clients();
+  return static_cast<std::size_t>(std::ranges::count_if(clients, [&](std::int64_t client) {
+    return !scene.witnesses.client_at(client, at).held.empty();
+  }));
+}
+
+}  // namespace
+
+std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Moment& moment) {
+  const Record& record = outcome.record;
+  std::vector<Remark> list;
+  for (const StoryStep& step : moment.steps) {
+    if (step.mark == mark_of_standstill) list.push_back({Gravity::stuck, "stuck"});
+    if (step.mark == mark_of_overtaking) list.push_back({Gravity::doubt, "overtakes"});
+    const ResourceEvent* access = told_by(step, record.resource);
+    const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
+    if (step.mark == mark_of_harm && lost == 0) {
+      list.push_back({Gravity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
+      continue;
+    }
+    const Belief* hold = told_by(step, record.beliefs);
+    const auto permits =
+        static_cast<std::size_t>(std::max<std::int64_t>(permits_of(outcome.scenario), 1));
+    const bool one_lock = scene.witnesses.locks().size() < 2;
+    if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
+        believers(scene, hold->from) > permits) {
+      const bool one_more = believers(scene, hold->from) == permits + 1;
+      list.push_back({Gravity::doubt, !one_more      ? "too many"
+                                      : permits == 1 ? "two holders"
+                                                     : "one too many"});
+    }
+    if (access == nullptr) continue;
+    if (!access->access.accepted) list.push_back({Gravity::fine, "refused"});
+    if (lost > 0 && gravity_of(violated_by(outcome)) == Gravity::harm) {
+      list.push_back(
+          {Gravity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
+    } else if (access->access.accepted && step.mark.find("stale write") != std::string::npos) {
+      list.push_back({Gravity::doubt, "without the lock"});
+    }
+  }
+  return list;
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,491 @@
+#include "reports/html/picture/sentence.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "core/violation.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
+#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/late_release.hpp"
+#include "reports/html/picture/lease_left.hpp"
+#include "reports/html/picture/money.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/diagnosis/traced.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+std::string as_sentence(std::string text) {
+  while (text.ends_with('.') || text.ends_with(' ')) text.pop_back();
+  return text + ".";
+}
+
+/// The last step of a moment that tells an event of `all` which fits.
+template <class Event, class Fits>
+const Event* last_of(const Moment& moment, const std::vector<Event>& all, Fits fits) {
+  const Event* last = nullptr;
+  for (const StoryStep& step : moment.steps) {
+    const Event* event = told_by(step, all);
+    if (event != nullptr && fits(*event)) last = event;
+  }
+  return last;
+}
+
+class Speaker {
+ public:
+  Speaker(const Outcome& outcome, const Scene& scene, const Moment& moment)
+      : outcome_(outcome),
+        record_(outcome.record),
+        scene_(scene),
+        moment_(moment),
+        name_(client_name(record_, moment.who)),
+        lease_(session_of(outcome.scenario) > Duration::zero() ? "session" : "lease") {}
+
+  std::string speak() const {
+    const StoryStep& first = moment_.steps.front();
+    if (asks(first, record_)) return waiting(record_.history[first.source.index].key);
+    if (const Op* op = told_by(first, record_.history); op != nullptr && op->f == "release") {
+      return fmt::format("{} begins to give {} back.", name_, called(op->key));
+    }
+    if (const FaultSpan* fault = told_by(first, record_.faults)) return struck(*fault);
+    const ServiceEvent* change = told_by(first, record_.service);
+    if (change != nullptr && change->change != GrantChange::granted && !given_back(*change)) {
+      return taken(*change);
+    }
+    const std::string text = acts();
+    if (text.empty()) {
+      return as_sentence(first.who.empty() ? first.text : first.who + " " + first.text);
+    }
+    return text + who_else_believes();
+  }
+
+ private:
+  static bool given_back(const ServiceEvent& change) {
+    return change.change == GrantChange::released && change.by == change.holder;
+  }
+
+  /// "the lock", as long as there is only one to speak of.
+  std::string called(const std::string& lock) const {
+    if (permits_of(outcome_.scenario) > 1) return "a permit";
+    if (is_semaphore(outcome_.scenario)) return "the permit";
+    return scene_.witnesses.locks().size() > 1 ? lock : "the lock";
+  }
+
+  std::string waiting(const std::string& lock) const {
+    std::vector<std::string> names;
+    for (const StoryStep& step : moment_.steps) {
+      const std::string name = client_name(record_, record_.history[step.source.index].process);
+      if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+    }
+    std::ranges::sort(names);
+    return fmt::format("{} {} for {}.", listed(names), names.size() == 1 ? "asks" : "ask",
+                       called(lock));
+  }
+
+  std::string struck(const FaultSpan& fault) const {
+    const bool pause = fault.kind == "gc-pause" && moment_.who >= 0;
+    if (!pause) return all_faults();
+    std::string text = name_ + " is paused";
+    if (fault.to != never) text += " for " + spoken(fault.to - fault.from);
+    const ClientView view = scene_.witnesses.client_at(moment_.who, fault.from);
+    if (view.held.empty() && view.awaited) text += " while it waits for " + called(*view.awaited);
+    const auto& faults = outcome_.scenario.faults;
+    const bool checked = fault.fault < faults.size() && faults[fault.fault].when.step == "checked";
+    if (checked) text += ", right after it checked that the lock is still its own";
+    return text + ".";
+  }
+
+  /// Faults that strike together are often one trouble: a network that falls in two.
+  std::string all_faults() const {
+    constexpr std::size_t most = 2;
+    std::string text;
+    std::size_t told = 0;
+    for (const StoryStep& step : moment_.steps) {
+      const FaultSpan* fault = told_by(step, record_.faults);
+      if (fault == nullptr || told++ >= most) continue;
+      text += (text.empty() ? "" : " ") + as_sentence(begun(in_plain_words(outcome_, *fault)));
+    }
+    if (told > most) text += fmt::format(" Then {}.", counted_more(told - most, "fault"));
+    return text;
+  }
+
+  static std::string counted_more(std::size_t count, std::string_view noun) {
+    return fmt::format("{} more {}{}", count, noun, count == 1 ? "" : "s");
+  }
+
+  /// A grant that ends otherwise than by its holder's own word.
+  std::string taken(const ServiceEvent& change) const {
+    const bool foreign = change.by >= 0 && change.by != change.holder;
+    if (moment_.steps.size() > 1 && foreign) return all_taken(change);
+    const std::string other = foreign ? client_name(record_, change.by) : change.server;
+    std::string text;
+    switch (change.change) {
+      case GrantChange::expired:
+        text = foreign
+                   ? taken_by(change, other)
+                   : fmt::format("The {} of {}{} ends.", lease_, name_,
+                                 scene_.witnesses.locks().size() > 1 ? " on " + change.lock : "");
+        break;
+      case GrantChange::evicted:
+        text = fmt::format("{} drops the lock of {}, to make room.", other, name_);
+        break;
+      case GrantChange::revoked:
+        text = fmt::format("An operator ends the grant of {} by hand.", name_);
+        break;
+      case GrantChange::forgotten:
+        text = fmt::format("{} forgets that {} has the lock{}.", other, name_, who_still_knows());
+        break;
+      case GrantChange::renewed:
+        text = foreign ? fmt::format("{} sets a new end for the lease of {}{}.", other, name_,
+                                     with_time_left(change))
+                       : fmt::format("{} renews its lease for the last time.", name_);
+        return text;
+      case GrantChange::released:
+      case GrantChange::granted:
+        text = fmt::format("{} releases {} of {}.", other,
+                           is_semaphore(outcome_.scenario) ? "the permit" : "the lock", name_);
+        break;
+    }
+    const ClientView view = scene_.witnesses.client_at(moment_.who, moment_.to);
+    if (view.held.empty()) return text;
+    if (view.state == ClientState::sleeps) return text + " Paused, it cannot know.";
+    return text +
+           fmt::format(" {} has not noticed.", !foreign && text.starts_with("The ") ? "It" : name_);
+  }
+
+  /// One command may end many grants.
+  std::string all_taken(const ServiceEvent& first) const {
+    std::vector<std::string> names;
+    for (const StoryStep& step : moment_.steps) {
+      const ServiceEvent* change = told_by(step, record_.service);
+      if (change != nullptr) names.push_back(client_name(record_, change->holder));
+    }
+    return fmt::format("{} ends what {} had been granted.", client_name(record_, first.by),
+                       listed(names));
+  }
+
+  std::string with_time_left(const ServiceEvent& change) const {
+    const auto left = left_of_lease(outcome_, change);
+    return left ? fmt::format(", which had {} left", spoken(*left)) : "";
+  }
+
+  /// Another client ended it to get in.
+  std::string taken_by(const ServiceEvent& change, const std::string& other) const {
+    if (takes_by_rank(outcome_, change)) {
+      return fmt::format("The service ranks {} before {}, and gives it {} that {} has.", other,
+                         name_, called(change.lock), name_);
+    }
+    const auto left = left_of_lease(outcome_, change);
+    if (!left) return fmt::format("{} counts the lease of {} as over.", other, name_);
+    return fmt::format("{} takes the lock of {}, whose lease has {} left.", other, name_,
+                       spoken(*left));
+  }
+
+  /// Of the servers that had granted it together.
+  std::string who_still_knows() const {
+    const std::int64_t needed = record_.quorum;
+    if (needed < 2) return "";
+    return fmt::format(": {} still know{} it, and it takes {}", needed - 1, needed == 2 ? "s" : "",
+                       needed);
+  }
+
+  /// What the client does in this moment, as one sentence, and what came of it; empty: nothing
+  /// that has words here.
+  std::string acts() const {
+    std::vector<std::string> does;
+    const auto any = [](const auto&) { return true; };
+    if (const NodeSpan* node = last_of(moment_, record_.nodes, any)) {
+      const bool slept =
+          scene_.witnesses.client_at(moment_.who, node->from - 1ns).state == ClientState::sleeps;
+      does.emplace_back(slept ? "goes on as if no time had passed" : "runs again");
+    }
+    std::string after;
+    add_hold(does, after);
+    add_accesses(does, after);
+    const ServiceEvent* back = last_of(moment_, record_.service, given_back);
+    if (back != nullptr) {
+      does.push_back(gave_back(*back));
+    }
+    if (does.empty()) return "";
+    return name_ + " " + listed(does) + "." + after;
+  }
+
+  /// Its own command ended it: a release, or something that was not meant to.
+  std::string gave_back(const ServiceEvent& end) const {
+    constexpr Duration soon = 1s;  // it hears of it
+    WorldTime granted{};
+    for (const ServiceEvent& event : record_.service) {
+      if (&event == &end) break;
+      const bool own = event.change == GrantChange::granted && event.owner == end.owner;
+      if (own && event.lock == end.lock) granted = event.at;
+    }
+    const auto releases = [&](WorldTime since) {
+      return std::ranges::any_of(record_.history, [&](const Op& op) {
+        return op.f == "release" && op.type == OpType::invoke && op.process == end.holder &&
+               op.key == end.lock && op.time >= since && op.time <= end.at;
+      });
+    };
+    const bool believes = std::ranges::any_of(record_.beliefs, [&](const Belief& belief) {
+      return belief.process == end.holder && belief.lock == end.lock && belief.from <= end.at &&
+             belief.to > end.at + soon;
+    });
+    if (const Op* old = late_release(outcome_, end);
+        old != nullptr && (believes || !releases(granted))) {
+      return fmt::format(
+          "loses the lock unawares: the unlock of its hold before, sent {} ago, arrives now",
+          spoken(end.at - old->time));
+    }
+    if (believes) return "drops its own lock at the service, and goes on as if it had it";
+    if (record_.history.empty() || releases(granted)) return "gives " + called(end.lock) + " back";
+    const std::string command = Traced(outcome_).command_of(end);
+    return command.empty() ? "drops its own lock" : "drops its own lock by “" + command + "”";
+  }
+
+  void add_hold(std::vector<std::string>& does, std::string& after) const {
+    const Belief* hold = last_of(moment_, record_.beliefs, [](const Belief&) { return true; });
+    const ServiceEvent* grant = last_of(moment_, record_.service, [](const ServiceEvent& event) {
+      return event.change == GrantChange::granted;
+    });
+    if (hold == nullptr && grant == nullptr) return;
+    if (hold == nullptr && makes_anew(record_, *grant)) {
+      does.push_back("renews its lease, which is over, and so makes the lock anew");
+      return;
+    }
+    if (hold != nullptr && !is_granted(*hold)) {
+      does.push_back(fmt::format("believes that it has {}", called(hold->lock)));
+      after = why_mistaken(*hold);
+      return;
+    }
+    std::string text =
+        hold != nullptr ? "gets " + locks_got() : "is granted " + called(grant->lock);
+    if (moment_.again) text += " again";
+    const bool first = &moment_ == &scene_.moments.front();
+    const Duration lease = hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_);
+    if (first && lease > Duration::zero()) {
+      text +=
+          lasts_as_asked(lease) ? " for " + spoken(lease) : " (asked for: " + spoken(lease) + ")";
+    }
+    if (hold != nullptr && shows_token(*hold)) text += fmt::format(" with token {}", hold->token);
+    does.push_back(std::move(text));
+    if (hold != nullptr) return;
+    if (last_of(moment_, record_.service, given_back) != nullptr) return;
+    if (hears_late_of(*grant)) {
+      does.emplace_back("has not heard of it yet");
+    } else if (!hears_of(*grant)) {
+      does.emplace_back("does not notice");
+    }
+  }
+
+  /// Of the first grant of the picture: it neither outlives its lease nor ends, by itself, long
+  /// before.
+  bool lasts_as_asked(Duration lease) const {
+    return std::ranges::none_of(scene_.moments, [&](const Moment& later) {
+      const StoryStep& step = later.steps.front();
+      const ServiceEvent* end = told_by(step, record_.service);
+      const bool early = &later == &moment_ + 1 && end != nullptr && end->by < 0 &&
+                         end->change == GrantChange::expired && end->at - moment_.from < lease / 2;
+      return early || step.mark == mark_of_overdue;
+    });
+  }
+
+  /// Ten digits, as ZooKeeper's have, are in the way where nothing depends on them.
+  bool shows_token(const Belief& hold) const {
+    constexpr std::uint64_t readable = 1'000'000;
+    return hold.token != 0 &&
+           (hold.token < readable || outcome_.scenario.resource != ResourcePolicy::none ||
+            violation_of(outcome_, "token-order") != nullptr);
+  }
+
+  /// The last that the service did with that hold's grant before it began; null: nothing.
+  const ServiceEvent* last_change(const Belief& hold) const {
+    const ServiceEvent* last = nullptr;
+    for (const ServiceEvent& event : record_.service) {
+      if (event.lock != hold.lock || event.owner != hold.owner) continue;
+      const bool at_once = event.at == hold.from && event.change != GrantChange::granted;
+      if (event.at <= hold.from && !at_once) last = &event;
+    }
+    return last;
+  }
+
+  static bool lives(const ServiceEvent& last) {
+    return last.change == GrantChange::granted || last.change == GrantChange::renewed;
+  }
+
+  /// Where nobody told what the service did, the client's word is taken, as where permits are alike
+  /// and change hands.
+  bool is_granted(const Belief& hold) const {
+    const ServiceEvent* last = last_change(hold);
+    return record_.service.empty() || permits_of(outcome_.scenario) > 1 ||
+           (last != nullptr && lives(*last) && (last->holder < 0 || last->holder == hold.process));
+  }
+
+  std::string why_mistaken(const Belief& hold) const {
+    const ServiceEvent* last = last_change(hold);
+    if (last == nullptr) return " The service has not granted it.";
+    if (!lives(*last)) {
+      return is_renewed(record_, hold)
+                 ? " Its renewal is answered only now, and its grant is over already."
+                 : " Its grant is over already.";
+    }
+    return fmt::format(" The service has granted it to {}.", client_name(record_, last->holder));
+  }
+
+  bool hears_late_of(const ServiceEvent& grant) const {
+    return std::ranges::any_of(record_.beliefs, [&](const Belief& one) {
+      return one.process == grant.holder && one.owner == grant.owner && one.lock == grant.lock &&
+             one.from > grant.at && !is_granted(one);
+    });
+  }
+
+  /// Or dies before it could.
+  bool hears_of(const ServiceEvent& grant) const {
+    constexpr Duration slowest = 5s;
+    if (scene_.witnesses.client_at(moment_.who, grant.at + blink).state == ClientState::is_down)
+      return true;
+    return std::ranges::any_of(record_.beliefs, [&](const Belief& one) {
+      return one.process == grant.holder && one.lock == grant.lock && one.to >= grant.at &&
+             one.from - grant.at < slowest;
+    });
+  }
+
+  void add_accesses(std::vector<std::string>& does, std::string& after) const {
+    const ResourceEvent* write = last_of(
+        moment_, record_.resource, [](const ResourceEvent& event) { return event.access.write; });
+    // What it reads behind its write belongs to its next one.
+    const ResourceEvent* read = last_of(moment_, record_.resource, [&](const ResourceEvent& event) {
+      return !event.access.write && (write == nullptr || &event < write);
+    });
+    if (read != nullptr && read->access.accepted) {
+      does.push_back(moves_money(outcome_) ? "reads the books"
+                                           : fmt::format("reads {}", read->access.value));
+    } else if (read != nullptr) {
+      does.push_back("tries to read");
+      after += refusal(*read);
+    }
+    if (write == nullptr) return;
+    const std::uint64_t lost = updates_lost_by(*write);
+    const bool old = read == nullptr && (lost > 0 || !write->access.accepted);
+    if (moves_money(outcome_)) {
+      add_bookings(does);
+    } else if (was_sent_before(*write)) {
+      does.push_back(fmt::format("is heard by the data at last, with its old result, {}",
+                                 write->access.value));
+    } else {
+      does.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
+                         : "writes " + listed(written()));
+    }
+    if (!write->access.accepted) after += refusal(*write);
+    if (lost > 0) {
+      after += fmt::format(" It never saw the {} in between.",
+                           lost == 1 ? "update" : counted(lost, "update"));
+    }
+  }
+
+  /// It was long on its way.
+  bool was_sent_before(const ResourceEvent& write) const {
+    const auto sent =
+        std::find_if(record_.history.rbegin(), record_.history.rend(), [&](const Op& op) {
+          return op.process == write.process && op.f == "write" && op.type == OpType::invoke &&
+                 op.time <= write.at;
+        });
+    return sent != record_.history.rend() && write.at - sent->time > 1s;
+  }
+
+  /// Up to the end of the first transfer of this moment.
+  void add_bookings(std::vector<std::string>& does) const {
+    for (const StoryStep& step : moment_.steps) {
+      const ResourceEvent* event = told_by(step, record_.resource);
+      if (event == nullptr || !event->access.write) continue;
+      does.push_back(booking_in_words(outcome_, event->access));
+      if (is_of_the_journal(outcome_, event->access) && event->access.value == 0) return;
+    }
+  }
+
+  /// "lock-1 and lock-2", where it gets several in this moment.
+  std::string locks_got() const {
+    std::vector<std::string> locks;
+    for (const StoryStep& step : moment_.steps) {
+      const Belief* hold = told_by(step, record_.beliefs);
+      if (hold != nullptr && std::ranges::count(locks, called(hold->lock)) == 0)
+        locks.push_back(called(hold->lock));
+    }
+    return listed(locks);
+  }
+
+  /// All that it writes in this moment.
+  std::vector<std::string> written() const {
+    std::vector<std::string> values;
+    for (const StoryStep& step : moment_.steps) {
+      const ResourceEvent* event = told_by(step, record_.resource);
+      if (event != nullptr && event->access.write)
+        values.push_back(std::to_string(event->access.value));
+    }
+    return values;
+  }
+
+  static std::string refusal(const ResourceEvent& event) {
+    return " " + as_sentence(fmt::format("The data refuses it: {}", event.access.refusal));
+  }
+
+  std::string who_else_believes() const {
+    const Belief* hold = last_of(moment_, record_.beliefs, [](const Belief&) { return true; });
+    if (hold == nullptr || moment_.again) return "";
+    const std::int64_t permits = permits_of(outcome_.scenario);
+    if (permits > 1) {
+      const auto all = std::ranges::count_if(record_.beliefs, [&](const Belief& one) {
+        return one.lock == hold->lock && one.from <= hold->from && one.to > hold->from;
+      });
+      if (all <= permits) return "";
+      return fmt::format(" Now {} believe that they have one, and there are {}.", all, permits);
+    }
+    std::vector<std::string> others;
+    for (const std::int64_t client : scene_.witnesses.clients()) {
+      if (client == moment_.who) continue;
+      const std::vector<std::string> held = scene_.witnesses.client_at(client, hold->from).held;
+      if (std::ranges::find(held, hold->lock) != held.end()) {
+        others.push_back(client_name(record_, client));
+      }
+    }
+    if (others.empty()) return "";
+    if (others.size() > 2) {
+      return fmt::format(" {} others still believe that they have it.", others.size());
+    }
+    return fmt::format(" {} still {} that {} it.", listed(others),
+                       others.size() == 1 ? "believes" : "believe",
+                       others.size() == 1 ? "it has" : "they have");
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+  const Scene& scene_;
+  const Moment& moment_;
+  std::string name_;
+  std::string_view lease_;  // what its grants live by
+};
+
+}  // namespace
+
+std::string spoken(Duration length) {
+  const std::int64_t tenths = (length + 50ms) / 100ms;
+  if (length < 1s) return fmt::format("{} ms", (length + 500us) / 1ms);
+  return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10)
+                          : fmt::format("{}.{} s", tenths / 10, tenths % 10);
+}
+
+std::uint64_t updates_lost_by(const ResourceEvent& write) {
+  return loses_update(write) ? write.access.version - write.access.based_on - 1 : 0;
+}
+
+WorldTime just_after(const Scene& scene, const Moment& moment) {
+  const bool last = &moment == &scene.moments.back();
+  if (last) return moment.to + 2ms;
+  return std::clamp((&moment + 1)->from - 1ns, moment.to, moment.to + 1us);
+}
+
+std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment) {
+  return Speaker(outcome, scene, moment).speak();
+}
+
+}  // namespace lockstep::reports

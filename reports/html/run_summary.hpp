@@ -1,0 +1,62 @@
+#pragma once
+// A run as a page tells it to whoever has ten seconds: a sentence, and the picture, step by step.
+// What mends it can be looked at in the same place.
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/outcome.hpp"
+#include "reports/html/picture/picture.hpp"
+#include "reports/text/summary.hpp"
+
+namespace lockstep::reports {
+
+/// What a page may say of a run that the run itself does not know.
+struct Background {
+  std::string title{};     // "The write after the pause"; empty: it is of no saved scenario
+  std::string bug{};       // "H01"
+  std::string source{};    // the report, paper or issue that the scenario is after
+  std::string story{};     // what happens in it, and why, as its author tells it
+  std::string question{};  // what a teacher would ask about it
+  bool fixed = false;      // it is the sibling of that scenario, with what prevents the bug
+  /// The same run with what prevents the violation, to be shown in its place; null: there is none.
+  std::shared_ptr<const Outcome> mended{};
+  std::string remedy = "With the fix";  // what it has that the run has not
+  std::string cause{};                  // the mistake, in one line
+};
+
+class Tale {
+ public:
+  /// Both must outlive it.
+  Tale(const Outcome& outcome, const Background& background);
+
+  const Upshot& upshot() const { return was_.upshot; }
+  const Picture& picture() const { return was_.picture; }
+
+  /// What came of it and why, in a sentence, as HTML: a paragraph, or the title of its page.
+  std::string lead() const { return said("p", "lead"); }
+  std::string headline() const { return said("h1", "headline"); }
+  /// The picture with its buttons and the question, as a section; empty when there is nothing to
+  /// draw.
+  std::string drawn() const;
+
+ private:
+  struct Shown {
+    Upshot upshot;
+    Picture picture;
+  };
+
+  std::string said(std::string_view element, std::string_view kind) const;
+
+  const Background& background_;
+  Shown was_;
+  std::optional<Shown> mended_{};
+};
+
+/// What a page with a tale has in its <style>, after the style of all pages, and in its <script>.
+std::string tale_style();
+std::string tale_script();
+
+}  // namespace lockstep::reports

@@ -1,0 +1,312 @@
+#include "reports/html/versus.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "checker/check_result.hpp"
+#include "core/sorting.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "reports/html/html.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/report.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/text/summary.hpp"
+#include "reports/text/violation_words.hpp"
+#include "reports/diagnosis/warnings.hpp"
+#include "reports_embedded.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+std::string told(const ResourceAccess& access) {
+  const std::string what =
+      fmt::format("{} {} = {}", access.write ? "writes" : "reads", access.resource, access.value);
+  return access.accepted ? what : what + ", and is refused";
+}
+
+std::string told(const Happening& one) {
+  return fmt::format("{} s: {} {}", to_text(one.at), one.who, one.text);
+}
+
+/// What one run did where the other did something else.
+std::string told(const std::optional<Happening>& one) {
+  return one ? told(*one) : "nothing more happens";
+}
+
+std::string sentence(const std::optional<Parting>& parting) {
+  if (!parting) return "What the clients and the resource saw is alike in both.";
+  if (parting->alike == 0) return "They differ from the beginning.";
+  const std::string alike = parting->alike == 1 ? std::string("happening is")
+                                                : grouped(parting->alike) + " happenings are";
+  const std::string apart = parting->apart == Duration::zero()
+                                ? std::string("at the same instants")
+                                : "at most " + brief(parting->apart) + " apart in time";
+  return fmt::format("The first {} alike, {}; then they part.", alike, apart);
+}
+
+bool is_a_figure(const Verdict* verdict) {
+  return verdict != nullptr && check_result(*verdict) == CheckResult::metric;
+}
+
+std::string_view word_of(const Verdict* verdict) {
+  if (verdict == nullptr) return "-";
+  if (is_a_figure(verdict)) return "figure";
+  if (verdict->status != Status::violated) return label_of(check_result(*verdict));
+  return verdict->claimed ? "FAIL" : "FAIL (not promised)";
+}
+
+const Verdict* verdict_on(const Outcome& outcome, const std::string& property) {
+  for (const Verdict& verdict : outcome.verdicts) {
+    if (verdict.property == property) return &verdict;
+  }
+  return nullptr;
+}
+
+/// The properties that either run was judged by, those of A first.
+std::vector<std::string> properties_of(const Outcome& a, const Outcome& b) {
+  std::vector<std::string> names;
+  for (const Outcome* outcome : {&a, &b}) {
+    for (const Verdict& verdict : outcome->verdicts) {
+      if (std::ranges::find(names, verdict.property) == names.end()) {
+        names.push_back(verdict.property);
+      }
+    }
+  }
+  return names;
+}
+
+std::string with_stop(const std::string& sentence) {
+  return sentence.empty() || sentence.ends_with('.') ? sentence : sentence + ".";
+}
+
+/// What broke in a run, why, and whether it did harm. Where nothing broke: how it kept what the
+/// other one violated.
+std::string account_of(const Outcome& outcome, const Outcome& other) {
+  if (const auto story = first_violation(outcome)) {
+    std::string text = with_stop(story->headline);
+    if (text.starts_with("at ")) text[0] = 'A';
+    for (const std::string& more : {story->why, story->harm}) {
+      if (!more.empty()) text += " " + with_stop(more);
+    }
+    return text;
+  }
+  for (const Verdict& broken : other.verdicts) {
+    const Verdict* here = verdict_on(outcome, broken.property);
+    if (broken.status != Status::violated || here == nullptr) continue;
+    const std::string sentence = with_stop(here->explanation);
+    if (!here->tested) return fmt::format("{} was {}", here->property, sentence);
+    if (here->status == Status::unknown) {
+      return fmt::format("{} is undecided: {}", here->property, sentence);
+    }
+    const std::string faults = counted(outcome.stats.faults_in_hold, "fault");
+    return fmt::format("{} held through {} that met a hold: {}", here->property, faults, sentence);
+  }
+  const Upshot told = upshot(outcome);
+  return told.undecided ? told.title + ": " + with_stop(told.text) : "Nothing was violated.";
+}
+
+/// What a side that broke nothing was not tested by.
+std::string warnings_of(char side, const Outcome& outcome) {
+  std::string text;
+  const bool beside_the_point = first_violation(outcome) && outcome.gave_up.empty();
+  for (const std::string& doubt :
+       beside_the_point ? program_warnings(outcome) : warnings(outcome)) {
+    text += fmt::format("warning  {}  {}\n", side, wrapped(printable(doubt), 12));
+  }
+  return text;
+}
+
+std::string circumstances(const Scenario& scenario) {
+  return fmt::format(
+      "{}, {}, {}, seed {}, {}", scenario.workload, name_of(scenario.resource),
+      counted(static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0)), "client"),
+      scenario.seed, counted(scenario.faults.size(), "fault"));
+}
+
+void add_happening(JsonWriter& json, const char* name, const std::optional<Happening>& one) {
+  json.key(name);
+  if (!one) {
+    json.null();
+    return;
+  }
+  json.object().field("at_ns", nanos(one->at)).field("who", one->who);
+  json.field("text", one->text).end();
+}
+
+void add_side(JsonWriter& json, const char* name, const VersusSide& side) {
+  const Outcome& outcome = side.outcome;
+  json.key(name).object().field("name", side.name).field("lock", outcome.scenario.lock);
+  json.field("digest", fmt::format("{:016x}", outcome.digest));
+  const auto story = first_violation(outcome);
+  json.field("headline", story ? story->headline : std::string());
+  json.field("warnings", warnings(outcome));
+  json.key("verdicts").array();
+  for (const Verdict& verdict : outcome.verdicts) {
+    json.object().field("property", verdict.property).field("status", name_of(verdict.status));
+    json.field("result", name_of(check_result(verdict)));
+    json.field("claimed", verdict.claimed).field("explanation", verdict.explanation).end();
+  }
+  json.end().end();
+}
+
+/// Whether that went wrong in a run, as a cell of the page.
+std::string cell_of(const Verdict* verdict) {
+  if (verdict == nullptr) return "not asked";
+  if (is_a_figure(verdict)) return escaped(verdict->explanation);
+  switch (verdict->status) {
+    case Status::holds: return "no";
+    case Status::unknown: return verdict->tested ? "not decided" : "not tested";
+    case Status::violated: break;
+  }
+  return tag(gravity_of(std::vector{verdict->property}), "yes");
+}
+
+std::string rows_of(const Outcome& a, const Outcome& b) {
+  std::string rows;
+  for (const std::string& name : properties_of(a, b)) {
+    const std::string left = cell_of(verdict_on(a, name));
+    const std::string right = cell_of(verdict_on(b, name));
+    const bool alike =
+        left == right || (is_a_figure(verdict_on(a, name)) && is_a_figure(verdict_on(b, name)));
+    rows += fmt::format(
+        "<tr{}><th scope=\"row\">{} <code "
+        "class=\"small\">{}</code></th><td>{}</td><td>{}</td></tr>\n",
+        alike ? "" : " class=\"differs\"", escaped(violation_in_words(name)), escaped(name), left,
+        right);
+  }
+  return rows;
+}
+
+std::string upshot_of(const Outcome& outcome) {
+  const Upshot told = upshot(outcome);
+  return tag_of(told) + " " + brief_html(told.text);
+}
+
+/// What the page's script needs: what to show first, and where the runs part.
+std::string places_of(const std::optional<Parting>& parting, const Outcome& a, const Outcome& b) {
+  JsonWriter json{0};
+  json.object();
+  const auto instant = [&](const char* name, const std::optional<Happening>& one) {
+    json.key(name);
+    one ? json.value(nanos(one->at)) : json.null();
+  };
+  instant("a", parting ? parting->a : std::nullopt);
+  instant("b", parting ? parting->b : std::nullopt);
+  std::optional<Story> story = first_violation(a);
+  if (!story) story = first_violation(b);
+  WorldTime from = story ? story->from : WorldTime{};
+  WorldTime to = story ? story->to : std::max(a.record.ended_at, b.record.ended_at);
+  for (const auto& one :
+       parting ? std::vector{parting->a, parting->b} : std::vector<std::optional<Happening>>()) {
+    if (one) from = std::min(from, one->at), to = std::max(to, one->at);
+  }
+  json.field("from", nanos(from)).field("to", nanos(to)).end();
+  return json.text();
+}
+
+}  // namespace
+
+std::vector<Happening> happenings(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  std::vector<Happening> all;
+  for (const FaultSpan& fault : record.faults) all.push_back({fault.from, "fault:", fault.text});
+  for (const Belief& belief : record.beliefs) {
+    const std::string who = client_name(record, belief.process);
+    all.push_back({belief.from, who, "believes that it holds " + belief.lock});
+    if (belief.to == never) continue;
+    all.push_back(
+        {belief.to, who,
+         fmt::format("believes no more that it holds {} ({})", belief.lock, name_of(belief.end))});
+  }
+  for (const ResourceEvent& event : record.resource) {
+    all.push_back({event.at, client_name(record, event.process), told(event.access)});
+  }
+  const auto earlier = [](const Happening& one, const Happening& other) {
+    return one.at < other.at;
+  };
+  sort_stably(all, earlier);
+  return all;
+}
+
+std::optional<Parting> parting_of(const Outcome& a, const Outcome& b) {
+  const std::vector<Happening> left = happenings(a);
+  const std::vector<Happening> right = happenings(b);
+  Parting parting;
+  std::size_t& i = parting.alike;
+  for (; i < left.size() && i < right.size(); ++i) {
+    if (left[i].who != right[i].who || left[i].text != right[i].text) break;
+    const Duration apart = left[i].at - right[i].at;
+    parting.apart = std::max(parting.apart, apart < Duration::zero() ? -apart : apart);
+  }
+  if (i == left.size() && i == right.size()) return std::nullopt;
+  if (i < left.size()) parting.a = left[i];
+  if (i < right.size()) parting.b = right[i];
+  return parting;
+}
+
+std::string versus_text(const VersusSide& a, const VersusSide& b) {
+  const auto parting = parting_of(a.outcome, b.outcome);
+  std::string text =
+      fmt::format("A  {}\nB  {}\nin {}\n\n{}\n", printable(a.name), printable(b.name),
+                  circumstances(a.outcome.scenario), sentence(parting));
+  if (parting) {
+    text += fmt::format("  A  {}\n  B  {}\n", wrapped(printable(told(parting->a)), 5),
+                        wrapped(printable(told(parting->b)), 5));
+  }
+  text += fmt::format("\n{:<20} {:<20} {}\n", "", "A", "B");
+  for (const std::string& name : properties_of(a.outcome, b.outcome)) {
+    text += fmt::format("{:<20} {:<20} {}\n", name, word_of(verdict_on(a.outcome, name)),
+                        word_of(verdict_on(b.outcome, name)));
+  }
+  text += fmt::format("\nA  {}\nB  {}\n", wrapped(printable(account_of(a.outcome, b.outcome)), 3),
+                      wrapped(printable(account_of(b.outcome, a.outcome)), 3));
+  const std::string doubts = warnings_of('A', a.outcome) + warnings_of('B', b.outcome);
+  return doubts.empty() ? text : text + "\n" + doubts;
+}
+
+std::string versus_json(const VersusSide& a, const VersusSide& b) {
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "versus");
+  json.field("seed", a.outcome.scenario.seed);
+  add_side(json, "a", a);
+  add_side(json, "b", b);
+  json.key("first_difference");
+  if (const auto parting = parting_of(a.outcome, b.outcome)) {
+    json.object().field("alike", parting->alike).field("apart_ns", parting->apart.count());
+    add_happening(json, "a", parting->a);
+    add_happening(json, "b", parting->b);
+    json.end();
+  } else {
+    json.null();
+  }
+  json.end();
+  return json.text() + "\n";
+}
+
+std::string versus_page(const VersusSide& a, const VersusSide& b) {
+  const auto parting = parting_of(a.outcome, b.outcome);
+  const auto timeline = find_report("timeline")->write;
+  const auto part = [&](const std::optional<Happening>& one) {
+    return escaped(parting ? told(one) : std::string("alike"));
+  };
+  return filled(embedded::versus_html,
+                {{"@BEGIN@", page_begin(escaped(a.name) + " against " + escaped(b.name),
+                                        PageMay::run_scripts_and_frame_pages)},
+                 {"@A@", escaped(a.name)},
+                 {"@B@", escaped(b.name)},
+                 {"@CIRCUMSTANCES@", escaped(circumstances(a.outcome.scenario))},
+                 {"@UPSHOTA@", upshot_of(a.outcome)},
+                 {"@UPSHOTB@", upshot_of(b.outcome)},
+                 {"@SENTENCE@", escaped(sentence(parting))},
+                 {"@PARTA@", part(parting ? parting->a : std::nullopt)},
+                 {"@PARTB@", part(parting ? parting->b : std::nullopt)},
+                 {"@WHYA@", escaped(account_of(a.outcome, b.outcome))},
+                 {"@WHYB@", escaped(account_of(b.outcome, a.outcome))},
+                 {"@ROWS@", rows_of(a.outcome, b.outcome)},
+                 {"@PAGEA@", escaped(timeline(a.outcome))},
+                 {"@PAGEB@", escaped(timeline(b.outcome))},
+                 {"@PLACES@", places_of(parting, a.outcome, b.outcome)}});
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,181 @@
+#include "reports/text/summary.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "checker/check_result.hpp"
+#include "core/violation.hpp"
+#include "reports/html/html.hpp"
+#include "reports/html/picture/blockade.hpp"
+#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/money.hpp"
+#include "reports/html/picture/sentence.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/html/timeline_lanes.hpp"
+#include "reports/text/summary_without_overlap.hpp"
+#include "reports/text/summary_cause.hpp"
+#include "reports/text/summary_effect.hpp"
+#include "reports/text/violation_words.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+/// "X, so Y."
+std::string joined(const std::string& cause, const std::string& effect) {
+  if (cause.empty()) return (effect.starts_with("client") ? effect : capitalised(effect)) + ".";
+  return begun(cause) + (effect.empty() ? "." : ", so " + effect + ".");
+}
+
+class Judge {
+ public:
+  explicit Judge(const Outcome& outcome) : outcome_(outcome), record_(outcome.record) {}
+
+  Upshot judge() const {
+    const auto story = first_violation(outcome_);
+    if (!story) return unharmed();
+    const Verdict& verdict = outcome_.verdicts[story->verdict];
+    const std::string worst = worst_harm(violated_by(outcome_));
+    if (is_standstill(verdict.property)) return stuck(*story, worst);
+    const auto incident = find_incident(record_, verdict);
+    Explained why;
+    if (incident) {
+      why.cause = cause_in_words(outcome_, *story, *incident);
+    } else {
+      why = explain_alone(outcome_, *story);
+    }
+    if (why.effect.empty()) {
+      why.effect = effect_in_words(outcome_, incident ? &*incident : nullptr, why.cause);
+    }
+    if (!worst.empty() && !incident && was_lost_anyway(*story)) {
+      return {Gravity::harm, false, harm(worst),
+              joined(why.cause, "") + " Both were inside by then, and " + why.effect + "."};
+    }
+    if (!worst.empty()) return {Gravity::harm, false, harm(worst), joined(why.cause, why.effect)};
+    if (!incident) {
+      return {Gravity::doubt, false, capitalised(violation_in_words(verdict.property)),
+              joined(why.cause, why.effect)};
+    }
+    if (!outcome_.failure.empty() || !outcome_.gave_up.empty()) {
+      return {Gravity::doubt, false, "Two clients believed that they had the lock",
+              joined(why.cause, why.effect) + " The run ended early: harm may have followed."};
+    }
+    if (!story->harm.empty() && is_finished_from_the_journal()) {
+      return {Gravity::fine, false, "Saved by the journal",
+              joined(why.cause, "its write was refused") +
+                  " The next holder had finished its transfer from the journal."};
+    }
+    if (!story->harm.empty()) {
+      return {
+          Gravity::fine, false, "Saved by the token",
+          joined(why.cause, "its write came too late") + " The data refused it: nothing is lost."};
+    }
+    return {Gravity::doubt, false, "Two clients believed that they had the lock",
+            joined(why.cause, why.effect) + " This time nothing is lost."};
+  }
+
+ private:
+  /// The update that is lost had been made when the story's own violation came.
+  bool was_lost_anyway(const Story& story) const {
+    const auto late = std::ranges::find_if(record_.resource, loses_update);
+    if (late == record_.resource.end() || !story.decisive) return false;
+    const StoryStep& step = story.steps[*story.decisive];
+    return step.source.of == Source::Of::service && step.at < late->at &&
+           std::ranges::any_of(
+               record_.resource,
+               [&](const ResourceEvent& event) {
+                 return event.access.write && event.access.accepted && event.at < step.at &&
+                        event.access.resource == late->access.resource &&
+                        event.access.version > late->access.based_on;
+               });
+  }
+
+  /// Somebody cleared an entry that another had made.
+  bool is_finished_from_the_journal() const {
+    const ResourceEvent* entry = nullptr;
+    for (const ResourceEvent& event : record_.resource) {
+      const ResourceAccess& access = event.access;
+      if (!access.write || !access.accepted || !is_of_the_journal(outcome_, access)) continue;
+      if (access.value == 0 && entry != nullptr && entry->process != event.process) return true;
+      entry = access.value == 0 ? nullptr : &event;
+    }
+    return false;
+  }
+
+  Upshot stuck(const Story& story, const std::string& worst) const {
+    const Verdict& verdict = outcome_.verdicts[story.verdict];
+    const std::string besides =
+        worst.empty() ? worst : " Besides, " + violation_in_words(worst) + ".";
+    std::string why = blockade_of(outcome_, verdict).cause;
+    if (why.empty()) why = story.why.substr(0, story.why.find(". "));
+    if (why.ends_with('.')) why.pop_back();
+    const std::string text = violation_in_words(verdict.property);
+    const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
+    const bool for_good = verdict.property == "deadlock-freedom";
+    if (circle && !for_good && !violation_of(outcome_, "deadlock-freedom")) {
+      return {Gravity::stuck, false, "Clients wait for each other, for a while",
+              joined(why, "") + besides};
+    }
+    return {Gravity::stuck, false, capitalised(text),
+            joined(why, circle     ? "they are in a deadlock"
+                        : for_good ? "nobody gets the lock until the run ends"
+                                   : text) +
+                besides};
+  }
+
+  std::string harm(const std::string& worst) const {
+    const auto write = std::ranges::find_if(record_.resource, loses_update);
+    const bool lost = worst == "no-lost-update" && write != record_.resource.end();
+    const std::uint64_t count = lost ? updates_lost_by(*write) : 0;
+    if (count > 1) return fmt::format("{} updates are lost", grouped(count));
+    return capitalised(violation_in_words(worst));
+  }
+
+  Upshot unharmed() const {
+    const auto open = std::ranges::find_if(outcome_.verdicts, is_inconclusive);
+    const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
+    if (cut || outcome_.verdicts.empty() || open != outcome_.verdicts.end()) {
+      const std::string why = !outcome_.failure.empty()   ? outcome_.failure
+                              : !outcome_.gave_up.empty() ? outcome_.gave_up
+                              : outcome_.verdicts.empty() ? "Nothing was judged."
+                                                          : open->explanation;
+      return {Gravity::doubt, true, "Not decided", why};
+    }
+    if (record_.beliefs.empty()) {
+      return {Gravity::fine, true, "Nothing was tested", "No client ever had the lock."};
+    }
+    if (!tested_safety(outcome_.verdicts)) {
+      return {Gravity::fine, true, "Nothing was tested", "No safety property was tested."};
+    }
+    const std::vector<std::string> untested = untested_properties(outcome_.verdicts);
+    const std::string ending =
+        untested.empty() ? "every check held."
+                         : "every check that ran held. Not tested: " + listed(untested) + ".";
+    const std::uint64_t met = outcome_.stats.faults_in_hold;
+    const std::string faults = met > 0                  ? "through " + counted(met, "fault")
+                               : record_.faults.empty() ? "met by no fault"
+                                                        : "with no fault while one had it";
+    return {
+        Gravity::fine, false, "Nothing went wrong",
+        fmt::format("{} had the lock {}, {}, and {}", counted(record_.processes.size(), "client"),
+                    counted(record_.beliefs.size(), "time"), faults, ending)};
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+};
+
+}  // namespace
+
+Upshot upshot(const Outcome& outcome) {
+  return Judge(outcome).judge();
+}
+
+std::string tag_of(const Upshot& told) {
+  const std::string title = brief_html(told.title);
+  return told.undecided ? tag_undecided(title) : tag(told.gravity, title);
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,479 @@
+#include "reports/text/summary_cause.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "reports/html/html.hpp"
+#include "reports/diagnosis/incident_facts.hpp"
+#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/late_release.hpp"
+#include "reports/html/picture/lease_left.hpp"
+#include "reports/html/picture/sentence.hpp"
+#include "reports/html/picture/steps.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/diagnosis/reason_missed_renewal.hpp"
+#include "reports/diagnosis/servers.hpp"
+#include "reports/diagnosis/traced.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+/// Whoever acts on what it saw before a pause does so within this time.
+constexpr Duration at_once = 50ms;
+
+struct Cause {
+  Assumption assumption;
+  std::string_view text;
+};
+// @FIRST@ and @SECOND@ are the two holders, @WHO@ the one that was wrong, @ENDER@ whoever ended the
+// first's grant, @LEASE@ " of 10 s" where that is known, and @FAULT@ the fault that decided it, as
+// the beginning of a sentence.
+constexpr Cause causes_with_a_fault[] = {
+    {Assumption::server_clock_steady, "@FAULT@ and ended the lease of @FIRST@ too early"},
+    {Assumption::clocks_run_alike, "@FAULT@, and the lease of @FIRST@ was over before it knew"},
+};
+constexpr Cause causes_of_two_holders[] = {
+    {Assumption::awake_holder, "@FIRST@ was paused, and its lease@LEASE@ ran out meanwhile"},
+    {Assumption::work_fits_the_lease, "@FIRST@ worked for longer than its lease@LEASE@"},
+    {Assumption::delivered_in_time, "what @FIRST@ sent arrived after its lease@LEASE@ was over"},
+    {Assumption::holder_learns_in_time, "@FIRST@ did not hear that its lock was gone"},
+    {Assumption::stops_when_told, "@FIRST@ went on after it could know that its lock was gone"},
+    {Assumption::told_while_it_lives, "@WHO@ was told of a lock that it had lost already"},
+    {Assumption::server_clock_steady, "the server's clock jumped and ended the lease of @FIRST@"},
+    {Assumption::clients_clocks_agree,
+     "by the clock of another client the lease of @FIRST@ was over too early"},
+    {Assumption::clocks_run_alike,
+     "two clocks ran at different speeds, and the lease of @FIRST@ was over too early"},
+    {Assumption::lease_as_asked, "another command cut the lease of @FIRST@ short"},
+    {Assumption::found_and_taken_at_once,
+     "between looking whether the lock is free and taking it, it was taken"},
+    {Assumption::release_of_its_own, "@ENDER@ released the lock of @FIRST@"},
+    {Assumption::own_commands_spare_it,
+     "@WHO@ dropped its own lock at the service and went on as if it had it"},
+    {Assumption::survives_restart, "@ENDER@ restarted and forgot that @FIRST@ had the lock"},
+    {Assumption::never_evicted,
+     "@ENDER@ was short of memory and dropped the lock of @FIRST@ to make room"},
+    {Assumption::renewed_or_lost, "@FIRST@ went on renewing a lock that it had lost"},
+    {Assumption::no_more_than_there_is,
+     "the service granted the lock to @SECOND@ while @FIRST@ still had it"},
+    {Assumption::one_for_all_servers,
+     "@FIRST@ and @SECOND@ each got the lock from a server of its own"},
+    {Assumption::holders_told_apart, "the service took @FIRST@ and @SECOND@ for one client"},
+};
+
+/// Without its full stop, for more follows.
+std::string first_clause(const std::string& text) {
+  std::string clause = text.substr(0, text.find(". "));
+  if (clause.ends_with('.')) clause.pop_back();
+  return clause;
+}
+
+class Explainer {
+ public:
+  Explainer(const Outcome& outcome, const Story& story, const Incident& incident)
+      : outcome_(outcome),
+        record_(outcome.record),
+        story_(story),
+        incident_(incident),
+        facts_(outcome.record, incident),
+        decisive_(story.decisive ? story.steps[*story.decisive].source : Source()),
+        first_(client_name(record_, incident.first->process)),
+        second_(client_name(record_, incident.second->process)) {}
+
+  std::string explain() const {
+    if (std::string text = particular(); !text.empty()) return text;
+    if (decisive_.of == Source::Of::fault) {
+      if (std::string text = from(causes_with_a_fault); !text.empty()) return text;
+    }
+    const std::string text = from(causes_of_two_holders);
+    return text.empty() ? first_clause(story_.why) : text;
+  }
+
+ private:
+  template <std::size_t count>
+  std::string from(const Cause (&causes)[count]) const {
+    const auto* const cause = std::ranges::find_if(
+        causes, [&](const Cause& one) { return story_.assumption == one.assumption; });
+    if (cause == std::end(causes)) return "";
+    return filled(cause->text, {{"@WHO@", mistaken_client()},
+                                {"@FIRST@", first_},
+                                {"@SECOND@", second_},
+                                {"@ENDER@", ender()},
+                                {"@LEASE@", of_its_length()},
+                                {"@FAULT@", fault_in_words()}});
+  }
+
+  /// Where the record tells more than which assumption broke.
+  std::string particular() const {
+    if (!story_.assumption) return "";
+    switch (*story_.assumption) {
+      case Assumption::awake_holder: return paused();
+      case Assumption::work_fits_the_lease: return waited_too_long();
+      case Assumption::delivered_in_time: return on_its_way();
+      case Assumption::holder_learns_in_time: return did_not_hear();
+      case Assumption::told_while_it_lives: return heard_too_late();
+      case Assumption::clients_clocks_agree: return by_another_clock();
+      case Assumption::survives_failover: return taken_over();
+      case Assumption::lease_as_asked: return cut_short();
+      case Assumption::found_and_taken_at_once: return taken_too_early();
+      case Assumption::no_more_than_there_is: return granted_twice();
+      case Assumption::granted_first: return never_granted();
+      case Assumption::release_of_its_own: return released_by_another();
+      case Assumption::own_commands_spare_it: return given_up_before();
+      default: return "";
+    }
+  }
+
+  /// " of 10 s"; empty: nobody knows.
+  std::string of_its_length() const {
+    const Duration lease = std::max(lease_of(outcome_), session_of(outcome_.scenario));
+    return lease > Duration::zero() ? " of " + spoken(lease) : "";
+  }
+  /// "lease of 10 s", or "session of 10 s" where grants live by that.
+  std::string its_lease() const {
+    const bool session = session_of(outcome_.scenario) > Duration::zero();
+    return (session ? "session" : "lease") + of_its_length();
+  }
+
+  std::string fault_in_words() const {
+    if (decisive_.of != Source::Of::fault) return "";
+    return begun(in_plain_words(outcome_, record_.faults[decisive_.index]));
+  }
+
+  static std::string for_how_long(const FaultSpan& fault) {
+    return fault.to == never ? "" : " for " + spoken(fault.to - fault.from);
+  }
+
+  std::string paused() const {
+    if (decisive_.of != Source::Of::fault) return "";
+    const std::string pause =
+        first_ + " was paused" + for_how_long(record_.faults[decisive_.index]);
+    const ServiceEvent* again = facts_.granted_again();
+    if (again != nullptr && again->at < incident_.first->to) {
+      return fmt::format("{}, its {} ran out, and then its renewal made the lock anew", pause,
+                         its_lease());
+    }
+    return fmt::format("{} and its {} ran out", pause, its_lease());
+  }
+
+  std::string waited_too_long() const {
+    const std::string awaited = awaited_at_the_end(record_, incident_);
+    if (awaited.empty()) return "";
+    return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, its_lease(),
+                       incident_.first->lock);
+  }
+
+  std::string on_its_way() const {
+    const ResourceEvent* late = facts_.late_access();
+    const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
+    if (sent == nullptr) return "";
+    return fmt::format("a {} of {} was on its way for {}, and {} meanwhile",
+                       late->access.write ? "write" : "read", first_, spoken(late->at - sent->time),
+                       how_its_grant_ended());
+  }
+
+  std::string how_its_grant_ended() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr || end->change == GrantChange::expired)
+      return "its " + its_lease() + " ended";
+    const bool own = end->change == GrantChange::released && end->by == incident_.first->process;
+    return own ? first_ + " gave the lock back" : first_ + " lost the lock";
+  }
+
+  std::string did_not_hear() const {
+    if (decisive_.of != Source::Of::fault) return "";
+    const FaultSpan& fault = record_.faults[decisive_.index];
+    if (const std::string left = left_with(fault); !left.empty()) {
+      std::vector<std::string> leaders;
+      for (const LedSpan& span : record_.leaders) {
+        const WorldTime then = incident_.second->from;
+        if (span.from <= then && then < span.to) leaders.push_back(span.server);
+      }
+      if (leaders.size() == 2) {
+        return fmt::format(
+            "After a cut both {} led. {} reached only {} and did not hear that its lock was gone",
+            listed(leaders), first_, left);
+      }
+      return fmt::format(
+          "{} could reach only {}, which did not lead, and did not hear "
+          "that its lock was gone",
+          first_, left);
+    }
+    const std::string struck = fault_in_words();
+    if (struck.starts_with(first_ + " "))
+      return struck + " and did not hear that its lock was gone";
+    return fmt::format("{}, and {} did not hear that its lock was gone", struck, first_);
+  }
+
+  /// The servers of a group that a partition left its holder, if none of them led; else empty.
+  std::string left_with(const FaultSpan& fault) const {
+    if (fault.kind != "partition" || incident_.ended == nullptr) return "";
+    const auto names = [](const FaultSpan& one, const std::string& node) {
+      return std::ranges::find(one.targets, node) != one.targets.end();
+    };
+    const LedSpan* leader = nullptr;
+    for (const LedSpan& span : record_.leaders) {
+      if (span.from <= incident_.ended->at) leader = &span;
+    }
+    if (leader == nullptr || !names(fault, first_) || !names(fault, leader->server)) return "";
+    // Other partitions may have cut it from the rest at the same time.
+    const auto struck = [&](const std::string& server) {
+      return std::ranges::any_of(record_.faults, [&](const FaultSpan& other) {
+        const bool meanwhile = other.from <= fault.to && fault.from <= other.to;
+        return other.kind == "partition" && meanwhile && names(other, first_) &&
+               names(other, server);
+      });
+    };
+    std::vector<std::string> left = servers_of(record_);
+    std::erase_if(left, struck);
+    return listed(left);
+  }
+
+  const Belief& mistaken_hold() const {
+    return mistaken() == incident_.second->process ? *incident_.second : *incident_.first;
+  }
+
+  std::string heard_too_late() const {
+    const Belief& hold = mistaken_hold();
+    if (is_renewed(record_, hold)) {
+      return fmt::format("{} heard that its {} is renewed only when that was over",
+                         client_name(record_, hold.process), its_lease());
+    }
+    const ServiceEvent* grant = facts_.grant_of(hold);
+    if (grant == nullptr || hold.from - grant->at < at_once) return "";
+    return fmt::format("{} heard of its lock only after {}, when its {} was over",
+                       client_name(record_, hold.process), spoken(hold.from - grant->at),
+                       its_lease());
+  }
+
+  std::string by_another_clock() const {
+    if (decisive_.of != Source::Of::fault) return "";
+    const FaultSpan& fault = record_.faults[decisive_.index];
+    const ServiceEvent* end = incident_.ended;
+    if (end != nullptr && takes_by_rank(outcome_, *end)) {
+      return fmt::format("{}, which ranked {} before {}", fault_in_words(),
+                         client_name(record_, end->by), first_);
+    }
+    const bool own = std::ranges::find(fault.targets, first_) != fault.targets.end();
+    return own ? fmt::format("{}, and the clocks did not agree on when its lease ends",
+                             fault_in_words())
+               : fmt::format("{}, and by that clock the lease of {} was over", fault_in_words(),
+                             first_);
+  }
+
+  std::string taken_over() const {
+    const ServiceEvent* lost = incident_.ended;
+    if (lost == nullptr) lost = facts_.grant_of(*incident_.first);
+    const bool known = lost != nullptr && incident_.granted != nullptr;
+    if (!known || lost->server == incident_.granted->server) {
+      return fmt::format("another server took over and did not know that {} had the lock", first_);
+    }
+    return fmt::format("{} took over from {} and did not know that {} had the lock",
+                       incident_.granted->server, lost->server, first_);
+  }
+
+  std::string cut_short() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr) return "";
+    if (decisive_.of == Source::Of::service) {
+      const ServiceEvent& change = record_.service[decisive_.index];
+      const auto left = left_of_lease(outcome_, change);
+      if (change.change == GrantChange::renewed && change.by >= 0 && change.by != change.holder) {
+        const std::string by =
+            left ? fmt::format(" from {} to {}", spoken(*left), spoken(end->at - change.at))
+                 : " short";
+        return fmt::format("{} cut the lease of {}{}", client_name(record_, change.by), first_, by);
+      }
+    }
+    const Traced traced(outcome_);
+    const auto proposal = traced.proposal_before(end->at);
+    const LeadSpan* leader = traced.leader_at(end->at);
+    if (proposal && leader != nullptr && proposal->server != traced.name_of(*leader)) {
+      return fmt::format("{} ended the lease of {}, though it was not the leader any more",
+                         proposal->server, first_);
+    }
+    const auto promise = traced.last_promise(first_, incident_.first->from, end->at);
+    if (promise && end->at - promise->at < promise->lasts / 2) {
+      return fmt::format("{} told {} that its lease lasts another {}, and ended it {} later",
+                         promise->server, first_, spoken(promise->lasts),
+                         spoken(end->at - promise->at));
+    }
+    const auto left = left_of_lease(outcome_, *end);
+    if (!left) return "";
+    return fmt::format("the lease of {} ended after {}, not after {}", first_,
+                       spoken(lease_of(outcome_) - *left), spoken(lease_of(outcome_)));
+  }
+
+  /// The pause from which that client had just woken up; null: there was none.
+  const FaultSpan* woken_from(std::int64_t process, WorldTime at) const {
+    const std::string name = client_name(record_, process);
+    for (const FaultSpan& fault : record_.faults) {
+      const bool its = std::ranges::find(fault.targets, name) != fault.targets.end();
+      if (fault.kind == "gc-pause" && its && fault.to <= at && at - fault.to < at_once)
+        return &fault;
+    }
+    return nullptr;
+  }
+
+  std::string taken_too_early() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr || end->by < 0 || end->by == end->holder) return "";
+    const auto left = left_of_lease(outcome_, *end);
+    if (!left) return "";
+    const std::string taker = client_name(record_, end->by);
+    const FaultSpan* pause = woken_from(end->by, end->at);
+    if (takes_by_rank(outcome_, *end)) {
+      return pause == nullptr
+                 ? fmt::format("{} ranked before {}, which had the permit", taker, first_)
+                 : fmt::format(
+                       "{} was paused{} while it asked, joined the line with its old rank, and "
+                       "pushed out {}, which had the permit",
+                       taker, for_how_long(*pause), first_);
+    }
+    if (pause != nullptr) {
+      return fmt::format(
+          "{} looked at the lock, was paused{}, and then took it from {} without looking again",
+          taker, for_how_long(*pause), first_);
+    }
+    if (lease_of(outcome_) - *left < at_once) {
+      return fmt::format("{} and {} both found the lock free before either had taken it", first_,
+                         taker);
+    }
+    return fmt::format("{} took the lock though the lease of {} had {} left", taker, first_,
+                       spoken(*left));
+  }
+
+  /// Of a semaphore one command may end what many had; of a lock its sender had one itself, and had
+  /// lost it.
+  std::string released_by_another() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr || end->by < 0) return "";
+    if (is_semaphore(outcome_.scenario)) {
+      const auto count = std::ranges::count_if(record_.service, [&](const ServiceEvent& event) {
+        return event.at == end->at && event.by == end->by && event.change == end->change;
+      });
+      if (count == 1) return fmt::format("{} gave back the permit of {}", ender(), first_);
+      return fmt::format("{} ended {} permits that others still had", ender(), count);
+    }
+    const ServiceEvent* own = nullptr;
+    for (const ServiceEvent& event : record_.service) {
+      if (&event == end) break;
+      if (event.lock == end->lock && event.holder == end->by) own = &event;
+    }
+    const bool lost = own != nullptr && own->change == GrantChange::expired;
+    if (const FaultSpan* pause = woken_from(end->by, end->at); pause != nullptr && lost) {
+      return fmt::format(
+          "{} was paused{} as it gave its lock back, lost it, and then released "
+          "that of {}",
+          ender(), for_how_long(*pause), first_);
+    }
+    if (!lost) return "";
+    return fmt::format("{} gave back a lock that it had lost, and so released that of {}", ender(),
+                       first_);
+  }
+
+  /// Its own command ended the grant: one of an earlier hold, or one before it was told of this.
+  std::string given_up_before() const {
+    if (incident_.ended != nullptr && late_release(outcome_, *incident_.ended) != nullptr) {
+      return fmt::format("an old unlock of {} arrived late and released its new lock", first_);
+    }
+    const Belief& hold = mistaken_hold();
+    const ServiceEvent* end = facts_.end_before(hold);
+    if (end == nullptr || end->by != hold.process) return "";
+    const std::string command = Traced(outcome_).command_of(*end);
+    return fmt::format("{} was told “acquired” by a call that had deleted the lock{}",
+                       client_name(record_, hold.process),
+                       command.empty() ? "" : " by “" + command + "”");
+  }
+
+  /// What it waited for may have gone while it did not look.
+  std::string never_granted() const {
+    const Belief& hold = mistaken_hold();
+    const std::string name = client_name(record_, hold.process);
+    const FaultSpan* pause = facts_.pause_before(hold);
+    if (pause == nullptr) {
+      return fmt::format("{} went in, though it was not its turn at the service", name);
+    }
+    const Duration session = session_of(outcome_.scenario);
+    const bool over = session > Duration::zero() && pause->to - pause->from > session;
+    if (!over) {
+      return fmt::format(
+          "{} was paused{} while it waited, and then took a lock that it had not got", name,
+          for_how_long(*pause));
+    }
+    return fmt::format(
+        "{} was paused{} while it waited, its {} ran out, and it took the lock all "
+        "the same",
+        name, for_how_long(*pause), its_lease());
+  }
+
+  /// By two keys, by a new leader, or by a server that had been down.
+  std::string granted_twice() const {
+    const ServiceEvent* own = facts_.grant_of(*incident_.first);
+    const ServiceEvent* next = incident_.granted;
+    if (own == nullptr || next == nullptr) return "";
+    const std::string twice =
+        fmt::format("granted the lock to {} while {} still had it", second_, first_);
+    const Traced traced(outcome_);
+    const LeadSpan* before = traced.leader_at(own->at);
+    const LeadSpan* leader = traced.leader_at(next->at);
+    if (before != nullptr && leader != nullptr && before->node != leader->node) {
+      return fmt::format("{} took the lead from {} and {}", traced.name_of(*leader),
+                         traced.name_of(*before), twice);
+    }
+    for (const FaultSpan& fault : record_.faults) {
+      const bool down = fault.kind == "crash" || fault.kind == "power-loss";
+      if (down && fault.from >= own->at && fault.from <= next->at && fault.targets.size() == 1 &&
+          fault.targets[0] == next->server) {
+        return fmt::format("{} and then {}", begun(in_plain_words(outcome_, fault)), twice);
+      }
+    }
+    const std::string first = key_in(traced.command_of(*own));
+    const std::string second = key_in(traced.command_of(*next));
+    if (first.empty() || second.empty() || first == second) return "";
+    return fmt::format(
+        "{} locked the key {} and {} the key {}, and different keys do not exclude "
+        "each other",
+        first_, first, second_, second);
+  }
+
+  /// The second word of a command, as Redis and our SQL have it.
+  static std::string key_in(const std::string& command) {
+    const std::size_t begin = command.find(' ');
+    if (begin == std::string::npos) return "";
+    return command.substr(begin + 1, command.find(' ', begin + 1) - begin - 1);
+  }
+
+  /// Whose grant or belief decided it: either of the two may be wrong from the beginning.
+  std::int64_t mistaken() const {
+    if (decisive_.of == Source::Of::service) return record_.service[decisive_.index].holder;
+    if (decisive_.of == Source::Of::belief) return record_.beliefs[decisive_.index].process;
+    return incident_.first->process;
+  }
+  std::string mistaken_client() const { return client_name(record_, mistaken()); }
+
+  std::string ender() const {
+    const ServiceEvent* end = incident_.ended;
+    if (end == nullptr) return "the service";
+    return end->by >= 0 ? client_name(record_, end->by) : end->server;
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+  const Story& story_;
+  const Incident& incident_;
+  IncidentFacts facts_;
+  Source decisive_;
+  std::string first_;
+  std::string second_;
+};
+
+}  // namespace
+
+std::string cause_in_words(const Outcome& outcome, const Story& story, const Incident& incident) {
+  return Explainer(outcome, story, incident).explain();
+}
+
+}  // namespace lockstep::reports
