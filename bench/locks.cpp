@@ -2,7 +2,7 @@
 #include <benchmark/benchmark.h>
 
 #include "backends/backend.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

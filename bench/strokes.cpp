@@ -1,5 +1,5 @@
 // Which strokes break locks: for each known bug, how often each kind of stroke alone shows it. The
-// figures beside the blows in harness/strategies/stroke.cpp are means of what this prints.
+// figures beside the blows in harness/search/strategies/stroke.cpp are means of what this prints.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 #include <string>
 
 #include "harness/run.hpp"
-#include "harness/scoreboard.hpp"
-#include "harness/strategies/stroke.hpp"
+#include "harness/matrix/scoreboard.hpp"
+#include "harness/search/strategies/stroke.hpp"
 
 namespace lockstep {
 namespace {

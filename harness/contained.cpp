@@ -22,11 +22,11 @@
 
 #include "backends/backend.hpp"
 #include "core/sanitized.hpp"
-#include "harness/child_process.hpp"
-#include "harness/divergence.hpp"
-#include "harness/packet.hpp"
+#include "harness/isolation/child_process.hpp"
+#include "harness/isolation/divergence.hpp"
+#include "harness/isolation/packet.hpp"
 #include "harness/plug_in.hpp"
-#include "harness/rewound_run.hpp"
+#include "harness/isolation/rewound_run.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

@@ -4,8 +4,8 @@
 
 #include "backends/backend.hpp"
 #include "harness/run.hpp"
-#include "harness/strategies/stroke.hpp"
-#include "harness/usual_trials.hpp"
+#include "harness/search/strategies/stroke.hpp"
+#include "harness/search/default_faults.hpp"
 
 namespace lockstep {
 namespace {

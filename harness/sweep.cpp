@@ -10,9 +10,9 @@
 #include "checker/property.hpp"
 #include "core/digest.hpp"
 #include "core/program_error.hpp"
-#include "harness/lock_states.hpp"
-#include "harness/state_count.hpp"
-#include "harness/strategies/strategy.hpp"
+#include "harness/search/lock_states.hpp"
+#include "harness/search/state_count.hpp"
+#include "harness/search/strategies/strategy.hpp"
 
 namespace lockstep {
 namespace {

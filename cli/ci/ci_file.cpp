@@ -11,7 +11,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/placed_json.hpp"
-#include "harness/strategies/strategy.hpp"
+#include "harness/search/strategies/strategy.hpp"
 
 namespace lockstep {
 namespace {

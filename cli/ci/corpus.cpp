@@ -8,7 +8,7 @@
 #include "cli/output/run_files.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/shrink.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

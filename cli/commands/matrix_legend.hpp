@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/matrix.hpp"
+#include "harness/matrix/matrix.hpp"
 
 namespace lockstep {
 

@@ -7,7 +7,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "harness/compare.hpp"
+#include "harness/analysis/compare.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

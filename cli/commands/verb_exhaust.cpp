@@ -14,7 +14,7 @@
 #include "core/suggest.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/exhaust.hpp"
+#include "harness/search/exhaust.hpp"
 #include "harness/run.hpp"
 #include "reports/text/plain.hpp"
 

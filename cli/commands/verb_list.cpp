@@ -10,7 +10,7 @@
 #include "cli/verbs.hpp"
 #include "core/scenario.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "harness/strategies/strategy.hpp"
+#include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "reports/report.hpp"
 #include "workloads/workload.hpp"

@@ -8,7 +8,7 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/no_return.hpp"
+#include "harness/analysis/no_return.hpp"
 #include "harness/plug_in.hpp"
 #include "reports/html/odds_page.hpp"
 #include "reports/text/plain.hpp"

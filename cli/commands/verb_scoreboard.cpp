@@ -10,8 +10,8 @@
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "harness/scoreboard.hpp"
-#include "harness/strategies/strategy.hpp"
+#include "harness/matrix/scoreboard.hpp"
+#include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "reports/text/plain.hpp"
 

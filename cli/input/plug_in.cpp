@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "formats/history/detect.hpp"
-#include "harness/plug_in_library.hpp"
+#include "harness/isolation/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
 #include "reports/text/plain.hpp"
 

@@ -15,7 +15,7 @@
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "harness/usual_trials.hpp"
+#include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "workers/command.hpp"
 #include "workers/service.hpp"

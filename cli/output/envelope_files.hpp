@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/output/folder.hpp"
-#include "harness/envelope.hpp"
+#include "harness/analysis/envelope.hpp"
 
 namespace lockstep {
 

@@ -8,7 +8,7 @@
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/counterfactual.hpp"
+#include "harness/analysis/counterfactual.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "reports/export/outcome_json.hpp"

@@ -8,7 +8,7 @@
 #include "cli/output/folder.hpp"
 #include "cli/verbs.hpp"
 #include "harness/shrink.hpp"
-#include "harness/thresholds.hpp"
+#include "harness/analysis/thresholds.hpp"
 
 namespace lockstep {
 

@@ -13,8 +13,8 @@
 #include "cli/build.hpp"
 #include "core/digest.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/usual_trials.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/search/default_faults.hpp"
+#include "harness/search/witness_pattern.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

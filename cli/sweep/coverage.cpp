@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "backends/backend.hpp"
-#include "harness/usual_trials.hpp"
+#include "harness/search/default_faults.hpp"
 
 namespace lockstep {
 namespace {

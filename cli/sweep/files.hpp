@@ -6,7 +6,7 @@
 #include "cli/output/folder.hpp"
 #include "cli/sweep/job.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "harness/odds.hpp"
+#include "harness/analysis/odds.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep {

@@ -14,8 +14,8 @@
 #include "cli/sweep/progress.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/sorting.hpp"
-#include "harness/strategies/strategy.hpp"
-#include "harness/usual_trials.hpp"
+#include "harness/search/strategies/strategy.hpp"
+#include "harness/search/default_faults.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

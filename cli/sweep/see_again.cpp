@@ -4,7 +4,7 @@
 
 #include "cli/input/scenario_source.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/strategies/strategy.hpp"
+#include "harness/search/strategies/strategy.hpp"
 
 namespace lockstep {
 

@@ -1,7 +1,7 @@
 // Pages that verbs write, for readers who know no codes.
 #include <gmock/gmock.h>
 
-#include "harness/matrix.hpp"
+#include "harness/matrix/matrix.hpp"
 #include "reports/html/matrix_page.hpp"
 #include "tests/cli/driver.hpp"
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "backends/backend.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/text/summary.hpp"

@@ -1,4 +1,4 @@
-#include "harness/asked_run.hpp"
+#include "harness/isolation/run_request.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/compare.hpp"
+#include "harness/analysis/compare.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

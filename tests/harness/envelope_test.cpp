@@ -1,9 +1,9 @@
-#include "harness/envelope.hpp"
+#include "harness/analysis/envelope.hpp"
 
 #include <gtest/gtest.h>
 
 #include "harness/run.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/exhaust.hpp"
+#include "harness/search/exhaust.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

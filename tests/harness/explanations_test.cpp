@@ -10,9 +10,9 @@
 #include <sstream>
 
 #include "backends/backend.hpp"
-#include "harness/expected_verdicts.hpp"
-#include "harness/fault_class.hpp"
-#include "harness/matrix_cell.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
+#include "harness/injection/fault_class.hpp"
+#include "harness/matrix/cell.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/remedy.hpp"
 #include "tests/reports/true_story.hpp"

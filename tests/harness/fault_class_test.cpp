@@ -1,4 +1,4 @@
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 
 #include <gtest/gtest.h>
 

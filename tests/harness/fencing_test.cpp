@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "backends/backend.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/sweep.hpp"
 
 namespace lockstep {

@@ -1,12 +1,12 @@
-#include "harness/matrix.hpp"
+#include "harness/matrix/matrix.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "harness/expected_verdicts.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "tests/generators/sample.hpp"
 

@@ -1,4 +1,4 @@
-#include "harness/odds.hpp"
+#include "harness/analysis/odds.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -6,7 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/properties/ledger.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

@@ -1,4 +1,4 @@
-#include "harness/plug_in_library.hpp"
+#include "harness/isolation/plug_in_library.hpp"
 
 #include <gtest/gtest.h>
 

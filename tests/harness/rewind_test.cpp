@@ -1,4 +1,4 @@
-#include "harness/rewind.hpp"
+#include "harness/isolation/rewind.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/mman.h>

@@ -8,7 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "harness/draw.hpp"
-#include "harness/expected_verdicts.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "nemesis/fault_kind.hpp"
 
 namespace lockstep {

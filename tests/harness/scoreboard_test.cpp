@@ -1,8 +1,8 @@
-#include "harness/scoreboard.hpp"
+#include "harness/matrix/scoreboard.hpp"
 
 #include <gtest/gtest.h>
 
-#include "harness/expected_verdicts.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "backends/backend.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
-#include "harness/shrinking.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/shrink/shrinking.hpp"
+#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/strategies/strategy.hpp"
+#include "harness/search/strategies/strategy.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/lock_states.hpp"
+#include "harness/search/lock_states.hpp"
 #include "harness/run.hpp"
-#include "harness/strategies/stroke.hpp"
+#include "harness/search/strategies/stroke.hpp"
 #include "harness/sweep.hpp"
 
 namespace lockstep {

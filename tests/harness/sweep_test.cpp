@@ -7,7 +7,7 @@
 #include "core/digest.hpp"
 #include "harness/draw.hpp"
 #include "harness/run.hpp"
-#include "harness/state_count.hpp"
+#include "harness/search/state_count.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/thresholds.hpp"
+#include "harness/analysis/thresholds.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "harness/run.hpp"
-#include "harness/witness_pattern.hpp"
+#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

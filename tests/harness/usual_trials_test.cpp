@@ -1,6 +1,6 @@
 // What `lockstep sweep LOCK` tries when it is told of no faults: a wrong lock breaks, and the right
 // one beside it does not.
-#include "harness/usual_trials.hpp"
+#include "harness/search/default_faults.hpp"
 
 #include <gtest/gtest.h>
 

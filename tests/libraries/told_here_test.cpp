@@ -6,7 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "cli/libraries/trial.hpp"
-#include "harness/fault_class.hpp"
+#include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "tests/generators/sample.hpp"
 #include "tests/programs/possible.hpp"

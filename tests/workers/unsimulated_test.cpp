@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/contained.hpp"
-#include "harness/divergence.hpp"
+#include "harness/isolation/divergence.hpp"
 #include "tests/workers/workers.hpp"
 #include "workers/start_date.hpp"
 
