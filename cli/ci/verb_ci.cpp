@@ -5,7 +5,7 @@
 #include <chrono>
 #include <filesystem>
 
-#include "campaign/rows.hpp"
+#include "harness/campaign/rows.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/check/output.hpp"
 #include "cli/ci/evidence.hpp"

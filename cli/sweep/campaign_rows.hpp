@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "campaign/campaign_file.hpp"
+#include "harness/campaign/campaign_file.hpp"
 #include "cli/support/complaint.hpp"
 #include "harness/draw.hpp"
 #include "harness/sweep.hpp"

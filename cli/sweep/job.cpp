@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "backends/backend.hpp"
-#include "campaign/missing.hpp"
+#include "harness/campaign/missing.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"

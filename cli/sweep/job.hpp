@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "campaign/rows.hpp"
-#include "campaign/shard.hpp"
+#include "harness/campaign/rows.hpp"
+#include "harness/campaign/shard.hpp"
 #include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
 #include "cli/support/terminal.hpp"

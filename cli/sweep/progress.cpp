@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "campaign/rows.hpp"
+#include "harness/campaign/rows.hpp"
 #include "core/sorting.hpp"
 #include "reports/text/plain.hpp"
 

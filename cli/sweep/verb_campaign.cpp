@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "campaign/merge.hpp"
+#include "harness/campaign/merge.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/output/folder.hpp"

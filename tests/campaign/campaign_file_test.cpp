@@ -1,10 +1,10 @@
-#include "campaign/campaign_file.hpp"
+#include "harness/campaign/campaign_file.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
-#include "campaign/merge.hpp"
+#include "harness/campaign/merge.hpp"
 #include "tests/campaign/folder.hpp"
 
 namespace lockstep {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "campaign/campaign_file.hpp"
+#include "harness/campaign/campaign_file.hpp"
 
 namespace lockstep {
 

@@ -1,5 +1,5 @@
 // Merging is a union: the order of files, their grouping and their doubles make no difference.
-#include "campaign/merge.hpp"
+#include "harness/campaign/merge.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "campaign/missing.hpp"
-#include "campaign/sqlite.hpp"
+#include "harness/campaign/missing.hpp"
+#include "harness/campaign/sqlite.hpp"
 #include "tests/campaign/folder.hpp"
 
 namespace lockstep {

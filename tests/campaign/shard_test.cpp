@@ -1,4 +1,4 @@
-#include "campaign/shard.hpp"
+#include "harness/campaign/shard.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 #include <random>
 #include <thread>
 
-#include "campaign/campaign_file.hpp"
+#include "harness/campaign/campaign_file.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -59,7 +59,7 @@ const std::vector<Ban>& bans() {
        "Env's tasks and sleep; threads belong to the searches of harness/"},
       {Pattern(R"(\b(secure_)?getenv\s*\(|\bstd::(i|o)?fstream\b|\bfopen\s*\(|)"
                R"([<](fstream|filesystem)[>])"),
-       "a field of Scenario; files and the environment belong to cli/ and campaign/"},
+       "a field of Scenario; files and the environment belong to cli/ and harness/campaign/"},
       {Pattern(R"(\bstd::(cout|cerr|clog|cin)\b|[<]iostream[>]|(^|[^[:alnum:]_.:>])printf\s*\()"),
        "a returned value; telling belongs to reports/ and cli/"},
       {Pattern(R"(\bgoogle::protobuf\b|\bprotobuf::)"),

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "campaign/rows.hpp"
-#include "campaign/sqlite.hpp"
+#include "harness/campaign/rows.hpp"
+#include "harness/campaign/sqlite.hpp"
 
 namespace lockstep::campaign_tables {
 

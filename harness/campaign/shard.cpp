@@ -1,4 +1,4 @@
-#include "campaign/shard.hpp"
+#include "harness/campaign/shard.hpp"
 
 #include <fmt/core.h>
 

@@ -1,8 +1,8 @@
-#include "campaign/error.hpp"
+#include "harness/campaign/error.hpp"
 
 #include <fmt/core.h>
 
-#include "campaign/sqlite.hpp"
+#include "harness/campaign/sqlite.hpp"
 
 namespace lockstep {
 namespace {

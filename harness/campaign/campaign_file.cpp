@@ -1,12 +1,12 @@
-#include "campaign/campaign_file.hpp"
+#include "harness/campaign/campaign_file.hpp"
 
 #include <fmt/core.h>
 
 #include <filesystem>
 #include <optional>
 
-#include "campaign/sqlite.hpp"
-#include "campaign/tables.hpp"
+#include "harness/campaign/sqlite.hpp"
+#include "harness/campaign/tables.hpp"
 
 namespace lockstep {
 namespace {

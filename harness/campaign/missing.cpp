@@ -1,4 +1,4 @@
-#include "campaign/missing.hpp"
+#include "harness/campaign/missing.hpp"
 
 #include <algorithm>
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "campaign/campaign_file.hpp"
-#include "campaign/shard.hpp"
+#include "harness/campaign/campaign_file.hpp"
+#include "harness/campaign/shard.hpp"
 
 namespace lockstep {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "campaign/error.hpp"
-#include "campaign/rows.hpp"
+#include "harness/campaign/error.hpp"
+#include "harness/campaign/rows.hpp"
 
 namespace lockstep {
 

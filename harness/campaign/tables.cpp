@@ -1,4 +1,4 @@
-#include "campaign/tables.hpp"
+#include "harness/campaign/tables.hpp"
 
 #include <fmt/core.h>
 

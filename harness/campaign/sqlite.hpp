@@ -11,7 +11,7 @@
 
 namespace lockstep {
 
-/// What SQLite refused. Caught within campaign/.
+/// What SQLite refused. Caught within harness/campaign/.
 class SqliteFailure : public std::runtime_error {
  public:
   SqliteFailure(int code, const std::string& why) : std::runtime_error(why), code_(code) {}

@@ -1,4 +1,4 @@
-#include "campaign/sqlite.hpp"
+#include "harness/campaign/sqlite.hpp"
 
 #include <cstring>
 

@@ -1,4 +1,4 @@
-#include "campaign/rows.hpp"
+#include "harness/campaign/rows.hpp"
 
 #include <fmt/core.h>
 

@@ -1,4 +1,4 @@
-#include "campaign/merge.hpp"
+#include "harness/campaign/merge.hpp"
 
 #include <fmt/core.h>
 
