@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "programs/kernel.hpp"
-#include "programs/names.hpp"
-#include "programs/vdso_image.hpp"
+#include "programs/kernel/kernel.hpp"
+#include "programs/net/resolver.hpp"
+#include "programs/kernel/vdso_image.hpp"
 
 namespace lockstep::programs {
 namespace {

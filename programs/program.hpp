@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "core/env.hpp"
-#include "programs/host_files.hpp"
+#include "programs/files/host_files.hpp"
 
 namespace lockstep::programs {
 

@@ -10,8 +10,8 @@
 #include <sstream>
 #include <vector>
 
-#include "programs/kernel.hpp"
-#include "programs/socket_tables.hpp"
+#include "programs/kernel/kernel.hpp"
+#include "programs/net/socket_tables.hpp"
 
 namespace lockstep::programs {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "programs/thread.hpp"
+#include "programs/kernel/thread.hpp"
 
 namespace lockstep::programs {
 

@@ -1,8 +1,8 @@
 #include "programs/files/system_files.hpp"
 
 #include "programs/files/proc_files.hpp"
-#include "programs/kernel.hpp"
-#include "programs/names.hpp"
+#include "programs/kernel/kernel.hpp"
+#include "programs/net/resolver.hpp"
 
 namespace lockstep::programs {
 namespace {

@@ -1,10 +1,10 @@
 // Takes the place of the kernel's vDSO in real programs: an image of its own, without libc and
-// without data (cmake/LockstepVdso.cmake builds it, programs/vdso_image.cpp carries it).
+// without data (cmake/LockstepVdso.cmake builds it, programs/kernel/vdso_image.cpp carries it).
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
 
-#include "programs/time_page.hpp"
+#include "programs/kernel/time_page.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "programs/machine.hpp"
+#include "programs/sandbox/machine.hpp"
 
 namespace lockstep::programs {
 namespace {

@@ -1,0 +1,39 @@
+#include <fmt/format.h>
+#include <sys/syscall.h>
+
+#include "programs/sandbox/machine.hpp"
+#include "programs/program.hpp"
+
+namespace lockstep::programs {
+
+std::string Ending::describe() const {
+  if (signal != 0) return "killed by signal " + std::to_string(signal);
+  return "ended with " + std::to_string(status);
+}
+
+Result<void> are_possible_here() {
+  Run run;
+  Program program;
+  program.words = {"/bin/true"};
+  const Result<std::string> spelled = spell(program);
+  if (!spelled) return fail(spelled.error());
+  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *spelled);
+  if (!machine) return fail(machine.error());
+  if (const Result<void> started = (*machine)->keeper->start(*spelled); !started) return started;
+  const Descriptor self(static_cast<int>(::syscall(SYS_pidfd_open, ::getpid(), 0)));
+  const Descriptor copy(
+      static_cast<int>(::syscall(SYS_pidfd_getfd, self.number(), self.number(), 0)));
+  if (!copy) {
+    return fail(ErrorCode::unsupported,
+                fmt::format("pidfd_getfd is refused; it is permitted {}", in_containers));
+  }
+  return {};
+}
+
+std::string missing_here() {
+  Run run;
+  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, "");
+  return machine ? (*machine)->keeper->lacks() : machine.error().text;
+}
+
+}  // namespace lockstep::programs

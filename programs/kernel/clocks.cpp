@@ -1,0 +1,56 @@
+#include "programs/kernel/clocks.hpp"
+
+namespace lockstep::programs {
+
+Clocks::Clocks(Env& env, Descriptor page_file)
+    : env_(env),
+      file_(std::move(page_file)),
+      page_(static_cast<TimePage*>(
+          ::mmap(nullptr, time_page_size, PROT_READ | PROT_WRITE, MAP_SHARED, file_.number(), 0))) {
+  page_->now = nanos(env.steady_now());
+  page_->cost = reading_cost.count();
+  page_->steady = uptime.count();
+}
+
+void Clocks::begin_turn() {
+  const std::int64_t here = nanos(env_.steady_now());
+  const std::int64_t now = std::max(here, nanos(ahead_));
+  page_->now = std::max(page_->now, now);  // another thread may have read a later time
+  page_->horizon = now + lead.count();
+  page_->wall = nanos(env_.wall_now()) - here;
+}
+
+bool Clocks::charge_call() {
+  page_->busy += call_cost.count();
+  page_->now += call_cost.count();
+  return may_go_on();
+}
+
+bool Clocks::is_wall(clockid_t clock) {
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI ||
+         clock == CLOCK_REALTIME_ALARM;
+}
+
+Duration Clocks::read(clockid_t clock) const {
+  if (is_wall(clock)) return Duration(page_->now + page_->wall);
+  const bool of_processor =
+      clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+  return Duration(of_processor ? page_->busy : page_->now + page_->steady);
+}
+
+Deadline Clocks::when(clockid_t clock, Duration reading) const {
+  if (is_wall(clock)) return WallTime(reading);
+  return SteadyTime(reading - uptime);
+}
+
+SteadyTime Clocks::on_steady_clock(const Deadline& deadline) const {
+  const auto* const wall = std::get_if<WallTime>(&deadline);
+  return wall ? env_.steady_now() + (*wall - env_.wall_now()) : std::get<SteadyTime>(deadline);
+}
+
+bool Clocks::passed(const Deadline& deadline) const {
+  if (const auto* wall = std::get_if<WallTime>(&deadline)) return env_.wall_now() >= *wall;
+  return env_.steady_now() >= std::get<SteadyTime>(deadline);
+}
+
+}  // namespace lockstep::programs

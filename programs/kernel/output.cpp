@@ -1,0 +1,66 @@
+#include "programs/kernel/output.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace lockstep::programs {
+namespace {
+
+constexpr std::size_t longest_line = 1 << 20;  // more is told in parts
+
+struct stat status_of_pipe(int file) {
+  struct stat status{};
+  ::fstat(file, &status);
+  return status;
+}
+
+}  // namespace
+
+Output::Output(Env& env, Run& run, const Keeper& keeper)
+    : env_(env),
+      run_(run),
+      pipes_{keeper.output(), keeper.errors()},
+      device_(status_of_pipe(pipes_[0]).st_dev),
+      inodes_{status_of_pipe(pipes_[0]).st_ino, status_of_pipe(pipes_[1]).st_ino} {}
+
+Output::Stream Output::stream_of(const Location& file) const {
+  // Only an anonymous pipe can be one of them. A FIFO's inode belongs to another file system.
+  if (!file.is(S_IFIFO) || file.id().device != device_) return none;
+  const std::uint64_t inode = file.id().inode;
+  if (inode == inodes_[standard]) return standard;
+  return inode == inodes_[error] ? error : none;
+}
+
+std::size_t Output::take(Stream stream, std::string_view text, int pid) {
+  const std::size_t end = text.find('\n');
+  const std::size_t size = end == std::string_view::npos ? text.size() : end + 1;
+  total_ += size;
+  std::string& line = lines_[stream];
+  line += text.substr(0, end);
+  if (end != std::string_view::npos || line.size() > longest_line) tell(stream, pid);
+  return size;
+}
+
+void Output::tell(Stream stream, int pid) {
+  const Line line{env_, stream == error, std::exchange(lines_[stream], {}), pid};
+  if (run_.on_line) run_.on_line(line);
+}
+
+void Output::drain() {
+  for (const Stream stream : {standard, error}) {
+    char bytes[4096];
+    for (ssize_t got = 0; (got = ::read(pipes_[stream], bytes, sizeof bytes)) > 0;) {
+      std::string_view text(bytes, static_cast<std::size_t>(got));
+      while (!text.empty()) text.remove_prefix(take(stream, text));
+    }
+  }
+}
+
+void Output::finish() {
+  drain();
+  for (const Stream stream : {standard, error}) {
+    if (!lines_[stream].empty()) tell(stream);
+  }
+}
+
+}  // namespace lockstep::programs

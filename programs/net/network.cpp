@@ -1,0 +1,461 @@
+#include "programs/net/network.hpp"
+
+#include <fcntl.h>
+#include <linux/netlink.h>
+#include <linux/sockios.h>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "programs/net/interfaces.hpp"
+#include "programs/kernel/kernel.hpp"
+#include "programs/net/resolver.hpp"
+#include "programs/net/socket_tables.hpp"
+#include "sim/channel.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+constexpr int buffer_size = 4 << 20;
+constexpr unsigned max_listen_backlog = 4096;  // net.core.somaxconn
+constexpr std::uint16_t first_ephemeral_port = 40'000;
+constexpr std::uint16_t last_ephemeral_port = 60'999;
+
+std::string told(const Run& run, const std::string& bytes) {
+  return run.words_for && !bytes.empty() ? run.words_for(bytes) : bytes;
+}
+
+/// Bytes between two real programs. None: the sender will send no more (shutdown).
+struct Bytes {
+  const Run& run;
+  std::string bytes;
+  void fold(Digest& digest) const { digest.fold(std::string_view(bytes)); }
+  std::string describe() const { return told(run, bytes); }
+};
+
+/// A datagram between two real programs.
+struct Packet {
+  const Run& run;
+  Ports ports;
+  Address to;
+  std::string bytes;
+  void fold(Digest& digest) const {
+    digest.fold(std::uint64_t{ports.to} << 16 | ports.from);
+    digest.fold(std::string_view(bytes));
+  }
+  std::string describe() const { return told(run, bytes); }
+};
+
+void set_buffer(int file, int size) {
+  ::setsockopt(file, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+}
+
+struct stat status_of(const Descriptor& file) {
+  struct stat status{};
+  if (file) ::fstat(file.number(), &status);
+  return status;
+}
+
+void watch_socket(const Descriptor& wires, Socket& socket, std::uint32_t events) {
+  epoll_event event{events, {.ptr = &socket}};
+  if (::epoll_ctl(wires.number(), EPOLL_CTL_MOD, socket.wire.number(), &event) != 0) {
+    ::epoll_ctl(wires.number(), EPOLL_CTL_ADD, socket.wire.number(), &event);
+  }
+}
+
+}  // namespace
+
+Network::Network(Kernel& kernel)
+    : kernel_(kernel), wires_(::epoll_create1(EPOLL_CLOEXEC)), next_port_(first_ephemeral_port) {}
+
+Socket* Network::find(const Descriptor& file) const {
+  const struct stat status = status_of(file);
+  return S_ISSOCK(status.st_mode) ? find(status.st_ino) : nullptr;
+}
+
+Socket* Network::find(std::uint64_t inode) const {
+  const auto found = by_inode_.find(inode);
+  return found == by_inode_.end() ? nullptr : found->second;
+}
+
+Socket& Network::make(Descriptor& theirs, bool datagrams) {
+  Socket& socket = *sockets_.emplace_back(std::make_unique<Socket>());
+  int ends[2] = {-1, -1};
+  // Packets, not SOCK_DGRAM: only a pair that is connected tells when one end is closed.
+  const int type = datagrams ? SOCK_SEQPACKET : SOCK_STREAM;
+  (void)::socketpair(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends);
+  for (const int end : ends) set_buffer(end, buffer_size);
+  socket.wire = Descriptor(ends[0]);
+  theirs = Descriptor(ends[1]);
+  socket.inode = status_of(theirs).st_ino;
+  by_inode_[socket.inode] = &socket;
+  socket.datagrams = datagrams;
+  // Its end is told; more is heard of a stream once it is connected.
+  watch_socket(wires_, socket, datagrams ? std::uint32_t{EPOLLIN} : 0u);
+  if (datagrams && !datagrams_.frame()) {
+    datagrams_ = receive_datagrams();
+    datagrams_.frame().resume();
+  }
+  return socket;
+}
+
+int Network::bind(Socket& socket, Address to) {
+  if (socket.own.port != 0) return EINVAL;
+  if (to.ip != any_ip && !is_loopback(to.ip) && to.ip != ip_of(kernel_.env().id())) {
+    return EADDRNOTAVAIL;
+  }
+  carry();  // The program may have closed the previous owner of the port just now.
+  if (to.port == 0) to.port = free_port();
+  socket.own = to;
+  if (!is_address_in_use(socket)) return 0;
+  socket.own = {};
+  return EADDRINUSE;
+}
+
+bool Network::is_address_in_use(const Socket& socket) const {
+  return std::ranges::any_of(sockets_, [&socket](const auto& other) {
+    return other.get() != &socket && socket.conflicts_with(*other);
+  });
+}
+
+std::uint16_t Network::free_port() {
+  for (int tries = first_ephemeral_port;; ++tries) {
+    const std::uint16_t port = next_port_;
+    next_port_ = port == last_ephemeral_port ? first_ephemeral_port : port + 1;
+    const auto uses_it = [port](const auto& socket) { return socket->own.port == port; };
+    if (std::ranges::none_of(sockets_, uses_it) || tries == last_ephemeral_port) return port;
+  }
+}
+
+void Network::bind_automatically(Socket& socket, const Address& peer) {
+  if (socket.own.port == 0) socket.own.port = free_port();
+  if (socket.own.ip != any_ip) return;
+  socket.own.ip = is_loopback(peer.ip) ? loopback_ip : ip_of(kernel_.env().id());
+  socket.own.is_ipv6 = peer.is_ipv6;
+}
+
+int Network::listen(Socket& socket, int backlog) {
+  if (socket.datagrams) return EOPNOTSUPP;
+  if (socket.connection) return EINVAL;
+  socket.max_backlog = std::min(static_cast<unsigned>(backlog), max_listen_backlog);
+  if (socket.listens) return 0;
+  if (socket.own.port == 0) socket.own.port = free_port();
+  if (is_address_in_use(socket)) return EADDRINUSE;
+  socket.listens = true;
+  const auto [acceptor, is_new] = acceptors_.try_emplace(socket.own.port, nullptr);
+  if (!is_new) return 0;
+  kernel_.env().listen(socket.own.port);
+  acceptor->second = welcome(socket.own.port);
+  acceptor->second.frame().resume();
+  return 0;
+}
+
+Network::Endpoints Network::endpoints_of(NodeId from, Ports ports) const {
+  const NodeId self = kernel_.env().id();
+  if (from != self) return {{ip_of(self), ports.to}, {ip_of(from), ports.from}};
+  for (const auto& client : sockets_) {
+    const bool fits = client->own.port == ports.from && client->peer.port == ports.to;
+    if (fits && !client->datagrams) return {client->peer, client->own};
+  }
+  return {{loopback_ip, ports.to}, {loopback_ip, ports.from}};
+}
+
+/// A listener on the exact address comes before one on all addresses. Listeners that share a port
+/// through SO_REUSEPORT share the connections.
+Socket* Network::listener_for(const Endpoints& ends) const {
+  std::vector<Socket*> exact;
+  std::vector<Socket*> wildcard;
+  for (const auto& socket : sockets_) {
+    if (!socket->listens || !socket->receives_at(ends.own)) continue;
+    (socket->own.ip == any_ip ? wildcard : exact).push_back(socket.get());
+  }
+  const std::vector<Socket*>& best = exact.empty() ? wildcard : exact;
+  if (best.empty()) return nullptr;
+  return best[mix64(std::uint64_t{ends.peer.ip} << 16 | ends.peer.port) % best.size()];
+}
+
+sim::Admission Network::admit(NodeId from, Ports ports, std::size_t queued) const {
+  const Socket* const listener = listener_for(endpoints_of(from, ports));
+  if (listener == nullptr) return sim::Admission::refuse;
+  // Linux queues one connection more than the backlog (sk_acceptq_is_full in include/net/sock.h).
+  const bool is_full = listener->backlog.size() + queued > listener->max_backlog;
+  return is_full ? sim::Admission::drop : sim::Admission::accept;
+}
+
+Task<void> Network::welcome(std::uint16_t port) {
+  for (;;) {
+    ConnectionPtr connection = co_await kernel_.env().accept(port);
+    const Endpoints ends = endpoints_of(connection->peer(), connection->ports());
+    Socket* const listener = listener_for(ends);
+    if (!listener) continue;  // it was closed just now
+    Descriptor theirs;
+    Socket& socket = make(theirs);
+    socket.unaccepted = std::move(theirs);
+    socket.connection = std::move(connection);
+    socket.own = ends.own;
+    socket.peer = ends.peer;
+    socket.family = listener->family;
+    socket.options = listener->options;
+    socket.apply_options();
+    socket.settled = true;
+    watch_socket(wires_, socket, EPOLLIN);
+    listener->backlog.push_back(&socket);
+    (void)::send(listener->wire.number(), "!", 1, MSG_NOSIGNAL);
+    socket.life = pump(socket);
+    socket.life.frame().resume();
+    kernel_.look();
+  }
+}
+
+int Network::connect(Socket& socket, const Address& to, const Descriptor& own, bool blocks) {
+  const Address peer{to.ip == any_ip ? loopback_ip : to.ip, to.port, to.is_ipv6};
+  if (socket.datagrams) {
+    socket.peer = peer;
+    bind_automatically(socket, peer);
+    return 0;
+  }
+  // A second connect asks what became of the first: hiredis does. A third tries again.
+  if (socket.error != 0) return socket.take_error(own);
+  if (socket.connection || socket.listens) return EISCONN;
+  if (!std::exchange(socket.settled, false) && socket.life.frame()) return EALREADY;
+  const bool to_itself = is_loopback(peer.ip);
+  const auto& hosts = kernel_.shared().hosts();
+  const auto host = std::find_if(hosts.begin(), hosts.end(),
+                                 [&](const Host& each) { return ip_of(each.node) == to.ip; });
+  if (!to_itself && host == hosts.end()) return EHOSTUNREACH;
+  if (!to_itself && is_loopback(socket.own.ip)) return EINVAL;
+  socket.peer = peer;
+  bind_automatically(socket, peer);
+  if (host != hosts.end() && host->codec) socket.codec = host->codec(kernel_.env());
+  if (!blocks) {  // it must not be writable before it is connected: a small buffer is filled
+    socket.connecting = Descriptor(::fcntl(own.number(), F_DUPFD_CLOEXEC, 0));
+    set_buffer(own.number(), 0);
+    const char filler[256] = {};
+    while (::send(own.number(), filler, sizeof filler, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
+    }
+  }
+  socket.life = dial(socket, to_itself ? kernel_.env().id() : host->node);
+  socket.life.frame().resume();
+  return EINPROGRESS;
+}
+
+Task<void> Network::dial(Socket& socket, NodeId to) {
+  const Ports ports{socket.peer.port, socket.own.port};
+  const Deadline until = kernel_.clocks().after(socket.options.connect_timeout());
+  auto made = co_await kernel_.env().connect(to, ports, until);
+  if (!made) {
+    settle(socket, made.error().code == ErrorCode::refused ? ECONNREFUSED : ETIMEDOUT);
+    co_return;
+  }
+  socket.connection = std::move(*made);
+  socket.apply_options();
+  settle(socket, 0);
+  co_await pump(socket);
+}
+
+void Network::settle(Socket& socket, int error) {
+  socket.error = error;
+  socket.settled = true;
+  if (socket.connecting && error != 0) {
+    socket.connecting.close();
+    return break_connection(socket, error);  // The unread filler makes polls see POLLERR.
+  }
+  if (socket.connecting) {
+    char filler[4096];
+    while (::read(socket.wire.number(), filler, sizeof filler) > 0) {
+    }
+    set_buffer(socket.connecting.number(), buffer_size);
+    socket.connecting.close();
+  }
+  watch_socket(wires_, socket, EPOLLIN);
+  kernel_.look();
+}
+
+void Network::break_connection(Socket& socket, int error) {
+  socket.error = error;
+  ::epoll_ctl(wires_.number(), EPOLL_CTL_DEL, socket.wire.number(), nullptr);
+  socket.wire.close();
+  has_finished_sockets_ = true;
+  kernel_.look();
+}
+
+/// What the peer sends comes into the program's receive buffer.
+Task<void> Network::pump(Socket& socket) {
+  const int wire = socket.wire.number();
+  for (;;) {
+    const auto frame = co_await socket.connection->receive();
+    if (!frame) break;
+    const Bytes* const plain = content_of<Bytes>(*frame);
+    if (!plain && !socket.codec) continue;  // not for a real program
+    const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
+    if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
+    for (std::size_t sent = 0; sent < bytes.size();) {
+      const ssize_t some = ::send(wire, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
+      if (some < 0 && errno != EAGAIN) break;
+      if (some < 0) {
+        co_await kernel_.env().sleep_for(1ms);  // the program doesn't read
+      } else {
+        sent += static_cast<std::size_t>(some);
+      }
+    }
+    if (socket.codec && socket.codec->is_over()) ::shutdown(wire, SHUT_WR);
+    kernel_.look();
+  }
+  const auto& connection = static_cast<const sim::Socket&>(*socket.connection);
+  if (connection.has_timed_out() || connection.was_reset()) {
+    co_return break_connection(socket, connection.was_reset() ? ECONNRESET : ETIMEDOUT);
+  }
+  ::shutdown(wire, SHUT_WR);
+  kernel_.look();
+}
+
+void Network::post(Socket& socket, Address to, std::string bytes) {
+  if (socket.own.port == 0) socket.own.port = free_port();
+  if (socket.family == AF_NETLINK) {
+    const std::vector<std::string> answers =
+        socket.protocol == NETLINK_SOCK_DIAG
+            ? answer_sock_diag(*this, bytes, socket.own.port)
+            : answer_netlink(bytes, socket.own.port, ip_of(kernel_.env().id()));
+    for (const std::string& answer : answers) deliver(socket, {}, answer);
+    return;
+  }
+  if (to.port == 53) return deliver(socket, to, answer_dns(bytes, kernel_.shared().hosts()));
+  const Ports ports{to.port, socket.own.port};
+  if (to.ip == any_ip) to.ip = loopback_ip;
+  const bool to_itself = is_loopback(to.ip);
+  for (const Host& host : kernel_.shared().hosts()) {
+    const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
+    if (!is_meant) continue;
+    return kernel_.env().post(host.node,
+                              make_frame(Packet{kernel_.shared(), ports, to, std::move(bytes)}));
+  }
+}
+
+void Network::deliver(Socket& socket, Address from, const std::string& bytes) {
+  const ssize_t sent = ::send(socket.wire.number(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  if (sent >= 0) socket.senders.push_back(from);  // else its buffer is full: the datagram is lost
+}
+
+Task<void> Network::receive_datagrams() {
+  for (;;) {
+    const Datagram datagram = co_await kernel_.env().receive_datagram();
+    const Packet* const packet = content_of<Packet>(datagram.frame);
+    if (packet == nullptr) continue;
+    const std::uint32_t ip = is_loopback(packet->to.ip) ? loopback_ip : ip_of(datagram.from);
+    for (const auto& socket : sockets_) {
+      const bool is_udp = socket->datagrams && socket->family != AF_NETLINK;
+      if (!is_udp || !socket->receives_at(packet->to)) continue;
+      deliver(*socket, Address{ip, packet->ports.from, packet->to.is_ipv6}, packet->bytes);
+      break;
+    }
+    kernel_.look();
+  }
+}
+
+void Network::send_datagrams(Socket& socket) {
+  char bytes[65536];
+  for (ssize_t got = 0; (got = ::read(socket.wire.number(), bytes, sizeof bytes)) > 0;) {
+    post(socket, socket.peer, std::string(bytes, static_cast<std::size_t>(got)));
+  }
+}
+
+void Network::send_written(Socket& socket, bool ended) {
+  if (!socket.connection) return;
+  bool is_refused = false;
+  if (socket.codec) {
+    while (Frame frame = socket.codec->take(socket.written)) {
+      is_refused |= !socket.connection->send(std::move(frame));
+    }
+  } else if (!socket.written.empty()) {
+    const Frame bytes = make_frame(Bytes{kernel_.shared(), std::exchange(socket.written, {})});
+    is_refused = !socket.connection->send(bytes);
+  }
+  if (ended && !socket.codec)
+    (void)socket.connection->send(make_frame(Bytes{kernel_.shared(), {}}));
+  // A peer that has closed its socket answers data with a reset, and later writes fail with EPIPE.
+  // While the pump still has data to deliver, it reports the end of the connection itself.
+  if (is_refused && socket.life.frame().done()) break_connection(socket, 0);
+}
+
+void Network::watch_output(int pipe) {
+  epoll_event event{EPOLLIN | EPOLLET, {.ptr = nullptr}};
+  ::epoll_ctl(wires_.number(), EPOLL_CTL_ADD, pipe, &event);
+}
+
+void Network::carry() {
+  epoll_event ready[16];
+  for (int count = 0; (count = ::epoll_wait(wires_.number(), ready, 16, 0)) > 0;) {
+    const auto is_output = [](const epoll_event& event) { return event.data.ptr == nullptr; };
+    if (std::any_of(ready, ready + count, is_output)) kernel_.output().drain();
+    for (int each = 0; each < count; ++each) {
+      if (is_output(ready[each])) continue;
+      Socket& socket = *static_cast<Socket*>(ready[each].data.ptr);
+      if ((ready[each].events & EPOLLHUP) != 0) {
+        socket.is_closed = has_finished_sockets_ = true;
+        ::epoll_ctl(wires_.number(), EPOLL_CTL_DEL, socket.wire.number(), nullptr);
+      }
+      socket.datagrams ? send_datagrams(socket) : carry_stream(socket);
+    }
+  }
+  if (std::exchange(has_finished_sockets_, false)) remove_finished_sockets();
+}
+
+void Network::carry_stream(Socket& socket) {
+  char bytes[65536];
+  ssize_t got = 0;
+  while ((got = ::read(socket.wire.number(), bytes, sizeof bytes)) > 0) {
+    if (socket.settled) socket.written.append(bytes, static_cast<std::size_t>(got));
+  }
+  const bool has_unread_data = got < 0 && errno == ECONNRESET;
+  if (socket.is_closed && socket.connection &&
+      (has_unread_data || socket.options.resets_on_close())) {
+    socket.connection->close_by_reset();
+  }
+  const bool ended = got == 0 && !socket.is_closed;
+  if (ended) watch_socket(wires_, socket, 0);
+  send_written(socket, ended);
+}
+
+void Network::remove_finished_sockets() {
+  for (const auto& socket : sockets_) {
+    if (!socket->is_closed) continue;
+    for (Socket* const unaccepted : std::exchange(socket->backlog, {})) {
+      unaccepted->connection->close_by_reset();
+      unaccepted->is_closed = true;
+    }
+  }
+  for (auto& socket : sockets_) {
+    if (socket->is_closed) {
+      by_inode_.erase(socket->inode);
+      socket.reset();
+    } else if (!socket->wire) {
+      broken_.push_back(std::move(socket));
+    }
+  }
+  std::erase(sockets_, nullptr);
+  std::erase_if(acceptors_, [&](const auto& acceptor) {
+    const bool is_used = std::ranges::any_of(sockets_, [&](const auto& socket) {
+      return socket->listens && socket->own.port == acceptor.first;
+    });
+    if (!is_used) kernel_.env().stop_listening(acceptor.first);
+    return !is_used;
+  });
+}
+
+/// As in Linux, a connection is reset if the program has left data unread.
+void Network::close() {
+  for (const auto& socket : sockets_) {
+    int unread = 0;
+    const bool has_unread_data =
+        ::ioctl(socket->wire.number(), SIOCOUTQ, &unread) == 0 && unread > 0;
+    const bool resets = has_unread_data || socket->unaccepted || socket->options.resets_on_close();
+    if (socket->connection && resets) socket->connection->close_by_reset();
+  }
+  for (const auto& [port, acceptor] : acceptors_) kernel_.env().stop_listening(port);
+}
+
+}  // namespace lockstep::programs

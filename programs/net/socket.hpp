@@ -1,0 +1,58 @@
+#pragma once
+// A TCP, UDP or netlink socket of a program.
+
+#include <sys/socket.h>
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
+
+#include "core/env.hpp"
+#include "programs/net/address.hpp"
+#include "programs/descriptor.hpp"
+#include "programs/program.hpp"
+#include "programs/net/socket_options.hpp"
+
+namespace lockstep::programs {
+
+/// The program has one end of a socketpair, so the kernel handles buffers, flags, dup and fork.
+/// Lockstep has the other end, `wire`, and recognizes the program's end by its inode.
+struct Socket {
+  Socket() = default;
+  Socket(const Socket&) = delete;
+  Socket& operator=(const Socket&) = delete;
+
+  /// Whether packets for `to` can reach this socket, by the address that it is bound to.
+  bool receives_at(const Address& to) const;
+  /// Whether `other` keeps this socket from being bound to its address, as in socket(7).
+  bool conflicts_with(const Socket& other) const;
+  /// Passes the options on to the simulated connection, if there is one.
+  void apply_options() const;
+  /// Returns the pending error and clears it, as SO_ERROR does. `file` is the program's end.
+  int take_error(const Descriptor& file);
+
+  std::uint64_t inode = 0;
+  Descriptor wire;         // closed once the connection has failed, so that polls see POLLHUP
+  Descriptor unaccepted;   // the program's end, until the program accepts it
+  Descriptor connecting;   // the program's end, whose buffer is kept full until it is connected
+  int family = AF_INET;    // or AF_INET6, AF_NETLINK
+  int protocol = 0;        // for netlink
+  bool datagrams = false;  // UDP or netlink
+  Address own;
+  Address peer;
+  SocketOptions options;
+  bool listens = false;
+  bool settled = false;    // `connect` has succeeded or failed
+  bool is_closed = false;  // no process has a descriptor for it
+  int error = 0;
+  std::size_t max_backlog = 0;
+  std::deque<Socket*> backlog;  // The listener's end has one byte to read for each.
+  std::deque<Address> senders;  // one for each datagram in the program's buffer
+  std::string written;          // an incomplete message for the codec
+  std::unique_ptr<Codec> codec;
+  ConnectionPtr connection;
+  Task<void> life{nullptr};  // reads `connection`, so it must be destroyed first
+};
+
+}  // namespace lockstep::programs

@@ -1,0 +1,153 @@
+#include "programs/sandbox/exec.hpp"
+
+#include <elf.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+
+#include <cerrno>
+
+#include "core/random.hpp"
+#include "programs/kernel/cycle_counter.hpp"
+#include "programs/descriptor.hpp"
+#include "programs/kernel/thread.hpp"
+#include "programs/kernel/time_page.hpp"
+#include "programs/kernel/vdso_image.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+/// A process that stands still for us, back from its exec.
+class Stopped {
+ public:
+  explicit Stopped(int pid) : pid_(pid) { ::ptrace(PTRACE_GETREGS, pid, nullptr, &registers_); }
+  int result() const { return static_cast<int>(registers_.rax); }
+
+  std::uint64_t peek(std::uint64_t at) const {
+    return static_cast<std::uint64_t>(::ptrace(PTRACE_PEEKDATA, pid_, pointer_to(at), nullptr));
+  }
+  void poke(std::uint64_t at, std::uint64_t value) const {
+    ::ptrace(PTRACE_POKEDATA, pid_, pointer_to(at), pointer_to(value));
+  }
+
+  /// Makes the process itself do a syscall.
+  std::uint64_t call(long number, std::uint64_t first, std::uint64_t second,
+                     std::uint64_t third = 0, std::uint64_t fourth = 0, std::uint64_t fifth = 0,
+                     std::uint64_t sixth = 0) const {
+    constexpr std::uint64_t syscall_and_int3 = 0xcc050f;
+    const std::uint64_t code = peek(registers_.rip);
+    poke(registers_.rip, (code & ~0xffffffull) | syscall_and_int3);
+    user_regs_struct now = registers_;
+    now.rax = static_cast<std::uint64_t>(number);
+    now.orig_rax = ~0ull;  // it is in no syscall that could be begun again
+    now.rdi = first;
+    now.rsi = second;
+    now.rdx = third;
+    now.r10 = fourth;
+    now.r8 = fifth;
+    now.r9 = sixth;
+    ::ptrace(PTRACE_SETREGS, pid_, nullptr, &now);
+    ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
+    while (::waitpid(pid_, nullptr, __WALL) < 0 && errno == EINTR) {
+    }
+    ::ptrace(PTRACE_GETREGS, pid_, nullptr, &now);
+    ::ptrace(PTRACE_SETREGS, pid_, nullptr, &registers_);
+    poke(registers_.rip, code);
+    return now.rax;
+  }
+
+  /// Calls `change(type, address of the value)` for each entry of the auxiliary vector.
+  template <class Change>
+  void each_auxiliary(Change change) const {
+    std::uint64_t at = registers_.rsp;  // argc, argv..., 0, environment..., 0, entries
+    at += 8 * (peek(at) + 2);
+    while (peek(at) != 0) at += 8;
+    for (at += 8; peek(at) != AT_NULL; at += 16) change(peek(at), at + 8);
+  }
+
+ private:
+  int pid_;
+  user_regs_struct registers_{};
+};
+
+bool map(const Stopped& process, std::uint64_t at, std::uint64_t size, int protection, int sharing,
+         int file, std::uint64_t offset) {
+  return process.call(SYS_mmap, at, size, static_cast<std::uint64_t>(protection),
+                      static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
+                      static_cast<std::uint64_t>(file), offset) == at;
+}
+
+bool prepare(const Stopped& process, std::uint64_t seed, int page_file) {
+  const bool mapped = map(process, time_page_at, time_page_size, PROT_READ | PROT_WRITE, MAP_SHARED,
+                          page_file, 0) &&
+                      map(process, vdso_at, page_file_size - time_page_size, PROT_READ | PROT_EXEC,
+                          MAP_PRIVATE, page_file, time_page_size);
+  process.call(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  process.each_auxiliary([&](std::uint64_t type, std::uint64_t at) {
+    if (type == AT_SYSINFO_EHDR) process.poke(at, vdso_at);
+    if (type != AT_RANDOM) return;  // stack protectors, and where hashing begins
+    const std::uint64_t bytes = process.peek(at);
+    process.poke(bytes, mix64(seed));
+    process.poke(bytes + 8, mix64(seed + 1));
+  });
+  return mapped;
+}
+
+/// Waits until the traced thread stops, and returns its id; -1 when it is gone.
+int await_stop(int tid, int leader) {
+  for (;;) {
+    int status = 0;
+    int got = ::waitpid(tid, &status, __WALL | (tid == leader ? 0 : WNOHANG));
+    // An exec gives a thread the id of its process, and forgets that it was to stop: so it stops
+    // twice.
+    if (got <= 0 && tid != leader) got = ::waitpid(leader, &status, __WALL | WNOHANG);
+    if (got > 0 && status >> 8 == (SIGTRAP | PTRACE_EVENT_EXEC << 8)) {
+      ::ptrace(PTRACE_SYSCALL, got, nullptr, nullptr);
+      tid = leader;
+      continue;
+    }
+    if (got > 0) return WIFSTOPPED(status) ? got : -1;
+    if (got < 0 && errno == ECHILD && tid == leader) return -1;
+    if (tid != leader) ::sched_yield();
+  }
+}
+
+}  // namespace
+
+Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std::uint64_t seed,
+                        int page_file) {
+  const int tid = static_cast<int>(call.pid);
+  // It stops when the execve returns, before anything else of either program runs.
+  const long options = tid == leader ? 0 : PTRACE_O_TRACEEXEC;
+  if (::ptrace(PTRACE_SEIZE, tid, nullptr, options) != 0 ||
+      ::ptrace(PTRACE_INTERRUPT, tid, nullptr, nullptr) != 0) {
+    return fail_of_system("ptrace, which prepares a program before it runs");
+  }
+  seccomp_notif_resp go_on{};
+  go_on.id = call.id;
+  go_on.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  answer(listener, go_on);
+  const int stopped = await_stop(tid, leader);
+  if (stopped < 0) return 0;  // it was killed meanwhile, as whoever waits for it will see
+  const Stopped process(stopped);
+  const bool is_new = process.result() == 0;
+  if (!is_new) process.call(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  const bool prepared = !is_new || prepare(process, seed, page_file);
+  if (is_new) hide_cycle_counter(stopped);
+  ::ptrace(PTRACE_DETACH, stopped, nullptr, nullptr);
+  if (!prepared) return fail(ErrorCode::unsupported, "the page of clocks can't be mapped");
+  return is_new ? 0 : -process.result();
+}
+
+void answer(int listener, const seccomp_notif_resp& reply) {
+  seccomp_notif_resp copy = reply;
+  while (::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &copy) != 0 && errno == EINTR) {
+  }
+}
+
+}  // namespace lockstep::programs

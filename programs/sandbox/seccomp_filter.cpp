@@ -1,0 +1,141 @@
+#include "programs/sandbox/seccomp_filter.hpp"
+
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <linux/seccomp.h>
+#include <linux/sockios.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <utility>
+
+#include "programs/syscalls/table.hpp"
+#include "programs/sandbox/launch.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+struct Refused {
+  int number;
+  int error;
+};
+constexpr Refused refused[] = {
+    // Programs fall back to what we know.
+    {SYS_io_uring_setup, ENOSYS},
+    {SYS_recvmmsg, ENOSYS},
+    {SYS_io_setup, ENOSYS},
+    {SYS_openat2, ENOSYS},
+    {SYS_execveat, ENOSYS},
+    {SYS_pidfd_send_signal, ENOSYS},
+    {SYS_copy_file_range, ENOSYS},
+    {SYS_splice, EINVAL},  // Go falls back after this error only.
+    {SYS_tee, EINVAL},
+    {SYS_vmsplice, EINVAL},
+    {SYS_rseq, ENOSYS},  // it tells on which processor a thread runs
+    // The machine is not theirs, though we may run as root.
+    {SYS_clock_settime, EPERM},
+    {SYS_settimeofday, EPERM},
+    {SYS_adjtimex, EPERM},
+    {SYS_clock_adjtime, EPERM},
+    {SYS_sethostname, EPERM},
+    {SYS_reboot, EPERM},
+    {SYS_kexec_load, EPERM},
+    {SYS_init_module, EPERM},
+    {SYS_finit_module, EPERM},
+    {SYS_bpf, EPERM},
+    {SYS_ptrace, EPERM},
+    {SYS_perf_event_open, EPERM},
+    {SYS_add_key, EPERM},  // Keyrings belong to the user, not to a namespace.
+    {SYS_keyctl, EPERM},
+    {SYS_request_key, EPERM},
+    {SYS_sched_setaffinity, 0},  // it has one processor: ours
+};
+
+/// The last syscall of Linux 6.1. Later ones, and those of the x32 ABI, are unknown here.
+constexpr std::uint32_t last_known_call = 450;
+
+/// Some calls come to us only if the bits `mask` of one argument have one of `values`.
+struct Condition {
+  int number;
+  int argument;
+  std::uint32_t mask;
+  std::vector<std::uint32_t> values;
+};
+
+const Condition* condition_of(int number) {
+  static const std::vector<Condition> conditions = {
+      {SYS_fcntl, 1, ~0u, {F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK, F_OFD_SETLK, F_OFD_SETLKW}},
+      {SYS_ioctl, 1, ~0xffu, {SIOCGIFNAME & ~0xffu}},
+      // Lockstep itself maps the time page with MAP_FIXED_NOREPLACE (exec.cpp).
+      {SYS_mmap, 3, MAP_SHARED | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, {MAP_SHARED}},
+      {SYS_sendmmsg, 3, launch_message_flag, {0}},
+  };
+  const auto found = std::ranges::find(conditions, number, &Condition::number);
+  return found == conditions.end() ? nullptr : &*found;
+}
+
+class Code {
+ public:
+  void load(std::size_t at) { lines_.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, word(at))); }
+  void give(std::uint32_t what) { lines_.push_back(BPF_STMT(BPF_RET | BPF_K, what)); }
+  /// The next lines, as many as `lines`, apply when the loaded word is `value`.
+  void when(std::uint32_t value, std::uint8_t lines = 1) {
+    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, lines));
+  }
+  /// The next line applies when it is not.
+  void unless(std::uint32_t value) {
+    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0));
+  }
+  /// The next line applies when it is greater than `value`.
+  void when_above(std::uint32_t value) {
+    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, value, 0, 1));
+  }
+  void keep_bits(std::uint32_t mask) {
+    lines_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask));
+  }
+  std::vector<sock_filter> take() { return std::move(lines_); }
+
+ private:
+  static std::uint32_t word(std::size_t value) { return static_cast<std::uint32_t>(value); }
+  std::vector<sock_filter> lines_;
+};
+
+}  // namespace
+
+std::vector<sock_filter> make_filter() {
+  Code code;
+  code.load(offsetof(seccomp_data, arch));
+  code.unless(AUDIT_ARCH_X86_64);
+  code.give(SECCOMP_RET_USER_NOTIF);  // a program of 32 bits: it is told of, and no further
+  code.load(offsetof(seccomp_data, nr));
+  code.when_above(last_known_call);
+  code.give(SECCOMP_RET_ERRNO | ENOSYS);
+  for (const Call& call : all_calls()) {
+    const Condition* const only = condition_of(call.number);
+    if (only == nullptr) {
+      code.when(static_cast<std::uint32_t>(call.number));
+      code.give(SECCOMP_RET_USER_NOTIF);
+      continue;
+    }
+    code.when(static_cast<std::uint32_t>(call.number),
+              static_cast<std::uint8_t>(3 + 2 * only->values.size()));
+    code.load(offsetof(seccomp_data, args) + static_cast<std::size_t>(only->argument) * 8);
+    code.keep_bits(only->mask);
+    for (const std::uint32_t value : only->values) {
+      code.when(value);
+      code.give(SECCOMP_RET_USER_NOTIF);
+    }
+    code.give(SECCOMP_RET_ALLOW);
+  }
+  for (const Refused& call : refused) {
+    code.when(static_cast<std::uint32_t>(call.number));
+    code.give(SECCOMP_RET_ERRNO | static_cast<std::uint32_t>(call.error));
+  }
+  code.give(SECCOMP_RET_ALLOW);
+  return code.take();
+}
+
+}  // namespace lockstep::programs

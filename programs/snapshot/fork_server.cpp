@@ -1,0 +1,206 @@
+#include "programs/snapshot/fork_server.hpp"
+
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+#include "programs/sandbox/exec.hpp"
+#include "programs/kernel/memory_map.hpp"
+#include "programs/kernel/thread.hpp"
+#include "programs/kernel/time_page.hpp"
+
+namespace lockstep::programs {
+namespace {
+
+/// Waits until the traced process stops; false when it is gone.
+bool await_stopped(int pid) {
+  int status = 0;
+  while (::waitpid(pid, &status, __WALL) < 0) {
+    if (errno != EINTR) return false;
+  }
+  return WIFSTOPPED(status);
+}
+
+/// The call with which a process comes to us.
+bool receive(int listener, seccomp_notif& call) {
+  constexpr int patience = 10'000;
+  pollfd one{listener, POLLIN, 0};
+  while (::poll(&one, 1, patience) < 0 && errno == EINTR) {
+  }
+  call = {};
+  return (one.revents & POLLIN) != 0 && ::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0;
+}
+
+bool let_pass(int listener) {
+  seccomp_notif call{};
+  if (!receive(listener, call)) return false;
+  seccomp_notif_resp go_on{};
+  go_on.id = call.id;
+  go_on.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  answer(listener, go_on);
+  return true;
+}
+
+/// Makes the stopped process fork: it and its copy stand at the instruction of `at_call`. Returns
+/// the copy, or -1.
+int fork_of(int pid, int listener, const user_regs_struct& at_call) {
+  user_regs_struct fork = at_call;
+  fork.rax = SYS_clone;
+  fork.rdi = CLONE_PARENT | SIGCHLD;  // a child of the keeper, as every program is
+  fork.rsi = fork.rdx = fork.r10 = fork.r8 = 0;
+  unsigned long copy = 0;
+  const bool made = ::ptrace(PTRACE_SETREGS, pid, nullptr, &fork) == 0 &&
+                    ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 && let_pass(listener) &&
+                    await_stopped(pid) && ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
+                    ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr) == 0 && await_stopped(pid) &&
+                    ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call) == 0 && copy != 0 &&
+                    await_stopped(static_cast<int>(copy)) &&
+                    ::ptrace(PTRACE_SETREGS, copy, nullptr, &at_call) == 0;
+  return made ? static_cast<int>(copy) : -1;
+}
+
+/// Large parts of memory to which the process has written, but for its stack.
+std::vector<Memory> heaps_of(int pid) {
+  constexpr std::uint64_t large = 256 << 10;
+  std::vector<Memory> heaps;
+  for (const Mapping& mapping : memory_map(pid)) {
+    if (mapping.permissions != "rw-p" || mapping.path == "[stack]") continue;
+    const std::uint64_t size = mapping.end - mapping.begin;
+    if (size >= large) heaps.push_back({mapping.begin, size, !mapping.is_file(), {}});
+  }
+  return heaps;
+}
+
+std::ptrdiff_t count_entries(const std::string& folder) {
+  std::error_code gone;
+  return std::distance(std::filesystem::directory_iterator(folder, gone), {});
+}
+
+}  // namespace
+
+Original::Original(int pid, int listener, const user_regs_struct& at_call)
+    : pid_(pid), listener_(listener), at_call_(at_call), heaps_(heaps_of(pid)) {
+  keep_heaps();
+}
+
+std::unique_ptr<Original> Original::take(int listener, seccomp_notif& call) {
+  const int pid = static_cast<int>(call.pid);
+  const long options = PTRACE_O_TRACEFORK | PTRACE_O_EXITKILL;
+  if (::ptrace(PTRACE_SEIZE, pid, nullptr, options) != 0) return nullptr;
+  ::ptrace(PTRACE_INTERRUPT, pid, nullptr, nullptr);
+  seccomp_notif_resp nothing{};  // it stops before it sees that answer
+  nothing.id = call.id;
+  answer(listener, nothing);
+  user_regs_struct at_call{};
+  if (!await_stopped(pid) || ::ptrace(PTRACE_GETREGS, pid, nullptr, &at_call) != 0) return nullptr;
+  constexpr int length_of_syscall = 2;
+  at_call.rip -= length_of_syscall;
+  at_call.rax = static_cast<std::uint64_t>(call.data.nr);
+  at_call.orig_rax = ~0ull;  // it is in no syscall that could be begun again
+  const int copy = fork_of(pid, listener, at_call);
+  ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call);
+  ::ptrace(PTRACE_DETACH, pid, nullptr, nullptr);
+  (void)receive(listener, call);
+  if (copy < 0) return nullptr;
+  return std::unique_ptr<Original>(new Original(copy, listener, at_call));
+}
+
+Original::~Original() {
+  ::kill(pid_, SIGKILL);
+  while (await_stopped(pid_)) ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
+}
+
+/// Makes a stopped process do a syscall about that memory, and leaves it where it stood.
+bool Original::make_call(int pid, long number, const Memory& memory, std::uint64_t third,
+                         std::uint64_t fourth) const {
+  user_regs_struct call = at_call_;
+  call.rax = static_cast<std::uint64_t>(number);
+  call.rdi = memory.at;
+  call.rsi = memory.size;
+  call.rdx = third;
+  call.r10 = fourth;
+  call.r8 = ~0ull;  // no file
+  call.r9 = 0;
+  ::ptrace(PTRACE_SETREGS, pid, nullptr, &call);
+  for (int stop = 0; stop < 2; ++stop) {  // where the syscall begins, and where it ends
+    ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr);
+    (void)await_stopped(pid);
+  }
+  ::ptrace(PTRACE_GETREGS, pid, nullptr, &call);
+  ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call_);
+  return static_cast<std::int64_t>(call.rax) >= 0;
+}
+
+/// An interpreter that counts references, or collects garbage when it ends, writes to nearly every
+/// page, each of which a fork would have to copy in a fault of its own. So it copies none of them:
+/// a copy gets new memory, and we write the content.
+void Original::keep_heaps() {
+  for (Memory& heap : heaps_) {
+    if (!heap.is_anonymous) continue;
+    std::string content(heap.size, '\0');
+    const iovec here{content.data(), heap.size};
+    const iovec there{pointer_to(heap.at), heap.size};
+    const bool is_read =
+        ::process_vm_readv(pid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(heap.size);
+    if (is_read && make_call(pid_, SYS_munmap, heap, 0)) {
+      heap.content = std::move(content);
+    }
+  }
+}
+
+bool Original::give_memory(int copy) const {
+  for (const Memory& heap : heaps_) {
+    if (heap.content.empty()) {
+      (void)make_call(copy, SYS_madvise, heap, MADV_POPULATE_WRITE);
+      continue;
+    }
+    constexpr int how = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE | MAP_NORESERVE;
+    if (!make_call(copy, SYS_mmap, heap, PROT_READ | PROT_WRITE, how)) return false;
+    const iovec here{const_cast<char*>(heap.content.data()), heap.size};
+    const iovec there{pointer_to(heap.at), heap.size};
+    if (::process_vm_writev(copy, &here, 1, &there, 1, 0) != static_cast<ssize_t>(heap.size)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+bool Original::copy(Random& random) const {
+  const int copy = fork_of(pid_, listener_, at_call_);
+  if (copy < 0 || !give_memory(copy)) return false;
+  for (const KnownChance& each : drawn) each.draw_anew(copy, random);
+  return ::ptrace(PTRACE_DETACH, copy, nullptr, nullptr) == 0;
+}
+
+bool is_copied_whole(int pid) {
+  const std::string process = "/proc/" + std::to_string(pid);
+  constexpr int standard = 3;
+  if (count_entries(process + "/task") != 1 || count_entries(process + "/fd") != standard)
+    return false;
+  std::ifstream maps(process + "/smaps");
+  bool is_clocks = false;
+  for (std::string line; std::getline(maps, line);) {
+    const bool is_head = line.find('-') < line.find(' ');
+    if (is_head) is_clocks = std::stoull(line, nullptr, 16) == time_page_at;
+    if (is_head && !is_clocks && line.find(" rw-s ") != std::string::npos) return false;
+    if (!line.starts_with("VmFlags:")) continue;  // proc(5): dc is not copied, wf is wiped
+    if (line.find(" dc") != std::string::npos || line.find(" wf") != std::string::npos) {
+      return false;
+    }
+  }
+  return maps.eof();
+}
+
+}  // namespace lockstep::programs

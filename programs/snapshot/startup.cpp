@@ -1,0 +1,46 @@
+#include "programs/snapshot/startup.hpp"
+
+#include <sys/syscall.h>
+
+#include "programs/syscalls/table.hpp"
+
+namespace lockstep::programs {
+
+void Start::leave_program(int pid) {
+  for (Drawn& each : drawn) {
+    if (each.to == 0) continue;
+    const std::optional<KnownChance> known = KnownChance::find(pid, each);
+    is_repeatable = is_repeatable && known && known->is_harmless();
+    each.to = 0;
+  }
+}
+
+bool belongs_to_start(int number) {
+  switch (number) {
+#define LOCKSTEP_CASE(name) case SYS_##name:
+    LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_CASE)
+#undef LOCKSTEP_CASE
+    case SYS_execve:
+    case SYS_open:
+    case SYS_openat:
+    case SYS_mmap:
+    case SYS_read:
+    case SYS_readv:
+    case SYS_getrandom:
+    case SYS_clock_gettime:
+    case SYS_gettimeofday:
+    case SYS_time:
+    case SYS_times:
+    case SYS_getrusage:
+    case SYS_uname:
+    case SYS_sysinfo:
+    case SYS_getcpu:
+    case SYS_sched_getaffinity:
+    case SYS_gettid:
+    case SYS_set_robust_list:
+    case SYS_futex: return true;
+    default: return false;
+  }
+}
+
+}  // namespace lockstep::programs

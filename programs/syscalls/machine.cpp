@@ -1,0 +1,62 @@
+// The machine as a program finds it: the same for every run, and another one for every node.
+#include <sched.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "programs/kernel/kernel.hpp"
+
+namespace lockstep::programs {
+
+Reply fill_by_chance(Kernel& kernel, const Thread& thread, std::uint64_t at, std::uint64_t size) {
+  const std::string bytes =
+      draw_bytes(kernel.env().random(), std::min<std::uint64_t>(size, 1 << 20));
+  thread.write(at, bytes.data(), bytes.size());
+  if (Start* const start = kernel.start()) start->drawn.push_back({at, bytes});
+  return {std::ssize(bytes)};
+}
+
+namespace calls {
+
+Reply getrandom(Kernel& kernel, Thread& thread) {
+  return fill_by_chance(kernel, thread, thread.argument(0), thread.argument(1));
+}
+
+/// Owners of locks are told apart by the names of their hosts, too.
+Reply uname(Kernel& kernel, Thread& thread) {
+  utsname names{};
+  ::uname(&names);
+  std::fill(std::begin(names.nodename), std::end(names.nodename), '\0');
+  kernel.env().name().copy(names.nodename, sizeof names.nodename - 1);
+  thread.poke(thread.argument(0), names);
+  return {};
+}
+
+Reply sysinfo(Kernel& kernel, Thread& thread) {
+  struct sysinfo machine{};
+  machine.uptime = kernel.clocks().read(CLOCK_MONOTONIC) / 1s;
+  machine.totalram = 8ull << 30;
+  machine.freeram = 6ull << 30;
+  machine.procs = 1;
+  machine.mem_unit = 1;
+  thread.poke(thread.argument(0), machine);
+  return {};
+}
+
+Reply getcpu(Kernel&, Thread& thread) {
+  thread.poke(thread.argument(0), 0u);
+  thread.poke(thread.argument(1), 0u);
+  return {};
+}
+
+Reply sched_getaffinity(Kernel&, Thread& thread) {
+  const std::uint64_t first_alone = 1;
+  if (thread.argument(1) < sizeof first_alone) return failed(EINVAL);
+  thread.poke(thread.argument(2), first_alone);
+  return {sizeof first_alone};
+}
+
+}  // namespace calls
+}  // namespace lockstep::programs

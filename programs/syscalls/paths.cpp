@@ -1,0 +1,65 @@
+#include "programs/syscalls/paths.hpp"
+
+#include <fmt/format.h>
+
+#include <climits>
+#include <memory>
+
+#include "programs/kernel/kernel.hpp"
+
+namespace lockstep::programs {
+
+FileName named_by(const Thread& thread, int path, bool follows_symlink) {
+  return {AT_FDCWD, thread.text(thread.argument(path), PATH_MAX), follows_symlink};
+}
+
+FileName named_at(const Thread& thread, int path, bool follows_symlink) {
+  FileName name = named_by(thread, path, follows_symlink);
+  name.directory = thread.integer(path - 1);
+  return name;
+}
+
+FileName named_by_descriptor(const Thread& thread) {
+  return {thread.integer(0), "", true};
+}
+
+bool follows_symlink(const Thread& thread, int flags) {
+  return (thread.integer(flags) & AT_SYMLINK_NOFOLLOW) == 0;
+}
+
+std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& name) {
+  if (name.path.starts_with('/')) return name.path;
+  const std::string link = name.directory == AT_FDCWD
+                               ? fmt::format("/proc/{}/cwd", thread.tid)
+                               : fmt::format("/proc/{}/fd/{}", thread.tid, name.directory);
+  std::string base = kernel.files().paths().read_proc_link(link);
+  if (name.path.empty() || !base.starts_with('/')) return base;
+  return base == "/" ? base + name.path : base + "/" + name.path;
+}
+
+Location locate(Kernel& kernel, const Thread& thread, const FileName& name) {
+  PathResolver& paths = kernel.files().paths();
+  if (name.path.empty()) return paths.locate(thread.borrow(name.directory));
+  return paths.locate(absolute_path(kernel, thread, name), name.follows_symlink);
+}
+
+Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const FileName& name) {
+  // A JVM keeps counters for jps and jstat there, and works without them if it cannot.
+  if (name.path.starts_with("/tmp/hsperfdata_")) return failed(EROFS);
+  const std::string path = name.path.empty() ? absolute_path(kernel, thread, name) : name.path;
+  kernel.give_up(thread, fmt::format("writes to {}, but nodes have no disk of their own here "
+                                     "({}); it is permitted {}",
+                                     path, kernel.why_no_disk(), in_containers));
+  return failed(EROFS);
+}
+
+void watch_creation(Kernel& kernel, Location name) {
+  if (name.exists() || !name.is_writable()) return;
+  kernel.after_call(
+      [&kernel, now = kernel.now(), name = std::make_shared<Location>(std::move(name))] {
+        name->refresh();
+        if (name->exists()) kernel.files().on_created(*name, now);
+      });
+}
+
+}  // namespace lockstep::programs

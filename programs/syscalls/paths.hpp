@@ -1,0 +1,41 @@
+#pragma once
+// What the calls on files have in common: finding the file that a call names, and keeping programs
+// away from the host's files.
+
+#include <fcntl.h>
+
+#include <string>
+
+#include "programs/syscalls/table.hpp"
+#include "programs/files/location.hpp"
+
+namespace lockstep::programs {
+
+/// A file as a syscall names it. An empty path means `directory` itself, as with AT_EMPTY_PATH.
+struct FileName {
+  int directory = AT_FDCWD;
+  std::string path;
+  bool follows_symlink = true;
+};
+
+/// The file whose path is in the argument `path`.
+FileName named_by(const Thread& thread, int path, bool follows_symlink);
+/// The same for the calls that end in "at": the argument before `path` is a directory.
+FileName named_at(const Thread& thread, int path, bool follows_symlink);
+/// The file whose descriptor is the first argument.
+FileName named_by_descriptor(const Thread& thread);
+/// Whether the flags in that argument lack AT_SYMLINK_NOFOLLOW.
+bool follows_symlink(const Thread& thread, int flags);
+
+std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& name);
+Location locate(Kernel& kernel, const Thread& thread, const FileName& name);
+
+/// The answer to a call that would change `name` on a node without a private disk. The change must
+/// not reach the host, and a program that is refused would behave differently than in production,
+/// so this ends the run as inconclusive.
+Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const FileName& name);
+
+/// Records `name` as a new file if the call in progress creates it.
+void watch_creation(Kernel& kernel, Location name);
+
+}  // namespace lockstep::programs

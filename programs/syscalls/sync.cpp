@@ -1,0 +1,61 @@
+// Syncing takes as long as the simulated disk takes, and makes changes survive a power loss.
+#include "programs/syscalls/sync.hpp"
+
+#include <sys/mman.h>
+
+#include "programs/kernel/kernel.hpp"
+#include "programs/kernel/memory_map.hpp"
+
+namespace lockstep::programs {
+
+Task<void> await_disk(Kernel& kernel) {
+  (void)co_await kernel.env().disk().sync("real-programs");
+}
+
+namespace calls {
+namespace {
+
+Task<Reply> sync_file(Kernel& kernel, Thread& thread) {
+  const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
+  if (!file.is(S_IFREG) && !file.is(S_IFDIR)) co_return by_kernel;  // which reports the error
+  co_await await_disk(kernel);
+  kernel.files().sync(file, kernel.now().steady);
+  co_return Reply();
+}
+
+Task<Reply> sync_disk(Kernel& kernel) {
+  co_await await_disk(kernel);
+  kernel.files().sync_all(kernel.now().steady);
+  co_return Reply();
+}
+
+}  // namespace
+
+Task<Reply> fsync(Kernel& kernel, Thread& thread) {
+  return sync_file(kernel, thread);
+}
+Task<Reply> fdatasync(Kernel& kernel, Thread& thread) {
+  return sync_file(kernel, thread);
+}
+Task<Reply> sync(Kernel& kernel, Thread&) {
+  return sync_disk(kernel);
+}
+Task<Reply> syncfs(Kernel& kernel, Thread&) {
+  return sync_disk(kernel);
+}
+
+Task<Reply> msync(Kernel& kernel, Thread& thread) {
+  if ((thread.integer(2) & MS_SYNC) == 0) co_return by_kernel;
+  co_await await_disk(kernel);
+  const std::uint64_t begin = thread.argument(0);
+  for (const Mapping& mapping : memory_map(thread.tid)) {
+    if (mapping.end <= begin || mapping.begin >= begin + thread.argument(1)) continue;
+    PathResolver& paths = kernel.files().paths();
+    const Location file = paths.locate(paths.in_node(mapping.path), false);
+    if (file.exists()) kernel.files().sync(file, kernel.now().steady);
+  }
+  co_return by_kernel;
+}
+
+}  // namespace calls
+}  // namespace lockstep::programs

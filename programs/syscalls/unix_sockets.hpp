@@ -1,0 +1,16 @@
+#pragma once
+// Unix sockets. The kernel runs them, but a program may only reach those of its own node.
+
+#include <cstdint>
+
+#include "programs/syscalls/table.hpp"
+
+namespace lockstep::programs {
+
+Reply bind_unix_socket(Kernel& kernel, const Thread& thread);
+
+/// Returns the errno with which a call to the socket address at `address` must fail, or 0.
+int check_unix_address(Kernel& kernel, const Thread& thread, std::uint64_t address,
+                       std::uint64_t size);
+
+}  // namespace lockstep::programs
