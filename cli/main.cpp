@@ -10,7 +10,7 @@
 #include "cli/support/out_of_memory.hpp"
 #include "cli/input/plug_in.hpp"
 #include "cli/support/workflow_filter.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 // Shared libraries allocate before main starts, and .preinit_array runs before they do.
 [[gnu::used, gnu::section(".preinit_array")]] static void (*const before_all_libraries)() =

@@ -12,8 +12,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/saved_outcome.hpp"
 #include "formats/text/shell_word.hpp"
-#include "workers/command.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/command.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

@@ -11,7 +11,7 @@
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/plain.hpp"
 #include "reports/text/text.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 

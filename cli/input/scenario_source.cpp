@@ -17,10 +17,10 @@
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "workers/command.hpp"
-#include "workers/service.hpp"
-#include "workers/start_date.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/command.hpp"
+#include "programs/workers/service.hpp"
+#include "programs/workers/start_date.hpp"
+#include "programs/workers/worker_lock.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {

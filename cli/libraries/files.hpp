@@ -6,7 +6,7 @@
 #include "cli/libraries/trial.hpp"
 #include "cli/output/folder.hpp"
 #include "reports/html/libraries_page.hpp"
-#include "workers/library.hpp"
+#include "programs/workers/library.hpp"
 
 namespace lockstep {
 

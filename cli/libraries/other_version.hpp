@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/support/complaint.hpp"
-#include "workers/library.hpp"
+#include "programs/workers/library.hpp"
 
 namespace lockstep {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/run.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,7 +9,7 @@
 #include "core/outcome.hpp"
 #include "core/random.hpp"
 #include "reports/html/libraries_page.hpp"
-#include "workers/library.hpp"
+#include "programs/workers/library.hpp"
 
 namespace lockstep {
 

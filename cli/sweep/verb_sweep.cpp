@@ -23,7 +23,7 @@
 #include "harness/search/default_faults.hpp"
 #include "reports/text/plain.hpp"
 #include "reports/text/sweep_text.hpp"
-#include "workers/command.hpp"
+#include "programs/workers/command.hpp"
 
 namespace lockstep {
 namespace {

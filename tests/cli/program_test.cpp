@@ -2,7 +2,7 @@
 
 #include "tests/cli/driver.hpp"
 #include "tests/programs/possible.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

@@ -4,8 +4,8 @@
 #include "tests/cli/driver.hpp"
 #include "tests/programs/container.hpp"
 #include "tests/programs/possible.hpp"
-#include "workers/library.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/library.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

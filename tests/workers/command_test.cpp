@@ -1,10 +1,10 @@
-#include "workers/command.hpp"
+#include "programs/workers/command.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
-#include "workers/service.hpp"
+#include "programs/workers/service.hpp"
 
 namespace lockstep::workers {
 namespace {

@@ -4,7 +4,7 @@
 #include "harness/contained.hpp"
 #include "harness/isolation/divergence.hpp"
 #include "tests/workers/workers.hpp"
-#include "workers/start_date.hpp"
+#include "programs/workers/start_date.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,7 +10,7 @@
 #include "checker/check_result.hpp"
 #include "harness/run.hpp"
 #include "tests/programs/possible.hpp"
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 

@@ -1,4 +1,4 @@
-#include "workers/write_basis.hpp"
+#include "programs/workers/write_basis.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "workers/simulated_redis.hpp"
+#include "programs/workers/simulated_redis.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "workers/http_resource.hpp"
+#include "programs/workers/http_resource.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "workers/lock_keys.hpp"
+#include "programs/workers/lock_keys.hpp"
 
 #include <algorithm>
 #include <utility>

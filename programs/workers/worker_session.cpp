@@ -1,4 +1,4 @@
-#include "workers/worker_session.hpp"
+#include "programs/workers/worker_session.hpp"
 
 #include <algorithm>
 

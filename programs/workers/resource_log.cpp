@@ -1,4 +1,4 @@
-#include "workers/resource_log.hpp"
+#include "programs/workers/resource_log.hpp"
 
 #include <algorithm>
 #include <tuple>

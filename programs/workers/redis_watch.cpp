@@ -1,4 +1,4 @@
-#include "workers/redis_watch.hpp"
+#include "programs/workers/redis_watch.hpp"
 
 #include <algorithm>
 #include <initializer_list>

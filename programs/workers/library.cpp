@@ -1,4 +1,4 @@
-#include "workers/library.hpp"
+#include "programs/workers/library.hpp"
 
 #include <fmt/format.h>
 

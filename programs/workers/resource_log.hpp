@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/record.hpp"
-#include "workers/write_basis.hpp"
+#include "programs/workers/write_basis.hpp"
 #include "workloads/resource.hpp"
 
 namespace lockstep::workers {

@@ -1,11 +1,11 @@
-#include "workers/worker_lock.hpp"
+#include "programs/workers/worker_lock.hpp"
 
 #include <memory>
 
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
-#include "workers/company.hpp"
-#include "workers/start_date.hpp"
+#include "programs/workers/worker_cluster.hpp"
+#include "programs/workers/start_date.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep {

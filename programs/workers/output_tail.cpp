@@ -1,4 +1,4 @@
-#include "workers/output_tail.hpp"
+#include "programs/workers/output_tail.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "workers/protocol_reader.hpp"
+#include "programs/workers/protocol_reader.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "programs/program.hpp"
-#include "workers/resource_log.hpp"
-#include "workers/worker_session.hpp"
+#include "programs/workers/resource_log.hpp"
+#include "programs/workers/worker_session.hpp"
 
 namespace lockstep::workers {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "core/guests.hpp"
-#include "workers/protocol_reader.hpp"
-#include "workers/resource_log.hpp"
+#include "programs/workers/protocol_reader.hpp"
+#include "programs/workers/resource_log.hpp"
 #include "workloads/resource.hpp"
 
 namespace lockstep::workers {

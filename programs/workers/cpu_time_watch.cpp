@@ -1,4 +1,4 @@
-#include "workers/cpu_time_watch.hpp"
+#include "programs/workers/cpu_time_watch.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "workers/command.hpp"
+#include "programs/workers/command.hpp"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "workers/waiters.hpp"
+#include "programs/workers/waiters.hpp"
 
 #include <algorithm>
 #include <map>

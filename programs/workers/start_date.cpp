@@ -1,4 +1,4 @@
-#include "workers/start_date.hpp"
+#include "programs/workers/start_date.hpp"
 
 #include <fmt/chrono.h>
 

@@ -1,8 +1,8 @@
-#include "workers/service.hpp"
+#include "programs/workers/service.hpp"
 
 #include <charconv>
 
-#include "workers/command.hpp"
+#include "programs/workers/command.hpp"
 
 namespace lockstep::workers {
 namespace {

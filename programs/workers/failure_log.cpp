@@ -1,4 +1,4 @@
-#include "workers/failure_log.hpp"
+#include "programs/workers/failure_log.hpp"
 
 #include <algorithm>
 #include <cctype>

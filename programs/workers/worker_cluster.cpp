@@ -1,4 +1,4 @@
-#include "workers/company.hpp"
+#include "programs/workers/worker_cluster.hpp"
 
 #include <fmt/format.h>
 
@@ -9,11 +9,11 @@
 #include "core/program_error.hpp"
 #include "core/sorting.hpp"
 #include "sim/world.hpp"
-#include "workers/command.hpp"
-#include "workers/http_resource.hpp"
-#include "workers/lock_keys.hpp"
-#include "workers/simulated_redis.hpp"
-#include "workers/start_date.hpp"
+#include "programs/workers/command.hpp"
+#include "programs/workers/http_resource.hpp"
+#include "programs/workers/lock_keys.hpp"
+#include "programs/workers/simulated_redis.hpp"
+#include "programs/workers/start_date.hpp"
 
 namespace lockstep::workers {
 namespace {

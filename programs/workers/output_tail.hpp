@@ -4,7 +4,7 @@
 #include <deque>
 #include <string>
 
-#include "workers/protocol_reader.hpp"
+#include "programs/workers/protocol_reader.hpp"
 
 namespace lockstep::workers {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/record.hpp"
-#include "workers/lock_keys.hpp"
-#include "workers/redis_watch.hpp"
+#include "programs/workers/lock_keys.hpp"
+#include "programs/workers/redis_watch.hpp"
 
 namespace lockstep::workers {
 
