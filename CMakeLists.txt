@@ -101,7 +101,7 @@ file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS scenar
 lockstep_embed(cli lockstep::scenarios ${scenario_files})
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepSources)
-file(GLOB template_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS templates/*)
+file(GLOB template_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sdk/templates/*)
 lockstep_embed(cli lockstep::templates HEADER template_files ${template_files})
 include(LockstepPublic)
 target_link_libraries(lockstep_cli PRIVATE lockstep_public)

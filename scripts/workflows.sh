@@ -10,5 +10,5 @@ do_workflows() {
   (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund >npm.log 2>&1) ||
     die "npm cannot install what packaging/workflows/package-lock.json names: see build/workflows/npm.log"
   cd "$root" || exit
-  node "$folder/check.mjs" .github/workflows/*.yml action.yml templates/ci.yml
+  node "$folder/check.mjs" .github/workflows/*.yml action.yml sdk/templates/ci.yml
 }

@@ -19,7 +19,7 @@ namespace {
 
 struct Ground {
   std::string_view name;
-  std::string_view file;    // of templates/
+  std::string_view file;    // of sdk/templates/
   std::string_view faults;  // that find its gap
   std::string_view broken;  // by its gap alone: what is never promised breaks without it, too
 };

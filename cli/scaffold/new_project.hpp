@@ -1,5 +1,5 @@
 #pragma once
-// The small projects that `lockstep new` writes: templates/ with the names put in.
+// The small projects that `lockstep new` writes: sdk/templates/ with the names put in.
 
 #include <string>
 #include <string_view>

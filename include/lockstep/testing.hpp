@@ -15,6 +15,6 @@
 #include "harness/shrink.hpp"  // shrink(): the least that still violates
 #include "harness/sweep.hpp"
 #include "lockstep/lock.hpp"
-#include "testing/judge_lock.hpp"
-#include "testing/linked_plug_in.hpp"
-#include "testing/scenario_builder.hpp"
+#include "sdk/testing/judge_lock.hpp"
+#include "sdk/testing/linked_plug_in.hpp"
+#include "sdk/testing/scenario_builder.hpp"

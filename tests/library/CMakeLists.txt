@@ -1,11 +1,11 @@
-# Plug-ins as other people build them: templates/ as they stand, and one that breaks every rule.
+# Plug-ins as other people build them: sdk/templates/ as they stand, and one that breaks every rule.
 include(LockstepProject)
 foreach(ground redis zookeeper etcd sql raft own_server)
-  lockstep_add_plugin(template_${ground} ${CMAKE_SOURCE_DIR}/templates/lock_on_${ground}.cpp)
+  lockstep_add_plugin(template_${ground} ${CMAKE_SOURCE_DIR}/sdk/templates/lock_on_${ground}.cpp)
   list(APPEND plugins template_${ground})
 endforeach()
 foreach(kind workload fault model)
-  lockstep_add_plugin(template_${kind} ${CMAKE_SOURCE_DIR}/templates/${kind}.cpp)
+  lockstep_add_plugin(template_${kind} ${CMAKE_SOURCE_DIR}/sdk/templates/${kind}.cpp)
   list(APPEND plugins template_${kind})
 endforeach()
 lockstep_add_plugin(mischief ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/mischief.cpp)

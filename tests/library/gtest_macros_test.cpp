@@ -1,4 +1,4 @@
-// A lock judged inside of a test program, the one of templates/lock_on_redis.cpp.
+// A lock judged inside of a test program, the one of sdk/templates/lock_on_redis.cpp.
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 #include <lockstep/gtest.hpp>

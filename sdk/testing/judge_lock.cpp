@@ -1,4 +1,4 @@
-#include "testing/judge_lock.hpp"
+#include "sdk/testing/judge_lock.hpp"
 
 #include <fmt/core.h>
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/sweep.hpp"
-#include "testing/scenario_builder.hpp"
+#include "sdk/testing/scenario_builder.hpp"
 
 namespace lockstep {
 

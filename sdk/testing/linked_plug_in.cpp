@@ -1,4 +1,4 @@
-#include "testing/linked_plug_in.hpp"
+#include "sdk/testing/linked_plug_in.hpp"
 
 #include <stdexcept>
 

@@ -1,4 +1,4 @@
-#include "testing/scenario_builder.hpp"
+#include "sdk/testing/scenario_builder.hpp"
 
 #include <fmt/core.h>
 
@@ -8,7 +8,7 @@
 #include "backends/backend.hpp"
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "testing/linked_plug_in.hpp"
+#include "sdk/testing/linked_plug_in.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
