@@ -76,7 +76,7 @@ set_source_files_properties(formats/syntax/toml_parser.cpp PROPERTIES SKIP_UNITY
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE ZLIB::ZLIB)
 lockstep_uses_headers(formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
-file(GLOB lesson_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS lessons/*.toml)
+file(GLOB lesson_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/lessons/*.toml)
 lockstep_embed(formats lockstep::lesson_files ${lesson_files})
 lockstep_library(reports COLD DEPENDS lockstep::core lockstep::checker lockstep::formats)
 lockstep_embed(reports lockstep::reports::embedded ${report_files})
@@ -85,7 +85,7 @@ lockstep_library(harness DEPENDS lockstep::core lockstep::sim lockstep::backends
 lockstep_uses_headers(harness Boost::headers tomlplusplus::tomlplusplus)
 lockstep_library(workers COLD DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
 lockstep_uses_headers(workers nlohmann_json::nlohmann_json)
-file(GLOB verdict_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS verdicts/*.toml)
+file(GLOB verdict_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/verdicts/*.toml)
 lockstep_embed(harness lockstep::verdicts ${verdict_files})
 lockstep_library(campaign COLD DEPENDS lockstep::core SQLite::SQLite3)
 # The digest of all sources, which is new after each edit; and Boost.Beast.
@@ -97,7 +97,7 @@ lockstep_uses_headers(cli CLI11::CLI11)
 # Boost.Beast takes twice as long otherwise.
 set_source_files_properties(cli/browse/folder_server.cpp PROPERTIES
   COMPILE_OPTIONS $<$<CONFIG:Release>:-O0> SKIP_PRECOMPILE_HEADERS ON)
-file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS scenarios/*.toml)
+file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/scenarios/*.toml)
 lockstep_embed(cli lockstep::scenarios ${scenario_files})
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepSources)

@@ -41,7 +41,7 @@ std::vector<SavedPair> read_all() {
   for (const scenario_files::File& file : scenario_files::files) {
     FileResult<SavedScenario> pair = read_saved_scenario(file.text);
     if (!pair) {
-      throw std::runtime_error(fmt::format("scenarios/{}: {}: {}", file.name,
+      throw std::runtime_error(fmt::format("data/scenarios/{}: {}: {}", file.name,
                                            to_text(pair.error().at), pair.error().text));
     }
     all.push_back({.name = std::string(file.name.substr(0, file.name.rfind('.'))),

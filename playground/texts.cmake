@@ -2,7 +2,7 @@
 # machine that is compiled for.
 function(lockstep_embed_playground)
   file(GLOB scenarios RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/scenarios/*.toml)
+    ${PROJECT_SOURCE_DIR}/data/scenarios/*.toml)
   file(GLOB challenges RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/playground/challenges/*.toml)
   lockstep_embed(playground lockstep::scenario_files HEADER playground_scenarios ${scenarios})

@@ -75,8 +75,8 @@ flake8               | python  | checks new Python
 mypy                 | python  | checks its types
 nodejs               | library | runs the lock libraries of npm
 END
-  # And what each file of libraries/ says that it needs.
-  sed -n 's/^[#\/ ]*Install: debian //p' "$root"/libraries/*.* "$root"/libraries/services/* |
+  # And what each file of data/libraries/ says that it needs.
+  sed -n 's/^[#\/ ]*Install: debian //p' "$root"/data/libraries/*.* "$root"/data/libraries/services/* |
     tr ' ' '\n' | sort -u | sed 's/$/ | library | a lock library, or its server/'
 }
 

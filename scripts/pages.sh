@@ -14,7 +14,7 @@ do_costs() {
   say "Wrote docs/costs.md"
 }
 
-# The pages of docs/lessons are made of lessons/*.toml and of the scenarios that they show, and their
+# The pages of docs/lessons are made of data/lessons/*.toml and of the scenarios that they show, and their
 # pictures of the same lessons as a site.
 do_lessons() {
   local file name site=$root/build/picture/lessons
@@ -22,7 +22,7 @@ do_lessons() {
   mkdir -p "$root/docs/lessons"
   "$root/build/release/lockstep" lesson --all -o "$site" >/dev/null
   "$root/build/release/lockstep" lesson --markdown >"$root/docs/lessons/README.md"
-  for file in "$root"/lessons/*.toml; do
+  for file in "$root"/data/lessons/*.toml; do
     name=$(basename "$file" .toml)
     "$root/build/release/lockstep" lesson "$name" --markdown >"$root/docs/lessons/$name.md"
     take_picture "$site/$name/broken.html" "$root/docs/lessons/$name.png"

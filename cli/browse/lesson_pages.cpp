@@ -114,7 +114,7 @@ std::string lesson_list() {
       "run and shown\nwith its fix beside it. `lockstep lesson NAME` runs it again and writes its "
       "pages; `lockstep\nlesson --all -o DIR` writes all of them, as a site for any web server. "
       "The "
-      "pages here are made of\n`lessons/` by `./dev lessons`.\n\n";
+      "pages here are made of\n`data/lessons/` by `./dev lessons`.\n\n";
   for (const Lesson& one : all_lessons()) {
     page += fmt::format("- [{}]({}.md)\n", one.title, one.name);
   }

@@ -14,7 +14,7 @@ namespace lockstep {
 namespace {
 
 [[noreturn]] void refuse(std::string_view file, const std::string& what) {
-  throw std::runtime_error(fmt::format("scenarios/{}: {}", file, what));
+  throw std::runtime_error(fmt::format("data/scenarios/{}: {}", file, what));
 }
 
 NamedScenario named(std::string name, const scenarios::File& file, const SavedScenario& saved,

@@ -12,7 +12,7 @@ using reports::Answerable;
 using reports::LibraryResult;
 using workers::Lifetime;
 
-constexpr Duration library_lease = 10s;  // of all programs in libraries/
+constexpr Duration library_lease = 10s;  // of all programs in data/libraries/
 constexpr int short_work = 2;            // seconds
 
 /// Whoever hears of its loss while it works may yet finish first, so the runs differ: 12 to 14 s in

@@ -25,7 +25,7 @@ std::vector<Lesson> read_all() {
     const std::string_view name = file.name.substr(0, file.name.rfind('.'));
     FileResult<Lesson> lesson = read_lesson(name, file.text);
     if (!lesson) {
-      throw std::runtime_error(fmt::format("lessons/{}: {}: {}", file.name,
+      throw std::runtime_error(fmt::format("data/lessons/{}: {}: {}", file.name,
                                            to_text(lesson.error().at), lesson.error().text));
     }
     all.push_back(std::move(*lesson));

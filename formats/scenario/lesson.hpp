@@ -1,5 +1,5 @@
 #pragma once
-// Lessons: a famous bug each, with a text, a question and what to try next (lessons/*.toml).
+// Lessons: a famous bug each, with a text, a question and what to try next (data/lessons/*.toml).
 
 #include <string>
 #include <string_view>

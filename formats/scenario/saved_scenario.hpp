@@ -1,6 +1,6 @@
 #pragma once
 // Scenarios with a story: a bug that somebody met, as a scenario that shows it and as the same
-// scenario with what would have prevented it (the files in scenarios/).
+// scenario with what would have prevented it (the files in data/scenarios/).
 
 #include <string>
 #include <string_view>

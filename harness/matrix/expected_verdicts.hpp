@@ -1,5 +1,5 @@
 #pragma once
-// What is known of each lock under each fault class, read from verdicts/*.toml, which the program
+// What is known of each lock under each fault class, read from data/verdicts/*.toml, which the program
 // carries with it.
 
 #include <cstdint>

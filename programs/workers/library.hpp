@@ -1,6 +1,6 @@
 #pragma once
 // A lock library that people use, as it is published: a program that uses it as its README shows.
-// Each is one file of libraries/, whose first comment says what it is (docs/libraries.md).
+// Each is one file of data/libraries/, whose first comment says what it is (docs/libraries.md).
 
 #include <cstdint>
 #include <string>
@@ -24,7 +24,7 @@ std::string_view words_of(Lifetime lifetime);
 
 struct Library {
   std::string name;                // as it is typed: its file's, without the ending
-  std::string file;                // "libraries/redis-py.py"
+  std::string file;                // "data/libraries/redis-py.py"
   std::string title;               // "redis-py"
   std::string service;             // the command of the real server; "none"
   std::string source;              // where its code is

@@ -1,4 +1,4 @@
-// What verdicts/*.toml say of each wrong variant, its story says too: which assumption broke, with
+// What data/verdicts/*.toml say of each wrong variant, its story says too: which assumption broke, with
 // which event. And what a story says is what the record and the trace say.
 #include <fmt/core.h>
 #include <gmock/gmock.h>

@@ -120,7 +120,7 @@ TEST(References, ToBugsStandInTheirTable) {
 
 TEST(References, ToABugWithoutARowAreFound) {
   const Source scenario{
-      "scenarios/late.toml",
+      "data/scenarios/late.toml",
       "[about]\ntitle = \"The \\\"late\\\" one\"\nbug = \"H99\"\nsource = \"us\"\n",
       {}};
   EXPECT_THAT(check_row("\n| H99 | The \"late\" one | `late` | us |\n", scenario), IsEmpty());

@@ -65,7 +65,7 @@ TEST_F(OneFile, AddsALibraryAsItDidOnce) {
   fs::create_directories(path("build/release"));
   fs::create_directories(path("libraries"));
   fs::create_symlink(LOCKSTEP_PROGRAM, path("build/release/lockstep"));
-  fs::copy(source + "/libraries/worker.py", path("libraries/worker.py"));
+  fs::copy(source + "/data/libraries/worker.py", path("data/libraries/worker.py"));
 
   const std::string transcript = source + "/tests/libraries/one_file.txt";
   std::string anew;
@@ -77,8 +77,8 @@ TEST_F(OneFile, AddsALibraryAsItDidOnce) {
   }
   EXPECT_THAT(anew, testing::HasSubstr("stuck!"));
   if (std::getenv("LOCKSTEP_UPDATE") != nullptr) std::ofstream(transcript) << anew;
-  EXPECT_EQ(content(path("libraries/lockfile-py.py")),
-            content(source + "/libraries/lockfile-py.py"));
+  EXPECT_EQ(content(path("data/libraries/lockfile-py.py")),
+            content(source + "/data/libraries/lockfile-py.py"));
 }
 
 }  // namespace

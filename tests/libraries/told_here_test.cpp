@@ -23,7 +23,7 @@ workers::Library redis_py() {
   return *std::ranges::find(*all, "redis-py", &workers::Library::name);
 }
 
-/// What is told here, with the work that the programs of libraries/ do.
+/// What is told here, with the work that the programs of data/libraries/ do.
 Scenario told_here(Duration work) {
   Scenario scenario;
   scenario.lock = "redis-setpx";
