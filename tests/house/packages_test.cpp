@@ -60,14 +60,14 @@ Names named(const std::string Dependency::* place) {
 TEST(Packages, AllHaveTheVersionThatCMakeHas) {
   const Names version = all_of(file("CMakeLists.txt"), R"(project\(lockstep VERSION ([0-9.]+))");
   ASSERT_EQ(version.size(), 1u);
-  EXPECT_EQ(all_of(file("packaging/vcpkg/vcpkg.json"), R"re("version-semver": "([^"]+)")re"),
+  EXPECT_EQ(all_of(file("tools/packaging/vcpkg/vcpkg.json"), R"re("version-semver": "([^"]+)")re"),
             version);
-  EXPECT_EQ(all_of(file("packaging/conan/conanfile.py"), R"re(\n    version = "([^"]+)")re"),
+  EXPECT_EQ(all_of(file("tools/packaging/conan/conanfile.py"), R"re(\n    version = "([^"]+)")re"),
             version);
 }
 
 TEST(Packages, DevInstallsTheseLibraries) {
-  Names debian = all_of(file("scripts/needs.sh"), R"(\n(\S+) *\| program)");
+  Names debian = all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)");
   for (const char* tool : {"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"}) {
     EXPECT_EQ(debian.erase(tool), 1u) << tool;
   }
@@ -81,7 +81,7 @@ TEST(Packages, CMakeFindsTheseLibraries) {
 }
 
 TEST(Packages, VcpkgDependsOnTheseLibraries) {
-  const std::string text = file("packaging/vcpkg/vcpkg.json");
+  const std::string text = file("tools/packaging/vcpkg/vcpkg.json");
   const std::string list = text.substr(text.find("\"dependencies\""));
   const Names ports = all_of(list, R"re(\n +(?:"name": )?"([a-z0-9-]+)",?(?=\n))re");
   Names expected;
@@ -93,7 +93,7 @@ TEST(Packages, VcpkgDependsOnTheseLibraries) {
 }
 
 TEST(Packages, ConanRequiresTheseLibraries) {
-  EXPECT_EQ(all_of(file("packaging/conan/conanfile.py"), R"re(self\.requires\("([a-z0-9_-]+)/)re"),
+  EXPECT_EQ(all_of(file("tools/packaging/conan/conanfile.py"), R"re(self\.requires\("([a-z0-9_-]+)/)re"),
             named(&Dependency::conan));
 }
 

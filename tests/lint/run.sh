@@ -35,7 +35,7 @@ END
 ! have flake8 flake8 || fault flake8 tests/faults/unused.py "F401 'os' imported but unused" <<'END'
 import os
 END
-! have mypy mypy || fault mypy scripts/faults/typed 'Incompatible return value type' <<'END'
+! have mypy mypy || fault mypy tools/scripts/faults/typed 'Incompatible return value type' <<'END'
 #!/usr/bin/env python3
 def count() -> int:
     return "one"
@@ -113,10 +113,10 @@ done
 
 # Scripts are read again after a change of any of them, or of their packages, and not before.
 # shellcheck disable=SC2034  # the sourced script uses root
-scripts_are_read() { (root=$PWD && source scripts/lint_new.sh && ! scripts_are_as_tidied); }
+scripts_are_read() { (root=$PWD && source tools/scripts/lint_new.sh && ! scripts_are_as_tidied); }
 git add . && git commit -qm 'all passed' && git rev-parse HEAD >.ci/tidied
 ! scripts_are_read || { echo "scripts that passed are read again" && exit 1; }
-for file in new.mjs reports/html/run_summary/tell.js scripts/javascript/package-lock.json .ci/tidied; do
+for file in new.mjs reports/html/run_summary/tell.js tools/scripts/javascript/package-lock.json .ci/tidied; do
   echo >"$file"
   scripts_are_read || { echo "a change of $file goes unread" && exit 1; }
   git clean -qf && git checkout -q . && git rev-parse HEAD >.ci/tidied

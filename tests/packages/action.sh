@@ -10,7 +10,7 @@ name=lockstep-$version-linux-$(uname -m)
 # GitHub unpacks an action into a folder of this form.
 action=$work/_actions/somebody/lockstep/v$version
 mkdir -p "$action/packaging"
-cp "$source/packaging/action.sh" "$action/packaging/"
+cp "$source/tools/packaging/action.sh" "$action/packaging/"
 cp "$source/CMakeLists.txt" "$action/"
 
 export GITHUB_SERVER_URL=file://$work/github GITHUB_OUTPUT=$work/output GITHUB_PATH=$work/path

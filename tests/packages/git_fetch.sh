@@ -7,7 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/clean_root.sh"
 
 enter_root "${1:-}"
 # shellcheck disable=SC2046  # a word for each package
-installs git make libgtest-dev $(sed -n 's/^\([^ ]*\) *| program .*/\1/p' "$source/scripts/needs.sh")
+installs git make libgtest-dev $(sed -n 's/^\([^ ]*\) *| program .*/\1/p' "$source/tools/scripts/needs.sh")
 share_ccache
 repository=$(serve_repository)
 "$source/build/release/lockstep" new lock mine --on redis -o "$root/new_project" -q

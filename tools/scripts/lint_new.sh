@@ -38,7 +38,7 @@ changed_since_tidied() {
 scripts_are_as_tidied() {
   local changed
   changed=$(changed_since_tidied) &&
-    ! grep -qE '\.([cm]?js|ts)$|(^|/)package(-lock)?\.json$|^scripts/lint_new\.sh$' <<<"$changed"
+    ! grep -qE '\.([cm]?js|ts)$|(^|/)package(-lock)?\.json$|^tools/scripts/lint_new\.sh$' <<<"$changed"
 }
 
 # not_yet_tidied <file...>: clang-tidy takes three seconds a file, so it leaves out those that are as
@@ -158,15 +158,15 @@ javascript_linters() {
   local folder=$root/build/lint/javascript lock=package-lock.json
   command -v npm >/dev/null || need npm
   mkdir -p "$folder"
-  if [[ ! -d $folder/node_modules ]] || ! cmp -s "scripts/javascript/$lock" "$folder/$lock"; then
-    cp scripts/javascript/package{,-lock}.json "$folder/"
+  if [[ ! -d $folder/node_modules ]] || ! cmp -s "tools/scripts/javascript/$lock" "$folder/$lock"; then
+    cp tools/scripts/javascript/package{,-lock}.json "$folder/"
     # Node.js trusts a list of its own unless told to go by the machine's.
     (cd "$folder" && NODE_OPTIONS=--use-openssl-ca npm ci --ignore-scripts --no-audit --no-fund >npm.log 2>&1) || {
       rm -rf "$folder/node_modules"
-      die "npm cannot install what scripts/javascript names: see build/lint/javascript/npm.log"
+      die "npm cannot install what tools/scripts/javascript names: see build/lint/javascript/npm.log"
     }
   fi
-  cp scripts/javascript/*.js "$folder/"
+  cp tools/scripts/javascript/*.js "$folder/"
 }
 
 # compile_commands <file...>: what clang-tidy needs, which is a command for each file and the headers
@@ -201,7 +201,7 @@ tidy_new() {
     printf '%s\n' "${groups[@]}"
     printf '%s\n' "${sources[@]}" |
       grep -vxFf <(sed -n 's/^#include "\(.*\.cpp\)"$/\1/p' /dev/null "${groups[@]}")
-  } | grep . | xargs -d '\n' -I{} -P "$jobs" scripts/tidy_once.py build/lint/tree build/lint/clean {} \
+  } | grep . | xargs -d '\n' -I{} -P "$jobs" tools/scripts/tidy_once.py build/lint/tree build/lint/clean {} \
     --checks=-bugprone-suspicious-include --header-filter="/($(IFS='|' && echo "$*"))\$" \
     2> >(grep -v 'warnings\? generated' >&2) |
     awk '/: (warning|error): / { first = !seen[$0]++ } first'

@@ -6,7 +6,7 @@ set -euo pipefail
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 folder=${RUNNER_TOOL_CACHE:-$HOME/.cache}/lockstep
 
-# This version's folder and file, as packaging/tarball/make.sh names them.
+# This version's folder and file, as tools/packaging/tarball/make.sh names them.
 version=$(sed -n 's/^project(lockstep VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=lockstep-$version-linux-$(uname -m)
 

@@ -41,7 +41,7 @@ make_packages() {
   (cd "$1" && cpack -G DEB --config "$root/build/release/CPackConfig.cmake") >"$root/build/packages.log" 2>&1 ||
     die "cpack failed: $(grep -m 1 -A 2 Error "$root/build/packages.log")"
   rm -rf "$1/_CPack_Packages"
-  "$root/packaging/tarball/make.sh" "$root/build/release" "$1"
+  "$root/tools/packaging/tarball/make.sh" "$root/build/release" "$1"
   say "Made in build/packages:"
   (cd "$1" && du -h -- *) >&2
 }

@@ -1,4 +1,4 @@
-"""Builds the sources of the tree that it stands in: conan create packaging/conan --build=missing"""
+"""Builds the sources of the tree that it stands in: conan create tools/packaging/conan --build=missing"""
 
 import os
 
