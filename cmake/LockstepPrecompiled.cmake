@@ -10,8 +10,8 @@ foreach(header outcome result scenario)
   list(APPEND precompiled_for_all ${PROJECT_SOURCE_DIR}/core/${header}.hpp)
 endforeach()
 set(precompiled_for_tests <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>
-  ${PROJECT_SOURCE_DIR}/tests/generators/compiled_once.hpp
-  ${PROJECT_SOURCE_DIR}/tests/generators/enlisted.hpp)
+  ${PROJECT_SOURCE_DIR}/tests/support/compiled_once.hpp
+  ${PROJECT_SOURCE_DIR}/tests/support/enlisted.hpp)
 
 # lockstep_precompiled(<target> FLAGS <name> [HEADERS <headers>...]): targets that give the same name
 # are compiled with the same flags, `flags_<name>` among them, and share what the first

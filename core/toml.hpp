@@ -5,7 +5,7 @@
 #include <cstdint>
 
 // A dotted key that ends in its dot breaks an assertion of toml++ 3.3, and without the assertion is
-// an error with a place (tests/formats/mutation_test.cpp finds it within 300 scenarios).
+// an error with a place (tests/formats/history/mutation_test.cpp finds it within 300 scenarios).
 #define TOML_ASSERT(expression) static_assert(true)
 #define TOML_EXCEPTIONS 0
 // Its parser is compiled in formats/syntax/toml_parser.cpp alone, not wherever a table is read.

@@ -66,7 +66,7 @@ target_compile_definitions(real_tests PRIVATE
   LOCKSTEP_CLOCK_SHIM="$<TARGET_FILE:lockstep_clock_shim>"
   LOCKSTEP_PROGRAM="$<TARGET_FILE:lockstep>")
 add_dependencies(real_tests lockstep)
-# Unlike tests/real/, this comparison needs only redis-server, so it runs by default.
+# Unlike tests/conformance/servers/, this comparison needs only redis-server, so it runs by default.
 lockstep_test(redis_conformance DEPENDS lockstep::backends lockstep::sim)
 target_sources(redis_conformance_tests PRIVATE real/process.cpp real/redis_process.cpp
   real/shifted_clock.cpp)

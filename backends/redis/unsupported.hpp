@@ -1,7 +1,7 @@
 #pragma once
 // The names that Redis 7.0 knows and the simulated server does not implement. They distinguish a
 // gap in the simulation, which ends a run as UNKNOWN, from a name that Redis rejects too.
-// tests/redis_conformance/ compares them with the lists of a real server.
+// tests/conformance/redis/ compares them with the lists of a real server.
 
 #include <optional>
 #include <string>

@@ -1,4 +1,4 @@
-// Locks live on SET: what it takes, keeps and drops (tests/real/redis_same_replies_test.cpp asks a
+// Locks live on SET: what it takes, keeps and drops (tests/conformance/servers/redis_same_replies_test.cpp asks a
 // real server).
 #include <gtest/gtest.h>
 

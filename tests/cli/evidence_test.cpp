@@ -3,7 +3,7 @@
 
 #include "backends/backend.hpp"
 #include "tests/cli/driver.hpp"
-#include "tests/programs/possible.hpp"
+#include "tests/programs/host_support.hpp"
 #include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {

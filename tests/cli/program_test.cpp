@@ -1,7 +1,7 @@
 // A program of the user's stands where a lock's name can.
 
 #include "tests/cli/driver.hpp"
-#include "tests/programs/possible.hpp"
+#include "tests/programs/host_support.hpp"
 #include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/programs/container.hpp"
-#include "tests/programs/possible.hpp"
+#include "tests/programs/host_support.hpp"
 
 namespace lockstep::programs {
 namespace {

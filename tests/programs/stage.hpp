@@ -9,7 +9,7 @@
 
 #include "programs/program.hpp"
 #include "sim/world.hpp"
-#include "tests/programs/possible.hpp"
+#include "tests/programs/host_support.hpp"
 
 namespace lockstep::programs {
 

@@ -4,7 +4,7 @@
 //
 // Claims what pg-session claims.
 // Source: PostgreSQL 15 manual, 13.3.4 "Deadlocks"; seen on the real server
-// (tests/real/postgres_same_answers_test.cpp).
+// (tests/conformance/servers/postgres_same_answers_test.cpp).
 // Fencing token: as pg-session.
 
 #include "backends/sql/locks/entry.hpp"

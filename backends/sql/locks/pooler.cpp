@@ -5,7 +5,7 @@
 // may take what it has; and an unlock that lands on another session leaves the lock in the pool,
 // with an owner that nobody is.
 // Source: pgbouncer's documentation ("features", transaction pooling: advisory locks never);
-// goauthentik/authentik#23876; tests/real/postgres_pooler_test.cpp.
+// goauthentik/authentik#23876; tests/conformance/servers/postgres_pooler_test.cpp.
 // Fencing token: none.
 
 #include <utility>

@@ -1,5 +1,5 @@
 // Asynchronous replication without a Sentinel, as real servers were seen to do it
-// (tests/real/redis_replica_test.cpp and redis_clock_test.cpp).
+// (tests/conformance/servers/redis_replica_test.cpp and redis_clock_test.cpp).
 #include "backends/redis/replication.hpp"
 
 #include <gmock/gmock.h>

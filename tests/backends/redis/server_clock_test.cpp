@@ -1,5 +1,5 @@
 // Servers expire keys by their own wall clock, as real ones were seen to do
-// (tests/real/redis_clock_test.cpp).
+// (tests/conformance/servers/redis_clock_test.cpp).
 #include <gtest/gtest.h>
 
 #include "tests/backends/redis/cluster_play.hpp"

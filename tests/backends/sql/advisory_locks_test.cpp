@@ -1,5 +1,5 @@
 // Advisory locks, line by line as PostgreSQL 15 was seen to have them
-// (tests/real/postgres_same_answers_test.cpp).
+// (tests/conformance/servers/postgres_same_answers_test.cpp).
 #include <gtest/gtest.h>
 
 #include "tests/backends/sql/database_play.hpp"

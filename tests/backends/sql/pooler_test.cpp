@@ -1,5 +1,5 @@
 // A pooler of transactions, and what it does to session locks, as a real pgbouncer does
-// (tests/real/postgres_pooler_test.cpp).
+// (tests/conformance/servers/postgres_pooler_test.cpp).
 #include <gtest/gtest.h>
 
 #include "tests/backends/sql/pooler_stage.hpp"

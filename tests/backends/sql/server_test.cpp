@@ -1,5 +1,5 @@
 // The server behind its network: when it notices that a client is gone, and what it remembers when
-// it starts again (tests/real/postgres_standby_test.cpp asks a real one).
+// it starts again (tests/conformance/servers/postgres_standby_test.cpp asks a real one).
 #include "backends/sql/server.hpp"
 
 #include <gtest/gtest.h>

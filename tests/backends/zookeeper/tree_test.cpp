@@ -1,5 +1,5 @@
 // The tree of nodes against what a real ZooKeeper 3.8 was seen to answer
-// (tests/real/zookeeper_same_answers_test.cpp).
+// (tests/conformance/servers/zookeeper_same_answers_test.cpp).
 #include "backends/zookeeper/tree.hpp"
 
 #include <gmock/gmock.h>

@@ -1,0 +1,131 @@
+// What is cited can be opened: pages that a file names are in the repository, and docs/bugs.md says
+// what the codes of the scenarios' bugs stand for.
+#include <gmock/gmock.h>
+
+#include <cctype>
+#include <filesystem>
+
+#include "tests/architecture/house.hpp"
+
+namespace lockstep::house {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+// Pages that the program writes for its users, and the form of a name.
+const std::set<std::string> not_in_the_repository = {"summary.md", "score/scoreboard.md",
+                                                     "NNNN-what-was-decided.md"};
+
+// The sources, and whatever else is written for readers.
+std::vector<Source> read_all_that_cites() {
+  const fs::path root = LOCKSTEP_SOURCE_DIR;
+  std::vector<Source> all = read_sources(root.string());
+  const auto add = [&](const fs::path& path) {
+    if (path.extension() != ".md" && path.extension() != ".toml") return;
+    all.push_back({path.lexically_relative(root).generic_string(), read_file(path.string()), {}});
+  };
+  for (const auto& entry : fs::directory_iterator(root)) {
+    // Notes to oneself are hidden from git and may cite anything.
+    if (entry.path().stem() == "README" || entry.path().stem() == "CONTRIBUTING") add(entry.path());
+  }
+  for (const char* folder : {"bench", "docs", "lessons", "packaging", "scenarios", "verdicts"}) {
+    for (const auto& entry : fs::recursive_directory_iterator(root / folder)) add(entry.path());
+  }
+  return all;
+}
+
+bool is_of_path(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+         std::string_view("_-./@%~").find(c) != std::string_view::npos;
+}
+
+// Pages are named from the root, from docs/ or from the folder of whoever names them.
+bool is_there(const std::string& page, const std::string& named_by) {
+  const fs::path root = LOCKSTEP_SOURCE_DIR;
+  const fs::path own_folder = root / fs::path(named_by).parent_path();
+  return fs::is_regular_file(root / page) || fs::is_regular_file(root / "docs" / page) ||
+         fs::is_regular_file(own_folder / page);
+}
+
+std::vector<Finding> check_pages(const Source& source) {
+  constexpr std::string_view extension = ".md";
+  const std::string& text = source.text;
+  std::vector<Finding> findings;
+  for (auto at = text.find(extension); at != std::string::npos; at = text.find(extension, at + 1)) {
+    const std::size_t end = at + extension.size();
+    if (end < text.size() && std::isalnum(static_cast<unsigned char>(text[end])) != 0) continue;
+    std::size_t begin = at;
+    while (begin > 0 && is_of_path(text[begin - 1])) --begin;
+    std::string page = text.substr(begin, end - begin);
+    const bool is_address = page.starts_with("//");  // what stands before it is "https:"
+    const bool is_pattern = begin == at || text[at - 1] == '/';
+    if (is_address || is_pattern) continue;
+    if (page.front() == '/') page.erase(0, 1);  // follows LOCKSTEP_SOURCE_DIR
+    if (not_in_the_repository.contains(page) || is_there(page, source.path)) continue;
+    findings.push_back({source.path, line_at(text, begin), page + " is not in the repository"});
+  }
+  return findings;
+}
+
+// The text of `key = "..."`.
+std::string value_of(const std::string& toml, const std::string& key) {
+  const std::string opening = "\n" + key + " = \"";
+  const auto at = toml.find(opening);
+  if (at == std::string::npos) return {};
+  const auto begin = at + opening.size();
+  std::string value = toml.substr(begin, toml.find("\"\n", begin) - begin);
+  std::erase(value, '\\');  // of \", the only escape in use
+  return value;
+}
+
+std::vector<Finding> check_row(const std::string& page, const Source& scenario) {
+  const std::string& toml = scenario.text;
+  const std::string name = fs::path(scenario.path).stem().string();
+  const std::string row = "\n| " + value_of(toml, "bug") + " | " + value_of(toml, "title") +
+                          " | `" + name + "` | " + value_of(toml, "source") + " |\n";
+  if (page.find(row) != std::string::npos) return {};
+  return {{scenario.path, 1, "docs/bugs.md lacks the row" + row}};
+}
+
+TEST(References, NamePagesThatAreThere) {
+  std::vector<Finding> findings;
+  for (const Source& source : read_all_that_cites()) {
+    for (Finding& finding : check_pages(source)) findings.push_back(std::move(finding));
+  }
+  EXPECT_EQ(told(findings), "");
+}
+
+TEST(References, ToAPageThatIsNotThereAreFound) {
+  const auto findings_in = [](const std::string& text) {
+    return check_pages({"core/sample.hpp", text, {}});
+  };
+  const std::string gone = std::string("research/gone") + ".md";
+  EXPECT_THAT(findings_in("/// As rare as it is (" + gone + ", section B).\n"), SizeIs(1));
+  EXPECT_THAT(findings_in("/// As rare as it is (docs/verdicts.md).\n"), IsEmpty());
+  EXPECT_THAT(findings_in("/// https://example.org/" + gone + "\n"), IsEmpty());
+  EXPECT_THAT(findings_in("/// All of docs/lessons/*.md.\n"), IsEmpty());
+}
+
+TEST(References, ToBugsStandInTheirTable) {
+  const std::string page = read_file(LOCKSTEP_SOURCE_DIR "/docs/bugs.md");
+  std::vector<Finding> findings;
+  for (const Source& source : read_all_that_cites()) {
+    if (top_folder(source.path) != "scenarios") continue;
+    for (Finding& finding : check_row(page, source)) findings.push_back(std::move(finding));
+  }
+  EXPECT_EQ(told(findings), "");
+}
+
+TEST(References, ToABugWithoutARowAreFound) {
+  const Source scenario{
+      "data/scenarios/late.toml",
+      "[about]\ntitle = \"The \\\"late\\\" one\"\nbug = \"H99\"\nsource = \"us\"\n",
+      {}};
+  EXPECT_THAT(check_row("\n| H99 | The \"late\" one | `late` | us |\n", scenario), IsEmpty());
+  EXPECT_THAT(check_row("\n| H98 | The \"late\" one | `late` | us |\n", scenario), SizeIs(1));
+}
+
+}  // namespace
+}  // namespace lockstep::house

@@ -1,0 +1,186 @@
+// Published lock libraries, run as they are: needs what `./dev libraries` installs, and says so.
+#include <nlohmann/json.hpp>
+
+#include "tests/cli/driver.hpp"
+#include "tests/programs/container.hpp"
+#include "tests/programs/host_support.hpp"
+#include "programs/workers/library.hpp"
+#include "programs/workers/worker_lock.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::AnyOf;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::StartsWith;
+using Json = nlohmann::json;
+
+const std::string folder = std::string(LOCKSTEP_SOURCE_DIR) + "/libraries";
+
+class Libraries : public ScratchFolder {
+ protected:
+  static void SetUpTestSuite() { add_worker_lock(); }
+
+  /// The cells of one library, by fault.
+  static std::map<std::string, Json> cells_of(const std::string& name, const std::string& faults,
+                                              const std::string& in = folder) {
+    const Ran ran = lockstep_with({"libraries", name, "--in", in, "--faults", faults, "--runs", "2",
+                                   "--workers", "1", "--json"});
+    const Json told = Json::parse(ran.out, nullptr, false);
+    if (!told.is_object()) {
+      ADD_FAILURE() << ran.err;
+      return {};
+    }
+    std::map<std::string, Json> cells;
+    for (const Json& cell : told["libraries"][0]["cells"]) cells[cell["fault"]] = cell;
+    return cells;
+  }
+
+  static std::string missing(const std::string& name) {
+    const auto all = workers::libraries_in(folder);
+    for (const workers::Library& library : *all) {
+      const auto lacking = workers::installed(library).missing;
+      if (library.name == name && !lacking.empty()) return lacking.front();
+    }
+    return {};
+  }
+
+  /// The commands under "Findings" of the manual, each of which is one run.
+  static std::vector<std::vector<std::string>> commands_of_findings() {
+    std::vector<std::vector<std::string>> commands;
+    std::istringstream page(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md"));
+    for (std::string line; std::getline(page, line) && line != "## Checked in the sources";) {
+      if (!line.ends_with("--runs 1")) continue;
+      std::istringstream in(line);
+      std::vector<std::string> words{std::istream_iterator<std::string>(in), {}};
+      words.erase(words.begin());
+      commands.push_back(std::move(words));
+    }
+    return commands;
+  }
+};
+
+#define NEEDS(name)          \
+  LOCKSTEP_NEEDS_PROGRAMS(); \
+  LOCKSTEP_NEEDS_A_DISK();   \
+  if (!missing(name).empty()) GTEST_SKIP() << "./dev libraries installs " << missing(name)
+
+TEST_F(Libraries, EachFileSaysWhatItIs) {
+  const auto all = workers::libraries_in(folder);
+  ASSERT_TRUE(all.has_value()) << all.error().text;
+  EXPECT_GE(all->size(), 25u);
+  for (const workers::Library& library : *all) {
+    EXPECT_THAT(library.source, StartsWith("https://")) << library.file;
+  }
+}
+
+TEST_F(Libraries, AFileThatSaysTooLittleIsRefusedWithTheReason) {
+  file("mine.py", "# Library: mine\n# Install: debian python3\n# Service: none\n");
+  const Ran ran = lockstep_with({"libraries", "--in", path("")});
+  EXPECT_EQ(ran.code, ExitCode::bad_file);
+  EXPECT_THAT(ran.err, HasSubstr("mine.py: no line \"Source: https://...\""));
+}
+
+TEST_F(Libraries, WhatIsNotInstalledIsNoPass) {
+  file("absent.py",
+       "# Library: absent\n# Install: debian no-such-package\n# Service: none\n"
+       "# Source: https://example.org\n# Claims: lease\n");
+  const Ran ran = lockstep_with({"libraries", "--in", path("")});
+  EXPECT_EQ(ran.code, ExitCode::undecided);
+  EXPECT_THAT(ran.out, HasSubstr("not run: it needs no-such-package"));
+}
+
+TEST_F(Libraries, NoneIsJudgedWhereItsServerWouldFindTheFilesOfTheLastRun) {
+  NEEDS("redis-py");
+  const std::string told = programs::told_in_a_container([] {
+    const Ran ran = lockstep_with({"libraries", "redis-py", "--in", folder});
+    return ran.code == ExitCode::undecided ? ran.out + ran.err : "another exit code: " + ran.err;
+  });
+  EXPECT_THAT(told, testing::Not(HasSubstr("another exit code")));
+  EXPECT_THAT(told, HasSubstr("each node needs a disk of its own"));
+  EXPECT_THAT(told, HasSubstr("in a chroot"));
+}
+
+TEST_F(Libraries, RedisPyExcludesUntilItsHolderStandsStill) {
+  NEEDS("redis-py");
+  auto cells = cells_of("redis-py", "none,pause");
+  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
+  EXPECT_EQ(cells["pause"]["result"], "update lost") << cells["pause"];
+  EXPECT_EQ(cells["pause"]["told"], "late");
+}
+
+TEST_F(Libraries, ALeaseThatIsRenewedOutlastsItsWork) {
+  NEEDS("redlock4");
+  EXPECT_EQ(cells_of("redlock-sesamecare", "work")["work"]["result"], "excludes");
+  EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
+}
+
+TEST_F(Libraries, ALockThatStaysWithTheDeadIsStuck) {
+  NEEDS("lockfile-py");
+  auto cells = cells_of("lockfile-py", "none,crash");
+  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
+  EXPECT_EQ(cells["crash"]["result"], "stands still") << cells["crash"];
+}
+
+TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
+  NEEDS("redlock5");
+  const auto commands = commands_of_findings();
+  EXPECT_GE(commands.size(), 5u);
+  for (std::vector<std::string> words : commands) {
+    const std::string name = words[1];
+    if (!missing(name).empty()) continue;
+    words.insert(words.end(), {"--in", folder});
+    const Ran ran = lockstep_with(words);
+    EXPECT_EQ(ran.code, ExitCode::violation) << name << "\n" << ran.out << ran.err;
+    EXPECT_THAT(ran.out, AnyOf(HasSubstr("believed that they held job"),
+                               HasSubstr("nobody acquired job within")))
+        << name;
+  }
+}
+
+/// The file under "Adding a library" of the manual.
+std::string file_of_the_manual(const std::string& page) {
+  const std::string begin = "```python\n";
+  const std::size_t from = page.find(begin) + begin.size();
+  return page.substr(from, page.find("```", from) - from);
+}
+
+TEST_F(Libraries, OneFileAddsALibrary) {
+  NEEDS("redis-py");
+  std::filesystem::copy(folder + "/services", path("services"));
+  std::filesystem::copy(folder + "/worker.py", path("worker.py"));
+  file("mine.py",
+       file_of_the_manual(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md")));
+  auto cells = cells_of("mine", "none,work", path(""));
+  EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
+  EXPECT_EQ(cells["work"]["result"], "update lost") << cells["work"];
+  EXPECT_EQ(cells["work"]["told"], "late");
+}
+
+TEST_F(Libraries, WhatALibraryCanMendIsToldToItsMaintainers) {
+  NEEDS("redis-lock");
+  lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "cut,pause", "--runs", "1",
+                 "-q", "-o", path("out")});
+  const std::string report = content(path("out") + "/report.redis-lock.cut" + ".md");
+  EXPECT_THAT(report, StartsWith("# redis-lock 1.0.0: two clients hold the lock at once\n"));
+  EXPECT_THAT(report, HasSubstr("https://github.com/errorception/redis-lock/issues/29"));
+  EXPECT_THAT(report, HasSubstr("import locks from \"redis-lock\";"));
+  EXPECT_THAT(report, HasSubstr("could not reach each other for 15 s, from"));
+  // No library can help it that its user stands still.
+  EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.pause" + ".md"));
+}
+
+TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
+  NEEDS("flock");
+  const Ran ran = lockstep_with({"libraries", "flock", "redis-py", "--in", folder, "--faults",
+                                 "work", "--runs", "1", "-q", "-o", path("out")});
+  EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
+  const std::string page = content(path("out/index.html"));
+  EXPECT_THAT(page, HasSubstr("Which lock library may I use where?"));
+  EXPECT_THAT(page, HasSubstr("href=\"cell.redis-py.work.html\""));
+  EXPECT_THAT(content(path("out") + "/" + "libraries.md"), HasSubstr("× late"));
+}
+
+}  // namespace
+}  // namespace lockstep

@@ -1,0 +1,85 @@
+// Adding a library, as it was done once (one_file.txt): each command again, in a folder that lacks
+// the library, prints what it printed. Where the program's words have changed since,
+// LOCKSTEP_UPDATE=1 writes them down anew.
+#include <cstdio>
+#include <cstdlib>
+#include <regex>
+
+#include "tests/cli/driver.hpp"
+#include "tests/programs/host_support.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Step {
+  std::string command;
+  std::string printed;
+};
+
+/// "$ " begins a command, whose further lines are a text for it, up to END.
+std::vector<Step> steps_of(const std::string& transcript) {
+  std::vector<Step> steps;
+  std::istringstream in(transcript);
+  bool in_text = false;
+  for (std::string line; std::getline(in, line);) {
+    if (line.starts_with("$ ")) {
+      in_text = line.ends_with("<<'END'");
+      steps.push_back({line.substr(2) + "\n", ""});
+    } else {
+      (in_text ? steps.back().command : steps.back().printed) += line + "\n";
+      in_text = in_text && line != "END";
+    }
+  }
+  return steps;
+}
+
+/// Moments and counts differ between versions of Python and of its libraries.
+std::string without_figures(const std::string& printed) {
+  static const std::regex run("run +seed[\\s\\S]*?\n\n");
+  static const std::regex figure(
+      R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|[0-9][0-9.,]*)");
+  return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), figure, "#");
+}
+
+class OneFile : public ScratchFolder {
+ protected:
+  std::string shell(const std::string& command) const {
+    const std::string script = file("command", "cd '" + path("") + "'\n" + command);
+    FILE* const out = ::popen(("sh '" + script + "' 2>&1").c_str(), "r");
+    std::string printed;
+    for (int letter = 0; (letter = std::fgetc(out)) != EOF;) printed += static_cast<char>(letter);
+    ::pclose(out);
+    return printed;
+  }
+};
+
+TEST_F(OneFile, AddsALibraryAsItDidOnce) {
+  LOCKSTEP_NEEDS_PROGRAMS();
+  LOCKSTEP_NEEDS_A_DISK();
+  if (!fs::exists("/usr/lib/python3/dist-packages/lockfile")) {
+    GTEST_SKIP() << "./dev libraries installs python3-lockfile";
+  }
+  const std::string source = LOCKSTEP_SOURCE_DIR;
+  fs::create_directories(path("build/release"));
+  fs::create_directories(path("libraries"));
+  fs::create_symlink(LOCKSTEP_PROGRAM, path("build/release/lockstep"));
+  fs::copy(source + "/data/libraries/worker.py", path("data/libraries/worker.py"));
+
+  const std::string transcript = source + "/tests/cli/libraries/one_file.txt";
+  std::string anew;
+  for (const Step& step : steps_of(content(transcript))) {
+    const bool installs = step.command == "./dev libraries\n";  // it has been done: see above
+    const std::string printed = installs ? step.printed : shell(step.command);
+    EXPECT_EQ(without_figures(printed), without_figures(step.printed)) << step.command;
+    anew += "$ " + step.command + printed;
+  }
+  EXPECT_THAT(anew, testing::HasSubstr("stuck!"));
+  if (std::getenv("LOCKSTEP_UPDATE") != nullptr) std::ofstream(transcript) << anew;
+  EXPECT_EQ(content(path("data/libraries/lockfile-py.py")),
+            content(source + "/data/libraries/lockfile-py.py"));
+}
+
+}  // namespace
+}  // namespace lockstep

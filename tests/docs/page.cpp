@@ -1,0 +1,150 @@
+#include "tests/docs/page.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+namespace lockstep::pages {
+namespace {
+
+constexpr std::string_view elided = "...";
+
+std::vector<std::string> lines_of(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) {
+    line.erase(line.find_last_not_of(" \r") + 1);
+    lines.push_back(line);
+  }
+  return lines;
+}
+
+std::vector<std::string> without_blank_end(std::vector<std::string> lines) {
+  while (!lines.empty() && lines.back().empty()) lines.pop_back();
+  return lines;
+}
+
+/// "from a.cpp" of "<!-- from a.cpp -->".
+std::string mark_in(const std::string& line) {
+  const bool comment = line.starts_with("<!-- ") && line.ends_with(" -->");
+  return comment ? line.substr(5, line.size() - 9) : "";
+}
+
+/// Joins the lines that end with a backslash to the next.
+std::string whole_command(const std::vector<std::string>& lines, std::size_t& at) {
+  std::string command = lines[at];
+  while (command.ends_with('\\') && at + 1 < lines.size()) command += "\n" + lines[++at];
+  return command;
+}
+
+void add_session(const Block& block, std::vector<Step>& steps) {
+  for (std::size_t i = 0; i < block.lines.size(); ++i) {
+    const std::size_t line = block.line + i;
+    if (block.lines[i].starts_with("$ ")) {
+      steps.push_back({line, "", whole_command(block.lines, i).substr(2), {}});
+    } else if (!steps.empty()) {
+      steps.back().lines.push_back(block.lines[i]);
+    }
+  }
+}
+
+void add_commands(const Block& block, std::vector<Step>& steps) {
+  for (std::size_t i = 0; i < block.lines.size(); ++i) {
+    const std::size_t line = block.line + i;
+    if (!block.lines[i].empty()) steps.push_back({line, "", whole_command(block.lines, i), {}});
+  }
+}
+
+/// Is `line` the shown one, whose "..." may be anything?
+bool matches(std::string_view shown, std::string_view line) {
+  const std::size_t gap = shown.find(elided);
+  if (gap == std::string_view::npos) return shown == line;
+  if (!line.starts_with(shown.substr(0, gap))) return false;
+  const std::string_view rest = shown.substr(gap + elided.size());
+  for (std::size_t from = gap; from <= line.size(); ++from) {
+    if (matches(rest, line.substr(from))) return true;
+  }
+  return false;
+}
+
+/// Looks for shown[i...] in said[j...], and notes how far it came.
+bool follows(const std::vector<std::string>& shown, std::size_t i,
+             const std::vector<std::string>& said, std::size_t j, std::size_t& furthest) {
+  furthest = std::max(furthest, i);
+  if (i == shown.size()) return j == said.size();
+  if (shown[i] != elided) {
+    return j < said.size() && matches(shown[i], said[j]) &&
+           follows(shown, i + 1, said, j + 1, furthest);
+  }
+  for (std::size_t from = j; from <= said.size(); ++from) {
+    if (follows(shown, i + 1, said, from, furthest)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::string content(const std::filesystem::path& file) {
+  std::ostringstream text;
+  text << std::ifstream(file, std::ios::binary).rdbuf();
+  return text.str();
+}
+
+std::vector<Block> blocks_of(const std::string& page) {
+  std::vector<Block> blocks;
+  bool fenced = false;
+  std::string before;
+  const std::vector<std::string> lines = lines_of(page);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string& line = lines[i];
+    const bool indented = !fenced && line.starts_with("    ");
+    if (line.starts_with("```")) {
+      fenced = !fenced;
+      if (fenced) blocks.push_back({i + 2, line.substr(3), mark_in(before), {}});
+    } else if (fenced) {
+      blocks.back().lines.push_back(line);
+    } else if (indented) {
+      if (!before.starts_with("    ")) blocks.push_back({i + 1, "typed", "", {}});
+      blocks.back().lines.push_back(line.substr(4));
+    }
+    before = line;
+  }
+  return blocks;
+}
+
+std::vector<Step> steps_of(const std::vector<Block>& blocks) {
+  std::vector<Step> steps;
+  for (const Block& block : blocks) {
+    if (block.mark.starts_with("file ")) {
+      steps.push_back({block.line, block.mark.substr(5), "", block.lines});
+    } else if (block.language == "console") {
+      add_session(block, steps);
+    } else if (block.language == "typed") {
+      add_commands(block, steps);
+    }
+  }
+  return steps;
+}
+
+std::vector<std::string> mentions_in(const std::string& page) {
+  std::vector<std::string> found;
+  const std::string name = "lockstep ";
+  for (std::size_t at = page.find(name); at != std::string::npos; at = page.find(name, at + 1)) {
+    const bool quoted = at > 0 && page[at - 1] == '`';
+    const std::size_t begin = page.rfind('\n', at) + 1;  // npos + 1 is 0
+    const bool in_script = page.find_first_not_of(" -$", begin) == at && page[begin] == ' ';
+    if (!quoted && !in_script) continue;
+    found.push_back(page.substr(at, page.find_first_of(quoted ? "`" : "\n", at) - at));
+  }
+  return found;
+}
+
+std::string difference(const std::vector<std::string>& shown, const std::string& said) {
+  std::size_t furthest = 0;
+  const std::vector<std::string> wanted = without_blank_end(shown);
+  if (follows(wanted, 0, without_blank_end(lines_of(said)), 0, furthest)) return "";
+  if (furthest == wanted.size()) return "the page does not show the end of this:\n" + said;
+  return "the page shows\n" + wanted[furthest] + "\nand this was said:\n" + said;
+}
+
+}  // namespace lockstep::pages

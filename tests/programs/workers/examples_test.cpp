@@ -1,0 +1,125 @@
+// The workers of examples/ do the same in each language: alone when nothing happens, and not when
+// one of them is paused beyond its lease.
+#include <gmock/gmock.h>
+
+#include <cstdlib>
+
+#include "harness/shrink.hpp"
+#include "tests/programs/workers/workers.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::HasSubstr;
+
+#define EXAMPLES LOCKSTEP_SOURCE_DIR "/examples/workers/"
+
+struct Example {
+  const char* language;
+  const char* needs;    // in words
+  const char* prepare;  // fails where that isn't there; runs in the folder of the test
+  const char* command;  // as seen from there
+};
+
+// NOLINTNEXTLINE(readability-identifier-naming): GoogleTest looks for this name
+void PrintTo(const Example& example, std::ostream* out) {
+  *out << example.language;
+}
+
+constexpr Example python{"Python", "Debian's python3-redis", "/usr/bin/python3 -c 'import redis'",
+                         "/usr/bin/python3 " EXAMPLES "worker.py"};
+
+constexpr Example examples[] = {
+    python,
+    {"JavaScript", "Debian's nodejs, and redlock of npm, which ./dev libraries installs",
+     "command -v node && cp " EXAMPLES "worker.mjs . && test -d " LOCKSTEP_SOURCE_DIR
+     "/build/libraries/node_modules/redlock && ln -sfn " LOCKSTEP_SOURCE_DIR
+     "/build/libraries/node_modules node_modules",
+     "node ./worker.mjs"},
+    {"Go", "Debian's golang-go and golang-github-gomodule-redigo-dev",
+     "GO111MODULE=off GOPATH=/usr/share/gocode go build " EXAMPLES "worker.go", "./worker"},
+    {"Java", "Debian's default-jdk-headless",
+     "command -v javac && javac -d . " EXAMPLES "Worker.java", "java -cp . Worker"},
+};
+
+class Examples : public Workers, public testing::WithParamInterface<Example> {
+ protected:
+  void SetUp() override {
+    Workers::SetUp();
+    if (IsSkipped()) return;
+    folder_ = own_file();
+    const std::string make = "mkdir -p " + folder_ + " && cd " + folder_ + " && ";
+    if (std::system((make + "{ " + GetParam().prepare + "; } >prepare.log 2>&1").c_str()) != 0) {
+      GTEST_SKIP() << "needs " << GetParam().needs;
+    }
+    scenario.clients = 3;
+    scenario.lock_settings.put("service", std::string("redis"));
+    scenario.duration = 20s;
+  }
+  Outcome run_it() {
+    const std::string command = "sh -c 'cd " + folder_ + " && exec " + GetParam().command + "'";
+    return run_program(command);
+  }
+  static Fault pause(Duration lasts, std::uint32_t occurrence) {
+    Fault fault;
+    fault.kind = "gc-pause";
+    fault.targets = {"self"};
+    fault.when.step = "read";
+    fault.when.occurrence = occurrence;
+    fault.lasts = lasts;
+    return fault;
+  }
+
+ private:
+  std::string folder_;
+};
+
+TEST_P(Examples, HoldAloneWhenNothingHappens) {
+  const Outcome outcome = run_it();
+  EXPECT_EQ(outcome.gave_up, "");
+  EXPECT_GE(outcome.record.beliefs.size(), 10u);
+  for (const Verdict& each : outcome.verdicts) {
+    if (!each.tested) continue;
+    EXPECT_EQ(each.status, Status::holds) << each.property << ": " << each.explanation;
+  }
+  for (const char* property : {"belief-exclusion", "release-rights", "no-lost-update"}) {
+    EXPECT_EQ(verdict(outcome, property).status, Status::holds) << property;
+  }
+}
+
+TEST_P(Examples, LoseAnUpdateWhenPausedBeyondTheLease) {
+  scenario.faults = {pause(15s, 1)};
+  const Outcome outcome = run_it();
+  EXPECT_EQ(outcome.gave_up, "");
+  const Verdict two_holders = verdict(outcome, "belief-exclusion");
+  EXPECT_EQ(two_holders.status, Status::violated);
+  for (const char* part : {"paused for 15 s", "its lease of job expired", "was granted job"}) {
+    EXPECT_THAT(two_holders.explanation, HasSubstr(part));
+  }
+  EXPECT_THAT(verdict(outcome, "no-lost-update").explanation, HasSubstr("stale write"));
+}
+
+TEST_P(Examples, AreTheSameRunEachTime) {
+  scenario.faults = {pause(15s, 1)};
+  EXPECT_EQ(run_it().digest, run_it().digest);
+}
+
+INSTANTIATE_TEST_SUITE_P(In, Examples, testing::ValuesIn(examples),
+                         [](const auto& each) { return std::string(each.param.language); });
+
+/// In one language: it takes many runs.
+class Shrunken : public Examples {};
+
+TEST_P(Shrunken, ViolationsKeepTheOneFaultThatMatters) {
+  scenario.faults = {pause(1s, 2), pause(15s, 3), pause(2s, 5)};
+  (void)run_it();
+  const auto small =
+      shrink(scenario, {.property = "no-lost-update", .other_seeds = 0, .events_afresh = 0});
+  if (!small) FAIL() << "nothing is violated";
+  EXPECT_EQ(small->scenario.faults.size(), 1u) << small->runs << " runs";
+}
+
+INSTANTIATE_TEST_SUITE_P(In, Shrunken, testing::Values(python));
+
+}  // namespace
+}  // namespace lockstep

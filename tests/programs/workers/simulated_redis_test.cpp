@@ -1,0 +1,89 @@
+// A real program on the simulated Redis gets the result that it gets on a real one, or UNKNOWN.
+#include <gmock/gmock.h>
+
+#include "tests/programs/workers/workers.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::HasSubstr;
+
+/// Shell scripts that use redis-cli, which comes with redis-server.
+class ProgramsOnRedis : public Workers {
+ protected:
+  Outcome run_on(const std::string& service, const std::string& script) {
+    scenario.lock_settings.put("service", service);
+    return run_script(R"sh(
+r() { redis-cli -h redis "$@"; }
+acquire() { until [ "$(r "$@" SET job "$LOCKSTEP_NODE" NX PX 3000)" = OK ]; do sleep 0.5; done; }
+holds() { echo '{"holds": "job"}'; }
+releases() { echo '{"releases": "job"}'; }
+sleep 1
+)sh" + script);
+  }
+
+  static Status exclusion(const Outcome& outcome) {
+    EXPECT_EQ(outcome.gave_up, "");
+    return verdict(outcome, "belief-exclusion").status;
+  }
+};
+
+TEST_F(ProgramsOnRedis, AnUnsupportedCommandEndsTheRunAndTheSuggestedServiceRunsIt) {
+  const std::string script = "acquire; holds; r PFADD visitors me; releases; r DEL job";
+  const Outcome outcome = run_on("redis", script);
+  EXPECT_THAT(outcome.gave_up, HasSubstr("used PFADD, which the simulated Redis does not support"));
+  for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
+
+  const std::string service = "redis-server --protected-mode no";
+  EXPECT_THAT(outcome.gave_up, HasSubstr("--service '" + service + "'"));
+  EXPECT_EQ(exclusion(run_on(service, script)), Status::holds);
+}
+
+TEST_F(ProgramsOnRedis, AScriptCannotCatchAnUnsupportedCommand) {
+  const Outcome outcome =
+      run_on("redis", R"sh(holds; r EVAL "redis.pcall('sort', 'k')" 0; releases)sh");
+  EXPECT_THAT(outcome.gave_up, HasSubstr("used SORT (called from a script)"));
+}
+
+TEST_F(ProgramsOnRedis, ACommandThatRedisDoesNotKnowEitherIsAnOrdinaryError) {
+  const Outcome outcome = run_on("redis", R"(
+r CLIENT SETINFO LIB-NAME mine | grep -q 'unknown subcommand' || exit 0
+acquire; holds; releases; r DEL job)");
+  EXPECT_EQ(exclusion(outcome), Status::holds);
+}
+
+TEST_F(ProgramsOnRedis, ALockThatIsStolenByRenameFails) {
+  const Outcome outcome = run_on("redis", R"(
+[ "$LOCKSTEP_NODE" = client-1 ] || { sleep 0.5; r RENAME job stolen; }
+acquire; holds; sleep 2; releases)");
+  EXPECT_EQ(exclusion(outcome), Status::violated);
+}
+
+TEST_F(ProgramsOnRedis, ALockThatIsRenewedByAScriptWithCjsonPasses) {
+  const Outcome outcome = run_on("redis", R"sh(
+acquire; holds
+for second in 1 2 3 4 5; do
+  sleep 1
+  r EVAL "return redis.call('pexpire', KEYS[1], cjson.decode(ARGV[1]).ttl)" 1 job '{"ttl": 3000}'
+done
+releases; r DEL job)sh");
+  EXPECT_EQ(exclusion(outcome), Status::holds);
+}
+
+TEST_F(ProgramsOnRedis, ALockWorksBehindAPasswordInAnotherDatabase) {
+  const Outcome outcome = run_on("redis", R"(
+r CONFIG SET requirepass secret
+r PING | grep -q NOAUTH || exit 0
+export REDISCLI_AUTH=secret
+acquire -n 2; holds; sleep 1; releases; r -n 2 DEL job)");
+  EXPECT_EQ(exclusion(outcome), Status::holds);
+}
+
+TEST_F(ProgramsOnRedis, ClientsInDifferentDatabasesDoNotExcludeEachOther) {
+  const Outcome outcome =
+      run_on("redis", R"(acquire -n "${LOCKSTEP_NODE#client-}"; holds; sleep 2; releases)");
+  EXPECT_EQ(exclusion(outcome), Status::violated);
+}
+
+}  // namespace
+}  // namespace lockstep

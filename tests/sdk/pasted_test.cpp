@@ -1,0 +1,167 @@
+// The commands that lockstep prints for people do what they promise once they are pasted.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "tests/sdk/command.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::HasSubstr;
+using testing::Not;
+
+/// Everything is typed in a folder of its own, where `lockstep` is found by its name.
+class Pasted : public testing::Test {
+ protected:
+  Pasted() {
+    folder_ = fs::path(testing::TempDir()) /
+              (std::string("lockstep-pasted-") +
+               testing::UnitTest::GetInstance()->current_test_info()->name());
+    fs::remove_all(folder_);
+    fs::create_directories(folder_);
+  }
+  ~Pasted() override { fs::remove_all(folder_); }
+
+  Said type(const std::string& line) const {
+    const std::string bin = fs::path(LOCKSTEP_COMMAND).parent_path().string();
+    return shell("cd '" + folder_.string() + "' && PATH='" + bin + "':$PATH; " + line + "\n");
+  }
+
+  std::string content(const std::string& name) const {
+    std::ostringstream text;
+    text << std::ifstream(folder_ / name).rdbuf();
+    return text.str();
+  }
+
+  bool exists(const std::string& name) const { return fs::exists(folder_ / name); }
+
+  /// What stands behind the words, up to the end of the line.
+  static std::string after(const std::string& words, const std::string& text) {
+    const std::size_t at = text.find(words);
+    if (at == std::string::npos) return "exit 99  # there is no " + words;
+    const std::size_t from = at + words.size();
+    return text.substr(from, text.find('\n', from) - from);
+  }
+
+  /// The command in the failure of one property.
+  static std::string command_in(const std::string& junit, const std::string& property) {
+    const std::size_t at = junit.find("<testcase name=\"" + property + "\"");
+    if (at == std::string::npos) return "exit 99  # there is no such case";
+    const std::size_t from = junit.find("\">", junit.find("<failure", at)) + 2;
+    return junit.substr(from, junit.find('<', from) - from);
+  }
+
+ private:
+  fs::path folder_;
+};
+
+class PastedOf : public Pasted, public testing::WithParamInterface<std::string> {};
+
+TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
+  const std::string sweep =
+      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 --strategy " + GetParam();
+  const Said swept = type(sweep + " --junit junit.xml -q");
+  EXPECT_EQ(swept.code, 1) << swept.text;
+  const Said first = type(after("see one   ", swept.text));
+  EXPECT_EQ(first.code, 1) << first.text;
+  EXPECT_THAT(first.text, HasSubstr("FAIL     belief-exclusion"));
+  const Said of_one = type(command_in(content("junit.xml"), "belief-exclusion"));
+  EXPECT_EQ(of_one.code, 1) << of_one.text;
+  EXPECT_THAT(of_one.text, HasSubstr("FAIL     belief-exclusion"));
+}
+
+TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
+  const Said swept = type(
+      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 -q -o "
+      "'my runs' --junit junit.xml --strategy " +
+      GetParam());
+  EXPECT_EQ(swept.code, 1) << swept.text;
+  for (const std::string& command :
+       {after("see one   ", swept.text), command_in(content("junit.xml"), "belief-exclusion")}) {
+    const Said seen = type(command);
+    EXPECT_EQ(seen.code, 1) << command << "\n" << seen.text;
+    EXPECT_THAT(seen.text, HasSubstr("FAIL     belief-exclusion")) << command;
+  }
+  EXPECT_FALSE(exists("out"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, PastedOf, testing::Values("swarm", "random", "targeted", "guided"),
+                         [](const auto& strategy) { return strategy.param; });
+
+TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
+  const Said swept = type(
+      "lockstep sweep redis-setpx --faults gc-pause -d 20s --runs 24 -q "
+      "--strategy targeted --shard 2/2");
+  EXPECT_EQ(swept.code, 1) << swept.text;
+  const Said seen = type(after("see one   ", swept.text));
+  EXPECT_EQ(seen.code, 1) << seen.text;
+  EXPECT_THAT(seen.text, HasSubstr("FAIL     belief-exclusion"));
+}
+
+TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
+  const std::string name = "'q $(touch PWNED).sqlite'";
+  type("lockstep sweep redis-setpx --faults gc-pause -d 20s -n 8 -q --campaign " + name);
+  const Said told = type("lockstep campaign " + name);
+  EXPECT_EQ(told.code, 0) << told.text;
+  const Said small = type(after("make small   ", told.text));
+  EXPECT_EQ(small.code, 0) << small.text;
+  const Said one = type(after("see one      ", told.text));
+  EXPECT_EQ(one.code, 1) << one.text;
+  EXPECT_THAT(one.text, HasSubstr("FAIL     belief-exclusion"));
+  EXPECT_FALSE(exists("PWNED"));
+  EXPECT_THAT(told.text, Not(HasSubstr("campaign q $")));
+}
+
+TEST_F(Pasted, ARunIsReplayedFromAFolderOfTwoWords) {
+  const Said run = type("lockstep run redis-setpx --faults gc-pause -o 'my run'");
+  const Said replayed = type(after("replay   ", run.text));
+  EXPECT_EQ(replayed.code, 0) << run.text << replayed.text;
+  const Said told = type("lockstep explain 'my run'");
+  EXPECT_EQ(type(after("replay   ", told.text)).code, 0) << told.text;
+}
+
+TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
+  type("lockstep run redis-setpx -w inventory -r RP2 -d 10s -o calm");
+  for (const std::string verb : {"shrink", "odds"}) {
+    const Said refused = type("lockstep " + verb + " calm");
+    EXPECT_EQ(refused.code, 65) << refused.text;
+    const std::string command = after("look for one with faults: ", refused.text);
+    EXPECT_THAT(command, HasSubstr("--faults ")) << refused.text;
+    const Said found = type(command + " -n 5");
+    EXPECT_LE(found.code, 1) << found.text;
+    EXPECT_THAT(found.text, HasSubstr("redis-setpx inventory, RP2")) << found.text;
+  }
+}
+
+TEST_F(Pasted, APromiseIsShownBeforeWhatWasNeverPromised) {
+  // Of redlock under these, seed 102 breaks a promise; seed 2 harms the resource alone.
+  const Said swept = type(
+      "lockstep sweep redlock --faults gc-pause,clock-jump,partition -n 120 -q -o X --campaign "
+      "x.sqlite");
+  EXPECT_EQ(swept.code, 1) << swept.text;
+  EXPECT_EQ(type("lockstep explain X").code, 1);
+  EXPECT_EQ(type("lockstep explain X/first.belief-exclusion.toml").code, 1);
+  EXPECT_EQ(type("lockstep explain X/failure.1.toml").code, 1);
+  EXPECT_EQ(type("lockstep shrink X -p belief-exclusion -q").code, 0);
+  const Said told = type("lockstep campaign x.sqlite");
+  EXPECT_EQ(type(after("see one      ", told.text)).code, 1) << told.text;
+}
+
+TEST_F(Pasted, CiTellsWhereToLook) {
+  const Said checked = type(
+      "mkdir 'my checks'; echo '{\"schema_version\": 1, \"checks\": [{\"name\": \"two\", \"lock\": "
+      "\"redis-setpx\", \"faults\": [\"gc-pause\", \"crash\"], \"runs\": 8, \"expect\": "
+      "\"safe\"}]}' > 'my checks/lockstep.json'; lockstep ci 'my checks/lockstep.json' -q");
+  EXPECT_EQ(checked.code, 1) << checked.text;
+  const std::string command = "lockstep explain" + after("lockstep explain", checked.text);
+  EXPECT_THAT(command, HasSubstr("'my checks/corpus/"));
+  EXPECT_EQ(type(command).code, 1) << command;
+}
+
+}  // namespace
+}  // namespace lockstep
