@@ -1,4 +1,8 @@
 cmake_minimum_required(VERSION 3.25)
+# The default has no NDEBUG, because the simulator keeps its assertions. A packager's flags win.
+if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
+  set(CMAKE_CXX_FLAGS_RELEASE "-O2" CACHE STRING "Compiler flags of a Release build")
+endif()
 project(lockstep VERSION 0.1.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -9,8 +13,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
-# A first build takes a third less than with -O2, and sweeps 3 to 8 % more: ./dev package has that.
-set(LOCKSTEP_OPTIMISED "-O1" CACHE STRING "How Release is optimised")
+
 set(CMAKE_CXX_FLAGS_RELEASE "${LOCKSTEP_OPTIMISED}")  # assertions stay on
 
 option(LOCKSTEP_WERROR "Treat warnings as errors" ${PROJECT_IS_TOP_LEVEL})
@@ -23,29 +26,26 @@ option(LOCKSTEP_PLAYGROUND "Build the playground for browsers and nothing else (
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(LockstepCompiler)
-include(LockstepEmbed)
-include(LockstepGroups)
-include(LockstepHot)
-include(LockstepHugePages)
+include(LockstepGenerate)
+include(LockstepUnity)
 include(LockstepPrecompiled)
-include(LockstepFloors)
+include(LockstepLibrary)
 include(LockstepAllocator)
+include(unity_groups)
 
-file(GLOB_RECURSE report_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
-  reports/*.css reports/*.html reports/*.js)
+set(report_assets reports/*.css reports/*.html reports/*.js)
 if(LOCKSTEP_PLAYGROUND)
   add_subdirectory(playground)
   return()
 endif()
 
-# One library per folder; what each may link is what it may include (docs/architecture.md).
+# Each library links what its directory may include (see "Layers" in docs/architecture.md).
 find_package(tl-expected REQUIRED)
 find_package(fmt REQUIRED)
 find_package(Boost REQUIRED)
 lockstep_library(core DEPENDS tl::expected fmt::fmt)
 lockstep_library(checker DEPENDS lockstep::core)
-lockstep_uses_headers(checker Boost::headers)
-target_compile_options(lockstep_checker PRIVATE ${flags_hot})  # it reads every run
+lockstep_uses_headers(lockstep_checker Boost::headers)
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 include(LockstepInstall)
 if(LOCKSTEP_CHECKER_ALONE)
@@ -60,54 +60,54 @@ find_package(SQLite3 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(CLI11 REQUIRED)
-lockstep_library(sim FLAGS DEPENDS lockstep::core)
-# The loop that every event goes through, in few files: 3 % of a sweep.
-target_compile_options(lockstep_sim PRIVATE $<$<CONFIG:Release>:-O3>)
+
+lockstep_library(sim DEPENDS lockstep::core)
 lockstep_library(workloads DEPENDS lockstep::core)
-lockstep_library(backends DEPENDS lockstep::core)
-target_link_libraries(lockstep_backends PUBLIC cereal::cereal)
+lockstep_library(nemesis DEPENDS lockstep::core lockstep::sim)
+
+lockstep_library(backends DEPENDS lockstep::core cereal::cereal)
 target_include_directories(lockstep_backends SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
-lockstep_library(nemesis DEPENDS lockstep::core lockstep::sim)
-lockstep_library(programs DEPENDS lockstep::core lockstep::sim)
-include(LockstepVdso)
-# It asks the header for more than others in its group would.
-set_source_files_properties(formats/syntax/toml_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE ZLIB::ZLIB)
-lockstep_uses_headers(formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
-file(GLOB lesson_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/lessons/*.toml)
-lockstep_embed(formats lockstep::lesson_files ${lesson_files})
-lockstep_library(reports COLD DEPENDS lockstep::core lockstep::checker lockstep::formats)
-lockstep_embed(reports lockstep::reports::embedded ${report_files})
-lockstep_library(harness DEPENDS lockstep::core lockstep::sim lockstep::backends
+lockstep_uses_headers(lockstep_formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
+lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
+
+lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
+lockstep_embed(lockstep_reports reports_embedded lockstep::reports::embedded ${report_assets})
+
+lockstep_library(harness EXCEPT campaign DEPENDS lockstep::core lockstep::sim lockstep::backends
   lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
-lockstep_uses_headers(harness Boost::headers tomlplusplus::tomlplusplus)
-lockstep_library(workers COLD DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
-lockstep_uses_headers(workers nlohmann_json::nlohmann_json)
-file(GLOB verdict_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/verdicts/*.toml)
-lockstep_embed(harness lockstep::verdicts ${verdict_files})
-lockstep_library(campaign COLD DEPENDS lockstep::core SQLite::SQLite3)
-# The digest of all sources, which is new after each edit; and Boost.Beast.
-set_source_files_properties(cli/build.cpp cli/browse/folder_server.cpp PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON)
-lockstep_library(cli COLD LAST DEPENDS lockstep::campaign lockstep::harness lockstep::formats
+lockstep_uses_headers(lockstep_harness Boost::headers tomlplusplus::tomlplusplus)
+lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
+lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
+
+lockstep_library(programs EXCEPT workers DEPENDS lockstep::core lockstep::sim)
+include(LockstepVdso)
+lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
+lockstep_uses_headers(lockstep_workers nlohmann_json::nlohmann_json)
+
+lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)
-lockstep_uses_headers(cli CLI11::CLI11)
-# Boost.Beast takes twice as long otherwise.
-set_source_files_properties(cli/browse/folder_server.cpp PROPERTIES
-  COMPILE_OPTIONS $<$<CONFIG:Release>:-O0> SKIP_PRECOMPILE_HEADERS ON)
-file(GLOB scenario_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS data/scenarios/*.toml)
-lockstep_embed(cli lockstep::scenarios ${scenario_files})
+lockstep_uses_headers(lockstep_cli CLI11::CLI11)
+lockstep_embed(lockstep_cli cli_embedded lockstep::scenarios data/scenarios/*.toml)
+lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
-include(LockstepSources)
-file(GLOB template_files RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sdk/templates/*)
-lockstep_embed(cli lockstep::templates HEADER template_files ${template_files})
 include(LockstepPublic)
 target_link_libraries(lockstep_cli PRIVATE lockstep_public)
 add_dependencies(lockstep_cli lockstep_version)
 
-lockstep_library(testing COLD DEPENDS lockstep::harness lockstep::formats lockstep::reports)
+# `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.
+set(patterns core sim backends workloads checker nemesis harness programs)
+list(TRANSFORM patterns APPEND /*.[ch]pp)
+file(GLOB_RECURSE deciding_sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${patterns})
+list(FILTER deciding_sources EXCLUDE REGEX "^harness/campaign/")
+lockstep_fingerprint(sources_digest.hpp.in ${LOCKSTEP_GENERATED}/sources_digest.hpp
+  ${deciding_sources})
+target_sources(lockstep_cli PRIVATE ${LOCKSTEP_GENERATED}/sources_digest.hpp)
+
+lockstep_library(sdk/testing DEPENDS lockstep::harness lockstep::formats lockstep::reports)
 add_executable(lockstep cli/main.cpp)
 target_link_libraries(lockstep PRIVATE lockstep::cli lockstep_compiler)
 lockstep_export_functions(lockstep)

@@ -18,7 +18,7 @@ runs:
       env:
         REF: ${{ github.action_ref }}
         REPOSITORY: ${{ github.action_repository }}
-      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" get'
+      run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" get'
 
     # Of a branch or a commit there is no release: built once, and kept.
     - id: kept
@@ -29,7 +29,7 @@ runs:
         key: ${{ steps.get.outputs.key }}
     - if: steps.get.outputs.built == 'no' && steps.kept.outputs.cache-hit != 'true'
       shell: bash
-      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" build'
+      run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" build'
 
     - shell: bash
-      run: '"$GITHUB_ACTION_PATH/packaging/action.sh" use'
+      run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" use'

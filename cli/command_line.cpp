@@ -288,7 +288,7 @@ class Grammar {
     sub.add_option("--against", libraries_.against,
                    "compare with another version of it: 5.5.0; for one library, from npm")
         ->type_name("VERSION");
-    sub.add_option("--in", libraries_.folder, "the folder of their programs (libraries)")
+    sub.add_option("--in", libraries_.folder, "the folder of their programs (data/libraries)")
         ->type_name("DIR");
     sub.add_option("-n,--runs", libraries_.runs, "of each cell at most (3)")
         ->check(counts_to(most_runs));

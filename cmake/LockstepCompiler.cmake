@@ -21,16 +21,6 @@ target_compile_options(lockstep_compiler INTERFACE
   # Without it gcc turns a chain of awaits that never suspend into recursion at -O0 and -O1.
   $<$<CXX_COMPILER_ID:GNU>:-foptimize-sibling-calls>)
 
-# gcc begins to collect its garbage at 128 MB (its manual, ggc-min-heapsize), which costs a group a
-# seventh of its time. Where each core has 2 GB, it may wait for 1 GB.
-cmake_host_system_information(RESULT machine QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
-list(JOIN machine / megabytes_a_core)
-math(EXPR megabytes_a_core "${megabytes_a_core}")
-if(megabytes_a_core GREATER 1900)
-  target_compile_options(lockstep_compiler INTERFACE
-    $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
-endif()
-
 # What fuzzers go by: which edges were passed, and whether an address or a number went wrong.
 if(LOCKSTEP_FUZZ)
   set(fuzzed fuzzer-no-link)

@@ -20,7 +20,7 @@ foreach(form man bash zsh fish)
 endforeach()
 add_custom_command(TARGET lockstep POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E make_directory ${PROJECT_BINARY_DIR}/manual ${manual})
-add_dependencies(lockstep lockstep_testing)
+add_dependencies(lockstep lockstep_testing lockstep_public_headers)
 add_custom_target(lockstep_manual ALL DEPENDS lockstep)
 foreach(place "man|share/man/man1|lockstep.1" "bash|share/bash-completion/completions|lockstep"
     "zsh|share/zsh/vendor-completions|_lockstep"

@@ -1,20 +1,7 @@
 # What other people's projects use: the public headers (include/lockstep/), their version, and a
 # command whose functions a plug-in can call.
-set(LOCKSTEP_PUBLIC_FOLDERS core sim backends workloads checker nemesis formats reports harness
-  testing include)
-set(headers "")
-foreach(folder IN LISTS LOCKSTEP_PUBLIC_FOLDERS)
-  file(GLOB_RECURSE found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.hpp)
-  list(APPEND headers ${found})
-endforeach()
-set(LOCKSTEP_VERSION_HEADER ${PROJECT_BINARY_DIR}/generated/lockstep/version.hpp)
-add_custom_command(
-  OUTPUT ${LOCKSTEP_VERSION_HEADER}
-  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} "-DFOLDERS=${LOCKSTEP_PUBLIC_FOLDERS}"
-    -DVERSION=${PROJECT_VERSION} -DOUTPUT=${LOCKSTEP_VERSION_HEADER}
-    -P ${PROJECT_SOURCE_DIR}/cmake/LockstepVersion.cmake
-  DEPENDS ${headers} ${PROJECT_SOURCE_DIR}/cmake/LockstepVersion.cmake
-  VERBATIM)
+set(LOCKSTEP_VERSION_HEADER ${LOCKSTEP_GENERATED}/lockstep/version.hpp)
+lockstep_fingerprint(version.hpp.in ${LOCKSTEP_VERSION_HEADER} ${LOCKSTEP_PUBLIC_HEADERS})
 add_custom_target(lockstep_version DEPENDS ${LOCKSTEP_VERSION_HEADER})
 
 # Includes as a project has them that was installed: <lockstep/lock.hpp>.
@@ -22,7 +9,7 @@ add_library(lockstep_public INTERFACE)
 add_dependencies(lockstep_public lockstep_version)
 target_include_directories(lockstep_public INTERFACE
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>
-  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/generated>
+  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/sdk> $<BUILD_INTERFACE:${LOCKSTEP_GENERATED}>
   $<INSTALL_INTERFACE:include>)
 target_compile_features(lockstep_public INTERFACE cxx_std_20)
 # Without it gcc turns a chain of awaits that never suspend into recursion at -O0 and -O1.

@@ -1,10 +1,7 @@
-# lockstep_embed_playground(): what the playground carries with it, for lockstep_playground, whatever
-# machine that is compiled for.
+# The files that lockstep_playground embeds, in the build for browsers and in the one for tests.
 function(lockstep_embed_playground)
-  file(GLOB scenarios RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/data/scenarios/*.toml)
-  file(GLOB challenges RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/playground/challenges/*.toml)
-  lockstep_embed(playground lockstep::scenario_files HEADER playground_scenarios ${scenarios})
-  lockstep_embed(playground lockstep::challenge_files HEADER playground_challenges ${challenges})
+  lockstep_embed(lockstep_playground playground_scenarios lockstep::scenario_files
+    data/scenarios/*.toml)
+  lockstep_embed(lockstep_playground playground_challenges lockstep::challenge_files
+    playground/challenges/*.toml)
 endfunction()

@@ -28,6 +28,10 @@
 namespace lockstep {
 namespace {
 
+std::string default_folder() {
+  return std::filesystem::is_directory("libraries") ? "libraries" : "data/libraries";
+}
+
 using Clock = std::chrono::steady_clock;
 using reports::LibraryCell;
 using reports::LibraryResult;
@@ -122,7 +126,7 @@ LibraryCell measured(const Library& library, const LibraryTrial& trial,
     worst.remedy = "the library said so in time: look before each write";
   }
   const std::string folder = library.file.substr(0, library.file.rfind('/'));
-  const bool usual = folder == LibrariesRequest().folder;
+  const bool usual = folder == default_folder();
   worst.again = fmt::format("lockstep libraries {}{} --faults {} --seed {} --runs 1",
                             shell_word(library.name), usual ? "" : " --in " + shell_word(folder),
                             trial.code, worst.seed);
@@ -278,12 +282,13 @@ Checked<void> check_disks(const std::vector<const Library*>& libraries) {
 }  // namespace
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
-  const auto all = workers::libraries_in(request.folder);
+  const std::string folder = request.folder.empty() ? default_folder() : request.folder;
+  const auto all = workers::libraries_in(folder);
   if (!all) {
-    const bool is_elsewhere = !std::filesystem::exists(request.folder);
+    const bool is_elsewhere = !std::filesystem::exists(folder);
     return complain({ExitCode::bad_file,
                      all.error().text,
-                     request.folder,
+                     folder,
                      {},
                      is_elsewhere
                          ? "run this from the folder of Lockstep's sources, or say --in DIR"

@@ -7,7 +7,7 @@
 here=$(dirname "$0")
 while true; do
   echo '{"wants": "job"}'
-  "$here/../build/libraries/conda/bin/consul" lock -http-addr consul:8500 job \
+  "$here/../../build/libraries/conda/bin/consul" lock -http-addr consul:8500 job \
     /usr/bin/python3 "$here/once.py" "$@" ||
     echo '{"lost": "job"}'
   sleep 0.3

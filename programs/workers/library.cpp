@@ -109,8 +109,7 @@ std::string version_of_npm(const Library& library, const std::string& package) {
 
 /// An environment has a record of each package in its folder conda-meta.
 std::string version_of_conda(const Library& library, const std::string& package) {
-  const fs::path records =
-      fs::path(library.file).parent_path() / "../build/libraries/conda/conda-meta";
+  const fs::path records = fs::path(library.build_directory()) / "conda/conda-meta";
   const std::string name = package.substr(0, package.find('='));
   std::error_code absent;
   for (const auto& entry : fs::directory_iterator(records, absent)) {
@@ -149,10 +148,16 @@ std::string Library::language() const {
   return std::string(kind_of(file)->language);
 }
 
+std::string Library::build_directory() const {
+  const fs::path parent = fs::path(file).parent_path() / "..";
+  const bool is_under_data = parent.lexically_normal().parent_path().filename() == "data";
+  return ((is_under_data ? parent / ".." : parent) / "build/libraries").lexically_normal().string();
+}
+
 std::string Library::command(int seconds) const {
   if (!file.ends_with(".java")) return fmt::format("{}{} {}", kind_of(file)->runner, file, seconds);
   // Compiled by `./dev libraries`. A small virtual machine starts in half the time.
-  std::string path = (fs::path(file).parent_path() / "../build/libraries/java").string();
+  std::string path = build_directory() + "/java";
   for (const std::string& jar : jars) path += ":/usr/share/java/" + jar + ".jar";
   return fmt::format(
       "java -Xmx128m -XX:-UsePerfData -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {} {} {}", path,

@@ -55,8 +55,7 @@ TEST(House, NoTypeIsDefinedTwice) {
   Types types;
   for (const Source& source : read_sources(LOCKSTEP_SOURCE_DIR)) {
     // Each of these is a program of its own.
-    const std::string folder = top_folder(source.path);
-    if (folder == "templates" || folder == "examples") continue;
+    if (source.path.starts_with("sdk/templates/") || source.path.starts_with("examples/")) continue;
     collect(types, source.path, source.text);
   }
   EXPECT_GT(types.size(), 100u);

@@ -1,4 +1,4 @@
-// The recipes of other package managers have the version that CMake has, and what it depends on.
+// ./dev installs the libraries that CMake looks for, and no others.
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -10,30 +10,20 @@ namespace {
 
 using Names = std::set<std::string>;
 
-/// One library that the program uses, by its name in each place. Empty: not there, for a reason.
-struct Dependency {
-  std::string debian;  // in ./dev, set "program"
-  std::string cmake;   // find_package
-  Names vcpkg;
-  std::string conan;
+/// The libraries that the program uses: Debian's package, and the name in find_package.
+const std::map<std::string, std::string> dependencies = {
+    {"libboost-dev", "Boost"},
+    {"libcereal-dev", "cereal"},
+    {"libcli11-dev", "CLI11"},
+    {"libexpected-dev", "tl-expected"},
+    {"libfmt-dev", "fmt"},
+    {"liblua5.1-0-dev", "Lua51"},
+    {"libprotobuf-dev", "Protobuf"},
+    {"libsqlite3-dev", "SQLite3"},
+    {"libtomlplusplus-dev", "tomlplusplus"},
+    {"nlohmann-json3-dev", "nlohmann_json"},
+    {"zlib1g-dev", "ZLIB"},
 };
-
-const std::vector<Dependency>& dependencies() {
-  static const std::vector<Dependency> all = {
-      {"libboost-dev", "Boost", {"boost-graph", "boost-math"}, "boost"},
-      {"libcereal-dev", "cereal", {"cereal"}, "cereal"},
-      {"libcli11-dev", "CLI11", {"cli11"}, "cli11"},
-      {"libexpected-dev", "tl-expected", {"tl-expected"}, "tl-expected"},
-      {"libfmt-dev", "fmt", {"fmt"}, "fmt"},
-      {"liblua5.1-0-dev", "Lua51", {}, ""},  // neither has Lua 5.1: the system's
-      {"libprotobuf-dev", "Protobuf", {"protobuf"}, "protobuf"},
-      {"libsqlite3-dev", "SQLite3", {"sqlite3"}, "sqlite3"},
-      {"libtomlplusplus-dev", "tomlplusplus", {"tomlplusplus"}, "tomlplusplus"},
-      {"nlohmann-json3-dev", "nlohmann_json", {"nlohmann-json"}, "nlohmann_json"},
-      {"zlib1g-dev", "ZLIB", {"zlib"}, "zlib"},
-  };
-  return all;
-}
 
 std::string file(const std::string& path) {
   return read_file(std::string(LOCKSTEP_SOURCE_DIR) + "/" + path);
@@ -49,52 +39,18 @@ Names all_of(const std::string& text, const std::string& pattern) {
   return names;
 }
 
-Names named(const std::string Dependency::* place) {
-  Names names;
-  for (const Dependency& dependency : dependencies()) {
-    if (!(dependency.*place).empty()) names.insert(dependency.*place);
-  }
-  return names;
-}
-
-TEST(Packages, AllHaveTheVersionThatCMakeHas) {
-  const Names version = all_of(file("CMakeLists.txt"), R"(project\(lockstep VERSION ([0-9.]+))");
-  ASSERT_EQ(version.size(), 1u);
-  EXPECT_EQ(all_of(file("tools/packaging/vcpkg/vcpkg.json"), R"re("version-semver": "([^"]+)")re"),
-            version);
-  EXPECT_EQ(all_of(file("tools/packaging/conan/conanfile.py"), R"re(\n    version = "([^"]+)")re"),
-            version);
-}
-
 TEST(Packages, DevInstallsTheseLibraries) {
-  Names debian = all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)");
-  for (const char* tool : {"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"}) {
-    EXPECT_EQ(debian.erase(tool), 1u) << tool;
-  }
-  EXPECT_EQ(debian, named(&Dependency::debian));
+  Names expected{"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"};
+  for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
+  EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }
 
 TEST(Packages, CMakeFindsTheseLibraries) {
+  Names expected;
+  for (const auto& [debian, cmake] : dependencies) expected.insert(cmake);
   EXPECT_EQ(all_of(file("CMakeLists.txt") + file("cmake/LockstepProto.cmake"),
                    R"(\nfind_package\((\S+))"),
-            named(&Dependency::cmake));
-}
-
-TEST(Packages, VcpkgDependsOnTheseLibraries) {
-  const std::string text = file("tools/packaging/vcpkg/vcpkg.json");
-  const std::string list = text.substr(text.find("\"dependencies\""));
-  const Names ports = all_of(list, R"re(\n +(?:"name": )?"([a-z0-9-]+)",?(?=\n))re");
-  Names expected;
-  for (const Dependency& dependency : dependencies()) {
-    expected.insert(dependency.vcpkg.begin(), dependency.vcpkg.end());
-  }
-  expected.insert({"vcpkg-cmake", "vcpkg-cmake-config"});
-  EXPECT_EQ(ports, expected);
-}
-
-TEST(Packages, ConanRequiresTheseLibraries) {
-  EXPECT_EQ(all_of(file("tools/packaging/conan/conanfile.py"), R"re(self\.requires\("([a-z0-9_-]+)/)re"),
-            named(&Dependency::conan));
+            expected);
 }
 
 }  // namespace

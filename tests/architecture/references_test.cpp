@@ -30,7 +30,7 @@ std::vector<Source> read_all_that_cites() {
     // Notes to oneself are hidden from git and may cite anything.
     if (entry.path().stem() == "README" || entry.path().stem() == "CONTRIBUTING") add(entry.path());
   }
-  for (const char* folder : {"bench", "docs", "lessons", "packaging", "scenarios", "verdicts"}) {
+  for (const char* folder : {"bench", "docs", "data/lessons", "data/scenarios", "data/verdicts", "tools"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / folder)) add(entry.path());
   }
   return all;
@@ -112,7 +112,7 @@ TEST(References, ToBugsStandInTheirTable) {
   const std::string page = read_file(LOCKSTEP_SOURCE_DIR "/docs/bugs.md");
   std::vector<Finding> findings;
   for (const Source& source : read_all_that_cites()) {
-    if (top_folder(source.path) != "scenarios") continue;
+    if (!source.path.starts_with("data/scenarios/")) continue;
     for (Finding& finding : check_row(page, source)) findings.push_back(std::move(finding));
   }
   EXPECT_EQ(told(findings), "");

@@ -1,10 +1,8 @@
-# One libFuzzer program per target of targets.hpp: lockstep_fuzz_<target> (clang, LOCKSTEP_FUZZ).
-# Each is built with the libraries that it needs, and these with the fuzzer's eyes in them.
-file(READ ${CMAKE_CURRENT_SOURCE_DIR}/targets.hpp table)
-string(REGEX MATCHALL "  X\\([a-z_]+\\)" lines "${table}")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS targets.hpp)
-foreach(line IN LISTS lines)
-  string(REGEX REPLACE "^  X\\(([a-z_]+)\\).*" "\\1" target "${line}")
+# One libFuzzer program for each <target>.cpp: lockstep_fuzz_<target> (clang, LOCKSTEP_FUZZ).
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
+foreach(source IN LISTS sources)
+  get_filename_component(target ${source} NAME_WE)
   set(entry ${CMAKE_BINARY_DIR}/generated/fuzz_${target}.cpp)
   file(CONFIGURE OUTPUT ${entry} @ONLY CONTENT [[
 #include <cstddef>

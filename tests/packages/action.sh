@@ -9,8 +9,8 @@ name=lockstep-$version-linux-$(uname -m)
 
 # GitHub unpacks an action into a folder of this form.
 action=$work/_actions/somebody/lockstep/v$version
-mkdir -p "$action/packaging"
-cp "$source/tools/packaging/action.sh" "$action/packaging/"
+mkdir -p "$action/tools/packaging"
+cp "$source/tools/packaging/action.sh" "$action/tools/packaging/"
 cp "$source/CMakeLists.txt" "$action/"
 
 export GITHUB_SERVER_URL=file://$work/github GITHUB_OUTPUT=$work/output GITHUB_PATH=$work/path
@@ -22,13 +22,13 @@ output() { sed -n "s/^$1=//p" "$GITHUB_OUTPUT" | tail -n 1; }
 expect() { [[ $1 == "$2" ]] || { echo "line ${BASH_LINENO[0]}: \"$1\", not \"$2\""; exit 1; }; }
 
 # Without a release: a key that depends on the sources and on nothing else.
-"$action/packaging/action.sh" get 2>/dev/null
+"$action/tools/packaging/action.sh" get 2>/dev/null
 expect "$(output built)" no
 key=$(output key)
-"$action/packaging/action.sh" get 2>/dev/null
+"$action/tools/packaging/action.sh" get 2>/dev/null
 expect "$(output key)" "$key"
 echo '# changed' >>"$action/CMakeLists.txt"
-"$action/packaging/action.sh" get 2>/dev/null
+"$action/tools/packaging/action.sh" get 2>/dev/null
 [[ $(output key) != "$key" ]] || { echo "other sources, and the same key"; exit 1; }
 
 # With one.
@@ -37,9 +37,9 @@ printf '#!/bin/sh\necho "lockstep %s"\n' "$version" >"$work/$name/bin/lockstep"
 chmod +x "$work/$name/bin/lockstep"
 echo 'set(lockstep_made_by "GNU 12")' >"$work/$name/lib/cmake/lockstep/lockstep-made-by.cmake"
 tar -C "$work" -czf "$release/$name.tar.gz" "$name"
-"$action/packaging/action.sh" get
+"$action/tools/packaging/action.sh" get
 expect "$(output built)" yes
-expect "$(env -u CXX "$action/packaging/action.sh" use)" "lockstep $version"
+expect "$(env -u CXX "$action/tools/packaging/action.sh" use)" "lockstep $version"
 expect "$(cat "$GITHUB_PATH")" "$(output folder)/bin"
 ! command -v g++-12 >/dev/null || expect "$(cat "$GITHUB_ENV")" CXX=g++-12
 echo "the action takes the release, and tells what to build where there is none"

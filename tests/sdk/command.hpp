@@ -10,7 +10,7 @@ namespace lockstep {
 /// `lockstep VERB --plugin lib<library>.so ARGUMENTS`
 inline Said with_plugin(const std::string& library, const std::string& verb,
                         const std::string& arguments) {
-  return shell(std::string(LOCKSTEP_COMMAND) + " " + verb + " --plugin " + LOCKSTEP_PLUGINS +
+  return shell(std::string(LOCKSTEP_PROGRAM) + " " + verb + " --plugin " + LOCKSTEP_PLUGINS +
                "/lib" + library + ".so " + arguments);
 }
 

@@ -10,7 +10,7 @@ namespace {
 using testing::HasSubstr;
 
 Said manual(const std::string& form) {
-  return shell(std::string(LOCKSTEP_COMMAND) + " manual " + form);
+  return shell(std::string(LOCKSTEP_PROGRAM) + " manual " + form);
 }
 
 TEST(Manual, EveryFormKnowsEveryVerb) {
@@ -24,7 +24,7 @@ TEST(Manual, EveryFormKnowsEveryVerb) {
 }
 
 TEST(Manual, BashCompletesAVerbAndItsFlags) {
-  const std::string load = std::string("eval \"$(") + LOCKSTEP_COMMAND + " manual bash)\"; ";
+  const std::string load = std::string("eval \"$(") + LOCKSTEP_PROGRAM + " manual bash)\"; ";
   const auto completed = [&](const std::string& words, int at) {
     return shell("bash -c '" + load + "COMP_WORDS=(" + words +
                  "); COMP_CWORD=" + std::to_string(at) + "; _lockstep; echo \"${COMPREPLY[@]}\"'");

@@ -90,7 +90,7 @@ TEST(ManyRuns, LeaveNoProcessBehindWhenTheyAreInterrupted) {
                              std::filesystem::copy_options::overwrite_existing);
   for (const auto& [signal, code] : {std::pair("INT", 130), std::pair("KILL", 137)}) {
     const Said said = shell(std::string("timeout --foreground --preserve-status -s ") + signal +
-                            " 3 " + LOCKSTEP_COMMAND + " sweep --plugin " + copy.string() +
+                            " 3 " + LOCKSTEP_PROGRAM + " sweep --plugin " + copy.string() +
                             " redis-twin --runs 10000000");
     EXPECT_EQ(said.code, code) << said.text;
     for (int tries = 0; tries < 100 && is_left(copy.filename()); ++tries) shell("sleep 0.1");

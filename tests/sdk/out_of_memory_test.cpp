@@ -12,7 +12,7 @@ class OutOfMemory : public testing::TestWithParam<std::string> {};
 
 TEST_P(OutOfMemory, EndsWithAMessageAndExitCode65) {
   if (LOCKSTEP_SANITIZED) GTEST_SKIP() << "sanitizers map more memory than any limit";
-  const Said said = shell("ulimit -v 200000; " + std::string(LOCKSTEP_COMMAND) + " " + GetParam());
+  const Said said = shell("ulimit -v 200000; " + std::string(LOCKSTEP_PROGRAM) + " " + GetParam());
   EXPECT_EQ(said.code, 65) << said.text;
   EXPECT_THAT(said.text, testing::HasSubstr("error: out of memory"));
 }

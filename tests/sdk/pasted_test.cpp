@@ -28,7 +28,7 @@ class Pasted : public testing::Test {
   ~Pasted() override { fs::remove_all(folder_); }
 
   Said type(const std::string& line) const {
-    const std::string bin = fs::path(LOCKSTEP_COMMAND).parent_path().string();
+    const std::string bin = fs::path(LOCKSTEP_PROGRAM).parent_path().string();
     return shell("cd '" + folder_.string() + "' && PATH='" + bin + "':$PATH; " + line + "\n");
   }
 

@@ -24,7 +24,7 @@ TEST(PlugIn, IsListedWithWhatItClaims) {
 
 TEST(PlugIn, IsFoundThroughTheEnvironment) {
   const Said said = shell(std::string("LOCKSTEP_PLUGIN=") + LOCKSTEP_PLUGINS +
-                          "/libtemplate_redis.so " + LOCKSTEP_COMMAND + " run my-lock");
+                          "/libtemplate_redis.so " + LOCKSTEP_PROGRAM + " run my-lock");
   EXPECT_EQ(said.code, 0) << said.text;
 }
 
@@ -114,7 +114,7 @@ TEST(PlugIn, RunsAsTheBuiltInLockOfTheSameCodeDoes) {
     return said.text.substr(said.text.find("\"digest\""), 30);
   };
   const std::string line = std::string(" --runs 30 --json -q") + pauses;
-  const Said built_in = shell(std::string(LOCKSTEP_COMMAND) + " sweep redis-setpx" + line);
+  const Said built_in = shell(std::string(LOCKSTEP_PROGRAM) + " sweep redis-setpx" + line);
   const Said plugged_in = with_plugin("mischief", "sweep", "redis-twin" + line);
   EXPECT_THAT(built_in.text, HasSubstr("\"digest\""));
   EXPECT_EQ(digest(built_in), digest(plugged_in));
@@ -128,7 +128,7 @@ TEST(PlugIn, RunsAsTheBuiltInLockOfTheSameCodeDoes) {
 // What does not fit
 
 TEST(PlugIn, AFileThatIsNoneIsRefused) {
-  const Said said = shell(std::string(LOCKSTEP_COMMAND) + " run --plugin /bin/sh my-lock");
+  const Said said = shell(std::string(LOCKSTEP_PROGRAM) + " run --plugin /bin/sh my-lock");
   EXPECT_EQ(said.code, 65) << said.text;
   EXPECT_THAT(said.text, HasSubstr("this file is no plug-in of Lockstep"));
 }
@@ -140,12 +140,12 @@ TEST(PlugIn, OneOfAnotherBuildIsRefusedBeforeItsCodeRuns) {
                           " > " + copy.string());
   ASSERT_EQ(made.code, 0) << made.text;
   const Said said =
-      shell(std::string(LOCKSTEP_COMMAND) + " run --plugin " + copy.string() + " obedient");
+      shell(std::string(LOCKSTEP_PROGRAM) + " run --plugin " + copy.string() + " obedient");
   EXPECT_EQ(said.code, 65);
   EXPECT_THAT(said.text, HasSubstr("this plug-in was built for another Lockstep"));
   EXPECT_THAT(said.text, HasSubstr("headers 0123456789abcdef"));
   const Said other = shell("sed -E 's/(gcc|clang) [0-9]+, headers/gcc 99, headers/' " + original +
-                           " > " + copy.string() + " && " + LOCKSTEP_COMMAND + " run --plugin " +
+                           " > " + copy.string() + " && " + LOCKSTEP_PROGRAM + " run --plugin " +
                            copy.string() + " obedient");
   EXPECT_EQ(other.code, 65);
   EXPECT_THAT(other.text, HasSubstr("gcc 99"));
@@ -325,7 +325,7 @@ TEST(Ci, ANewProjectsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   std::filesystem::remove_all(folder);
   const std::string file = (folder / "lockstep.json").string();
   const Said made =
-      shell(std::string(LOCKSTEP_COMMAND) + " new lock my-lock --on redis -o " + folder.string());
+      shell(std::string(LOCKSTEP_PROGRAM) + " new lock my-lock --on redis -o " + folder.string());
   ASSERT_EQ(made.code, 0) << made.text;
   const Said met = with_plugin("template_redis", "ci", file);
   EXPECT_EQ(met.code, 0) << met.text;

@@ -3,7 +3,7 @@
 # GitHub says in its variables where things are, and reads what is written into its files:
 # docs.github.com, "Workflow commands".
 set -euo pipefail
-source=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 folder=${RUNNER_TOOL_CACHE:-$HOME/.cache}/lockstep
 
 # This version's folder and file, as tools/packaging/tarball/make.sh names them.

@@ -36,7 +36,7 @@ do_libraries() {
   (cd "$folder" && npm install --ignore-scripts --no-audit --no-fund >npm.log 2>&1) ||
     die "npm cannot install what data/libraries/*.mjs name: see build/libraries/npm.log"
   cp "$folder/package-lock.json" "$root/data/libraries/"
-  ln -sfn ../build/libraries/node_modules "$root/data/libraries/node_modules"  # where node looks
+  ln -sfn ../../build/libraries/node_modules "$root/data/libraries/node_modules"  # where node looks
   install_from_conda_forge "$folder"
   jars=$(sed -n 's/^\/\/ Jars: *//p' "$root"/data/libraries/*.java | tr ' ' '\n' | sort -u |
     sed 's/.*/\/usr\/share\/java\/&.jar/' | paste -sd:)

@@ -29,7 +29,7 @@ do_package() {
 
 make_packages() {
   need program deb
-  configure release LOCKSTEP_TESTS=OFF LOCKSTEP_OPTIMISED=-O2 \
+  configure release LOCKSTEP_TESTS=OFF \
     ${LOCKSTEP_REPOSITORY:+"LOCKSTEP_REPOSITORY=$LOCKSTEP_REPOSITORY"}
   program release
   do_playground

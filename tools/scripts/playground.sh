@@ -5,7 +5,7 @@ do_playground() {
   local folder=$root/build/playground
   need program playground
   [[ -d $folder/lua/src ]] || fetch_lua "$folder"
-  cmake -S "$root" -B "$folder" -G Ninja --log-level=NOTICE -DLOCKSTEP_PLAYGROUND=ON -DLOCKSTEP_OPTIMISED=-O2 \
+  cmake -S "$root" -B "$folder" -G Ninja --log-level=NOTICE -DLOCKSTEP_PLAYGROUND=ON \
     --toolchain "$root/playground/wasm/toolchain.cmake" -DLOCKSTEP_LUA="$folder/lua" >&2
   compile playground
   say "Made build/playground/playground.html ($(du -h "$folder/playground.html" | cut -f 1)): lockstep playground opens it"

@@ -3,7 +3,7 @@
 # PostgreSQL won't run as root. Its folder is made once, by `postgres.sh prepare`; a run changes a
 # copy of its own.
 programs=$(echo /usr/lib/postgresql/*/bin)
-data=$(cd "$(dirname "$0")/../.." && pwd)/build/libraries/postgres
+data=$(cd "$(dirname "$0")/../../.." && pwd)/build/libraries/postgres
 as=
 [ "$(id -u)" != 0 ] || as='setpriv --reuid postgres --regid postgres --clear-groups'
 if [ "$1" = prepare ]; then

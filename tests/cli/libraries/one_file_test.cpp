@@ -63,7 +63,7 @@ TEST_F(OneFile, AddsALibraryAsItDidOnce) {
   }
   const std::string source = LOCKSTEP_SOURCE_DIR;
   fs::create_directories(path("build/release"));
-  fs::create_directories(path("libraries"));
+  fs::create_directories(path("data/libraries"));
   fs::create_symlink(LOCKSTEP_PROGRAM, path("build/release/lockstep"));
   fs::copy(source + "/data/libraries/worker.py", path("data/libraries/worker.py"));
 

@@ -19,6 +19,7 @@ set(prefix ${WORK}/prefix)
 file(REMOVE_RECURSE ${WORK})
 must(${CMAKE_COMMAND} -S ${SOURCE} -B ${WORK}/alone ${same} -DLOCKSTEP_CHECKER_ALONE=ON)
 file(COPY ${ARCHIVES} DESTINATION ${WORK}/alone)  # the same sources need no second compilation
+must(${CMAKE_COMMAND} --build ${WORK}/alone --target lockstep_public_headers)
 must(${CMAKE_COMMAND} --install ${WORK}/alone --prefix ${prefix})
 
 file(GLOB_RECURSE installed LIST_DIRECTORIES false RELATIVE ${prefix} ${prefix}/*)

@@ -75,7 +75,7 @@ done | sort -u | cat - <(printf '%s\n' libfmt-dev libexpected-dev libcereal-dev 
   while IFS= read -r package; do
     install -D -m 644 "/usr/share/doc/$package/copyright" "$tree/share/doc/lockstep/licences/$package"
   done
-install -m 644 "$here/../../LICENSE" "$tree/share/doc/lockstep/LICENSE"
+install -m 644 "$here/../../../LICENSE" "$tree/share/doc/lockstep/LICENSE"
 sed "s/@NAME@/$name/g" "$here/README" >"$tree/share/doc/lockstep/README"
 
 mkdir -p "$folder"

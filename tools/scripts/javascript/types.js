@@ -18,7 +18,7 @@ const strict = {
  * Tests and tools run in Node (and may hand functions to a browser); all else is a page's.
  * @param {string} file
  */
-const runsInNode = (file) => /^(tests|scripts|bench)\/|\.[cm]js$/.test(file);
+const runsInNode = (file) => /^(tests|tools|bench)\/|\.[cm]js$/.test(file);
 
 /**
  * Whether a folder has the packages that this lock file names.

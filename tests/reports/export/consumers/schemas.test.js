@@ -69,7 +69,7 @@ test("shrink, odds, envelope, compare", () => {
 });
 
 test("matrix, libraries, exhaust, scoreboard", () => {
-  prints("libraries", "redis-py", "-f", "none", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../libraries`);
+  prints("libraries", "redis-py", "-f", "none", "-n", "1", "--in", `${process.env.LOCKSTEP_DOCS}/../data/libraries`);
   prints("matrix", "-l", "redis-setpx,row-owner-host", "-f", "0,G,RP1,FIFO", "-n", "2", "-o", "grid");
   valid("verbs.schema.json", JSON.parse(written("grid/matrix.json")));
   prints("exhaust", "redis-setpx", "-f", "1", "-c", "2");

@@ -8,46 +8,45 @@ foreach(kind workload fault model)
   lockstep_add_plugin(template_${kind} ${CMAKE_SOURCE_DIR}/sdk/templates/${kind}.cpp)
   list(APPEND plugins template_${kind})
 endforeach()
-lockstep_add_plugin(mischief ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/mischief.cpp)
-lockstep_add_plugin(lasting ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/lasting.cpp)
-lockstep_add_plugin(slips ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/slips.cpp)
-lockstep_add_plugin(unrenewed ${CMAKE_CURRENT_SOURCE_DIR}/../plugins/unrenewed.cpp)
+lockstep_add_plugin(mischief sdk/plugins/mischief.cpp)
+lockstep_add_plugin(lasting sdk/plugins/lasting.cpp)
+lockstep_add_plugin(slips sdk/plugins/slips.cpp)
+lockstep_add_plugin(unrenewed sdk/plugins/unrenewed.cpp)
 list(APPEND plugins mischief lasting slips unrenewed)
 set_target_properties(${plugins} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/plugins)
 foreach(plugin IN LISTS plugins)
   target_link_libraries(${plugin}_objects PRIVATE lockstep_compiler)
-  lockstep_precompiled(${plugin}_objects FLAGS plug_ins)
+  lockstep_precompiled(${plugin}_objects plugins)
 endforeach()
 
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
-lockstep_grouped(sources tests/library)
-add_executable(library_tests ${sources})
-lockstep_compiled_as_tests(library_tests)
-target_link_libraries(library_tests PRIVATE lockstep::testing template_redis_objects
-  lockstep_compiler GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
-target_compile_definitions(library_tests PRIVATE LOCKSTEP_SOURCE_DIR="${CMAKE_SOURCE_DIR}" LOCKSTEP_COMMAND="$<TARGET_FILE:lockstep>"
-  LOCKSTEP_PLUGINS="${CMAKE_BINARY_DIR}/plugins")
-add_dependencies(library_tests lockstep ${plugins})
-gtest_discover_tests(library_tests DISCOVERY_TIMEOUT 60 NO_PRETTY_VALUES PROPERTIES LABELS library
-  ENVIRONMENT "RC_PARAMS=seed=1")
+lockstep_test(sdk EXCEPT plugins checker_alone DEPENDS lockstep::testing template_redis_objects
+  RUNS lockstep)
+target_compile_definitions(sdk_tests PRIVATE LOCKSTEP_PLUGINS="${CMAKE_BINARY_DIR}/plugins")
+add_dependencies(sdk_tests ${plugins})
+
+add_test(NAME CheckerAlone.IsInstalledAndUsedWithoutTheRest
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DWORK=${CMAKE_BINARY_DIR}/checker_alone
+    "-DARCHIVES=$<TARGET_FILE:lockstep_core>;$<TARGET_FILE:lockstep_checker>"
+    -DCOMPILER=${CMAKE_CXX_COMPILER} "-DFLAGS=${build_flags}"
+    -P ${CMAKE_CURRENT_LIST_DIR}/checker_alone/install_and_use.cmake)
+set_tests_properties(CheckerAlone.IsInstalledAndUsedWithoutTheRest PROPERTIES LABELS sdk)
 
 # One Lockstep is installed, for all tests that use it as other people do.
 add_test(NAME Installed COMMAND ${CMAKE_COMMAND} -DBUILD=${CMAKE_BINARY_DIR}
-  -DPREFIX=${LOCKSTEP_INSTALLED} -P ${CMAKE_CURRENT_SOURCE_DIR}/install.cmake)
-set_tests_properties(Installed PROPERTIES LABELS library FIXTURES_SETUP installed)
+  -DPREFIX=${LOCKSTEP_INSTALLED} -P ${CMAKE_CURRENT_LIST_DIR}/install.cmake)
+set_tests_properties(Installed PROPERTIES LABELS sdk FIXTURES_SETUP installed)
 
 # examples/, a project that the command writes, and those of earlier releases, built against it.
 file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt
   ${CMAKE_SOURCE_DIR}/tests/released/*/projects/*/CMakeLists.txt)
 list(TRANSFORM projects REPLACE "/CMakeLists.txt$" "")
-string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
 function(lockstep_install_test name projects)
   add_test(NAME Installed.${name}
     COMMAND ${CMAKE_COMMAND} -DPREFIX=${LOCKSTEP_INSTALLED} -DWORK=${CMAKE_BINARY_DIR}/installed/${name}
       -DCOMPILER=${CMAKE_CXX_COMPILER} -DLAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}
-      "-DFLAGS=${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}" "-DPROJECTS=${projects}"
-      -P ${CMAKE_CURRENT_SOURCE_DIR}/build_and_use.cmake)
-  set_tests_properties(Installed.${name} PROPERTIES LABELS library FIXTURES_REQUIRED installed)
+      "-DFLAGS=${build_flags}" "-DPROJECTS=${projects}"
+      -P ${CMAKE_CURRENT_LIST_DIR}/build_and_use.cmake)
+  set_tests_properties(Installed.${name} PROPERTIES LABELS sdk FIXTURES_REQUIRED installed)
 endfunction()
 lockstep_install_test(ProjectsOfTodayAndOfEachReleaseAreBuiltAndHold
   "new:lock my-lock --on redis;${projects}")
@@ -71,11 +70,11 @@ set_tests_properties(Reference.IsMadeWithoutAWarning PROPERTIES LABELS real
 
 # The Debian packages in a clean root: as root, with debootstrap and a network.
 add_test(NAME Package.InstallsWorksAndLeavesNothing
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../packages/deb.sh ${CMAKE_BINARY_DIR})
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/deb.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(Package.InstallsWorksAndLeavesNothing PROPERTIES LABELS real
   SKIP_RETURN_CODE 77)
 
 # action.yml's steps, with a release in a folder.
 add_test(NAME Action.TakesTheReleaseOrTellsWhatToBuild
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../packages/action.sh)
-set_tests_properties(Action.TakesTheReleaseOrTellsWhatToBuild PROPERTIES LABELS library)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/action.sh)
+set_tests_properties(Action.TakesTheReleaseOrTellsWhatToBuild PROPERTIES LABELS sdk)

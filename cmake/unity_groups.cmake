@@ -1,0 +1,167 @@
+# Sources that a unity build compiles together (see LockstepUnity.cmake). A file that is not listed
+# here is compiled alone, so a new file needs no entry. The files of a group must not have file-local
+# names in common: if the compiler reports a redefinition, remove your file from its group.
+
+lockstep_unity_group(core claims history lock program_error scenario settings suggest time
+  violation)
+lockstep_unity_group(sim agenda channel clock disk keep_alive link node tcp_timeouts world)
+lockstep_unity_group(backends backend limits queue chubby/caches chubby/cell chubby/client_session
+  chubby/messages consul/client consul/store consul/locks/api_lock consul/locks/entry etcd/calls
+  etcd/client etcd/lessor etcd/machine etcd/store etcd/locks/mutex etcd/locks/semaphore raft/applier
+  raft/consensus raft/election raft/entry raft/log raft/member raft/member_options raft/member_pump
+  raft/membership raft/messages raft/reads raft/replicated_server raft/replication raft/storage
+  raft/service/client_session raft/service/variant records/locks/azure_blob_lease
+  records/locks/dynamodb_lock records/locks/nfs_lock_directory records/locks/s3_lock_file
+  redis/blocking redis/client_bytes redis/command redis/commands_bits redis/commands_config
+  redis/commands_hash)
+lockstep_unity_group(backends chubby/server chubby/locks/chubby_lock etcd/messages etcd/session
+  raft/fail_over raft/fail_over_with_client records/client records/storage records/store
+  records/locks/kept_record redis/commands redis/commands_connection redis/commands_list
+  redis/commands_pop redis/commands_pubsub redis/commands_script redis/commands_server
+  redis/commands_set redis/commands_transaction redis/commands_zrange redis/config redis/deployment
+  redis/functions redis/lua_bit redis/lua_cjson redis/lua_cmsgpack redis/lua_functions
+  redis/lua_struct redis/reply redis/script redis/script_memory redis/script_random
+  redis/script_values redis/sha1)
+lockstep_unity_group(backends consul/messages consul/server etcd/locks/entry
+  etcd/locks/server_siblings raft/locks/single_server_change records/record records/locks/k8s_lease
+  records/locks/quartz_check_in redis/as_typed redis/client redis/commands_info redis/commands_key
+  redis/commands_random redis/commands_rename redis/commands_replication redis/commands_scan
+  redis/commands_stream redis/commands_zcombine redis/database redis/dispatch redis/eviction
+  redis/persistence redis/sentinel redis/sentinel_failover redis/storage redis/subscriptions
+  redis/text redis/unsupported redis/value redis/locks/blpop redis/locks/fence_after
+  redis/locks/fence_atomic redis/locks/fence_clock redis/locks/fenced redis/locks/getset_ts
+  redis/locks/local_first redis/locks/owner_hash redis/locks/setpx_del)
+lockstep_unity_group(backends etcd/server etcd/locks/k8s_lease raft/leader_client raft/locks/entry
+  raft/service/messages redis/script_redis redis/script_sandbox redis/locks/fail_over
+  redis/locks/polling redis/locks/reentrant redis/locks/reentrant_setnx redis/locks/setnx
+  redis/locks/setnx_expire redis/locks/setnx_owned redis/locks/setpx redis/locks/setpx_evicted
+  redis/locks/setpx_getdel redis/locks/setpx_lease redis/locks/setpx_pid redis/locks/wait
+  redis/redlock/expire_tail redis/redlock/extend redis/redlock/instances redis/redlock/valid_late
+  redis/semaphores/counter redis/semaphores/counter_lua redis/semaphores/zset_clientclock
+  redis/tutorial/lock redis/tutorial/semaphore sql/database sql/database_named sql/database_rows
+  sql/tables sql/locks/deadlock_keep sql/locks/mssql_applock sql/locks/mysql_getlock
+  sql/locks/pooler sql/locks/row_ttl sql/locks/session sql/locks/session_lock sql/locks/transaction
+  sql/locks/transaction_lock zookeeper/locks/rw zookeeper/locks/seq)
+lockstep_unity_group(backends etcd/locks/siblings raft/locks/raft_lock records/server
+  records/locks/entry redis/commands_zset redis/redlock/redlock redis/redlock/variants sql/driver
+  sql/lock_table sql/monitor sql/statement sql/locks/entry sql/locks/resource_rows
+  zookeeper/messages zookeeper/locks/curator)
+lockstep_unity_group(backends raft/service/lock_machine records/locks/gcs_lock redis/locks/entry
+  redis/redlock/replicated sql/server sql/sessions zookeeper/client zookeeper/data zookeeper/watches
+  zookeeper/locks/ephemeral zookeeper/locks/sequence)
+lockstep_unity_group(backends raft/service/server redis/locks/fair redis/locks/watchdog
+  redis/locks/watchdog_leak redis/semaphores/permit_expirable redis/semaphores/semaphore sql/pooler
+  zookeeper/tree)
+lockstep_unity_group(backends redis/commands_string redis/replication redis/server
+  redis/redlock/key_shared_node redis/semaphores/zset_lua zookeeper/locks/entry)
+lockstep_unity_group(backends redis/semaphores/zset_fair sql/locks/autoreconnect zookeeper/machine
+  zookeeper/locks/belief zookeeper/tutorial/lock)
+lockstep_unity_group(backends zookeeper/server zookeeper/locks/semaphore)
+lockstep_unity_group(workloads counter resource session several turns workload)
+lockstep_unity_group(checker by_key check_result core_of holds late_copy linearizable lock_input
+  model operation order_cycle overlaps stuck models/kv models/leader models/lease models/mutex
+  models/owner_mutex models/reentrant_fenced_mutex models/reentrant_mutex models/register
+  models/rw_lock models/set monitors/permits properties/belief_exclusion properties/interleaved
+  properties/ledger properties/overlap properties/story properties/transfers)
+lockstep_unity_group(checker property running_holds symbols models/fenced_mutex monitors/hold_state
+  monitors/holds monitors/monitor properties/bounded_wait properties/effects properties/leadership
+  properties/waits_for)
+lockstep_unity_group(checker models/semaphore properties/deadlock_freedom properties/lease_mutex)
+lockstep_unity_group(nemesis clock_drift fault_kind link_trouble node_trouble)
+lockstep_unity_group(nemesis duplicate nemesis)
+lockstep_unity_group(formats history/csv history/detect history/edn history/file
+  history/independent_keys history/jsonl history/op_field history/parts history/plain_line
+  history/plain_record history/stream import/directories import/event_gaps import/recorded_files
+  import/recording import/time_order logs/clock_skew_bounds logs/date_inference logs/disjoint_holds
+  logs/host_owners logs/last_activity logs/line_pattern logs/line_shapes logs/lock_event
+  logs/lock_log logs/nested_holds logs/newest_first logs/regular_holds logs/rotated_logs
+  logs/heuristics/handle_ids logs/records/user_fields)
+lockstep_unity_group(formats history/json_operation history/op_words logs/time_context
+  logs/heuristics/lease_text logs/heuristics/lock_acts logs/heuristics/lock_words
+  logs/heuristics/log_tokens logs/heuristics/name_boundaries logs/heuristics/name_resolution
+  logs/heuristics/vocabulary logs/records/export_columns logs/records/hold_table
+  logs/records/json_record logs/records/log_line logs/records/query_results logs/servers/lock_queue
+  logs/servers/postgres_calls logs/servers/postgres_entries scenario/fields scenario/lesson
+  scenario/write syntax/edn syntax/flat_object syntax/json_depth syntax/json_objects
+  syntax/json_writer syntax/placed_json syntax/table_rows syntax/toml_depth text/blank_lines
+  text/clean_name text/decoding text/gzip text/pages_ahead)
+lockstep_unity_group(formats history/log import/initial_state logs/records/record_fields
+  logs/records/trace_spans logs/records/xml_events logs/servers/mysql_log
+  logs/servers/postgres_locks logs/servers/postgres_log logs/servers/redis_commands
+  logs/servers/redis_monitor scenario/saved_outcome syntax/lenient_json text/shell_word text/unicode
+  text/utf8 time/month_names time/zone_names)
+lockstep_unity_group(formats history/proto logs/servers/etcd_watch logs/servers/zookeeper_log
+  scenario/toml time/timestamp)
+lockstep_unity_group(formats scenario/saved_scenario text/code_pages)
+lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/question
+  diagnosis/reason diagnosis/reason_clocks diagnosis/reason_late_write
+  diagnosis/reason_missed_renewal diagnosis/reason_of_verdict diagnosis/remedy
+  diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story diagnosis/warnings
+  export/check_report export/edn export/outcome_json export/shiviz html/campaign_page html/html
+  html/run_summary html/timeline_lanes html/picture/lanes html/picture/lease_left
+  html/picture/moments html/picture/money html/picture/picture html/picture/quiet html/picture/steps
+  html/picture/takeover html/picture/waits html/picture/witnesses text/plain text/summary_effect
+  text/text)
+lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds diagnosis/traced
+  export/graphviz export/markdown export/perfetto export/sarif html/library_report
+  html/recording_page html/timeline_data html/picture/blockade html/picture/fault_words
+  html/picture/late_release html/picture/names html/picture/remarks html/picture/sentence
+  text/summary text/summary_without_overlap text/violation_words)
+lockstep_unity_group(reports html/libraries_page html/prevention text/summary_cause)
+lockstep_unity_group(reports html/matrix_page text/sweep_text)
+lockstep_unity_group(reports html/odds_page html/timeline)
+lockstep_unity_group(harness/campaign campaign_file error merge missing rows sqlite tables)
+lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder
+  recorder_store run shrink analysis/counterfactual analysis/envelope injection/aim
+  injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
+  injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
+  isolation/packet matrix/fencing search/state_count search/strategies/guided
+  search/strategies/random search/strategies/strategy search/strategies/stroke
+  search/strategies/swarm search/strategies/targeted shrink/clients)
+lockstep_unity_group(harness sweep analysis/odds matrix/expected_verdicts matrix/matrix
+  search/default_faults search/exhaust search/witness_pattern shrink/faults)
+lockstep_unity_group(harness analysis/compare isolation/divergence isolation/rewound_run
+  matrix/scoreboard)
+lockstep_unity_group(harness analysis/no_return analysis/thresholds isolation/run_request
+  shrink/afresh)
+lockstep_unity_group(harness isolation/plug_in_library shrink/settings)
+lockstep_unity_group(programs/workers command cpu_time_watch failure_log library lock_keys
+  output_tail protocol_reader resource_log simulated_redis start_date waiters worker_cluster
+  worker_lock worker_session write_basis)
+lockstep_unity_group(programs/workers redis_watch service)
+lockstep_unity_group(programs host_support program files/file_times files/host_files files/journal
+  files/location files/node_files files/proc_files files/record_locks files/system_files
+  kernel/clocks kernel/cycle_counter kernel/memory_map kernel/output kernel/process_lifecycle
+  kernel/signals kernel/stall_detector kernel/symbols kernel/thread kernel/timers kernel/vdso_image
+  net/address net/interfaces net/network net/resolver net/socket net/socket_options
+  net/socket_tables sandbox/confinement sandbox/exec sandbox/machine sandbox/overlay_mounts
+  sandbox/supervisor snapshot/fork_server snapshot/startup)
+lockstep_unity_group(programs files/dirty_pages kernel/kernel sandbox/launch
+  snapshot/prng_state_patch syscalls/attributes syscalls/clocks syscalls/datagrams
+  syscalls/directories syscalls/futex syscalls/interfaces syscalls/locks syscalls/machine
+  syscalls/open syscalls/paths syscalls/poll syscalls/processes syscalls/read syscalls/signals
+  syscalls/sockets syscalls/stat syscalls/sync syscalls/table syscalls/timers syscalls/unix_sockets
+  syscalls/write)
+lockstep_unity_group(cli cli command_line browse/browser browse/lesson_pages browse/lesson_site
+  browse/playground_location browse/verb_lesson browse/verb_open browse/verb_playground
+  check/in_parts check/incident check/input check/output check/page ci/ci_file ci/evidence
+  commands/manual commands/matrix_legend commands/verb_doctor commands/verb_manual
+  commands/verb_scoreboard commands/verb_version input/plug_in libraries/files
+  libraries/other_version libraries/terminal_table output/exports output/folder output/manifest
+  output/signature output/staging scaffold/install_location scaffold/new_project support/descriptor)
+lockstep_unity_group(cli check/follow check/initial_state check/order_graph check/streaming
+  ci/corpus commands/verb_compare commands/verb_demo output/guard support/memory_pressure
+  support/out_of_memory support/spread support/workflow_filter sweep/coverage sweep/see_again)
+lockstep_unity_group(cli check/verb_check check/while_written libraries/trial output/file
+  support/interrupt sweep/files sweep/progress)
+lockstep_unity_group(cli ci/verb_ci commands/verb_envelope commands/verb_shrink
+  input/saved_scenarios)
+lockstep_unity_group(cli commands/verb_exhaust commands/verb_replay scaffold/verb_new)
+lockstep_unity_group(cli commands/verb_explain commands/verb_run commands/verb_versus
+  input/scenario_source output/envelope_files output/envelope_page output/run_files sweep/job
+  sweep/verdict)
+lockstep_unity_group(cli commands/verb_list commands/verb_matrix sweep/campaign_rows)
+lockstep_unity_group(cli commands/verb_odds sweep/verb_campaign)
+lockstep_unity_group(cli output/shrink_files support/complaint)
+lockstep_unity_group(sdk/testing judge_lock linked_plug_in scenario_builder)
+lockstep_unity_group(playground challenge change glance grips told)
