@@ -45,7 +45,7 @@ std::uint64_t most_events_after(const Outcome& whole) {
   return std::max(whole.stats.events + whole.stats.events / 2, 3 * cheap_events);
 }
 
-WorldTime moved_along(WorldTime horizon, const Grip& grip, WorldTime end) {
+WorldTime moved_along(WorldTime horizon, const DragHandle& grip, WorldTime end) {
   return grip.to <= horizon && end > grip.to ? horizon + (end - grip.to) : horizon;
 }
 

@@ -22,6 +22,6 @@ std::optional<WorldTime> horizon_of(const Outcome& whole);
 std::uint64_t most_events_after(const Outcome& whole);
 
 /// The horizon when the end of a grip was pulled to that instant: what follows the end moves along.
-WorldTime moved_along(WorldTime horizon, const Grip& grip, WorldTime end);
+WorldTime moved_along(WorldTime horizon, const DragHandle& grip, WorldTime end);
 
 }  // namespace lockstep::playground

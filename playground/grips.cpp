@@ -34,17 +34,17 @@ Duration told_by_drift(Duration length, std::int64_t ppb) {
                   ten_nanoseconds * 10 % (billion + ppb) * billion / (billion + ppb));
 }
 
-std::optional<Grip> grip_of(const Scenario& scenario, const FaultSpan& span, Duration lease) {
+std::optional<DragHandle> grip_of(const Scenario& scenario, const FaultSpan& span, Duration lease) {
   const Fault& fault = scenario.faults[span.fault];
   const std::string place = fmt::format("faults[{}].", span.fault);
   const std::string who = span.targets.empty() ? "" : span.targets.front();
-  Grip grip;
+  DragHandle grip;
   grip.from = span.from;
   grip.to = span.from + fault.lasts;
   grip.lane = who;
   if (fault.kind == "clock-jump") {
     grip.place = place + "amount";
-    grip.kind = Grip::Kind::jump;
+    grip.kind = DragHandle::Kind::jump;
     grip.name = "the clock of " + who + " jumps";
     grip.text = (fault.amount < 0 ? "−" : "+") +
                 length_text(Duration(fault.amount < 0 ? -fault.amount : fault.amount));
@@ -53,7 +53,7 @@ std::optional<Grip> grip_of(const Scenario& scenario, const FaultSpan& span, Dur
   }
   if (fault.kind == "clock-drift") {
     grip.place = place + "amount";
-    grip.kind = Grip::Kind::drift;
+    grip.kind = DragHandle::Kind::drift;
     grip.name = fmt::format("{} by the clock of {}", reports::spoken(lease), who);
     grip.text = fmt::format("{}{} %", fault.amount < 0 ? "−" : "+",
                             std::abs(fault.amount) / (billion / 100));
@@ -63,7 +63,7 @@ std::optional<Grip> grip_of(const Scenario& scenario, const FaultSpan& span, Dur
   }
   if (fault.kind == "delay" && Duration(fault.amount) > fault.lasts) {  // a few, and very late
     grip.place = place + "amount";
-    grip.kind = Grip::Kind::lateness;
+    grip.kind = DragHandle::Kind::lateness;
     grip.name = "a message is late";
     grip.text = "up to " + length_text(Duration(fault.amount));
     grip.to = span.from + Duration(fault.amount);
@@ -77,7 +77,7 @@ std::optional<Grip> grip_of(const Scenario& scenario, const FaultSpan& span, Dur
 }
 
 /// The lease that the first fault is about: the last grant or renewal before it struck.
-std::optional<Grip> lease_grip(const Outcome& outcome, std::string_view setting, Duration lease) {
+std::optional<DragHandle> lease_grip(const Outcome& outcome, std::string_view setting, Duration lease) {
   const Record& record = outcome.record;
   const WorldTime strikes = record.faults.empty() ? WorldTime() : record.faults.front().from;
   const ServiceEvent* begins = nullptr;
@@ -86,7 +86,7 @@ std::optional<Grip> lease_grip(const Outcome& outcome, std::string_view setting,
     if (anew && (begins == nullptr || event.at <= strikes)) begins = &event;
   }
   if (begins == nullptr) return {};
-  return Grip{.place = fmt::format("lock_settings.{}", setting),
+  return DragHandle{.place = fmt::format("lock_settings.{}", setting),
               .name = fmt::format("the {}", setting),
               .text = length_text(lease),
               .lane = {},
@@ -96,14 +96,14 @@ std::optional<Grip> lease_grip(const Outcome& outcome, std::string_view setting,
 
 }  // namespace
 
-std::vector<Grip> grips_of(const Outcome& outcome) {
+std::vector<DragHandle> drag_handles_of(const Outcome& outcome) {
   constexpr std::size_t most = 6;  // in one picture
   const Backend* backend = find_backend(outcome.scenario.lock);
   const Settings& settings = outcome.scenario.lock_settings;
   const bool leased =
       backend != nullptr && !backend->lease.empty() && settings.contains(backend->lease);
   const Duration lease = leased ? settings.duration(backend->lease) : Duration::zero();
-  std::vector<Grip> grips;
+  std::vector<DragHandle> grips;
   std::vector<std::size_t> seen;
   for (const FaultSpan& span : outcome.record.faults) {
     if (std::ranges::find(seen, span.fault) != seen.end() || grips.size() == most) continue;
@@ -116,15 +116,15 @@ std::vector<Grip> grips_of(const Outcome& outcome) {
   return grips;
 }
 
-std::string pulled_to(const Grip& grip, WorldTime end) {
+std::string pulled_to(const DragHandle& grip, WorldTime end) {
   constexpr auto step = std::chrono::milliseconds(100);
   const std::int64_t tenths = (end - grip.from + (end < grip.from ? -step / 2 : step / 2)) / step;
-  if (grip.kind == Grip::Kind::jump) {
+  if (grip.kind == DragHandle::Kind::jump) {
     return std::to_string(Duration(step * (tenths == 0 ? 1 : tenths)).count());
   }
   const Duration length = step * std::max<std::int64_t>(tenths, 1);
-  if (grip.kind == Grip::Kind::lateness) return std::to_string(length.count());
-  if (grip.kind == Grip::Kind::length) {
+  if (grip.kind == DragHandle::Kind::lateness) return std::to_string(length.count());
+  if (grip.kind == DragHandle::Kind::length) {
     return fmt::format("{}ms", length / std::chrono::milliseconds(1));
   }
   // In whole per cent: a clock runs by at most ten times too fast, and by half too slow.

@@ -11,7 +11,7 @@
 
 namespace lockstep::playground {
 
-struct Grip {
+struct DragHandle {
   enum class Kind : std::uint8_t { length, jump, drift, lateness };
 
   std::string place;  // what it changes, as change() takes it: "faults[0].lasts"
@@ -25,9 +25,9 @@ struct Grip {
 };
 
 /// Those of the faults that struck, and one for the lease, in this order.
-std::vector<Grip> grips_of(const Outcome& outcome);
+std::vector<DragHandle> drag_handles_of(const Outcome& outcome);
 
 /// What change() is to put there, so that the grip ends at that instant, to a tenth of a second.
-std::string pulled_to(const Grip& grip, WorldTime end);
+std::string pulled_to(const DragHandle& grip, WorldTime end);
 
 }  // namespace lockstep::playground

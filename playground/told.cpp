@@ -143,7 +143,7 @@ void write_scenario_of(JsonWriter& json, const Scenario& scenario) {
 
 void write_grips(JsonWriter& json, const Outcome& outcome) {
   json.key("grips").array();
-  for (const Grip& grip : grips_of(outcome)) {
+  for (const DragHandle& grip : drag_handles_of(outcome)) {
     json.object().field("place", grip.place).field("name", grip.name).field("text", grip.text);
     json.field("lane", grip.lane).field("from", in_ms(grip.from)).field("to", in_ms(grip.to)).end();
   }
@@ -151,14 +151,14 @@ void write_grips(JsonWriter& json, const Outcome& outcome) {
 }
 
 /// A run gives up here only at the end of a glance.
-reports::Upshot upshot_so_far(const Outcome& outcome) {
-  reports::Upshot upshot = reports::upshot(outcome);
+reports::Summary upshot_so_far(const Outcome& outcome) {
+  reports::Summary upshot = reports::upshot(outcome);
   if (outcome.gave_up.empty()) return upshot;
   if (upshot.undecided) {
     upshot.title = "Nothing so far";
     upshot.text = fmt::format("The first {} went well.", reports::spoken(outcome.stats.simulated));
   }
-  if (upshot.gravity != reports::Gravity::harm) upshot.text += " Hold still for the rest.";
+  if (upshot.severity != reports::Severity::harm) upshot.text += " Hold still for the rest.";
   return upshot;
 }
 
@@ -177,11 +177,11 @@ std::string choices_as_json() {
 }
 
 std::string told_as_json(const Outcome& outcome) {
-  const reports::Upshot upshot = upshot_so_far(outcome);
+  const reports::Summary upshot = upshot_so_far(outcome);
   const reports::Picture picture(outcome);
   JsonWriter json(0);
   json.object().field("digest", fmt::format("{:016x}", outcome.digest));
-  json.field("gravity", name_of(upshot.gravity)).field("title", upshot.title);
+  json.field("gravity", name_of(upshot.severity)).field("title", upshot.title);
   json.field("lead", tag_of(upshot) + " " + picture.named(upshot.text));
   json.field("picture", picture.empty() ? "" : picture.html());
   json.key("moments").array();

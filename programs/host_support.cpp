@@ -11,15 +11,15 @@ std::string Ending::describe() const {
   return "ended with " + std::to_string(status);
 }
 
-Result<void> are_possible_here() {
+Result<void> check_host_support() {
   Run run;
   Program program;
   program.words = {"/bin/true"};
-  const Result<std::string> spelled = spell(program);
-  if (!spelled) return fail(spelled.error());
-  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *spelled);
+  const Result<std::string> exec_args = serialize_exec_args(program);
+  if (!exec_args) return fail(exec_args.error());
+  const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *exec_args);
   if (!machine) return fail(machine.error());
-  if (const Result<void> started = (*machine)->keeper->start(*spelled); !started) return started;
+  if (const Result<void> started = (*machine)->supervisor->start(*exec_args); !started) return started;
   const Descriptor self(static_cast<int>(::syscall(SYS_pidfd_open, ::getpid(), 0)));
   const Descriptor copy(
       static_cast<int>(::syscall(SYS_pidfd_getfd, self.number(), self.number(), 0)));
@@ -33,7 +33,7 @@ Result<void> are_possible_here() {
 std::string missing_here() {
   Run run;
   const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, "");
-  return machine ? (*machine)->keeper->lacks() : machine.error().text;
+  return machine ? (*machine)->supervisor->lacks() : machine.error().text;
 }
 
 }  // namespace lockstep::programs

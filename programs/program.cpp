@@ -21,8 +21,8 @@ constexpr const char* mark = "real-programs";
 /// Where this is the same, the start of a program is. Of the files that it reads, those count that
 /// its command names.
 std::string all_that_a_start_sees(const Env& env, const Run& run, const Program& program,
-                                  const std::string& spelled) {
-  std::string all = fmt::format("{}\n{}\n{}\n{}\n{}", spelled, env.name(), nanos(env.steady_now()),
+                                  const std::string& exec_args) {
+  std::string all = fmt::format("{}\n{}\n{}\n{}\n{}", exec_args, env.name(), nanos(env.steady_now()),
                                 nanos(env.wall_now()), hosts_file(run.hosts()));
   for (const std::string& word : program.words) {
     struct stat file{};
@@ -40,19 +40,19 @@ struct Begun {
 };
 
 Result<Begun> begin(Env& env, Run& run, const Program& program) {
-  const Result<std::string> spelled = spell(program);
-  if (!spelled) return fail(spelled.error());
+  const Result<std::string> exec_args = serialize_exec_args(program);
+  if (!exec_args) return fail(exec_args.error());
   // Who is told of each syscall wants to hear of those of the start, too.
-  const std::string purpose = run.on_call ? "" : all_that_a_start_sees(env, run, program, *spelled);
+  const std::string purpose = run.on_call ? "" : all_that_a_start_sees(env, run, program, *exec_args);
   const Result<Machine*> machine =
       run.machines().boot(env.id(), run.limits, purpose, env.wall_now().time_since_epoch());
   if (!machine) return fail(machine.error());
   (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
-  Keeper& keeper = *(*machine)->keeper;
-  if ((*machine)->is_new && keeper.kept()) return Begun{*machine, keeper.kept()->page_file.twin()};
+  Supervisor& supervisor = *(*machine)->supervisor;
+  if ((*machine)->is_new && supervisor.kept()) return Begun{*machine, supervisor.kept()->page_file.twin()};
   Result<Descriptor> page_file = make_page_file();
   if (!page_file) return fail(page_file.error());
-  const Result<void> started = keeper.start(*spelled);
+  const Result<void> started = supervisor.start(*exec_args);
   if (!started) return fail(started.error());
   return Begun{*machine, std::move(*page_file)};
 }

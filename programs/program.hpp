@@ -166,7 +166,7 @@ constexpr const char* in_containers =
     "sysctl kernel.apparmor_restrict_unprivileged_userns=0";
 
 /// Whether this machine allows any of this: an error names the permission that is missing.
-Result<void> are_possible_here();
+Result<void> check_host_support();
 /// What programs can do without, though runs of one seed may then differ, and what it would be for:
 /// "personality, for the same addresses in each run: Operation not permitted". Empty: nothing.
 std::string missing_here();

@@ -35,9 +35,9 @@ std::string lesson_html(const Taught& shown, const std::string& home,
                         const std::string& playground) {
   const Lesson& lesson = shown.lesson;
   const reports::Background background = background_of(shown);
-  const reports::Tale tale(shown.before, background);
+  const reports::RunSummaryView tale(shown.before, background);
   std::string page = reports::page_begin(escaped(lesson.title), reports::PageMay::run_scripts) +
-                     "<style>\n" + reports::tale_style() + "</style>\n" + style +
+                     "<style>\n" + reports::run_summary_style() + "</style>\n" + style +
                      "</head>\n<body>\n<main>\n<p class=\"origin\"><b>Lockstep</b> ";
   if (!home.empty()) page += fmt::format("<a href=\"{}\">All lessons</a> ", escaped(home));
   page += fmt::format(
@@ -60,7 +60,7 @@ std::string lesson_html(const Taught& shown, const std::string& home,
         escaped(playground), escaped(lesson.scenario));
   }
   page += fmt::format("<p><code class=\"copy\">{}</code></p>\n</main>\n", escaped(lesson.command));
-  return page + "<script>\n\"use strict\";\n" + reports::tale_script() +
+  return page + "<script>\n\"use strict\";\n" + reports::run_summary_script() +
          "</script>\n</body>\n</html>\n";
 }
 

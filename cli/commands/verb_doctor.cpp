@@ -72,7 +72,7 @@ Capability real_redis() {
 }
 
 Capability real_programs() {
-  const Result<void> possible = programs::are_possible_here();
+  const Result<void> possible = programs::check_host_support();
   const std::string missing = programs::missing_here();
   std::string detail = "lockstep run ./worker.py";
   if (!possible) detail = possible.error().text;

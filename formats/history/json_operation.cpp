@@ -30,7 +30,7 @@ FileResult<json> parse(const PlacedText& object) {
     if (!parsed.is_object()) return misread(object.at, "expected a JSON object: one operation");
     return parsed;
   } catch (const json::parse_error& error) {
-    json mended = json::parse(without_deep_json(mended_json(object.text)), nullptr, false);
+    json mended = json::parse(without_deep_json(lenient_json(object.text)), nullptr, false);
     if (mended.is_object()) return mended;
     const std::size_t offset =
         std::min(error.byte == 0 ? 0 : error.byte - 1, object.text.size() - 1);

@@ -96,7 +96,7 @@ class Mender {
 
 }  // namespace
 
-std::string mended_json(std::string_view text) {
+std::string lenient_json(std::string_view text) {
   return Mender(text).mend();
 }
 

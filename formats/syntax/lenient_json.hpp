@@ -8,6 +8,6 @@ namespace lockstep {
 
 /// The same as JSON: without commas behind the last item and without comments, null for NaN,
 /// Infinity, None and undefined, true for True, "a" for 'a' and for a name without quotes.
-std::string mended_json(std::string_view text);
+std::string lenient_json(std::string_view text);
 
 }  // namespace lockstep

@@ -35,8 +35,8 @@ struct Table {
   std::string answer;  // to the page
   Scenario scenario;
   const Challenge* challenge = nullptr;
-  std::vector<Grip> grips;
-  std::vector<Grip> resting;         // those of the last run that was seen to its end
+  std::vector<DragHandle> grips;
+  std::vector<DragHandle> resting;         // those of the last run that was seen to its end
   std::optional<WorldTime> horizon;  // of that run
   std::uint64_t most_events = 0;
 };
@@ -58,7 +58,7 @@ void answer_wrong(const std::string& what) {
 
 void play() {
   const Outcome outcome = run_at_rest(table().scenario);
-  table().resting = table().grips = grips_of(outcome);
+  table().resting = table().grips = drag_handles_of(outcome);
   table().horizon = horizon_of(outcome);
   table().most_events = most_events_after(outcome);
   answer(told_as_json(outcome));
@@ -66,14 +66,14 @@ void play() {
 
 void play_quickly(const RunOptions& options = {}) {
   const Outcome outcome = run(table().scenario, options);
-  table().grips = grips_of(outcome);
+  table().grips = drag_handles_of(outcome);
   answer(told_as_json(outcome));
 }
 
 /// As far as it takes to see what came of a pull.
 void glance(const std::string& place, WorldTime end) {
   std::optional<WorldTime> horizon = table().horizon;
-  const auto grip = std::ranges::find(table().resting, place, &Grip::place);
+  const auto grip = std::ranges::find(table().resting, place, &DragHandle::place);
   // What begins beyond the horizon would vanish under the hand.
   if (grip == table().resting.end() || grip->from >= horizon) horizon.reset();
   if (horizon) horizon = moved_along(*horizon, *grip, end);
@@ -186,7 +186,7 @@ LOCKSTEP_FOR_THE_PAGE("judge") void judge_now() {
 LOCKSTEP_FOR_THE_PAGE("pull") void pull(std::uint32_t number, double milliseconds) {
   guarded([&] {
     if (number >= table().grips.size()) return answer_wrong("there is nothing to pull");
-    const Grip grip = table().grips[number];
+    const DragHandle grip = table().grips[number];
     const auto end = WorldTime(std::chrono::milliseconds(static_cast<std::int64_t>(milliseconds)));
     if (change_all({{grip.place, pulled_to(grip, end)}})) glance(grip.place, end);
   });

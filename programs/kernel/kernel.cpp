@@ -17,17 +17,17 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file)
     : env_(env),
       run_(run),
       machine_(machine),
-      keeper_(*machine.keeper),
+      supervisor_(*machine.supervisor),
       clocks_(env, std::move(page_file)),
-      output_(env, run, keeper_),
+      output_(env, run, supervisor_),
       seed_(env.random().next()),
       is_starting_(std::exchange(machine.is_new, false)),
       network_(*this),
       timers_(*this) {
   // SECCOMP_IOCTL_NOTIF_SET_FLAGS with SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP, which Linux has from 6.6
   // on: whoever we wake runs at once, on this very core.
-  ::ioctl(keeper_.listener(), SECCOMP_IOW(4, std::uint64_t), 1ul);
-  for (const int pipe : {keeper_.output(), keeper_.errors()}) network_.watch_output(pipe);
+  ::ioctl(supervisor_.listener(), SECCOMP_IOW(4, std::uint64_t), 1ul);
+  for (const int pipe : {supervisor_.output(), supervisor_.errors()}) network_.watch_output(pipe);
   machine_.kernel = this;
   node().set_hooks(this);
 }
@@ -36,7 +36,7 @@ Kernel::~Kernel() {
   node().set_hooks(nullptr);
   machine_.kernel = nullptr;
   network_.close();
-  keeper_.end_programs();
+  supervisor_.end_programs();
 }
 
 sim::Admission Kernel::admit(NodeId from, Ports ports, std::size_t queued) {
@@ -44,7 +44,7 @@ sim::Admission Kernel::admit(NodeId from, Ports ports, std::size_t queued) {
 }
 
 Task<Result<Ending>> Kernel::run() {
-  const Start* const kept = is_starting_ ? keeper_.kept() : nullptr;
+  const Start* const kept = is_starting_ ? supervisor_.kept() : nullptr;
   if (kept && !begin_copy(*kept)) co_return fail(ErrorCode::unsupported, run_.undecided());
   Thread* const first = hear(nullptr, Birth());
   if (first && !first->borrow(1)) {
@@ -56,7 +56,7 @@ Task<Result<Ending>> Kernel::run() {
   co_await env_.sleep_for(1us);  // whoever told us is on the stack: it can't be destroyed yet
   output_.finish();
   if (!failure_.empty()) co_return fail(ErrorCode::unsupported, failure_);
-  co_return keeper_.ending();
+  co_return supervisor_.ending();
 }
 
 bool Kernel::begin_copy(const Start& kept) {
@@ -66,7 +66,7 @@ bool Kernel::begin_copy(const Start& kept) {
   calls_ = kept.calls;
   start_.turns = {env_.steady_now()};  // at which it was started
   start_.turns.insert(start_.turns.end(), kept.turns.begin(), kept.turns.end());
-  if (keeper_.start_copy(env_.random())) return true;
+  if (supervisor_.start_copy(env_.random())) return true;
   run_.give_up(env_.name() + ": a copy of its program can't be started");
   return false;
 }
@@ -83,7 +83,7 @@ void Kernel::end_start(Thread* thread) {
   kept.calls = calls_ - 1;
   kept.drawn = std::move(start_.drawn);
   kept.is_repeatable = start_.is_repeatable;
-  keeper_.keep_start(thread->call, std::move(kept));
+  supervisor_.keep_start(thread->call, std::move(kept));
 }
 
 void Kernel::begin(Thread& thread) {
@@ -296,7 +296,7 @@ Reply Kernel::give(const Thread& thread, const Descriptor& what, bool close_on_e
   add.flags = number ? SECCOMP_ADDFD_FLAG_SETFD : 0;
   add.newfd_flags = close_on_exec ? O_CLOEXEC : 0;
   int given = 0;
-  while ((given = ::ioctl(keeper_.listener(), SECCOMP_IOCTL_NOTIF_ADDFD, &add)) < 0 &&
+  while ((given = ::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_ADDFD, &add)) < 0 &&
          errno == EINTR) {
   }
   return given < 0 ? failed(errno) : Reply{given};

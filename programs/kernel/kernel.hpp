@@ -52,7 +52,7 @@ class Kernel final : private sim::KernelHooks {
   bool has_pid_namespace() const { return processes_.front()->own_pid != processes_.front()->pid; }
   bool has_own_proc();
   /// Empty: the node has a disk of its own.
-  const std::string& why_no_disk() const { return keeper_.why_no_disk(); }
+  const std::string& why_no_disk() const { return supervisor_.why_no_disk(); }
   Timers& timers() { return timers_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
@@ -62,7 +62,7 @@ class Kernel final : private sim::KernelHooks {
   /// The start of the first program, while it lasts; else null.
   Start* start() { return is_starting_ ? &start_ : nullptr; }
   /// Programs may leave what can't be seen: the next run gets another machine.
-  void keep_no_machine() { keeper_.leave_traces(); }
+  void keep_no_machine() { supervisor_.leave_traces(); }
   /// Counts the waits for futexes: who came first goes first.
   std::uint64_t next_wait() { return ++waits_; }
 
@@ -86,7 +86,7 @@ class Kernel final : private sim::KernelHooks {
   /// Somebody may have got a signal.
   void signal_sent() { signals_ = true; }
   /// The call that the kernel is about to execute kills that process.
-  void doom(Process& process) { doomed_.push_back(&process); }
+  void mark_killed(Process& process) { killed_.push_back(&process); }
   /// Gives the thread a duplicate of `what`, as `number` or else under its lowest free number.
   /// Returns that number, or the error.
   Reply give(const Thread& thread, const Descriptor& what, bool close_on_exec,
@@ -117,14 +117,14 @@ class Kernel final : private sim::KernelHooks {
   Process* adopt(int pid, Process* parent);
   void end_thread(Thread& thread);
   void end_process(Process& process, const Thread* caller);
-  void bury();
+  void reap();
   Reply interrupted_reply(const Thread& thread) const;
   Task<void> ring(Thread& thread, Deadline deadline);
 
   Env& env_;
   Run& run_;
   Machine& machine_;
-  Keeper& keeper_;
+  Supervisor& supervisor_;
   Clocks clocks_;
   Output output_;
   std::uint64_t seed_;
@@ -145,7 +145,7 @@ class Kernel final : private sim::KernelHooks {
   std::string failure_;
   Signal ended_;
   std::vector<std::unique_ptr<Process>> processes_;  // the first is the node's program
-  std::vector<Process*> doomed_;
+  std::vector<Process*> killed_;
   Network network_;
   std::vector<std::unique_ptr<Thread>> threads_;
   Timers timers_;

@@ -16,10 +16,10 @@ struct stat status_of_pipe(int file) {
 
 }  // namespace
 
-Output::Output(Env& env, Run& run, const Keeper& keeper)
+Output::Output(Env& env, Run& run, const Supervisor& supervisor)
     : env_(env),
       run_(run),
-      pipes_{keeper.output(), keeper.errors()},
+      pipes_{supervisor.output(), supervisor.errors()},
       device_(status_of_pipe(pipes_[0]).st_dev),
       inodes_{status_of_pipe(pipes_[0]).st_ino, status_of_pipe(pipes_[1]).st_ino} {}
 

@@ -13,7 +13,7 @@ namespace lockstep::programs {
 
 class Output {
  public:
-  Output(Env& env, Run& run, const Keeper& keeper);
+  Output(Env& env, Run& run, const Supervisor& supervisor);
 
   enum Stream : std::int8_t { none = -1, standard = 0, error = 1 };
   /// Which of the two a program's descriptor is.

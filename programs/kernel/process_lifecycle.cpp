@@ -89,7 +89,7 @@ std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
   if (released) ++running;
   if (ends_process) end_process(*thread.process, &thread);
   if (number == SYS_exit) end_thread(thread);
-  bury();
+  reap();
   const Process* watched = ends_process ? nullptr : thread.process;
   std::vector<Thread*> heard;
   for (; running > 0 && !over_; --running) {
@@ -115,7 +115,7 @@ void Kernel::respond(Thread& thread, const Reply& reply) {
   response.val = reply.value;
   response.error = -reply.error;
   response.flags = reply.by_kernel ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
-  programs::answer(keeper_.listener(), response);
+  programs::answer(supervisor_.listener(), response);
 }
 
 /// Whether the thread has a new program; if not, its call has failed and it goes on.
@@ -124,7 +124,7 @@ bool Kernel::exec(Thread& thread) {
   if (is_starting_) start_.leave_program(process.pid);
   const auto page_file = static_cast<int>(give(thread, clocks_.page_file(), false).value);
   const Result<int> done =
-      follow_exec(keeper_.listener(), thread.call, process.pid,
+      follow_exec(supervisor_.listener(), thread.call, process.pid,
                   seed_ + static_cast<std::uint64_t>(process.own_pid), page_file);
   if (!done) {
     give_up(thread, "can't be prepared: " + done.error().text);
@@ -151,29 +151,29 @@ bool Kernel::exec(Thread& thread) {
 /// The next thread that comes to a syscall of ours; null when `running` died instead.
 Thread* Kernel::hear(const Process* running, const Birth& birth) {
   constexpr int a_second = 1000;
-  std::vector<Silence> silences;
+  std::vector<StallDetector> detectors;
   for (;;) {
-    pollfd either[2] = {{keeper_.listener(), POLLIN, 0},
+    pollfd either[2] = {{supervisor_.listener(), POLLIN, 0},
                         {running ? running->pidfd.number() : -1, POLLIN, 0}};
     const int count = ::poll(either, 2, a_second);
     seccomp_notif call{};
     if ((either[0].revents & POLLIN) != 0) {
-      if (::ioctl(keeper_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
+      if (::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
       return place_of(call, birth);
     }
     if (either[0].revents != 0 || either[1].revents != 0) return nullptr;
     if (count != 0) continue;
-    if (silences.empty()) {
-      for (const auto& thread : threads_) silences.emplace_back(thread->tid);
+    if (detectors.empty()) {
+      for (const auto& thread : threads_) detectors.emplace_back(thread->tid);
     }
-    for (std::size_t each = 0; each < silences.size(); ++each) {
+    for (std::size_t each = 0; each < detectors.size(); ++each) {
       const Thread& thread = *threads_[each];
       const bool waits_for_child = std::any_of(threads_.begin(), threads_.end(), [&](auto& other) {
         return !other->gone && other->stopped_parent == &thread;
       });
       if (thread.stands || thread.gone || waits_for_child) continue;
       const std::string why =
-          silences[each].explain(run_.limits.spinning_seconds, has_several_threads());
+          detectors[each].explain(run_.limits.spinning_seconds, has_several_threads());
       if (why.empty()) continue;
       give_up(thread, why);
       return nullptr;
@@ -259,8 +259,8 @@ void Kernel::end_process(Process& process, const Thread* caller) {
 }
 
 /// Ends those whom a signal kills that was sent just now.
-void Kernel::bury() {
-  for (Process* const process : std::exchange(doomed_, {})) {
+void Kernel::reap() {
+  for (Process* const process : std::exchange(killed_, {})) {
     if (!process->over) end_process(*process, nullptr);
   }
 }

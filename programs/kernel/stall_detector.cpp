@@ -49,7 +49,7 @@ std::optional<user_regs_struct> sample_registers(int tid) {
 }  // namespace
 
 /// A loop that computes changes its registers. One that waits for memory repeats itself exactly.
-std::string Silence::find_spin_loop() const {
+std::string StallDetector::find_spin_loop() const {
   constexpr int samples = 32;
   std::map<std::uint64_t, user_regs_struct> by_address;
   for (int each = 0; each < samples; ++each) {
@@ -62,7 +62,7 @@ std::string Silence::find_spin_loop() const {
   return by_address.size() > samples / 4 ? "" : describe_address(tid_, by_address.begin()->first);
 }
 
-std::string Silence::explain(int spinning_seconds, bool has_other_threads) {
+std::string StallDetector::explain(int spinning_seconds, bool has_other_threads) {
   const std::string process = "/proc/" + std::to_string(tid_);
   std::ifstream file(process + "/stat");
   std::string text;

@@ -6,9 +6,9 @@
 namespace lockstep::programs {
 
 /// Of one wait for a thread to make a syscall; asked about once a second.
-class Silence {
+class StallDetector {
  public:
-  explicit Silence(int tid) : tid_(tid) {}
+  explicit StallDetector(int tid) : tid_(tid) {}
   /// Empty as long as it may only be slow. Else what it does: it waits in a syscall that isn't
   /// covered, computes for longer than `spinning_seconds` of processor time, or spins until another
   /// thread of the node changes memory.

@@ -32,9 +32,9 @@
 namespace lockstep::programs {
 namespace {
 
-void tell(int channel, const Word& word, int descriptor = -1) {
+void tell(int channel, const SupervisorReply& word, int descriptor = -1) {
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof(int))] = {};
-  iovec data{const_cast<Word*>(&word), sizeof word};
+  iovec data{const_cast<SupervisorReply*>(&word), sizeof word};
   mmsghdr one{};
   msghdr& message = one.msg_hdr;
   message.msg_iov = &data;
@@ -51,8 +51,8 @@ void tell(int channel, const Word& word, int descriptor = -1) {
   (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL | launch_message_flag);
 }
 
-void complain(int channel, const char* what, Word::Kind kind = Word::refused) {
-  Word word{kind, errno, {}};
+void complain(int channel, const char* what, SupervisorReply::Kind kind = SupervisorReply::refused) {
+  SupervisorReply word{kind, errno, {}};
   std::strncpy(word.what, what, sizeof word.what - 1);
   tell(channel, word);
 }
@@ -80,14 +80,14 @@ char* spread(char* text, char** list, std::uint32_t count) {
   return text;
 }
 
-[[noreturn]] void become(const Boot& boot, int spelled, int output, int errors) {
+[[noreturn]] void become(const Boot& boot, int exec_args, int output, int errors) {
   forget_signals();
   struct stat status{};
-  ::fstat(spelled, &status);
+  ::fstat(exec_args, &status);
   const auto size = static_cast<std::size_t>(status.st_size);
   char* text =
-      static_cast<char*>(::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, spelled, 0));
-  Spelled head;
+      static_cast<char*>(::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, exec_args, 0));
+  ExecArgsHeader head;
   std::memcpy(&head, text, sizeof head);
   char** const words =
       static_cast<char**>(::mmap(nullptr, (head.words + head.environment + 2) * sizeof(char*),
@@ -116,7 +116,7 @@ char* spread(char* text, char** list, std::uint32_t count) {
       SYS_seccomp, SECCOMP_SET_MODE_FILTER,
       SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &boot.filter);
   if (listener < 0) refuse(channel, "seccomp user notification");
-  tell(channel, Word{Word::listener, 0, {}}, static_cast<int>(listener));
+  tell(channel, SupervisorReply{SupervisorReply::listener, 0, {}}, static_cast<int>(listener));
   ::close_range(3, ~0u, 0);
   ::execve(path, words, environment);
   ::_exit(126);
@@ -141,7 +141,7 @@ const char* mount_own(const Boot& boot, Descriptor& last_pid) {
   (void)::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   last_pid = Descriptor(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
   if (!protect_kernel_settings()) return "a mount, to protect /proc/sys";
-  if (::mount("tmpfs", workshop, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
+  if (::mount("tmpfs", staging_dir, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
     return "tmpfs, for a disk of its own";
   }
   for (const Mounting& step : boot.folders) {
@@ -226,7 +226,7 @@ void count_from(int number, const Descriptor& last_pid) {
 bool obey(const Boot& boot, const Leftovers& at_first, const Descriptor& last_pid, pid_t& program) {
   constexpr int most = 3;
   alignas(cmsghdr) char space[CMSG_SPACE(most * sizeof(int))] = {};
-  Order order;
+  SupervisorCommand order;
   iovec data{&order, sizeof order};
   msghdr message{};
   message.msg_iov = &data;
@@ -234,17 +234,17 @@ bool obey(const Boot& boot, const Leftovers& at_first, const Descriptor& last_pi
   message.msg_control = space;
   message.msg_controllen = sizeof space;
   if (::recvmsg(boot.channel, &message, MSG_CMSG_CLOEXEC) <= 0) return false;
-  if (order.kind == Order::end) {
+  if (order.kind == SupervisorCommand::end) {
     end_programs(boot.numbers, order.value);
     program = 0;
-    tell(boot.channel, Word{Word::all_ended, look_around(boot) == at_first, {}});
+    tell(boot.channel, SupervisorReply{SupervisorReply::all_ended, look_around(boot) == at_first, {}});
     return true;
   }
-  if (order.kind == Order::reboot && boot.numbers) ::unshare(CLONE_NEWIPC);
-  if (order.kind == Order::count || order.kind == Order::reboot) {
+  if (order.kind == SupervisorCommand::reboot && boot.numbers) ::unshare(CLONE_NEWIPC);
+  if (order.kind == SupervisorCommand::count || order.kind == SupervisorCommand::reboot) {
     count_from(order.value, last_pid);
     if (order.value == first_number) program = first_number;
-    tell(boot.channel, Word{Word::counted, look_around(boot) == at_first, {}});
+    tell(boot.channel, SupervisorReply{SupervisorReply::counted, look_around(boot) == at_first, {}});
     return true;
   }
   int files[most] = {-1, -1, -1};
@@ -283,12 +283,12 @@ void keep(Boot boot) {
   if (boot.numbers) ::unshare(CLONE_NEWNET);
   Descriptor last_pid;
   const char* const refused = boot.numbers ? mount_own(boot, last_pid) : nullptr;
-  if (refused) complain(channel, refused, Word::no_disk);
+  if (refused) complain(channel, refused, SupervisorReply::no_disk);
   // Its programs inherit that.
   if (::personality(ADDR_NO_RANDOMIZE) < 0) {
     complain(channel, "personality, for the same addresses in each run");
   }
-  tell(channel, Word{Word::ready, 0, {}});
+  tell(channel, SupervisorReply{SupervisorReply::ready, 0, {}});
   const Leftovers at_first = look_around(boot);
   pid_t program = 0;
   pollfd either[2] = {{channel, POLLIN, 0}, {::signalfd(-1, &all, SFD_NONBLOCK), POLLIN, 0}};
@@ -298,7 +298,7 @@ void keep(Boot boot) {
     (void)!::read(either[1].fd, signals, sizeof signals);
     int status = 0;
     for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended == program) tell(channel, Word{Word::ended, status, {}});
+      if (ended == program) tell(channel, SupervisorReply{SupervisorReply::ended, status, {}});
     }
     if (either[0].revents != 0 && !obey(boot, at_first, last_pid, program)) break;
   }

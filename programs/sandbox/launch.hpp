@@ -27,9 +27,9 @@ struct Boot {
   const char* shared = nullptr;  // the folder that all nodes have
 };
 
-/// To the keeper. With `start` come three descriptors: of a file that holds an Order's program, and
+/// To the keeper. With `start` come three descriptors: of a file that holds an SupervisorCommand's program, and
 /// of what is its standard output and error.
-struct Order {
+struct SupervisorCommand {
   enum Kind : std::uint8_t {
     start,
     end,     // all programs but the original (original.hpp), which has number `value`, or 0
@@ -40,15 +40,15 @@ struct Order {
 };
 /// The number of the first program in a pid namespace, and one that programs don't come to.
 constexpr int first_number = 2;
-constexpr int number_of_original = 32'000;  // pid_max is 32,768 at least
+constexpr int fork_server_pid = 32'000;  // pid_max is 32,768 at least
 /// How such a file begins. Then come strings, each with its zero: path, folder, words, environment.
-struct Spelled {
+struct ExecArgsHeader {
   std::uint32_t words = 0;
   std::uint32_t environment = 0;
 };
 
 /// From the keeper, and from a program before its exec: that has the listener with it.
-struct Word {
+struct SupervisorReply {
   enum Kind : std::uint8_t {
     ready,
     listener,

@@ -62,7 +62,7 @@ void SharedFolder::clear() const {
 void Machine::recover_from(std::optional<SteadyTime> power_loss) {
   if (std::exchange(handled_power_loss, power_loss) == power_loss || !power_loss || is_new) return;
   files->lose_power(*power_loss);
-  keeper->reboot();
+  supervisor->reboot();
 }
 
 Machines::Machines(StartMode mode) {
@@ -75,8 +75,8 @@ Machines::~Machines() {
   garage_.shared->clear();
   for (auto& [node, machine] : all_) {
     machine.files.reset();
-    if (machine.keeper && machine.keeper->restore()) {
-      garage_.keepers[machine.purpose] = std::move(machine.keeper);
+    if (machine.supervisor && machine.supervisor->restore()) {
+      garage_.keepers[machine.purpose] = std::move(machine.supervisor);
     }
   }
   if (!garage_.keepers.empty()) left_by_the_last_run = std::move(garage_);
@@ -85,15 +85,15 @@ Machines::~Machines() {
 Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& purpose,
                                 Duration wall_clock) {
   Machine& machine = all_[index_of(node)];
-  if (machine.keeper) return &machine;
+  if (machine.supervisor) return &machine;
   machine.purpose = purpose + std::to_string(limits.disk);
-  machine.keeper = std::exchange(garage_.keepers[machine.purpose], nullptr);
-  if (!machine.keeper) {
-    Result<std::unique_ptr<Keeper>> keeper = Keeper::boot(limits.disk, garage_.shared->path());
-    if (!keeper) return fail(keeper.error());
-    machine.keeper = std::move(*keeper);
+  machine.supervisor = std::exchange(garage_.keepers[machine.purpose], nullptr);
+  if (!machine.supervisor) {
+    Result<std::unique_ptr<Supervisor>> supervisor = Supervisor::boot(limits.disk, garage_.shared->path());
+    if (!supervisor) return fail(supervisor.error());
+    machine.supervisor = std::move(*supervisor);
   }
-  PathResolver paths(machine.keeper->pid(), machine.keeper->why_no_disk().empty());
+  PathResolver paths(machine.supervisor->pid(), machine.supervisor->why_no_disk().empty());
   machine.files = std::make_unique<NodeFiles>(std::move(paths), shared_file_times_, wall_clock);
   return &machine;
 }

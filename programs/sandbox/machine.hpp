@@ -35,7 +35,7 @@ class SharedFolder {
 class Kernel;
 
 struct Machine {
-  std::unique_ptr<Keeper> keeper;
+  std::unique_ptr<Supervisor> supervisor;
   std::unique_ptr<NodeFiles> files;
   const Kernel* kernel = nullptr;  // while programs run
   bool is_new = true;              // no program has run on it
@@ -50,7 +50,7 @@ struct Machine {
 /// start of its first program.
 struct Garage {
   std::unique_ptr<SharedFolder> shared;
-  std::map<std::string, std::unique_ptr<Keeper>> keepers;  // by their purpose
+  std::map<std::string, std::unique_ptr<Supervisor>> keepers;  // by their purpose
 };
 
 /// Those of one World.

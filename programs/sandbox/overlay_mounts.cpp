@@ -100,7 +100,7 @@ class Plan {
   }
 
  private:
-  std::string new_place() { return std::string(workshop) + "/" + std::to_string(++places_); }
+  std::string new_place() { return std::string(staging_dir) + "/" + std::to_string(++places_); }
 
   /// The lower folder is named as the working one: in options a comma or a colon would end its
   /// name.
@@ -188,7 +188,7 @@ void mount_view(const Mounting& step) {
 
 /// Some lie in others and have overlays of their own all the same, for root's folders are on the
 /// way.
-std::vector<Mounting> plan_own_folders(const std::string& working_folder) {
+std::vector<Mounting> plan_overlay_mounts(const std::string& working_folder) {
   std::vector<std::string> wanted{working_folder, "/tmp",      "/var",  "/var/tmp",
                                   "/run",         "/run/lock", "/home", "/root"};
   if (const char* const home = std::getenv("HOME")) wanted.emplace_back(home);

@@ -16,7 +16,7 @@
 namespace lockstep::programs {
 
 /// Where a keeper builds the folders, in memory, before it puts them in their places.
-constexpr const char* workshop = "/dev/shm";
+constexpr const char* staging_dir = "/dev/shm";
 
 /// One step. `real` is of the machine, `built` in the workshop.
 struct Mounting {
@@ -38,7 +38,7 @@ struct Mounting {
 };
 
 /// For programs that work in that folder. The covers come last, the outer before the inner.
-std::vector<Mounting> plan_own_folders(const std::string& working_folder);
+std::vector<Mounting> plan_overlay_mounts(const std::string& working_folder);
 
 /// Makes one step, without allocating. False, with errno: changes there would reach the machine.
 bool carry_out(const Mounting& step);

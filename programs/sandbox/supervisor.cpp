@@ -20,7 +20,7 @@ namespace lockstep::programs {
 namespace {
 
 struct Heard {
-  Word word;
+  SupervisorReply word;
   Descriptor descriptor;
 };
 
@@ -46,7 +46,7 @@ Result<Heard> hear(int channel) {
   return heard;
 }
 
-std::string words_of(const Word& refused) {
+std::string words_of(const SupervisorReply& refused) {
   return std::string(refused.what) + ": " + std::strerror(refused.value);
 }
 
@@ -83,10 +83,10 @@ std::string own_folder() {
 
 }  // namespace
 
-Result<std::string> spell(const Program& program) {
+Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
   if (!path) return fail(path.error());
-  const Spelled head{static_cast<std::uint32_t>(program.words.size()),
+  const ExecArgsHeader head{static_cast<std::uint32_t>(program.words.size()),
                      static_cast<std::uint32_t>(program.environment.size())};
   std::string text(reinterpret_cast<const char*>(&head), sizeof head);
   const auto add = [&text](const std::string& word) {
@@ -99,17 +99,17 @@ Result<std::string> spell(const Program& program) {
   return text;
 }
 
-Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string& shared) {
+Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared) {
   raise_descriptor_limit();
   std::vector<sock_filter> filter = make_filter();
-  const std::vector<Mounting> folders = plan_own_folders(own_folder());
+  const std::vector<Mounting> folders = plan_overlay_mounts(own_folder());
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_of_system("a socket");
   }
   const Descriptor far_end(channel[1]);
-  std::unique_ptr<Keeper> keeper(new Keeper);
-  keeper->channel_ = Descriptor(channel[0]);
+  std::unique_ptr<Supervisor> supervisor(new Supervisor);
+  supervisor->channel_ = Descriptor(channel[0]);
   Boot boot;
   boot.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
   boot.channel = channel[1];
@@ -127,30 +127,30 @@ Result<std::unique_ptr<Keeper>> Keeper::boot(std::size_t disk, const std::string
     boot.numbers = flags != 0;
     boot.user = (flags & CLONE_NEWUSER) != 0 ? user.c_str() : nullptr;
     if (flags == 0) {
-      keeper->why_no_disk_ = "namespaces, for process numbers and a disk of its own";
-      keeper->lacks_ = keeper->why_no_disk_;
+      supervisor->why_no_disk_ = "namespaces, for process numbers and a disk of its own";
+      supervisor->lacks_ = supervisor->why_no_disk_;
     }
     int pidfd = -1;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
     if (made == 0) keep(boot);
     if (made < 0) continue;
-    keeper->pid_ = static_cast<int>(made);
-    keeper->pidfd_ = Descriptor(pidfd);
+    supervisor->pid_ = static_cast<int>(made);
+    supervisor->pidfd_ = Descriptor(pidfd);
     break;
   }
-  if (!keeper->pidfd_) return fail_of_system("a process");
+  if (!supervisor->pidfd_) return fail_of_system("a process");
   for (;;) {
     const Result<Heard> heard = hear(channel[0]);
     if (!heard) return fail(heard.error());
-    if (heard->word.kind == Word::ready) return keeper;
-    if (keeper->lacks_.empty()) keeper->lacks_ = words_of(heard->word);
-    const bool is_of_disk = heard->word.kind == Word::no_disk && keeper->why_no_disk_.empty();
-    if (is_of_disk) keeper->why_no_disk_ = words_of(heard->word);
+    if (heard->word.kind == SupervisorReply::ready) return supervisor;
+    if (supervisor->lacks_.empty()) supervisor->lacks_ = words_of(heard->word);
+    const bool is_of_disk = heard->word.kind == SupervisorReply::no_disk && supervisor->why_no_disk_.empty();
+    if (is_of_disk) supervisor->why_no_disk_ = words_of(heard->word);
   }
 }
 
-Result<void> Keeper::start(const std::string& spelled) {
+Result<void> Supervisor::start(const std::string& exec_args) {
   int output[2];
   int errors[2];
   if (::pipe2(output, O_CLOEXEC) != 0) return fail_of_system("a pipe");
@@ -163,11 +163,11 @@ Result<void> Keeper::start(const std::string& spelled) {
   for (const int end : {output[0], errors[0]}) ::fcntl(end, F_SETFL, O_NONBLOCK);
 
   const Descriptor text(::memfd_create("program", MFD_CLOEXEC));
-  (void)!::write(text.number(), spelled.data(), spelled.size());
+  (void)!::write(text.number(), exec_args.data(), exec_args.size());
   const int files[3] = {text.number(), output[1], errors[1]};
-  const Order order{Order::start};
+  const SupervisorCommand order{SupervisorCommand::start};
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof files)] = {};
-  iovec data{const_cast<Order*>(&order), sizeof order};
+  iovec data{const_cast<SupervisorCommand*>(&order), sizeof order};
   msghdr message{};
   message.msg_iov = &data;
   message.msg_iovlen = 1;
@@ -182,20 +182,20 @@ Result<void> Keeper::start(const std::string& spelled) {
   runs_ = true;
   Result<Heard> heard = hear(channel_.number());
   if (!heard) return fail(heard.error());
-  if (heard->word.kind != Word::listener) {
+  if (heard->word.kind != SupervisorReply::listener) {
     return fail(ErrorCode::unsupported, words_of(heard->word));
   }
   ends_->listener = std::move(heard->descriptor);
   return {};
 }
 
-void Keeper::end_programs() {
+void Supervisor::end_programs() {
   if (!std::exchange(runs_, false)) return;
-  is_as_new_ = order(Order{Order::end, original_ ? number_of_original : 0}, Word::all_ended);
+  is_as_new_ = order(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0}, SupervisorReply::all_ended);
   ends_.reset();
 }
 
-bool Keeper::order(const Order& what, int answer) const {
+bool Supervisor::order(const SupervisorCommand& what, int answer) const {
   (void)::send(channel_.number(), &what, sizeof what, MSG_NOSIGNAL);
   for (;;) {
     const Result<Heard> heard = hear(channel_.number());
@@ -204,50 +204,50 @@ bool Keeper::order(const Order& what, int answer) const {
   }
 }
 
-void Keeper::keep_start(seccomp_notif& call, Start start) {
+void Supervisor::keep_start(seccomp_notif& call, Start start) {
   const int pid = static_cast<int>(call.pid);
   if (!lacks_.empty() || !start.is_repeatable || !is_copied_whole(pid)) return;
-  std::vector<KnownChance> drawn;
+  std::vector<PrngStatePatch> drawn;
   for (const Drawn& each : start.drawn) {
-    const std::optional<KnownChance> known = KnownChance::find(pid, each);
+    const std::optional<PrngStatePatch> known = PrngStatePatch::find(pid, each);
     if (!known) return;
     drawn.push_back(*known);
   }
   if (own_number_of(pid) != first_number) return;
-  if (!order({Order::count, number_of_original}, Word::counted)) return;
-  original_ = Original::take(ends_->listener.number(), call);
-  (void)order({Order::count, first_number + 1}, Word::counted);
-  if (!original_) return;
-  original_->drawn = std::move(drawn);
+  if (!order({SupervisorCommand::count, fork_server_pid}, SupervisorReply::counted)) return;
+  fork_server_ = ForkServer::take(ends_->listener.number(), call);
+  (void)order({SupervisorCommand::count, first_number + 1}, SupervisorReply::counted);
+  if (!fork_server_) return;
+  fork_server_->drawn = std::move(drawn);
   start_ = std::move(start);
-  ends_of_original_ = ends_;
+  fork_server_ends_ = ends_;
 }
 
-bool Keeper::restore() {
-  if (!original_ || !is_as_new_ || has_traces_) return false;
-  ends_ = ends_of_original_;
-  return order({Order::count, first_number}, Word::counted);
+bool Supervisor::restore() {
+  if (!fork_server_ || !is_as_new_ || has_traces_) return false;
+  ends_ = fork_server_ends_;
+  return order({SupervisorCommand::count, first_number}, SupervisorReply::counted);
 }
 
-void Keeper::reboot() {
+void Supervisor::reboot() {
   if (restore()) return;
   has_traces_ = true;
-  (void)order({Order::reboot, first_number}, Word::counted);
+  (void)order({SupervisorCommand::reboot, first_number}, SupervisorReply::counted);
 }
 
-bool Keeper::start_copy(Random& random) {
+bool Supervisor::start_copy(Random& random) {
   runs_ = true;
   char left[4096];
   for (const int pipe : {output(), errors()}) {
     while (::read(pipe, left, sizeof left) > 0) {
     }
   }
-  return original_->copy(random);
+  return fork_server_->copy(random);
 }
 
-Keeper::~Keeper() {
+Supervisor::~Supervisor() {
   if (!pidfd_) return;
-  original_.reset();
+  fork_server_.reset();
   channel_.close();  // it ends when nobody is there to give orders
   siginfo_t ended{};
   while (::waitid(P_PIDFD, static_cast<id_t>(pidfd_.number()), &ended, WEXITED) != 0 &&
@@ -255,9 +255,9 @@ Keeper::~Keeper() {
   }
 }
 
-Ending Keeper::ending() const {
+Ending Supervisor::ending() const {
   const Result<Heard> heard = hear(channel_.number());
-  if (!heard || heard->word.kind != Word::ended) return {0, SIGKILL};
+  if (!heard || heard->word.kind != SupervisorReply::ended) return {0, SIGKILL};
   const int status = heard->word.value;
   if (WIFSIGNALED(status)) return {0, WTERMSIG(status)};
   return {WEXITSTATUS(status), 0};

@@ -15,21 +15,21 @@
 namespace lockstep::programs {
 
 /// The program and all that it is given, as launch.hpp has it.
-Result<std::string> spell(const Program& program);
+Result<std::string> serialize_exec_args(const Program& program);
 
-class Keeper {
+class Supervisor {
  public:
   /// A machine that has just booted, with an empty disk of that many bytes. `shared` is the folder
   /// that it has in common with others.
-  static Result<std::unique_ptr<Keeper>> boot(std::size_t disk, const std::string& shared);
-  Keeper(const Keeper&) = delete;
-  Keeper& operator=(const Keeper&) = delete;
+  static Result<std::unique_ptr<Supervisor>> boot(std::size_t disk, const std::string& shared);
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
   /// Ends all that runs under it, and returns when nothing is left.
-  ~Keeper();
+  ~Supervisor();
 
   /// Returns once the program stands before its exec, in a syscall that came to `listener`. Needs
   /// that none runs.
-  Result<void> start(const std::string& spelled);
+  Result<void> start(const std::string& exec_args);
   /// Kills the program and all that it started. What they wrote stays.
   void end_programs();
 
@@ -37,7 +37,7 @@ class Keeper {
   /// sure to do what the program would.
   void keep_start(seccomp_notif& call, Start start);
   /// What was kept; null: nothing.
-  const Start* kept() const { return original_ ? &start_ : nullptr; }
+  const Start* kept() const { return fork_server_ ? &start_ : nullptr; }
   /// Starts a copy of it. Needs that no program runs.
   bool start_copy(Random& random);
   /// Nothing is left of what has run: the next program finds all as the first did, and has its
@@ -69,9 +69,9 @@ class Keeper {
     Descriptor errors;
   };
 
-  Keeper() = default;
+  Supervisor() = default;
   /// Tells the keeper to do that, and returns whether the machine is as new.
-  bool order(const Order& what, int answer) const;
+  bool order(const SupervisorCommand& what, int answer) const;
 
   int pid_ = 0;
   Descriptor pidfd_;
@@ -83,8 +83,8 @@ class Keeper {
   bool is_as_new_ = true;  // no program has left anything that can be seen
   bool has_traces_ = false;
   Start start_;
-  std::shared_ptr<Ends> ends_of_original_;
-  std::unique_ptr<Original> original_;  // before the keeper goes, for that waits for it
+  std::shared_ptr<Ends> fork_server_ends_;
+  std::unique_ptr<ForkServer> fork_server_;  // before the keeper goes, for that waits for it
 };
 
 }  // namespace lockstep::programs

@@ -90,12 +90,12 @@ std::ptrdiff_t count_entries(const std::string& folder) {
 
 }  // namespace
 
-Original::Original(int pid, int listener, const user_regs_struct& at_call)
+ForkServer::ForkServer(int pid, int listener, const user_regs_struct& at_call)
     : pid_(pid), listener_(listener), at_call_(at_call), heaps_(heaps_of(pid)) {
   keep_heaps();
 }
 
-std::unique_ptr<Original> Original::take(int listener, seccomp_notif& call) {
+std::unique_ptr<ForkServer> ForkServer::take(int listener, seccomp_notif& call) {
   const int pid = static_cast<int>(call.pid);
   const long options = PTRACE_O_TRACEFORK | PTRACE_O_EXITKILL;
   if (::ptrace(PTRACE_SEIZE, pid, nullptr, options) != 0) return nullptr;
@@ -114,16 +114,16 @@ std::unique_ptr<Original> Original::take(int listener, seccomp_notif& call) {
   ::ptrace(PTRACE_DETACH, pid, nullptr, nullptr);
   (void)receive(listener, call);
   if (copy < 0) return nullptr;
-  return std::unique_ptr<Original>(new Original(copy, listener, at_call));
+  return std::unique_ptr<ForkServer>(new ForkServer(copy, listener, at_call));
 }
 
-Original::~Original() {
+ForkServer::~ForkServer() {
   ::kill(pid_, SIGKILL);
   while (await_stopped(pid_)) ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
 }
 
 /// Makes a stopped process do a syscall about that memory, and leaves it where it stood.
-bool Original::make_call(int pid, long number, const Memory& memory, std::uint64_t third,
+bool ForkServer::make_call(int pid, long number, const Memory& memory, std::uint64_t third,
                          std::uint64_t fourth) const {
   user_regs_struct call = at_call_;
   call.rax = static_cast<std::uint64_t>(number);
@@ -146,7 +146,7 @@ bool Original::make_call(int pid, long number, const Memory& memory, std::uint64
 /// An interpreter that counts references, or collects garbage when it ends, writes to nearly every
 /// page, each of which a fork would have to copy in a fault of its own. So it copies none of them:
 /// a copy gets new memory, and we write the content.
-void Original::keep_heaps() {
+void ForkServer::keep_heaps() {
   for (Memory& heap : heaps_) {
     if (!heap.is_anonymous) continue;
     std::string content(heap.size, '\0');
@@ -160,7 +160,7 @@ void Original::keep_heaps() {
   }
 }
 
-bool Original::give_memory(int copy) const {
+bool ForkServer::give_memory(int copy) const {
   for (const Memory& heap : heaps_) {
     if (heap.content.empty()) {
       (void)make_call(copy, SYS_madvise, heap, MADV_POPULATE_WRITE);
@@ -177,10 +177,10 @@ bool Original::give_memory(int copy) const {
   return true;
 }
 
-bool Original::copy(Random& random) const {
+bool ForkServer::copy(Random& random) const {
   const int copy = fork_of(pid_, listener_, at_call_);
   if (copy < 0 || !give_memory(copy)) return false;
-  for (const KnownChance& each : drawn) each.draw_anew(copy, random);
+  for (const PrngStatePatch& each : drawn) each.draw_anew(copy, random);
   return ::ptrace(PTRACE_DETACH, copy, nullptr, nullptr) == 0;
 }
 

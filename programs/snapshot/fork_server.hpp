@@ -22,24 +22,24 @@ struct Memory {
 };
 
 /// It stays stopped under ptrace: whoever took it, copies it and destroys it is one thread.
-class Original {
+class ForkServer {
  public:
   /// Of the process that stands in `call`: afterwards it has made that anew, and stands there
   /// again. None when the kernel refuses.
-  static std::unique_ptr<Original> take(int listener, seccomp_notif& call);
-  Original(const Original&) = delete;
-  Original& operator=(const Original&) = delete;
-  ~Original();
+  static std::unique_ptr<ForkServer> take(int listener, seccomp_notif& call);
+  ForkServer(const ForkServer&) = delete;
+  ForkServer& operator=(const ForkServer&) = delete;
+  ~ForkServer();
 
   /// Starts a process that is equal to it but for what it drew by chance, which comes from `random`
   /// as a program's own start would draw it. It makes the call in which the original was taken.
   bool copy(Random& random) const;
 
   /// What the program made of the random bytes that it read when it started.
-  std::vector<KnownChance> drawn;
+  std::vector<PrngStatePatch> drawn;
 
  private:
-  Original(int pid, int listener, const user_regs_struct& at_call);
+  ForkServer(int pid, int listener, const user_regs_struct& at_call);
   void keep_heaps();
   bool give_memory(int copy) const;
   bool make_call(int pid, long number, const Memory& memory, std::uint64_t third,

@@ -92,8 +92,8 @@ std::string draw_bytes(Random& random, std::size_t size) {
   return bytes;
 }
 
-std::optional<KnownChance> KnownChance::find(int pid, const Drawn& drawn) {
-  KnownChance known;
+std::optional<PrngStatePatch> PrngStatePatch::find(int pid, const Drawn& drawn) {
+  PrngStatePatch known;
   known.size_ = drawn.bytes.size();
   if (drawn.to == 0) return known;
   if (known.size_ == key_of_malloc && is_of_libc(drawn.to, pid)) return known;
@@ -102,7 +102,7 @@ std::optional<KnownChance> KnownChance::find(int pid, const Drawn& drawn) {
   return known.at_ == 0 ? std::nullopt : std::optional(known);
 }
 
-void KnownChance::draw_anew(int pid, Random& random) const {
+void PrngStatePatch::draw_anew(int pid, Random& random) const {
   const std::string bytes = draw_bytes(random, size_);
   if (is_harmless()) return;
   Twister state = twister_of(bytes);

@@ -19,10 +19,10 @@ struct Drawn {
   std::string bytes;
 };
 
-class KnownChance {
+class PrngStatePatch {
  public:
   /// What the process `pid` has made of them; none when it isn't known, or has been used since.
-  static std::optional<KnownChance> find(int pid, const Drawn& drawn);
+  static std::optional<PrngStatePatch> find(int pid, const Drawn& drawn);
   /// Nothing that the program does depends on them.
   bool is_harmless() const { return at_ == 0; }
   /// Gives the process `pid`, a copy of that one, what it would have made of other bytes.

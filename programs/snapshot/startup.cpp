@@ -9,7 +9,7 @@ namespace lockstep::programs {
 void Start::leave_program(int pid) {
   for (Drawn& each : drawn) {
     if (each.to == 0) continue;
-    const std::optional<KnownChance> known = KnownChance::find(pid, each);
+    const std::optional<PrngStatePatch> known = PrngStatePatch::find(pid, each);
     is_repeatable = is_repeatable && known && known->is_harmless();
     each.to = 0;
   }

@@ -28,7 +28,7 @@ std::vector<Process*> recipients(Kernel& kernel, const Thread& sender, int pid) 
 }
 
 void signal_process(Kernel& kernel, Process& process, int signal) {
-  if (is_fatal(process, signal)) kernel.doom(process);
+  if (is_fatal(process, signal)) kernel.mark_killed(process);
   ::kill(process.pid, signal);
 }
 
@@ -71,7 +71,7 @@ Reply send(Kernel& kernel, Thread& thread, int pid, int signal) {
   const bool sends_itself = handled > 0 || may_escape;
   for (Process* const process : targets) {
     const bool is_other = process != thread.process;
-    if (is_other && is_fatal(*process, signal)) kernel.doom(*process);
+    if (is_other && is_fatal(*process, signal)) kernel.mark_killed(*process);
     if (sends_itself) ::kill(process->pid, signal);
   }
   return sends_itself ? Reply() : by_kernel;

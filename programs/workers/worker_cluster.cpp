@@ -47,7 +47,7 @@ WorldTime last_change_of_state(const Record& record, const std::string& node) {
 
 }  // namespace
 
-void Company::arrive(Host host) {
+void WorkerCluster::arrive(Host host) {
   host_ = std::make_unique<Host>(std::move(host));
   for (const Place& place : host_->clients) clients_[place.node].seen = {place.name, place.node};
   if (host_->fresh_start) programs_.start_mode = programs::StartMode::fresh;
@@ -72,7 +72,7 @@ void Company::arrive(Host host) {
   for (const Place& place : host_->clients) programs_.add_host({place.name, place.node});
 }
 
-void Company::introduce_services() {
+void WorkerCluster::introduce_services() {
   const auto introduce = [this](const std::string& name, NodeId node) {
     programs::Host known{name, node};
     if (service_.command.empty()) {
@@ -86,7 +86,7 @@ void Company::introduce_services() {
   if (!host_->servers.empty()) introduce(service_.name, host_->servers.front().node);
 }
 
-Task<void> Company::serve(Env& server, std::size_t) {
+Task<void> WorkerCluster::serve(Env& server, std::size_t) {
   world_ = &static_cast<sim::Node&>(server).world();
   if (service_.command.empty()) {
     co_await serve_simulated_redis(server);
@@ -107,7 +107,7 @@ Task<void> Company::serve(Env& server, std::size_t) {
   }
 }
 
-Task<bool> Company::play(Env& env, std::int64_t process) {
+Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   world_ = &static_cast<sim::Node&>(env).world();
   Client& client = clients_.at(env.id());
   client.session = std::make_unique<WorkerSession>(env, process, *host_);
@@ -136,7 +136,7 @@ Task<bool> Company::play(Env& env, std::int64_t process) {
   co_return true;
 }
 
-void Company::note_failure(const Env& env, const programs::Ending& ending) {
+void WorkerCluster::note_failure(const Env& env, const programs::Ending& ending) {
   failures_.failed({.node = env.name(),
                     .server = !clients_.contains(env.id()),
                     .ending = ending.describe(),
@@ -145,7 +145,7 @@ void Company::note_failure(const Env& env, const programs::Ending& ending) {
   tails_.erase(env.id());
 }
 
-void Company::hear(const programs::Line& line) {
+void WorkerCluster::hear(const programs::Line& line) {
   const NodeId node = line.env.id();
   const OutputLine output{line.text, line.is_error, now(),
                           last_change_of_state(host_->record, line.env.name())};
@@ -162,7 +162,7 @@ void Company::hear(const programs::Line& line) {
   }
 }
 
-void Company::apply(Client& client, const ProtocolMessage& message, int pid) {
+void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pid) {
   if (!message.error.empty()) {
     programs_.give_up(client.seen.name + " said " + message.error);
     return world_->stop();
@@ -186,7 +186,7 @@ void Company::apply(Client& client, const ProtocolMessage& message, int pid) {
   }
 }
 
-void Company::on_send(NodeId from, NodeId to) {
+void WorkerCluster::on_send(NodeId from, NodeId to) {
   if (service_.command.empty()) return;
   const NodeId server = host_->servers.front().node;
   if (from != server && to != server) return;
@@ -196,16 +196,16 @@ void Company::on_send(NodeId from, NodeId to) {
   (from == server ? seen.last_reply : seen.last_request) = now();
 }
 
-WorkerSession* Company::session_of(NodeId client) const {
+WorkerSession* WorkerCluster::session_of(NodeId client) const {
   const auto at = clients_.find(client);
   return at == clients_.end() ? nullptr : at->second.session.get();
 }
 
-WorldTime Company::now() const {
+WorldTime WorkerCluster::now() const {
   return world_ == nullptr ? WorldTime{} : world_->now();
 }
 
-std::vector<UnfinishedClient> Company::unfinished_clients() const {
+std::vector<UnfinishedClient> WorkerCluster::unfinished_clients() const {
   std::vector<UnfinishedClient> unfinished;
   for (const auto& [node, client] : clients_) {
     if (client.finished || world_ == nullptr) continue;
@@ -221,18 +221,18 @@ std::vector<UnfinishedClient> Company::unfinished_clients() const {
   return unfinished;
 }
 
-LockKeys Company::lock_keys() const {
+LockKeys WorkerCluster::lock_keys() const {
   return {host_->record, [this](const std::string& key) { return redis_.is_conditional(key); }};
 }
 
-std::vector<SuspectedWait> Company::suspected_waits(const LockKeys& keys,
+std::vector<SuspectedWait> WorkerCluster::suspected_waits(const LockKeys& keys,
                                                     WorldTime recently) const {
   const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
   return find_waiters({host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
                       unfinished_clients());
 }
 
-bool Company::has_unserved_waiter() const {
+bool WorkerCluster::has_unserved_waiter() const {
   const WorldTime healed = host_->record.healed_at;
   // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
   const auto is_old = [healed](const auto& want) { return want.second <= healed; };
@@ -241,7 +241,7 @@ bool Company::has_unserved_waiter() const {
   return !suspected_waits(lock_keys(), now() - lease).empty();
 }
 
-void Company::leave(Record& record) {
+void WorkerCluster::leave(Record& record) {
   resource_.settle(record);
   const LockKeys keys = lock_keys();
   const WorldTime healed = record.healed_at;
@@ -261,7 +261,7 @@ void Company::leave(Record& record) {
       cpu_times_.equivalent_pauses(record, host_->scenario.lock_settings.duration("lease"));
 }
 
-Nondeterminism Company::find_nondeterminism() const {
+Nondeterminism WorkerCluster::find_nondeterminism() const {
   const programs::HostFiles& files = programs_.host_files();
   if (!files.changed().empty()) {
     constexpr std::size_t most_named = 8;
@@ -281,7 +281,7 @@ Nondeterminism Company::find_nondeterminism() const {
           true};
 }
 
-void Company::collect_problems(const Record& record) {
+void WorkerCluster::collect_problems(const Record& record) {
   for (const auto& [node, client] : clients_) {
     if (client.session && client.session->was_active()) {
       failures_.made_progress(client.seen.name, now());
@@ -305,7 +305,7 @@ void Company::collect_problems(const Record& record) {
 }
 
 /// These clients may be starved or deadlocked, but the run cannot show it.
-void Company::warn_about_waiting(const Record& record) {
+void WorkerCluster::warn_about_waiting(const Record& record) {
   if (!record.suspected_waits.empty() || record.beliefs.empty()) return;
   const std::vector<UnfinishedClient> clients = unfinished_clients();
   const Belief& last = record.beliefs.back();
@@ -328,7 +328,7 @@ void Company::warn_about_waiting(const Record& record) {
   }
 }
 
-void Company::warn_about_output() {
+void WorkerCluster::warn_about_output() {
   for (const auto& [node, tail] : tails_) {
     if (tail.first_exception().empty() || !clients_.contains(node)) continue;
     problems_.warnings.push_back(fmt::format("{} printed an exception, but did not fail: {}",

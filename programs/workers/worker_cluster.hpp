@@ -21,7 +21,7 @@
 
 namespace lockstep::workers {
 
-class Company final : public Guests {
+class WorkerCluster final : public Guests {
  public:
   void arrive(Host host) override;
   Task<void> serve(Env& server, std::size_t number) override;

@@ -40,7 +40,7 @@ void add_worker_lock() {
   lock.server_names = servers;
   lock.interpret = redis::interpret_any_key;  // workers::LockKeys knows later which are locks
   lock.liveness_bound = liveness_bound;
-  lock.guests = []() -> std::unique_ptr<Guests> { return std::make_unique<workers::Company>(); };
+  lock.guests = []() -> std::unique_ptr<Guests> { return std::make_unique<workers::WorkerCluster>(); };
   unlisted_backends().push_back(std::move(lock));
 
   Workload work;

@@ -464,7 +464,7 @@ std::vector<Advice> advice(const Outcome& outcome, const Incident& incident) {
   });
   const bool tokens = first != 0 && second != 0 && first != second && rise;
   // Who believed wrongly would do so again, whatever a resource checks.
-  if (gravity_of(violated_by(outcome)) != Gravity::harm) {
+  if (severity_of(violated_by(outcome)) != Severity::harm) {
     if (!tokens || !outcome.failure.empty() || !outcome.gave_up.empty()) return {};
     return {
         {"no update was lost this time; a resource that refuses old fencing tokens sees to it that "

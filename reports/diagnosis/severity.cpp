@@ -15,12 +15,12 @@ constexpr std::string_view harms[] = {"no-lost-update",  "money-conserved",   "n
 
 }  // namespace
 
-std::string_view name_of(Gravity gravity) {
-  switch (gravity) {
-    case Gravity::fine: return "fine";
-    case Gravity::doubt: return "doubt";
-    case Gravity::stuck: return "stuck";
-    case Gravity::harm: return "harm";
+std::string_view name_of(Severity severity) {
+  switch (severity) {
+    case Severity::fine: return "fine";
+    case Severity::doubt: return "doubt";
+    case Severity::stuck: return "stuck";
+    case Severity::harm: return "harm";
   }
   return "?";
 }
@@ -32,14 +32,14 @@ std::string worst_harm(const std::vector<std::string>& violated) {
   return "";
 }
 
-Gravity gravity_of(const std::vector<std::string>& violated) {
-  if (violated.empty()) return Gravity::fine;
+Severity severity_of(const std::vector<std::string>& violated) {
+  if (violated.empty()) return Severity::fine;
   const auto any = [&](auto matters) { return std::ranges::any_of(violated, matters); };
-  if (!worst_harm(violated).empty()) return Gravity::harm;
+  if (!worst_harm(violated).empty()) return Severity::harm;
   const bool stuck = any([](const std::string& property) {
     return is_standstill(property) || property == "no-starved-writer";
   });
-  return stuck ? Gravity::stuck : Gravity::doubt;
+  return stuck ? Severity::stuck : Severity::doubt;
 }
 
 bool is_standstill(std::string_view property) {
@@ -54,8 +54,8 @@ std::vector<std::string> violated_by(const Outcome& outcome) {
   return names;
 }
 
-std::string tag(Gravity gravity, std::string_view text) {
-  return fmt::format("<em class=\"tag {}\">{}</em>", name_of(gravity), text);
+std::string tag(Severity severity, std::string_view text) {
+  return fmt::format("<em class=\"tag {}\">{}</em>", name_of(severity), text);
 }
 
 std::string tag_undecided(std::string_view text) {

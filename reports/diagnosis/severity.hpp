@@ -10,23 +10,23 @@
 
 namespace lockstep::reports {
 
-enum class Gravity : std::uint8_t {
+enum class Severity : std::uint8_t {
   fine,   // what could have done harm did none
   doubt,  // somebody is mistaken; nothing is lost by that alone
   stuck,  // nobody gets on
   harm    // something was lost, or done twice
 };
-std::string_view name_of(Gravity gravity);
+std::string_view name_of(Severity severity);
 
 /// "two holders", with how bad that is.
 struct Remark {
-  Gravity gravity{};
+  Severity severity{};
   std::string text;
 };
 
 /// What a run that violates these properties, and no others, comes to. A rightful holder that was
 /// refused is no harm to the data.
-Gravity gravity_of(const std::vector<std::string>& violated);
+Severity severity_of(const std::vector<std::string>& violated);
 /// Whether who violates this property waits for ever.
 bool is_standstill(std::string_view property);
 
@@ -36,7 +36,7 @@ std::vector<std::string> violated_by(const Outcome& outcome);
 
 /// The remark as it stands in a page: a word in a frame, whose shape says as much as its colour.
 /// `text` is HTML. What is undecided gets a question mark of its own.
-std::string tag(Gravity gravity, std::string_view text);
+std::string tag(Severity severity, std::string_view text);
 std::string tag_undecided(std::string_view text);
 
 }  // namespace lockstep::reports

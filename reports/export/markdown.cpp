@@ -32,7 +32,7 @@ std::string_view mark_of(const Verdict& verdict) {
 }
 
 std::string headline_without_violation(const Outcome& outcome) {
-  const Upshot result = upshot(outcome);
+  const Summary result = upshot(outcome);
   return result.undecided ? result.title : "nothing was violated";
 }
 

@@ -44,8 +44,8 @@ std::string head_of(const SweepSummary& sweep) {
 }
 
 /// How bad what was violated is; nothing was: how it stands.
-Gravity severity_of(const SweepProperty& one) {
-  return one.violated == 0 ? Gravity::fine : gravity_of(std::vector{one.property});
+Severity severity_of(const SweepProperty& one) {
+  return one.violated == 0 ? Severity::fine : severity_of(std::vector{one.property});
 }
 
 /// Of two harms the worse one, of anything else what was seen more often.
@@ -57,15 +57,15 @@ bool tells_more(const SweepProperty& one, const SweepProperty& other) {
 /// The worst that was seen, and one thing of each degree.
 std::string lead_of(const SweepSummary& sweep) {
   std::string lead;
-  for (const Gravity gravity : {Gravity::harm, Gravity::stuck, Gravity::doubt}) {
+  for (const Severity severity : {Severity::harm, Severity::stuck, Severity::doubt}) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
-      if (severity_of(one) != gravity) continue;
+      if (severity_of(one) != severity) continue;
       if (most == nullptr || tells_more(one, *most)) most = &one;
     }
     if (most == nullptr) continue;
     lead += fmt::format("In {} of {}, {}. ", grouped(most->violated), counted(sweep.runs, "run"),
-                        tag(gravity, brief_html(violation_in_words(most->property))));
+                        tag(severity, brief_html(violation_in_words(most->property))));
   }
   if (!lead.empty()) return lead;
   if (!sweep.untested.empty()) {
@@ -76,7 +76,7 @@ std::string lead_of(const SweepSummary& sweep) {
   });
   const std::string runs = fmt::format(" in {}.", counted(sweep.runs, "run"));
   return open ? tag_undecided("nothing seen, and not all decided") + runs
-              : tag(Gravity::fine, "nothing went wrong") + runs;
+              : tag(Severity::fine, "nothing went wrong") + runs;
 }
 
 std::string row_of(const SweepProperty& one, const SweepSummary& sweep) {

@@ -15,18 +15,18 @@ namespace {
 /// How a result looks: in a cell of the page, in one of Markdown, and in words.
 struct Look {
   LibraryResult result;
-  Gravity gravity;
+  Severity severity;
   std::string_view in_page;
   std::string_view in_markdown;
   std::string_view words;
 };
 constexpr Look looks[] = {
-    {LibraryResult::absent, Gravity::fine, "", "", "not run"},
-    {LibraryResult::undecided, Gravity::fine, "?", "?", "undecided"},
-    {LibraryResult::excludes, Gravity::fine, "·", "✓", "excludes"},
-    {LibraryResult::stands_still, Gravity::stuck, "∞", "∞", "nobody gets the lock again"},
-    {LibraryResult::two_held, Gravity::doubt, "", "2", "two held"},
-    {LibraryResult::update_lost, Gravity::harm, "×", "×", "an update was lost"}};
+    {LibraryResult::absent, Severity::fine, "", "", "not run"},
+    {LibraryResult::undecided, Severity::fine, "?", "?", "undecided"},
+    {LibraryResult::excludes, Severity::fine, "·", "✓", "excludes"},
+    {LibraryResult::stands_still, Severity::stuck, "∞", "∞", "nobody gets the lock again"},
+    {LibraryResult::two_held, Severity::doubt, "", "2", "two held"},
+    {LibraryResult::update_lost, Severity::harm, "×", "×", "an update was lost"}};
 
 const Look& look_of(const LibraryCell& cell) {
   return *std::ranges::find(looks, cell.result, &Look::result);
@@ -96,7 +96,7 @@ std::string cell_of(const LibraryRow& row, const LibraryColumn& column, const Li
   const bool own = went_wrong(cell) && cell.answerable == Answerable::library;
   std::string text =
       fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
-                  name_of(look.gravity), look.in_page, own ? "<sup>!</sup>" : "", look.words);
+                  name_of(look.severity), look.in_page, own ? "<sup>!</sup>" : "", look.words);
   if (went_wrong(cell)) text = fmt::format("<a href=\"#{}\">{}</a>", escaped(row.name), text);
   return fmt::format("<td title=\"{}\">{}</td>", escaped(hint_of(column, cell)), text);
 }
@@ -141,7 +141,7 @@ std::string lead_of(const LibraryTable& table) {
 std::string story_of(const LibraryColumn& column, const LibraryCell& cell) {
   std::string html = fmt::format(
       "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}{}.<br>{}: {}.", escaped(column.heading),
-      tag(look_of(cell).gravity, look_of(cell).words), brief_html(cell.sentence, 600),
+      tag(look_of(cell).severity, look_of(cell).words), brief_html(cell.sentence, 600),
       told_of(cell), name_of(cell.answerable), escaped(cell.remedy));
   html += fmt::format("<br><code class=\"copy\">{}</code>", escaped(cell.again));
   if (!cell.story.empty()) {

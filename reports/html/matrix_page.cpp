@@ -51,40 +51,40 @@ bool is_measured(const MatrixPageCell& cell) {
   return !cell.observed.empty() && cell.observed != "-";
 }
 
-Gravity gravity_of(const MatrixPageCell& cell) {
-  if (cell.harm) return Gravity::harm;
-  if (cell.observed.find('L') != std::string::npos) return Gravity::stuck;
-  return cell.observed == "." || !is_measured(cell) ? Gravity::fine : Gravity::doubt;
+Severity severity_of(const MatrixPageCell& cell) {
+  if (cell.harm) return Severity::harm;
+  if (cell.observed.find('L') != std::string::npos) return Severity::stuck;
+  return cell.observed == "." || !is_measured(cell) ? Severity::fine : Severity::doubt;
 }
 
 /// What a cell shows, and what it says to those who do not see it.
 struct Sign {
-  Gravity gravity;
+  Severity severity;
   std::string_view shown;
   std::string_view said;
 };
-constexpr Sign signs[] = {{Gravity::fine, "·", "holds"},
-                          {Gravity::doubt, "", "two believe, or one is late"},
-                          {Gravity::stuck, "∞", "nobody gets the lock again"},
-                          {Gravity::harm, "×", "the data was harmed"}};
+constexpr Sign signs[] = {{Severity::fine, "·", "holds"},
+                          {Severity::doubt, "", "two believe, or one is late"},
+                          {Severity::stuck, "∞", "nobody gets the lock again"},
+                          {Severity::harm, "×", "the data was harmed"}};
 
-Sign sign_of(Gravity gravity) {
-  return *std::ranges::find(signs, gravity, &Sign::gravity);
+Sign sign_of(Severity severity) {
+  return *std::ranges::find(signs, severity, &Sign::severity);
 }
 
 /// The columns of tokens have codes of their own, and may have two: "ok, Rn Fo: F".
 Sign sign_of_tokens(const MatrixPageCell& cell) {
   const std::string_view codes = cell.observed;
   const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
-  if (cell.harm || seen('f') || seen('F')) return sign_of(Gravity::harm);
-  if (seen('d')) return {Gravity::doubt, "", "a rightful holder is refused"};
-  return sign_of(Gravity::fine);
+  if (cell.harm || seen('f') || seen('F')) return sign_of(Severity::harm);
+  if (seen('d')) return {Severity::doubt, "", "a rightful holder is refused"};
+  return sign_of(Severity::fine);
 }
 
 /// To serve in no order is no failure.
 Sign sign_of_order(const MatrixPageCell& cell) {
-  if (cell.observed == "no") return {Gravity::fine, "<small>any</small>", " order"};
-  return {Gravity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
+  if (cell.observed == "no") return {Severity::fine, "<small>any</small>", " order"};
+  return {Severity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
 }
 
 bool is_about_tokens(const MatrixPageColumn& column) {
@@ -96,7 +96,7 @@ bool is_about_order(const MatrixPageColumn& column) {
 
 Sign sign_of(const MatrixPageColumn& column, const MatrixPageCell& cell) {
   if (is_about_tokens(column)) return sign_of_tokens(cell);
-  return is_about_order(column) ? sign_of_order(cell) : sign_of(gravity_of(cell));
+  return is_about_order(column) ? sign_of_order(cell) : sign_of(severity_of(cell));
 }
 
 std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
@@ -111,7 +111,7 @@ std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
   }
   const Sign sign = sign_of(column, cell);
   std::string text = fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
-                                 name_of(sign.gravity), sign.shown,
+                                 name_of(sign.severity), sign.shown,
                                  mark.empty() ? mark : "<sup>" + mark + "</sup>", sign.said);
   if (!cell.timeline.empty()) {
     text = fmt::format("<a href=\"{}\">{}</a>", escaped(cell.timeline), text);
@@ -164,7 +164,7 @@ bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
 }
 
 Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
-  Gravity worst = Gravity::fine;
+  Severity worst = Severity::fine;
   bool two = false;
   bool checked = false;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
@@ -173,18 +173,18 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     if (column.code == "RP2") {
       // Where the sources say otherwise, runs that found nothing are no reason to recommend it.
       checked = is_measured(cell) && cell.enough && cell.why.empty() &&
-                sign_of_tokens(cell).gravity == Gravity::fine;
+                sign_of_tokens(cell).severity == Severity::fine;
     }
     if (is_about_tokens(column) || is_about_order(column)) continue;
-    worst = std::max(worst, gravity_of(cell));
+    worst = std::max(worst, severity_of(cell));
     two = two || cell.observed.find_first_of("Vv") != std::string::npos;
   }
-  if (two || worst == Gravity::harm)
+  if (two || worst == Severity::harm)
     return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
   // One run can show that a lock lets two in; that it does not takes all tests.
   if (!is_tested_whole(row, matrix)) return Use::not_known;
   if (row.guards_its_data) return Use::what_its_store_guards;
-  return worst == Gravity::fine ? Use::anything : Use::what_may_wait;
+  return worst == Severity::fine ? Use::anything : Use::what_may_wait;
 }
 
 std::string rows_of(const MatrixPage& matrix, const Tier& tier) {

@@ -20,34 +20,34 @@ constexpr std::size_t longest = 600;
 
 /// What became of a run that violates these.
 Remark came_of(const std::vector<std::string>& violated) {
-  const Gravity gravity = gravity_of(violated);
+  const Severity severity = severity_of(violated);
   const bool for_good = std::ranges::find(violated, "deadlock-freedom") != violated.end();
-  if (gravity == Gravity::stuck && !for_good) {
-    return {Gravity::doubt, "they wait for each other, for a while"};
+  if (severity == Severity::stuck && !for_good) {
+    return {Severity::doubt, "they wait for each other, for a while"};
   }
-  switch (gravity) {
-    case Gravity::fine: return {gravity, "nothing goes wrong"};
-    case Gravity::stuck: return {gravity, "still stuck"};
-    case Gravity::harm: return {gravity, "still harm"};
-    case Gravity::doubt: break;
+  switch (severity) {
+    case Severity::fine: return {severity, "nothing goes wrong"};
+    case Severity::stuck: return {severity, "still stuck"};
+    case Severity::harm: return {severity, "still harm"};
+    case Severity::doubt: break;
   }
   const bool believe = std::ranges::find(violated, "belief-exclusion") != violated.end();
-  return {gravity, believe ? "two believe, no harm" : "still wrong, no harm"};
+  return {severity, believe ? "two believe, no harm" : "still wrong, no harm"};
 }
 
 /// What a fix is for is gone, though the run may have another trouble that was never its own. Where
 /// something was lost, all that counts is whether it still is.
 Remark came_of_fix(const Outcome& outcome, const Counterfactual& other) {
-  const bool harmed = gravity_of(violated_by(outcome)) == Gravity::harm;
-  const bool mends = !other.violated.empty() && gravity_of(other.violated) == Gravity::doubt;
-  if (harmed && mends) return {Gravity::fine, "no harm is done"};
+  const bool harmed = severity_of(violated_by(outcome)) == Severity::harm;
+  const bool mends = !other.violated.empty() && severity_of(other.violated) == Severity::doubt;
+  if (harmed && mends) return {Severity::fine, "no harm is done"};
   const bool prevented =
       !outcome.kept_for.empty() &&
       std::ranges::find(other.prevented, outcome.kept_for.front()) != other.prevented.end();
   if (!prevented || other.violated.empty()) return came_of(other.violated);
   if (other.violated == std::vector<std::string>{"no-wait-cycle"}) return came_of(other.violated);
   const std::string worst = worst_harm(other.violated);
-  return {gravity_of(other.violated),
+  return {severity_of(other.violated),
           "it does not happen, but " +
               violation_in_words(worst.empty() ? other.violated.front() : worst)};
 }
@@ -90,7 +90,7 @@ class Prevention {
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (other.fix.empty()) continue;
       const Remark came = came_of_fix(outcome_, other);
-      list += item(picture_.named(other.fix + "."), tag(came.gravity, "then " + came.text),
+      list += item(picture_.named(other.fix + "."), tag(came.severity, "then " + came.text),
                    picture_.named(other.sentence));
     }
     const bool known = !list.empty();
@@ -103,10 +103,10 @@ class Prevention {
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (!other.fix.empty() || is_of_faults(other)) continue;
       const Remark came = came_of_fix(outcome_, other);
-      if (came.gravity >= Gravity::stuck) continue;
+      if (came.severity >= Severity::stuck) continue;
       tried = true;
       list += item("Run it " + brief_html(other.change, longest) + "." + flag,
-                   tag(came.gravity, "then " + came.text), picture_.named(other.sentence));
+                   tag(came.severity, "then " + came.text), picture_.named(other.sentence));
     }
     if (known || tried || advice == nullptr) return list;
     return list + item(brief_html(capitalised(advice->text), longest) + "." + flag, "", "");
@@ -133,7 +133,7 @@ class Prevention {
       const std::string what =
           other.left_out.empty() ? other.change : "without this: " + other.left_out;
       rows += fmt::format("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n",
-                          picture_.named(capitalised(what)), tag(came.gravity, came.text));
+                          picture_.named(capitalised(what)), tag(came.severity, came.text));
     }
     if (rows.empty()) return "";
     return "<table class=\"words\">\n<thead><tr><th scope=\"col\">the same run</th><th "

@@ -26,8 +26,8 @@ std::string head_of(const RecordingTold& told) {
   std::string html = "<header>\n<p class=\"origin\"><b>Lockstep</b> <span>" +
                      brief_html(told.names) + "</span></p>\n<h1>";
   switch (status_of(told.outcome)) {
-    case Status::violated: html += tag(Gravity::harm, "Two held at once"); break;
-    case Status::holds: html += tag(Gravity::fine, "No two held at once"); break;
+    case Status::violated: html += tag(Severity::harm, "Two held at once"); break;
+    case Status::holds: html += tag(Severity::fine, "No two held at once"); break;
     case Status::unknown: html += tag_undecided("Undecided"); break;
   }
   html += "</h1>\n<p>" + brief_html(told.answer, 1000) + "</p>\n";
@@ -59,7 +59,7 @@ std::string recording_page(const RecordingTold& told) {
   const bool large = data.size() > largest_plain_data;
   if (large) data = base64(gzipped(data));
   const Background background;
-  const Tale tale(told.outcome, background);
+  const RunSummaryView tale(told.outcome, background);
   const std::string drawn =
       status_of(told.outcome) == Status::violated ? tale.drawn() : std::string();
   const std::string page = page_with(
@@ -68,14 +68,14 @@ std::string recording_page(const RecordingTold& told) {
        {"Replay with the downloaded scenario:", "Judged by"},
        {"<details id=\"everything\"@OPEN@>", "<details id=\"everything\" open>"}});
   return filled(page, {{"@BEGIN@", page_begin(brief_html(told.names), PageMay::run_scripts)},
-                       {"@STYLE@", tale_style() + std::string(embedded::style_css)},
+                       {"@STYLE@", run_summary_style() + std::string(embedded::style_css)},
                        {"@HEAD@", head_of(told)},
                        {"@TALE@", drawn},
                        {"@PREVENTION@", ""},
                        {"@WORDS@", escaped(told.words)},
                        {"@PACKED@", large ? " data-packed=\"gzip\"" : ""},
                        {"@DATA@", std::move(data)},
-                       {"@TELL@", tale_script()},
+                       {"@TELL@", run_summary_script()},
                        {"@SCRIPT@", chart_script()},
                        {"@UNFOLD@", std::string(embedded::unfold_js)}});
 }

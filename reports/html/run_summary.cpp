@@ -7,14 +7,14 @@
 
 namespace lockstep::reports {
 
-Tale::Tale(const Outcome& outcome, const Background& background)
+RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& background)
     : background_(background), was_{reports::upshot(outcome), Picture(outcome)} {
   if (!background.mended) return;
   mended_.emplace(Shown{reports::upshot(*background.mended), Picture(*background.mended)});
   if (was_.picture.empty() || mended_->picture.empty()) mended_.reset();
 }
 
-std::string Tale::said(std::string_view element, std::string_view kind) const {
+std::string RunSummaryView::said(std::string_view element, std::string_view kind) const {
   const auto one = [&](const Shown& shown, std::string_view which) {
     return fmt::format("<{} class=\"{}\" data-run={}>{} {}</{}>\n", element, kind, which,
                        tag_of(shown.upshot), shown.picture.named(shown.upshot.text), element);
@@ -22,7 +22,7 @@ std::string Tale::said(std::string_view element, std::string_view kind) const {
   return one(was_, "\"was\"") + (mended_ ? one(*mended_, "\"mended\" hidden") : std::string());
 }
 
-std::string Tale::drawn() const {
+std::string RunSummaryView::drawn() const {
   if (was_.picture.empty()) return "";
   const std::string choice =
       mended_ ? filled(embedded::choice_html, {{"@REMEDY@", brief_html(background_.remedy)}}) : "";
@@ -45,11 +45,11 @@ std::string Tale::drawn() const {
   return html + "</section>\n";
 }
 
-std::string tale_style() {
+std::string run_summary_style() {
   return std::string(embedded::picture_css) + std::string(embedded::tale_css);
 }
 
-std::string tale_script() {
+std::string run_summary_script() {
   return std::string(embedded::tell_js);
 }
 

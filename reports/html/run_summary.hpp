@@ -27,12 +27,12 @@ struct Background {
   std::string cause{};                  // the mistake, in one line
 };
 
-class Tale {
+class RunSummaryView {
  public:
   /// Both must outlive it.
-  Tale(const Outcome& outcome, const Background& background);
+  RunSummaryView(const Outcome& outcome, const Background& background);
 
-  const Upshot& upshot() const { return was_.upshot; }
+  const Summary& upshot() const { return was_.upshot; }
   const Picture& picture() const { return was_.picture; }
 
   /// What came of it and why, in a sentence, as HTML: a paragraph, or the title of its page.
@@ -44,7 +44,7 @@ class Tale {
 
  private:
   struct Shown {
-    Upshot upshot;
+    Summary upshot;
     Picture picture;
   };
 
@@ -56,7 +56,7 @@ class Tale {
 };
 
 /// What a page with a tale has in its <style>, after the style of all pages, and in its <script>.
-std::string tale_style();
-std::string tale_script();
+std::string run_summary_style();
+std::string run_summary_script();
 
 }  // namespace lockstep::reports

@@ -40,7 +40,7 @@ std::string origin_line(const Outcome& outcome, const Background& background) {
 }
 
 /// What came of the run, and why, and why that may say little.
-std::string head_of(const Outcome& outcome, const Background& background, const Tale& tale) {
+std::string head_of(const Outcome& outcome, const Background& background, const RunSummaryView& tale) {
   std::string html = "<header>\n" + origin_line(outcome, background);
   html += tale.headline();
   // Where a whole run shows a violation, what else it did not test is beside the point.
@@ -83,13 +83,13 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
   std::string data = timeline_data(outcome);
   const bool large = data.size() > largest_plain_data;
   if (large) data = base64(gzipped(data));
-  const Tale tale(outcome, background);
+  const RunSummaryView tale(outcome, background);
   const std::string drawn = tale.drawn();
   const std::string& name = background.title.empty() ? outcome.scenario.lock : background.title;
   return filled(
       embedded::page_html,
       {{"@BEGIN@", page_begin(brief_html(tale.upshot().title + ": " + name), PageMay::run_scripts)},
-       {"@STYLE@", tale_style() + std::string(embedded::style_css)},
+       {"@STYLE@", run_summary_style() + std::string(embedded::style_css)},
        {"@HEAD@", head_of(outcome, background, tale)},
        {"@OPEN@", drawn.empty() ? " open" : ""},
        {"@TALE@", drawn},
@@ -97,7 +97,7 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
        {"@WORDS@", escaped(tell(outcome, {}))},
        {"@PACKED@", large ? " data-packed=\"gzip\"" : ""},
        {"@DATA@", std::move(data)},
-       {"@TELL@", tale_script()},
+       {"@TELL@", run_summary_script()},
        {"@SCRIPT@", chart_script()},
        {"@UNFOLD@", std::string(embedded::unfold_js)}});
 }

@@ -102,7 +102,7 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
     const std::string faults = counted(outcome.stats.faults_in_hold, "fault");
     return fmt::format("{} held through {} that met a hold: {}", here->property, faults, sentence);
   }
-  const Upshot told = upshot(outcome);
+  const Summary told = upshot(outcome);
   return told.undecided ? told.title + ": " + with_stop(told.text) : "Nothing was violated.";
 }
 
@@ -159,7 +159,7 @@ std::string cell_of(const Verdict* verdict) {
     case Status::unknown: return verdict->tested ? "not decided" : "not tested";
     case Status::violated: break;
   }
-  return tag(gravity_of(std::vector{verdict->property}), "yes");
+  return tag(severity_of(std::vector{verdict->property}), "yes");
 }
 
 std::string rows_of(const Outcome& a, const Outcome& b) {
@@ -179,7 +179,7 @@ std::string rows_of(const Outcome& a, const Outcome& b) {
 }
 
 std::string upshot_of(const Outcome& outcome) {
-  const Upshot told = upshot(outcome);
+  const Summary told = upshot(outcome);
   return tag_of(told) + " " + brief_html(told.text);
 }
 

@@ -33,7 +33,7 @@ class Judge {
  public:
   explicit Judge(const Outcome& outcome) : outcome_(outcome), record_(outcome.record) {}
 
-  Upshot judge() const {
+  Summary judge() const {
     const auto story = first_violation(outcome_);
     if (!story) return unharmed();
     const Verdict& verdict = outcome_.verdicts[story->verdict];
@@ -50,29 +50,29 @@ class Judge {
       why.effect = effect_in_words(outcome_, incident ? &*incident : nullptr, why.cause);
     }
     if (!worst.empty() && !incident && was_lost_anyway(*story)) {
-      return {Gravity::harm, false, harm(worst),
+      return {Severity::harm, false, harm(worst),
               joined(why.cause, "") + " Both were inside by then, and " + why.effect + "."};
     }
-    if (!worst.empty()) return {Gravity::harm, false, harm(worst), joined(why.cause, why.effect)};
+    if (!worst.empty()) return {Severity::harm, false, harm(worst), joined(why.cause, why.effect)};
     if (!incident) {
-      return {Gravity::doubt, false, capitalised(violation_in_words(verdict.property)),
+      return {Severity::doubt, false, capitalised(violation_in_words(verdict.property)),
               joined(why.cause, why.effect)};
     }
     if (!outcome_.failure.empty() || !outcome_.gave_up.empty()) {
-      return {Gravity::doubt, false, "Two clients believed that they had the lock",
+      return {Severity::doubt, false, "Two clients believed that they had the lock",
               joined(why.cause, why.effect) + " The run ended early: harm may have followed."};
     }
     if (!story->harm.empty() && is_finished_from_the_journal()) {
-      return {Gravity::fine, false, "Saved by the journal",
+      return {Severity::fine, false, "Saved by the journal",
               joined(why.cause, "its write was refused") +
                   " The next holder had finished its transfer from the journal."};
     }
     if (!story->harm.empty()) {
       return {
-          Gravity::fine, false, "Saved by the token",
+          Severity::fine, false, "Saved by the token",
           joined(why.cause, "its write came too late") + " The data refused it: nothing is lost."};
     }
-    return {Gravity::doubt, false, "Two clients believed that they had the lock",
+    return {Severity::doubt, false, "Two clients believed that they had the lock",
             joined(why.cause, why.effect) + " This time nothing is lost."};
   }
 
@@ -104,7 +104,7 @@ class Judge {
     return false;
   }
 
-  Upshot stuck(const Story& story, const std::string& worst) const {
+  Summary stuck(const Story& story, const std::string& worst) const {
     const Verdict& verdict = outcome_.verdicts[story.verdict];
     const std::string besides =
         worst.empty() ? worst : " Besides, " + violation_in_words(worst) + ".";
@@ -115,10 +115,10 @@ class Judge {
     const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
     const bool for_good = verdict.property == "deadlock-freedom";
     if (circle && !for_good && !violation_of(outcome_, "deadlock-freedom")) {
-      return {Gravity::stuck, false, "Clients wait for each other, for a while",
+      return {Severity::stuck, false, "Clients wait for each other, for a while",
               joined(why, "") + besides};
     }
-    return {Gravity::stuck, false, capitalised(text),
+    return {Severity::stuck, false, capitalised(text),
             joined(why, circle     ? "they are in a deadlock"
                         : for_good ? "nobody gets the lock until the run ends"
                                    : text) +
@@ -133,7 +133,7 @@ class Judge {
     return capitalised(violation_in_words(worst));
   }
 
-  Upshot unharmed() const {
+  Summary unharmed() const {
     const auto open = std::ranges::find_if(outcome_.verdicts, is_inconclusive);
     const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
     if (cut || outcome_.verdicts.empty() || open != outcome_.verdicts.end()) {
@@ -141,13 +141,13 @@ class Judge {
                               : !outcome_.gave_up.empty() ? outcome_.gave_up
                               : outcome_.verdicts.empty() ? "Nothing was judged."
                                                           : open->explanation;
-      return {Gravity::doubt, true, "Not decided", why};
+      return {Severity::doubt, true, "Not decided", why};
     }
     if (record_.beliefs.empty()) {
-      return {Gravity::fine, true, "Nothing was tested", "No client ever had the lock."};
+      return {Severity::fine, true, "Nothing was tested", "No client ever had the lock."};
     }
     if (!tested_safety(outcome_.verdicts)) {
-      return {Gravity::fine, true, "Nothing was tested", "No safety property was tested."};
+      return {Severity::fine, true, "Nothing was tested", "No safety property was tested."};
     }
     const std::vector<std::string> untested = untested_properties(outcome_.verdicts);
     const std::string ending =
@@ -158,7 +158,7 @@ class Judge {
                                : record_.faults.empty() ? "met by no fault"
                                                         : "with no fault while one had it";
     return {
-        Gravity::fine, false, "Nothing went wrong",
+        Severity::fine, false, "Nothing went wrong",
         fmt::format("{} had the lock {}, {}, and {}", counted(record_.processes.size(), "client"),
                     counted(record_.beliefs.size(), "time"), faults, ending)};
   }
@@ -169,13 +169,13 @@ class Judge {
 
 }  // namespace
 
-Upshot upshot(const Outcome& outcome) {
+Summary upshot(const Outcome& outcome) {
   return Judge(outcome).judge();
 }
 
-std::string tag_of(const Upshot& told) {
+std::string tag_of(const Summary& told) {
   const std::string title = brief_html(told.title);
-  return told.undecided ? tag_undecided(title) : tag(told.gravity, title);
+  return told.undecided ? tag_undecided(title) : tag(told.severity, title);
 }
 
 }  // namespace lockstep::reports

@@ -9,17 +9,17 @@
 
 namespace lockstep::reports {
 
-struct Upshot {
-  Gravity gravity{};
+struct Summary {
+  Severity severity{};
   bool undecided = false;  // nothing is known to be wrong, and not all could be judged
   std::string title;       // "An update is lost"
   std::string text;        // "client-1 slept through the end of its lease. Its late write ..."
 };
 
 /// Tells the worst that happened, which is not always what happened first.
-Upshot upshot(const Outcome& outcome);
+Summary upshot(const Outcome& outcome);
 
 /// Its title as HTML, in a frame that says how bad it is.
-std::string tag_of(const Upshot& told);
+std::string tag_of(const Summary& told);
 
 }  // namespace lockstep::reports

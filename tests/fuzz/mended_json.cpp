@@ -8,7 +8,7 @@
 namespace lockstep::fuzz {
 
 void mended_json(std::string_view bytes) {
-  const std::string mended = lockstep::mended_json(bytes);
+  const std::string mended = lockstep::lenient_json(bytes);
   const auto before = nlohmann::json::parse(bytes, nullptr, false);
   if (before.is_discarded()) return;
   ensure(nlohmann::json::parse(mended, nullptr, false) == before, "JSON stays what it was");

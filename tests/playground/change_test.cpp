@@ -78,7 +78,7 @@ TEST(Change, EveryFaultCanBeAddedAndLeftOutAgain) {
 
 TEST(Grips, ThePauseAndTheLeaseCanBePulled) {
   const Scenario scenario = paused();
-  const std::vector<Grip> grips = grips_of(run(scenario));
+  const std::vector<DragHandle> grips = drag_handles_of(run(scenario));
   ASSERT_EQ(grips.size(), 2U);
   EXPECT_EQ(grips[0].place, "faults[0].lasts");
   EXPECT_EQ(grips[0].lane, "client-1");
@@ -92,17 +92,17 @@ TEST(Grips, ThePauseAndTheLeaseCanBePulled) {
 TEST(Grips, AClockIsPulledToWhatItShows) {
   Scenario scenario = *saved("clock-of-the-fifth-server");
   const auto of_the_clock = [&] {
-    for (const Grip& grip : grips_of(run(scenario))) {
-      if (grip.kind != Grip::Kind::length) return grip;
+    for (const DragHandle& grip : drag_handles_of(run(scenario))) {
+      if (grip.kind != DragHandle::Kind::length) return grip;
     }
-    return Grip{};
+    return DragHandle{};
   };
-  const Grip jump = of_the_clock();
+  const DragHandle jump = of_the_clock();
   EXPECT_EQ(jump.to - jump.from, 15s);
   EXPECT_EQ(pulled_to(jump, jump.from - 2s), "-2000000000");
   scenario = *saved("clock-of-the-fifth-server-fixed");
   ASSERT_EQ(change(scenario, "faults[1].amount", "1000000000"), std::nullopt);
-  const Grip drift = of_the_clock();
+  const DragHandle drift = of_the_clock();
   EXPECT_EQ(drift.to - drift.from, 5s) << "a clock of twice the speed has counted 10 s";
   EXPECT_EQ(pulled_to(drift, drift.from + 8s), "250000000");
 }

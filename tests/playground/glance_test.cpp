@@ -51,7 +51,7 @@ TEST(Glance, AccusesNoSavedScenarioOfWhatItsWholeRunKeeps) {
 }
 
 TEST(Glance, GoesFurtherWhenWhatItShowsIsPulledLonger) {
-  Grip sleep;
+  DragHandle sleep;
   sleep.to = WorldTime(5s);
   EXPECT_EQ(moved_along(WorldTime(7s), sleep, WorldTime(8s)), WorldTime(10s));
   EXPECT_EQ(moved_along(WorldTime(7s), sleep, WorldTime(2s)), WorldTime(7s));

@@ -13,7 +13,7 @@ using testing::HasSubstr;
 TEST(Container, SaysWhatIsRefusedAndHowItIsPermitted) {
   LOCKSTEP_NEEDS_PROGRAMS();
   const std::string told = told_in_a_container([] {
-    const auto possible = are_possible_here();
+    const auto possible = check_host_support();
     return possible ? std::string("nothing is refused") : possible.error().text;
   });
   EXPECT_THAT(told, HasSubstr("pidfd_getfd is refused"));

@@ -68,7 +68,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
   }
   json parsed = json::parse(without_deep_json(object.text), nullptr, false);
   if (parsed.is_discarded() && object.text.ends_with('}')) {
-    parsed = json::parse(without_deep_json(mended_json(object.text)), nullptr, false);
+    parsed = json::parse(without_deep_json(lenient_json(object.text)), nullptr, false);
   }
   if (!parsed.is_object()) return std::nullopt;
   // A container's log wraps the program's own line: {"log":"...","stream":"stdout","time":"..."}

@@ -273,7 +273,7 @@ bool Lanes::reads(const Moment& moment) const {
 }
 
 bool Lanes::does_harm(const ResourceEvent& write) const {
-  return updates_lost_by(write) > 0 && gravity_of(violated_by(outcome_)) == Gravity::harm;
+  return updates_lost_by(write) > 0 && severity_of(violated_by(outcome_)) == Severity::harm;
 }
 
 /// The service has granted the client of that moment what it believes in from then on.

@@ -32,7 +32,7 @@ std::string Picture::say(std::size_t index) const {
   std::string html = fmt::format("<p><time>{} s</time> <b class=\"number\">{}</b> {}", at,
                                  index + 1, named(sentence(outcome_, scene_, moment)));
   for (const Remark& remark : remarks(outcome_, scene_, moment)) {
-    html += " " + tag(remark.gravity, remark.text);
+    html += " " + tag(remark.severity, remark.text);
   }
   html += "</p>";
   if (index + 1 == moments.size()) return html;
@@ -48,7 +48,7 @@ std::string Picture::html(std::string_view prefix) const {
       lanes.count(), lanes.heads());
   for (std::size_t i = 0; i < scene_.moments.size(); ++i) {
     const std::vector<Remark> all = remarks(outcome_, scene_, scene_.moments[i]);
-    const bool harm = std::ranges::find(all, Gravity::harm, &Remark::gravity) != all.end();
+    const bool harm = std::ranges::find(all, Severity::harm, &Remark::severity) != all.end();
     html += fmt::format(
         "<li class=\"row{}\" id=\"{}{}\"><div class=\"lanes\" aria-hidden=\"true\">{}</div>"
         "<div class=\"say\">{}</div></li>\n",

@@ -22,12 +22,12 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
   const Record& record = outcome.record;
   std::vector<Remark> list;
   for (const StoryStep& step : moment.steps) {
-    if (step.mark == mark_of_standstill) list.push_back({Gravity::stuck, "stuck"});
-    if (step.mark == mark_of_overtaking) list.push_back({Gravity::doubt, "overtakes"});
+    if (step.mark == mark_of_standstill) list.push_back({Severity::stuck, "stuck"});
+    if (step.mark == mark_of_overtaking) list.push_back({Severity::doubt, "overtakes"});
     const ResourceEvent* access = told_by(step, record.resource);
     const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
     if (step.mark == mark_of_harm && lost == 0) {
-      list.push_back({Gravity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
+      list.push_back({Severity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
       continue;
     }
     const Belief* hold = told_by(step, record.beliefs);
@@ -37,17 +37,17 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
     if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
         believers(scene, hold->from) > permits) {
       const bool one_more = believers(scene, hold->from) == permits + 1;
-      list.push_back({Gravity::doubt, !one_more      ? "too many"
+      list.push_back({Severity::doubt, !one_more      ? "too many"
                                       : permits == 1 ? "two holders"
                                                      : "one too many"});
     }
     if (access == nullptr) continue;
-    if (!access->access.accepted) list.push_back({Gravity::fine, "refused"});
-    if (lost > 0 && gravity_of(violated_by(outcome)) == Gravity::harm) {
+    if (!access->access.accepted) list.push_back({Severity::fine, "refused"});
+    if (lost > 0 && severity_of(violated_by(outcome)) == Severity::harm) {
       list.push_back(
-          {Gravity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
+          {Severity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
     } else if (access->access.accepted && step.mark.find("stale write") != std::string::npos) {
-      list.push_back({Gravity::doubt, "without the lock"});
+      list.push_back({Severity::doubt, "without the lock"});
     }
   }
   return list;

@@ -119,7 +119,7 @@ class Steps {
 
   /// The story may end before the worst of it; and nothing that comes after that matters.
   void add_harm() {
-    if (gravity_of(violated_by(outcome_)) != Gravity::harm) return;
+    if (severity_of(violated_by(outcome_)) != Severity::harm) return;
     const auto write = std::ranges::find_if(record_.resource, loses_update);
     WorldTime at = record_.ended_at;
     if (violation_of(outcome_, "no-lost-update") != nullptr && write != record_.resource.end()) {
@@ -128,7 +128,7 @@ class Steps {
     } else {
       for (const Verdict& verdict : outcome_.verdicts) {
         const bool harm = verdict.status == Status::violated && !verdict.witness.empty() &&
-                          gravity_of(std::vector{verdict.property}) == Gravity::harm;
+                          severity_of(std::vector{verdict.property}) == Severity::harm;
         if (harm) at = std::min(at, tell_harm(verdict));
       }
     }

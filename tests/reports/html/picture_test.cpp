@@ -30,7 +30,7 @@ std::vector<std::string> remarks_of(const Outcome& outcome) {
   std::vector<std::string> all;
   for (const Moment& moment : scene.moments) {
     for (const Remark& remark : remarks(outcome, scene, moment)) {
-      all.push_back(std::string(name_of(remark.gravity)) + ": " + remark.text);
+      all.push_back(std::string(name_of(remark.severity)) + ": " + remark.text);
     }
   }
   return all;
@@ -392,16 +392,16 @@ TEST(Picture, EveryUpdateThatIsLostIsTold) {
   EXPECT_THAT(all, testing::Contains(HasSubstr("writes 45 and 46")));
 }
 
-TEST(Upshot, NamesTheWorstThatHappened) {
-  const Upshot told = upshot(story_outcome());
-  EXPECT_EQ(told.gravity, Gravity::harm);
+TEST(Summary, NamesTheWorstThatHappened) {
+  const Summary told = upshot(story_outcome());
+  EXPECT_EQ(told.severity, Severity::harm);
   EXPECT_EQ(told.title, "Two work on the data at once");
   EXPECT_EQ(told.text,
             "client-1 was paused for 12.4 s and its lease of 10 s ran out, so two work on the data "
             "at once.");
 }
 
-TEST(Upshot, WhoWasPausedWhileItWaitedAndTookTheLockAllTheSameIsTheCause) {
+TEST(Summary, WhoWasPausedWhileItWaitedAndTookTheLockAllTheSameIsTheCause) {
   Outcome outcome = story_outcome();
   Record& record = outcome.record;
   record.service.erase(record.service.begin(), record.service.begin() + 2);  // client-1 got nothing
@@ -412,7 +412,7 @@ TEST(Upshot, WhoWasPausedWhileItWaitedAndTookTheLockAllTheSameIsTheCause) {
   EXPECT_THAT(sentences(outcome).front(), HasSubstr("client-1 is paused for 7 s"));
 }
 
-TEST(Upshot, OfASemaphoreItSaysThatTheServiceRanksAndNotThatALeaseIsOver) {
+TEST(Summary, OfASemaphoreItSaysThatTheServiceRanksAndNotThatALeaseIsOver) {
   Outcome outcome = story_outcome();
   outcome.scenario.lock_settings.put("permits", SettingValue(std::int64_t{1}));
   ServiceEvent& end = outcome.record.service[1];
@@ -425,22 +425,22 @@ TEST(Upshot, OfASemaphoreItSaysThatTheServiceRanksAndNotThatALeaseIsOver) {
                                           "it the permit that client-1 has.")));
 }
 
-TEST(Upshot, CountsTheUpdatesThatAreLost) {
+TEST(Summary, CountsTheUpdatesThatAreLost) {
   Outcome outcome = story_outcome();
   outcome.verdicts[2].property = "no-lost-update";
-  const Upshot told = upshot(outcome);
+  const Summary told = upshot(outcome);
   EXPECT_EQ(told.title, "An update is lost");
   EXPECT_THAT(told.text, HasSubstr("ran out, so its late write wiped out the update of client-2."));
 }
 
-TEST(Upshot, ARunThatItsTokensSavedLooksSaved) {
-  const Upshot told = upshot(fenced_outcome());
-  EXPECT_EQ(told.gravity, Gravity::fine);
+TEST(Summary, ARunThatItsTokensSavedLooksSaved) {
+  const Summary told = upshot(fenced_outcome());
+  EXPECT_EQ(told.severity, Severity::fine);
   EXPECT_EQ(told.title, "Saved by the token");
   EXPECT_THAT(tag_of(told), HasSubstr("tag fine"));
 }
 
-TEST(Upshot, WhatIsNotDecidedIsNoPass) {
+TEST(Summary, WhatIsNotDecidedIsNoPass) {
   Outcome outcome = quiet_outcome();
   EXPECT_EQ(upshot(outcome).title, "Nothing went wrong");
   outcome.verdicts[3].status = Status::unknown;
