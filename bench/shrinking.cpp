@@ -8,13 +8,13 @@
 #include <string>
 
 #include "backends/backend.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
+#include "harness/search/witness_pattern.hpp"
 #include "harness/shrink.hpp"
 #include "harness/shrink/shrinking.hpp"
-#include "harness/search/witness_pattern.hpp"
 
 namespace lockstep {
 namespace {

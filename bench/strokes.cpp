@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "harness/run.hpp"
 #include "harness/matrix/scoreboard.hpp"
+#include "harness/run.hpp"
 #include "harness/search/strategies/stroke.hpp"
 
 namespace lockstep {

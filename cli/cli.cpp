@@ -7,9 +7,9 @@
 #include <system_error>
 
 #include "cli/command_line.hpp"
-#include "cli/output/guard.hpp"
 #include "cli/input/plug_in.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/guard.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/text/plain.hpp"

@@ -5,9 +5,9 @@
 #include <variant>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
 #include "cli/commands/manual.hpp"
 #include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
 
 namespace lockstep {
 

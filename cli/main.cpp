@@ -7,8 +7,8 @@
 #include <string>
 
 #include "cli/cli.hpp"
-#include "cli/support/out_of_memory.hpp"
 #include "cli/input/plug_in.hpp"
+#include "cli/support/out_of_memory.hpp"
 #include "cli/support/workflow_filter.hpp"
 #include "programs/workers/worker_lock.hpp"
 

@@ -135,9 +135,9 @@ struct MatrixRequest {
   OutputFolder output;
 };
 struct LibrariesRequest {
-  std::vector<std::string> names;   // empty: all
-  std::vector<std::string> faults;  // codes of trials; empty: all
-  std::string folder;  // empty: libraries/ if there is one, or else data/libraries/
+  std::vector<std::string> names;      // empty: all
+  std::vector<std::string> faults;     // codes of trials; empty: all
+  std::string folder;                  // empty: libraries/ if there is one, or else data/libraries/
   std::optional<std::string> against;  // another version of the one that is named
   std::uint64_t runs = 3;              // of each cell at most
   std::uint64_t seed = 1;              // the first

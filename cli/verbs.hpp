@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
 #include "cli/support/terminal.hpp"
 
 namespace lockstep {

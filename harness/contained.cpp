@@ -25,8 +25,8 @@
 #include "harness/isolation/child_process.hpp"
 #include "harness/isolation/divergence.hpp"
 #include "harness/isolation/packet.hpp"
-#include "harness/plug_in.hpp"
 #include "harness/isolation/rewound_run.hpp"
+#include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep {

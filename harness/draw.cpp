@@ -4,8 +4,8 @@
 
 #include "backends/backend.hpp"
 #include "harness/run.hpp"
-#include "harness/search/strategies/stroke.hpp"
 #include "harness/search/default_faults.hpp"
+#include "harness/search/strategies/stroke.hpp"
 
 namespace lockstep {
 namespace {

@@ -77,7 +77,8 @@ std::optional<DragHandle> grip_of(const Scenario& scenario, const FaultSpan& spa
 }
 
 /// The lease that the first fault is about: the last grant or renewal before it struck.
-std::optional<DragHandle> lease_grip(const Outcome& outcome, std::string_view setting, Duration lease) {
+std::optional<DragHandle> lease_grip(const Outcome& outcome, std::string_view setting,
+                                     Duration lease) {
   const Record& record = outcome.record;
   const WorldTime strikes = record.faults.empty() ? WorldTime() : record.faults.front().from;
   const ServiceEvent* begins = nullptr;
@@ -87,11 +88,11 @@ std::optional<DragHandle> lease_grip(const Outcome& outcome, std::string_view se
   }
   if (begins == nullptr) return {};
   return DragHandle{.place = fmt::format("lock_settings.{}", setting),
-              .name = fmt::format("the {}", setting),
-              .text = length_text(lease),
-              .lane = {},
-              .from = begins->at,
-              .to = begins->at + lease};
+                    .name = fmt::format("the {}", setting),
+                    .text = length_text(lease),
+                    .lane = {},
+                    .from = begins->at,
+                    .to = begins->at + lease};
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 #include <sys/syscall.h>
 
-#include "programs/sandbox/machine.hpp"
 #include "programs/program.hpp"
+#include "programs/sandbox/machine.hpp"
 
 namespace lockstep::programs {
 
@@ -19,7 +19,8 @@ Result<void> check_host_support() {
   if (!exec_args) return fail(exec_args.error());
   const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *exec_args);
   if (!machine) return fail(machine.error());
-  if (const Result<void> started = (*machine)->supervisor->start(*exec_args); !started) return started;
+  if (const Result<void> started = (*machine)->supervisor->start(*exec_args); !started)
+    return started;
   const Descriptor self(static_cast<int>(::syscall(SYS_pidfd_open, ::getpid(), 0)));
   const Descriptor copy(
       static_cast<int>(::syscall(SYS_pidfd_getfd, self.number(), self.number(), 0)));

@@ -9,8 +9,8 @@
 #include <fstream>
 
 #include "programs/kernel/kernel.hpp"
-#include "programs/net/resolver.hpp"
 #include "programs/kernel/vdso_image.hpp"
+#include "programs/net/resolver.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -22,8 +22,9 @@ constexpr const char* mark = "real-programs";
 /// its command names.
 std::string all_that_a_start_sees(const Env& env, const Run& run, const Program& program,
                                   const std::string& exec_args) {
-  std::string all = fmt::format("{}\n{}\n{}\n{}\n{}", exec_args, env.name(), nanos(env.steady_now()),
-                                nanos(env.wall_now()), hosts_file(run.hosts()));
+  std::string all =
+      fmt::format("{}\n{}\n{}\n{}\n{}", exec_args, env.name(), nanos(env.steady_now()),
+                  nanos(env.wall_now()), hosts_file(run.hosts()));
   for (const std::string& word : program.words) {
     struct stat file{};
     if (::stat(word.c_str(), &file) != 0) continue;
@@ -43,13 +44,15 @@ Result<Begun> begin(Env& env, Run& run, const Program& program) {
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
   // Who is told of each syscall wants to hear of those of the start, too.
-  const std::string purpose = run.on_call ? "" : all_that_a_start_sees(env, run, program, *exec_args);
+  const std::string purpose =
+      run.on_call ? "" : all_that_a_start_sees(env, run, program, *exec_args);
   const Result<Machine*> machine =
       run.machines().boot(env.id(), run.limits, purpose, env.wall_now().time_since_epoch());
   if (!machine) return fail(machine.error());
   (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
   Supervisor& supervisor = *(*machine)->supervisor;
-  if ((*machine)->is_new && supervisor.kept()) return Begun{*machine, supervisor.kept()->page_file.twin()};
+  if ((*machine)->is_new && supervisor.kept())
+    return Begun{*machine, supervisor.kept()->page_file.twin()};
   Result<Descriptor> page_file = make_page_file();
   if (!page_file) return fail(page_file.error());
   const Result<void> started = supervisor.start(*exec_args);

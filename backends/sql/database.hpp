@@ -1,7 +1,8 @@
 #pragma once
 // A SQL server's state machine: sessions, transactions, rows, locks and timeouts, as PostgreSQL 15
-// has them (tests/conformance/servers/postgres_same_answers_test.cpp). It knows no network, no disk and no clock:
-// the server hands it what its clocks show, makes its commits durable, and sends what it answers.
+// has them (tests/conformance/servers/postgres_same_answers_test.cpp). It knows no network, no disk
+// and no clock: the server hands it what its clocks show, makes its commits durable, and sends what
+// it answers.
 
 #include <cstdint>
 #include <functional>

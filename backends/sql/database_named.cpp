@@ -2,7 +2,8 @@
 // applications may or may not look at.
 //
 // Sources: MySQL 5.6 and 8.0 reference manuals, "Locking Functions"; MariaDB, GET_LOCK; Microsoft
-// Learn, sp_getapplock and sp_releaseapplock; tests/conformance/servers/mariadb_named_locks_test.cpp.
+// Learn, sp_getapplock and sp_releaseapplock;
+// tests/conformance/servers/mariadb_named_locks_test.cpp.
 
 #include "backends/sql/database.hpp"
 

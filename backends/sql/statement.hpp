@@ -181,7 +181,8 @@ inline constexpr std::string_view read_only_transaction = "25006";
 inline constexpr std::string_view no_such_savepoint = "3B001";
 inline constexpr std::string_view no_active_transaction = "25P01";
 // Of GET_LOCK (MySQL 5.7.5 on): a wait for a user level lock would never end. MySQL 8.0 Error
-// Message Reference, ER_USER_LOCK_DEADLOCK. MariaDB says 1213, as of any deadlock (tests/conformance/servers/).
+// Message Reference, ER_USER_LOCK_DEADLOCK. MariaDB says 1213, as of any deadlock
+// (tests/conformance/servers/).
 inline constexpr std::string_view user_lock_deadlock = "3058";
 
 /// What sp_getapplock returns. It raises nothing.

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "formats/syntax/json_writer.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -2,16 +2,16 @@
 #include <fmt/core.h>
 
 #include "cli/browse/lesson_pages.hpp"
-#include "cli/output/folder.hpp"
 #include "cli/browse/playground_location.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/folder.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/text/plain.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/html/timeline.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

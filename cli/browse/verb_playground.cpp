@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "cli/browse/browser.hpp"
-#include "cli/output/file.hpp"
 #include "cli/browse/playground_location.hpp"
+#include "cli/output/file.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "reports/text/plain.hpp"

@@ -7,8 +7,8 @@
 
 #include "checker/holds.hpp"
 #include "core/sorting.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/logs/lock_event.hpp"
+#include "formats/time/timestamp.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

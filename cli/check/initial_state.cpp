@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "checker/symbols.hpp"
-#include "formats/import/initial_state.hpp"
 #include "formats/history/op_field.hpp"
+#include "formats/import/initial_state.hpp"
 #include "formats/text/shell_word.hpp"
 
 namespace lockstep {

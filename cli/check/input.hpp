@@ -8,14 +8,14 @@
 #include "checker/model.hpp"
 #include "checker/overlaps.hpp"
 #include "checker/running_holds.hpp"
-#include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
 #include "formats/import/recorded_files.hpp"
 
 namespace lockstep {
 
-/// How much was judged already, found to be fine, and let go of (cli/check/in_parts.hpp). Of processes
-/// and locks those that the rest does not have.
+/// How much was judged already, found to be fine, and let go of (cli/check/in_parts.hpp). Of
+/// processes and locks those that the rest does not have.
 struct Passed {
   std::size_t events = 0;
   std::size_t operations = 0;

@@ -10,10 +10,10 @@
 #include "checker/holds.hpp"
 #include "checker/linearizable.hpp"
 #include "checker/property.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/history/jsonl.hpp"
-#include "reports/text/plain.hpp"
+#include "formats/time/timestamp.hpp"
 #include "reports/html/recording_page.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

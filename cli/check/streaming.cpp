@@ -8,8 +8,8 @@
 
 #include "cli/check/incident.hpp"
 #include "formats/history/stream.hpp"
-#include "formats/text/decoding.hpp"
 #include "formats/import/recording.hpp"
+#include "formats/text/decoding.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,8 +7,8 @@
 #include <set>
 
 #include "checker/property.hpp"
-#include "cli/requests.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/requests.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/placed_json.hpp"
 #include "harness/search/strategies/strategy.hpp"

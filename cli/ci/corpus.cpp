@@ -7,8 +7,8 @@
 #include "cli/output/file.hpp"
 #include "cli/output/run_files.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/shrink.hpp"
 #include "harness/search/witness_pattern.hpp"
+#include "harness/shrink.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,23 +5,23 @@
 #include <chrono>
 #include <filesystem>
 
-#include "harness/campaign/rows.hpp"
-#include "cli/sweep/campaign_rows.hpp"
 #include "cli/check/output.hpp"
-#include "cli/ci/evidence.hpp"
 #include "cli/ci/ci_file.hpp"
 #include "cli/ci/corpus.hpp"
+#include "cli/ci/evidence.hpp"
+#include "cli/input/scenario_source.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
-#include "cli/input/scenario_source.hpp"
 #include "cli/output/shrink_files.hpp"
+#include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
+#include "harness/campaign/rows.hpp"
 #include "harness/run.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/warnings.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "cli/support/interrupt.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/analysis/compare.hpp"

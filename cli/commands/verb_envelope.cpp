@@ -1,11 +1,11 @@
 // lockstep envelope: the line between safe and unsafe in the plane of two numbers.
 #include <fmt/core.h>
 
-#include "cli/output/envelope_files.hpp"
-#include "cli/support/interrupt.hpp"
-#include "cli/output/folder.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/envelope_files.hpp"
+#include "cli/output/folder.hpp"
 #include "cli/output/shrink_files.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "reports/text/plain.hpp"
 

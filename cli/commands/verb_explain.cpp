@@ -3,18 +3,18 @@
 
 #include <filesystem>
 
-#include "cli/output/exports.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/exports.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "core/violation.hpp"
 #include "formats/history/detect.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/saved_outcome.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/export/outcome_json.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/text/text.hpp"
 
 namespace lockstep {

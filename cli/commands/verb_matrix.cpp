@@ -5,20 +5,20 @@
 #include <map>
 
 #include "backends/backend.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/commands/matrix_legend.hpp"
 #include "cli/output/run_files.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/injection/fault_class.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/matrix/matrix.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/matrix_page.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

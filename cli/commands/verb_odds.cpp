@@ -1,18 +1,18 @@
 // lockstep odds: when a violation became inevitable.
 #include <fmt/core.h>
 
-#include "cli/support/interrupt.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/output/shrink_files.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/analysis/no_return.hpp"
 #include "harness/plug_in.hpp"
 #include "reports/html/odds_page.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

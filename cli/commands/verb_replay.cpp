@@ -5,12 +5,12 @@
 #include <filesystem>
 #include <optional>
 
-#include "cli/output/run_files.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history/detect.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/saved_outcome.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/worker_lock.hpp"

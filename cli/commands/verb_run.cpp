@@ -3,15 +3,15 @@
 
 #include <algorithm>
 
+#include "cli/input/scenario_source.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
-#include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "harness/plug_in.hpp"
+#include "programs/workers/worker_lock.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/plain.hpp"
 #include "reports/text/text.hpp"
-#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/support/interrupt.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/output/run_files.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"

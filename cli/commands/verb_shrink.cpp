@@ -1,8 +1,8 @@
 // lockstep shrink: the smallest run that still violates the same property in the same way.
 #include <fmt/core.h>
 
-#include "cli/support/interrupt.hpp"
 #include "cli/output/shrink_files.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "harness/run.hpp"
 #include "reports/text/plain.hpp"

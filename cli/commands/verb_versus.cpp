@@ -1,11 +1,11 @@
 // lockstep versus: the same universe twice, each time with another lock.
+#include "cli/input/scenario_source.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/output/run_files.hpp"
-#include "cli/input/scenario_source.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/html/versus.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

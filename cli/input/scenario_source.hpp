@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"

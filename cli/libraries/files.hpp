@@ -5,8 +5,8 @@
 
 #include "cli/libraries/trial.hpp"
 #include "cli/output/folder.hpp"
-#include "reports/html/libraries_page.hpp"
 #include "programs/workers/library.hpp"
+#include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 

@@ -56,7 +56,8 @@ Checked<workers::Library> other_version(const workers::Library& library,
                        where);
   }
   if (!is_version(version)) return wrong_usage("this is no version", where, "such as 5.5.0");
-  const fs::path folder = fs::path(library.build_directory()) / "against" / (library.name + "@" + version);
+  const fs::path folder =
+      fs::path(library.build_directory()) / "against" / (library.name + "@" + version);
   const std::string file = copied(library, version, folder.lexically_normal());
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();

@@ -8,8 +8,8 @@
 
 #include "core/outcome.hpp"
 #include "core/random.hpp"
-#include "reports/html/libraries_page.hpp"
 #include "programs/workers/library.hpp"
+#include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 

@@ -7,17 +7,17 @@
 #include <filesystem>
 #include <mutex>
 
-#include "cli/support/interrupt.hpp"
+#include "cli/input/scenario_source.hpp"
 #include "cli/libraries/files.hpp"
+#include "cli/libraries/other_version.hpp"
 #include "cli/libraries/terminal_table.hpp"
 #include "cli/libraries/trial.hpp"
-#include "cli/libraries/other_version.hpp"
 #include "cli/output/run_files.hpp"
-#include "cli/input/scenario_source.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/support/spread.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
 #include "programs/program.hpp"

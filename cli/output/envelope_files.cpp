@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "checker/property.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

@@ -12,8 +12,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cli/support/descriptor.hpp"
 #include "cli/output/signature.hpp"
+#include "cli/support/descriptor.hpp"
 #include "core/digest.hpp"
 
 namespace lockstep {

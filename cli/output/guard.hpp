@@ -1,8 +1,8 @@
 #pragma once
 // Compares the files that a command reads with those that it would write, before it starts.
 
-#include "cli/support/complaint.hpp"
 #include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
 
 namespace lockstep {
 

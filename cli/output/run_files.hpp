@@ -4,12 +4,12 @@
 #include <optional>
 #include <vector>
 
-#include "cli/output/folder.hpp"
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/output/folder.hpp"
 #include "core/outcome.hpp"
 #include "harness/contained.hpp"
-#include "reports/report.hpp"
 #include "reports/html/timeline.hpp"
+#include "reports/report.hpp"
 
 namespace lockstep {
 

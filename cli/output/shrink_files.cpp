@@ -5,11 +5,11 @@
 #include <filesystem>
 
 #include "checker/property.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "formats/syntax/json_writer.hpp"
+#include "cli/output/run_files.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

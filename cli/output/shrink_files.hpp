@@ -7,8 +7,8 @@
 
 #include "cli/output/folder.hpp"
 #include "cli/verbs.hpp"
-#include "harness/shrink.hpp"
 #include "harness/analysis/thresholds.hpp"
+#include "harness/shrink.hpp"
 
 namespace lockstep {
 

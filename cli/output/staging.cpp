@@ -16,8 +16,8 @@
 #include <ranges>
 #include <system_error>
 
-#include "cli/support/descriptor.hpp"
 #include "cli/output/manifest.hpp"
+#include "cli/support/descriptor.hpp"
 
 namespace lockstep {
 namespace {

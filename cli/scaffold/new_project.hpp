@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
 #include "cli/output/folder.hpp"
+#include "cli/support/complaint.hpp"
 
 namespace lockstep {
 

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <system_error>
 
+#include "cli/output/staging.hpp"
 #include "cli/scaffold/install_location.hpp"
 #include "cli/scaffold/new_project.hpp"
-#include "cli/output/staging.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaign/campaign_file.hpp"
 #include "cli/support/complaint.hpp"
+#include "harness/campaign/campaign_file.hpp"
 #include "harness/draw.hpp"
 #include "harness/sweep.hpp"
 

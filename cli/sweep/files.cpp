@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/output/run_files.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/sweep/coverage.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
@@ -15,8 +15,8 @@
 #include "harness/plug_in.hpp"
 #include "harness/search/default_faults.hpp"
 #include "reports/html/campaign_page.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -8,14 +8,14 @@
 #include <memory>
 
 #include "backends/backend.hpp"
-#include "harness/campaign/missing.hpp"
-#include "cli/sweep/campaign_rows.hpp"
-#include "cli/support/interrupt.hpp"
-#include "cli/sweep/progress.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/support/interrupt.hpp"
+#include "cli/sweep/campaign_rows.hpp"
+#include "cli/sweep/progress.hpp"
 #include "core/sorting.hpp"
-#include "harness/search/strategies/strategy.hpp"
+#include "harness/campaign/missing.hpp"
 #include "harness/search/default_faults.hpp"
+#include "harness/search/strategies/strategy.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

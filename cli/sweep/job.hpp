@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "cli/requests.hpp"
+#include "cli/support/complaint.hpp"
+#include "cli/support/terminal.hpp"
 #include "harness/campaign/rows.hpp"
 #include "harness/campaign/shard.hpp"
-#include "cli/support/complaint.hpp"
-#include "cli/requests.hpp"
-#include "cli/support/terminal.hpp"
 #include "harness/draw.hpp"
 #include "harness/sweep.hpp"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/campaign/rows.hpp"
 #include "core/sorting.hpp"
+#include "harness/campaign/rows.hpp"
 #include "reports/text/plain.hpp"
 
 namespace lockstep {

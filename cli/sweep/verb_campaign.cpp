@@ -3,16 +3,16 @@
 
 #include <algorithm>
 
-#include "harness/campaign/merge.hpp"
-#include "cli/sweep/campaign_rows.hpp"
-#include "cli/support/interrupt.hpp"
-#include "cli/output/folder.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/folder.hpp"
+#include "cli/support/interrupt.hpp"
+#include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/files.hpp"
 #include "cli/verbs.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
+#include "harness/campaign/merge.hpp"
 #include "harness/shrink.hpp"
 #include "reports/text/plain.hpp"
 #include "reports/text/sweep_text.hpp"

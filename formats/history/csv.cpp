@@ -7,12 +7,12 @@
 #include <optional>
 
 #include "core/suggest.hpp"
-#include "formats/syntax/edn.hpp"
 #include "formats/history/edn.hpp"
-#include "formats/text/unicode.hpp"
 #include "formats/history/op_field.hpp"
+#include "formats/syntax/edn.hpp"
 #include "formats/syntax/table_rows.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,9 +5,10 @@
 //   0,invoke,cas,[1 2]
 //
 // process, type and f must be there; time_ns, key, value, owner, token, error and index may, and
-// names that mean the same (formats/history/op_field.hpp). Other columns are passed over, and told. A value
-// is nothing, a whole number, [a b ...], or else text. An empty cell is nothing. The nemesis is -1.
-// Cells may be set apart by ; tab or | instead, and a title may stand above the names.
+// names that mean the same (formats/history/op_field.hpp). Other columns are passed over, and told.
+// A value is nothing, a whole number, [a b ...], or else text. An empty cell is nothing. The
+// nemesis is -1. Cells may be set apart by ; tab or | instead, and a title may stand above the
+// names.
 
 #include <optional>
 #include <string_view>

@@ -6,16 +6,16 @@
 #include <cstring>
 #include <fstream>
 
-#include "formats/text/blank_lines.hpp"
-#include "formats/text/code_pages.hpp"
-#include "formats/text/gzip.hpp"
 #include "formats/history/csv.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/log.hpp"
 #include "formats/history/proto.hpp"
-#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/lock_log.hpp"
+#include "formats/syntax/json_objects.hpp"
+#include "formats/text/blank_lines.hpp"
+#include "formats/text/code_pages.hpp"
 #include "formats/text/decoding.hpp"
+#include "formats/text/gzip.hpp"
 
 namespace lockstep {
 namespace {

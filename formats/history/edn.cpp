@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "core/suggest.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/history/independent_keys.hpp"
 #include "formats/text/utf8.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
-#include "formats/syntax/edn.hpp"
 #include "formats/history/file.hpp"
 #include "formats/history/process_names.hpp"
+#include "formats/syntax/edn.hpp"
 
 namespace lockstep {
 

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "core/history.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/text/file_error.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 
-/// What an event does not say, or says in a way that others must settle (formats/import/event_gaps.hpp).
+/// What an event does not say, or says in a way that others must settle
+/// (formats/import/event_gaps.hpp).
 struct EventGap {
   enum class Of : std::uint8_t { type, process, time, date };
   std::size_t event = 0;  // its place in the history

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "formats/syntax/flat_object.hpp"
 #include "formats/history/file.hpp"
-#include "formats/syntax/json_objects.hpp"
 #include "formats/history/op_field.hpp"
+#include "formats/syntax/flat_object.hpp"
+#include "formats/syntax/json_objects.hpp"
 
 namespace lockstep {
 

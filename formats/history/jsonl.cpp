@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "formats/text/clean_name.hpp"
-#include "formats/text/blank_lines.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/history/plain_line.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/blank_lines.hpp"
+#include "formats/text/clean_name.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,10 +7,10 @@
 #include <array>
 #include <optional>
 
+#include "formats/history/edn.hpp"
+#include "formats/syntax/edn.hpp"
 #include "formats/text/blank_lines.hpp"
 #include "formats/time/timestamp.hpp"
-#include "formats/syntax/edn.hpp"
-#include "formats/history/edn.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,10 +6,10 @@
 #include <cmath>
 
 #include "core/suggest.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/history/edn.hpp"
-#include "formats/text/unicode.hpp"
 #include "formats/history/op_words.hpp"
+#include "formats/text/unicode.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "core/history.hpp"
-#include "formats/text/clean_name.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/history/file.hpp"
 #include "formats/history/process_names.hpp"
+#include "formats/text/clean_name.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 

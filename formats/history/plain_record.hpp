@@ -1,5 +1,6 @@
 #pragma once
-// The fast way through a record of formats/proto/history.proto: plain ones, as every recorder writes them.
+// The fast way through a record of formats/proto/history.proto: plain ones, as every recorder
+// writes them.
 
 #include <string_view>
 

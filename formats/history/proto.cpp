@@ -6,10 +6,10 @@
 #endif
 #include <optional>
 
-#include "formats/text/pages_ahead.hpp"
 #include "formats/history/plain_record.hpp"
-#include "formats/text/utf8.hpp"
 #include "formats/proto/history.pb.h"
+#include "formats/text/pages_ahead.hpp"
+#include "formats/text/utf8.hpp"
 
 namespace lockstep {
 namespace {

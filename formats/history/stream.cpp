@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "formats/text/code_pages.hpp"
-#include "formats/import/event_gaps.hpp"
-#include "formats/text/gzip.hpp"
 #include "formats/history/csv.hpp"
 #include "formats/history/log.hpp"
+#include "formats/import/event_gaps.hpp"
+#include "formats/text/code_pages.hpp"
 #include "formats/text/decoding.hpp"
+#include "formats/text/gzip.hpp"
 
 namespace lockstep {
 namespace {

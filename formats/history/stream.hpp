@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "formats/history/detect.hpp"
 #include "formats/history/cuts.hpp"
+#include "formats/history/detect.hpp"
 #include "formats/history/jsonl.hpp"
 
 namespace lockstep {

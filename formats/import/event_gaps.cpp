@@ -8,8 +8,8 @@
 
 #include "formats/history/edn.hpp"
 #include "formats/history/op_words.hpp"
-#include "formats/text/shell_word.hpp"
 #include "formats/import/time_order.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep {
 namespace {

@@ -8,20 +8,20 @@
 #include <map>
 #include <set>
 
-#include "formats/text/blank_lines.hpp"
-#include "formats/history/detect.hpp"
 #include "formats/history/csv.hpp"
-#include "formats/syntax/json_objects.hpp"
+#include "formats/history/detect.hpp"
 #include "formats/history/json_operation.hpp"
+#include "formats/import/time_order.hpp"
+#include "formats/logs/date_inference.hpp"
 #include "formats/logs/disjoint_holds.hpp"
+#include "formats/logs/heuristics/name_resolution.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/nested_holds.hpp"
-#include "formats/logs/date_inference.hpp"
-#include "formats/logs/time_context.hpp"
 #include "formats/logs/rotated_logs.hpp"
-#include "formats/logs/heuristics/name_resolution.hpp"
+#include "formats/logs/time_context.hpp"
+#include "formats/syntax/json_objects.hpp"
+#include "formats/text/blank_lines.hpp"
 #include "formats/text/decoding.hpp"
-#include "formats/import/time_order.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "formats/history/file.hpp"
-#include "formats/logs/line_pattern.hpp"
+#include "formats/import/recording.hpp"
 #include "formats/logs/clock_skew_bounds.hpp"
+#include "formats/logs/line_pattern.hpp"
 #include "formats/logs/records/user_fields.hpp"
 #include "formats/logs/regular_holds.hpp"
-#include "formats/import/recording.hpp"
 
 namespace lockstep {
 

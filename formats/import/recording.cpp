@@ -9,9 +9,9 @@
 #include <set>
 
 #include "formats/history/independent_keys.hpp"
-#include "formats/text/unicode.hpp"
 #include "formats/history/op_words.hpp"
 #include "formats/import/time_order.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

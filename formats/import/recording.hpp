@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "formats/import/event_gaps.hpp"
 #include "formats/history/file.hpp"
+#include "formats/import/event_gaps.hpp"
 
 namespace lockstep {
 

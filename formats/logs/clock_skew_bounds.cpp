@@ -9,9 +9,9 @@
 #include <array>
 #include <map>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/records/log_line.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

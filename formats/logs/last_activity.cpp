@@ -5,9 +5,9 @@
 #include <string_view>
 #include <tuple>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/heuristics/lease_text.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

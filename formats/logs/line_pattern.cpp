@@ -7,9 +7,9 @@
 #include <charconv>
 #include <utility>
 
-#include "formats/time/timestamp.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
 #include "formats/logs/heuristics/vocabulary.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

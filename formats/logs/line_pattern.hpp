@@ -16,8 +16,8 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/lock_event.hpp"
+#include "formats/syntax/json_objects.hpp"
 
 namespace lockstep {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/lock_event.hpp"
+#include "formats/syntax/json_objects.hpp"
 
 namespace lockstep {
 

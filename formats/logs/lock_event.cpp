@@ -10,8 +10,8 @@
 
 #include "core/sorting.hpp"
 #include "formats/logs/event_names.hpp"
-#include "formats/logs/host_owners.hpp"
 #include "formats/logs/heuristics/name_resolution.hpp"
+#include "formats/logs/host_owners.hpp"
 #include "formats/text/shell_word.hpp"
 
 namespace lockstep {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/time.hpp"
-#include "formats/time/timestamp.hpp"
 #include "formats/history/file.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 

@@ -28,8 +28,9 @@ struct LeftOut {
 class RegularHolds {
  public:
   /// The next event of the log. False where nothing can be left out: times must be whole dates in
-  /// one zone, names must not hang on those beside them (formats/logs/heuristics/name_resolution.hpp), and who
-  /// takes a lock must have let go of it before.
+  /// one zone, names must not hang on those beside them
+  /// (formats/logs/heuristics/name_resolution.hpp), and who takes a lock must have let go of it
+  /// before.
   bool add(LockEvent event);
 
   /// The events that are kept, in the order of their lines. Nothing where somebody took a lock that

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string_view>
 
-#include "formats/text/blank_lines.hpp"
 #include "formats/syntax/json_objects.hpp"
+#include "formats/text/blank_lines.hpp"
 
 namespace lockstep {
 

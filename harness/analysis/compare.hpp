@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/contained.hpp"
 #include "harness/analysis/odds.hpp"
+#include "harness/contained.hpp"
 #include "harness/sweep.hpp"
 
 namespace lockstep {

@@ -8,8 +8,8 @@
 
 #include "backends/backend.hpp"
 #include "harness/contained.hpp"
-#include "harness/shrink/shrinking.hpp"
 #include "harness/search/witness_pattern.hpp"
+#include "harness/shrink/shrinking.hpp"
 
 namespace lockstep {
 namespace {

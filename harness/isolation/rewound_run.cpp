@@ -24,12 +24,12 @@
 #include <string_view>
 
 #include "core/sanitized.hpp"
-#include "harness/isolation/run_request.hpp"
 #include "harness/isolation/child_process.hpp"
 #include "harness/isolation/divergence.hpp"
 #include "harness/isolation/packet.hpp"
 #include "harness/isolation/plug_in_library.hpp"
 #include "harness/isolation/rewind.hpp"
+#include "harness/isolation/run_request.hpp"
 
 namespace lockstep {
 namespace {

@@ -2,8 +2,8 @@
 // How one cell of the matrix is measured: what its fault classes and the columns for fencing and
 // fairness have in common.
 
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/matrix/matrix.hpp"
 #include "harness/sweep.hpp"
 

@@ -46,7 +46,8 @@ class VerdictsFile {
 
  private:
   [[noreturn]] void refuse(const toml::source_region& where, const std::string& what) const {
-    throw std::runtime_error(fmt::format("data/verdicts/{}.toml:{}: {}", name_, where.begin.line, what));
+    throw std::runtime_error(
+        fmt::format("data/verdicts/{}.toml:{}: {}", name_, where.begin.line, what));
   }
 
   std::string text_of(const toml::table& table, std::string_view key) const {

@@ -1,6 +1,6 @@
 #pragma once
-// What is known of each lock under each fault class, read from data/verdicts/*.toml, which the program
-// carries with it.
+// What is known of each lock under each fault class, read from data/verdicts/*.toml, which the
+// program carries with it.
 
 #include <cstdint>
 #include <map>

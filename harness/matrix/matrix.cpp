@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/sweep.hpp"
 
 namespace lockstep {

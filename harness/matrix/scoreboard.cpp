@@ -7,9 +7,9 @@
 #include <thread>
 
 #include "backends/backend.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "harness/sweep.hpp"

@@ -19,9 +19,9 @@ struct KnownBug {
   std::vector<std::string> properties;  // the violation of any of these is the bug
 };
 
-/// One per lock that some fault class is known to break (V, v, b or L in data/verdicts/*.toml): each
-/// seed sets the stage for one of these classes, with settings that make it matter, and leaves the
-/// faults to the strategy. With `each_cell`, one per lock and class.
+/// One per lock that some fault class is known to break (V, v, b or L in data/verdicts/*.toml):
+/// each seed sets the stage for one of these classes, with settings that make it matter, and leaves
+/// the faults to the strategy. With `each_cell`, one per lock and class.
 std::vector<KnownBug> known_bugs(const std::vector<std::string>& locks, bool each_cell);
 
 /// The bug of a Scenario that violates `properties`, without its faults.

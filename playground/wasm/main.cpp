@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "playground/challenge.hpp"
 #include "playground/change.hpp"
@@ -36,7 +36,7 @@ struct Table {
   Scenario scenario;
   const Challenge* challenge = nullptr;
   std::vector<DragHandle> grips;
-  std::vector<DragHandle> resting;         // those of the last run that was seen to its end
+  std::vector<DragHandle> resting;   // those of the last run that was seen to its end
   std::optional<WorldTime> horizon;  // of that run
   std::uint64_t most_events = 0;
 };

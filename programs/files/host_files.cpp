@@ -7,8 +7,8 @@
 #include <sstream>
 #include <string_view>
 
-#include "programs/kernel/cycle_counter.hpp"
 #include "programs/files/location.hpp"
+#include "programs/kernel/cycle_counter.hpp"
 
 namespace lockstep::programs {
 namespace {

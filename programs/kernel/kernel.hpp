@@ -15,14 +15,14 @@
 #include <string>
 #include <vector>
 
-#include "programs/syscalls/table.hpp"
 #include "programs/kernel/clocks.hpp"
-#include "programs/sandbox/machine.hpp"
-#include "programs/net/network.hpp"
 #include "programs/kernel/output.hpp"
-#include "programs/program.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
+#include "programs/net/network.hpp"
+#include "programs/program.hpp"
+#include "programs/sandbox/machine.hpp"
+#include "programs/syscalls/table.hpp"
 #include "sim/node.hpp"
 
 namespace lockstep::programs {

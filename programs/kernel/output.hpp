@@ -5,9 +5,9 @@
 #include <string>
 
 #include "programs/files/location.hpp"
-#include "programs/sandbox/supervisor.hpp"
-#include "programs/program.hpp"
 #include "programs/kernel/thread.hpp"
+#include "programs/program.hpp"
+#include "programs/sandbox/supervisor.hpp"
 
 namespace lockstep::programs {
 

@@ -12,11 +12,11 @@
 #include <cstring>
 
 #include "core/sorting.hpp"
-#include "programs/syscalls/futex.hpp"
-#include "programs/sandbox/exec.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/signals.hpp"
 #include "programs/kernel/stall_detector.hpp"
+#include "programs/sandbox/exec.hpp"
+#include "programs/syscalls/futex.hpp"
 
 namespace lockstep::programs {
 namespace {

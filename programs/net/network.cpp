@@ -11,8 +11,8 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "programs/net/interfaces.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/net/interfaces.hpp"
 #include "programs/net/resolver.hpp"
 #include "programs/net/socket_tables.hpp"
 #include "sim/channel.hpp"

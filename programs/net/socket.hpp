@@ -9,10 +9,10 @@
 #include <string>
 
 #include "core/env.hpp"
-#include "programs/net/address.hpp"
 #include "programs/descriptor.hpp"
-#include "programs/program.hpp"
+#include "programs/net/address.hpp"
 #include "programs/net/socket_options.hpp"
+#include "programs/program.hpp"
 
 namespace lockstep::programs {
 

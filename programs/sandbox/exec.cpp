@@ -13,8 +13,8 @@
 #include <cerrno>
 
 #include "core/random.hpp"
-#include "programs/kernel/cycle_counter.hpp"
 #include "programs/descriptor.hpp"
+#include "programs/kernel/cycle_counter.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/time_page.hpp"
 #include "programs/kernel/vdso_image.hpp"

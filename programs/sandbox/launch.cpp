@@ -25,9 +25,9 @@
 #include <charconv>
 #include <cstring>
 
-#include "programs/sandbox/confinement.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/program.hpp"
+#include "programs/sandbox/confinement.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -51,7 +51,8 @@ void tell(int channel, const SupervisorReply& word, int descriptor = -1) {
   (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL | launch_message_flag);
 }
 
-void complain(int channel, const char* what, SupervisorReply::Kind kind = SupervisorReply::refused) {
+void complain(int channel, const char* what,
+              SupervisorReply::Kind kind = SupervisorReply::refused) {
   SupervisorReply word{kind, errno, {}};
   std::strncpy(word.what, what, sizeof word.what - 1);
   tell(channel, word);
@@ -237,14 +238,16 @@ bool obey(const Boot& boot, const Leftovers& at_first, const Descriptor& last_pi
   if (order.kind == SupervisorCommand::end) {
     end_programs(boot.numbers, order.value);
     program = 0;
-    tell(boot.channel, SupervisorReply{SupervisorReply::all_ended, look_around(boot) == at_first, {}});
+    tell(boot.channel,
+         SupervisorReply{SupervisorReply::all_ended, look_around(boot) == at_first, {}});
     return true;
   }
   if (order.kind == SupervisorCommand::reboot && boot.numbers) ::unshare(CLONE_NEWIPC);
   if (order.kind == SupervisorCommand::count || order.kind == SupervisorCommand::reboot) {
     count_from(order.value, last_pid);
     if (order.value == first_number) program = first_number;
-    tell(boot.channel, SupervisorReply{SupervisorReply::counted, look_around(boot) == at_first, {}});
+    tell(boot.channel,
+         SupervisorReply{SupervisorReply::counted, look_around(boot) == at_first, {}});
     return true;
   }
   int files[most] = {-1, -1, -1};

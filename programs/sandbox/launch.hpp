@@ -27,8 +27,8 @@ struct Boot {
   const char* shared = nullptr;  // the folder that all nodes have
 };
 
-/// To the keeper. With `start` come three descriptors: of a file that holds an SupervisorCommand's program, and
-/// of what is its standard output and error.
+/// To the keeper. With `start` come three descriptors: of a file that holds an SupervisorCommand's
+/// program, and of what is its standard output and error.
 struct SupervisorCommand {
   enum Kind : std::uint8_t {
     start,

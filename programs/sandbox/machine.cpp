@@ -89,7 +89,8 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::st
   machine.purpose = purpose + std::to_string(limits.disk);
   machine.supervisor = std::exchange(garage_.keepers[machine.purpose], nullptr);
   if (!machine.supervisor) {
-    Result<std::unique_ptr<Supervisor>> supervisor = Supervisor::boot(limits.disk, garage_.shared->path());
+    Result<std::unique_ptr<Supervisor>> supervisor =
+        Supervisor::boot(limits.disk, garage_.shared->path());
     if (!supervisor) return fail(supervisor.error());
     machine.supervisor = std::move(*supervisor);
   }

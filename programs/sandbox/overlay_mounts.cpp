@@ -15,8 +15,8 @@
 #include <optional>
 #include <set>
 
-#include "programs/sandbox/confinement.hpp"
 #include "programs/descriptor.hpp"
+#include "programs/sandbox/confinement.hpp"
 
 namespace lockstep::programs {
 namespace {

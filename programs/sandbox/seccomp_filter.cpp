@@ -12,8 +12,8 @@
 #include <cstddef>
 #include <utility>
 
-#include "programs/syscalls/table.hpp"
 #include "programs/sandbox/launch.hpp"
+#include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
 namespace {

@@ -12,9 +12,9 @@
 
 #include <algorithm>
 
-#include "programs/sandbox/seccomp_filter.hpp"
-#include "programs/sandbox/launch.hpp"
 #include "programs/kernel/thread.hpp"
+#include "programs/sandbox/launch.hpp"
+#include "programs/sandbox/seccomp_filter.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -87,7 +87,7 @@ Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
   if (!path) return fail(path.error());
   const ExecArgsHeader head{static_cast<std::uint32_t>(program.words.size()),
-                     static_cast<std::uint32_t>(program.environment.size())};
+                            static_cast<std::uint32_t>(program.environment.size())};
   std::string text(reinterpret_cast<const char*>(&head), sizeof head);
   const auto add = [&text](const std::string& word) {
     text += word.c_str() + std::string(1, '\0');
@@ -145,7 +145,8 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
     if (!heard) return fail(heard.error());
     if (heard->word.kind == SupervisorReply::ready) return supervisor;
     if (supervisor->lacks_.empty()) supervisor->lacks_ = words_of(heard->word);
-    const bool is_of_disk = heard->word.kind == SupervisorReply::no_disk && supervisor->why_no_disk_.empty();
+    const bool is_of_disk =
+        heard->word.kind == SupervisorReply::no_disk && supervisor->why_no_disk_.empty();
     if (is_of_disk) supervisor->why_no_disk_ = words_of(heard->word);
   }
 }
@@ -191,7 +192,8 @@ Result<void> Supervisor::start(const std::string& exec_args) {
 
 void Supervisor::end_programs() {
   if (!std::exchange(runs_, false)) return;
-  is_as_new_ = order(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0}, SupervisorReply::all_ended);
+  is_as_new_ = order(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0},
+                     SupervisorReply::all_ended);
   ends_.reset();
 }
 

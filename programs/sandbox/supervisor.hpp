@@ -7,9 +7,9 @@
 #include <string>
 
 #include "programs/descriptor.hpp"
+#include "programs/program.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/snapshot/fork_server.hpp"
-#include "programs/program.hpp"
 #include "programs/snapshot/startup.hpp"
 
 namespace lockstep::programs {

@@ -16,10 +16,10 @@
 #include <fstream>
 #include <string>
 
-#include "programs/sandbox/exec.hpp"
 #include "programs/kernel/memory_map.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/time_page.hpp"
+#include "programs/sandbox/exec.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -124,7 +124,7 @@ ForkServer::~ForkServer() {
 
 /// Makes a stopped process do a syscall about that memory, and leaves it where it stood.
 bool ForkServer::make_call(int pid, long number, const Memory& memory, std::uint64_t third,
-                         std::uint64_t fourth) const {
+                           std::uint64_t fourth) const {
   user_regs_struct call = at_call_;
   call.rax = static_cast<std::uint64_t>(number);
   call.rdi = memory.at;

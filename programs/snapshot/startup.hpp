@@ -7,8 +7,8 @@
 
 #include "core/env.hpp"
 #include "programs/descriptor.hpp"
-#include "programs/snapshot/prng_state_patch.hpp"
 #include "programs/kernel/time_page.hpp"
+#include "programs/snapshot/prng_state_patch.hpp"
 
 namespace lockstep::programs {
 

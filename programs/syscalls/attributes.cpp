@@ -7,8 +7,8 @@
 
 #include <array>
 
-#include "programs/syscalls/paths.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

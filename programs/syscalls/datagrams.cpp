@@ -8,8 +8,8 @@
 #include <cerrno>
 #include <cstddef>
 
-#include "programs/syscalls/unix_sockets.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/unix_sockets.hpp"
 
 namespace lockstep::programs {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 // UDP as programs ask for it.
 
-#include "programs/syscalls/table.hpp"
 #include "programs/net/network.hpp"
+#include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
 

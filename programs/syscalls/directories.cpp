@@ -3,8 +3,8 @@
 #include <cstdio>
 #include <memory>
 
-#include "programs/syscalls/paths.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

@@ -5,9 +5,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "programs/syscalls/paths.hpp"
 #include "programs/files/system_files.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

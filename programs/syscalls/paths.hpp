@@ -6,8 +6,8 @@
 
 #include <string>
 
-#include "programs/syscalls/table.hpp"
 #include "programs/files/location.hpp"
+#include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
 

@@ -5,8 +5,8 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
-#include "programs/syscalls/datagrams.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/datagrams.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

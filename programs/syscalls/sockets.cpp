@@ -10,9 +10,9 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "programs/syscalls/unix_sockets.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/net/netlink.hpp"
+#include "programs/syscalls/unix_sockets.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

@@ -8,9 +8,9 @@
 #include <algorithm>
 #include <cstring>
 
-#include "programs/syscalls/paths.hpp"
 #include "programs/files/proc_files.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

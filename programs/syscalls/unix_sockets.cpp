@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "programs/syscalls/paths.hpp"
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs {
 namespace {

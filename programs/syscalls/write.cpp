@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <climits>
 
+#include "programs/kernel/kernel.hpp"
 #include "programs/syscalls/datagrams.hpp"
 #include "programs/syscalls/sync.hpp"
-#include "programs/kernel/kernel.hpp"
 
 namespace lockstep::programs::calls {
 namespace {

@@ -36,8 +36,8 @@ struct Library {
   std::vector<std::string> jars;    // of Debian's /usr/share/java
 
   std::string language() const;
-  /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside the
-  /// library's own directory.
+  /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside
+  /// the library's own directory.
   std::string build_directory() const;
   /// What runs it, with `seconds` of work under each lock.
   std::string command(int seconds) const;

@@ -8,12 +8,12 @@
 #include "core/cut.hpp"
 #include "core/program_error.hpp"
 #include "core/sorting.hpp"
-#include "sim/world.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/http_resource.hpp"
 #include "programs/workers/lock_keys.hpp"
 #include "programs/workers/simulated_redis.hpp"
 #include "programs/workers/start_date.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -226,7 +226,7 @@ LockKeys WorkerCluster::lock_keys() const {
 }
 
 std::vector<SuspectedWait> WorkerCluster::suspected_waits(const LockKeys& keys,
-                                                    WorldTime recently) const {
+                                                          WorldTime recently) const {
   const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
   return find_waiters({host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
                       unfinished_clients());

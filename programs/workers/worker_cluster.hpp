@@ -8,7 +8,6 @@
 
 #include "core/guests.hpp"
 #include "programs/program.hpp"
-#include "sim/world.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
 #include "programs/workers/output_tail.hpp"
@@ -18,6 +17,7 @@
 #include "programs/workers/service.hpp"
 #include "programs/workers/waiters.hpp"
 #include "programs/workers/worker_session.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::workers {
 

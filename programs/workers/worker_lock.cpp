@@ -4,8 +4,8 @@
 
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
-#include "programs/workers/worker_cluster.hpp"
 #include "programs/workers/start_date.hpp"
+#include "programs/workers/worker_cluster.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep {
@@ -40,7 +40,9 @@ void add_worker_lock() {
   lock.server_names = servers;
   lock.interpret = redis::interpret_any_key;  // workers::LockKeys knows later which are locks
   lock.liveness_bound = liveness_bound;
-  lock.guests = []() -> std::unique_ptr<Guests> { return std::make_unique<workers::WorkerCluster>(); };
+  lock.guests = []() -> std::unique_ptr<Guests> {
+    return std::make_unique<workers::WorkerCluster>();
+  };
   unlisted_backends().push_back(std::move(lock));
 
   Workload work;

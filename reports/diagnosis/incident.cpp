@@ -202,7 +202,8 @@ Duration lease_of(const Outcome& outcome) {
 }
 
 Duration lease_of(const Scenario& scenario) {
-  // What programs/workers/worker_lock.cpp assumes where nobody has said it, so that faults can be aimed.
+  // What programs/workers/worker_lock.cpp assumes where nobody has said it, so that faults can be
+  // aimed.
   constexpr Duration assumed = 10s;
   for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
     const auto* length = std::get_if<Duration>(&entry.value);

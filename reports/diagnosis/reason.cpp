@@ -4,16 +4,16 @@
 
 #include <algorithm>
 
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
-#include "reports/html/picture/lease_left.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/reason_clocks.hpp"
 #include "reports/diagnosis/reason_late_write.hpp"
 #include "reports/diagnosis/reason_missed_renewal.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
+#include "reports/html/picture/lease_left.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/diagnosis/requested_lease.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/reason_late_write.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

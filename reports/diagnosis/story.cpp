@@ -7,10 +7,10 @@
 
 #include "core/sorting.hpp"
 #include "core/violation.hpp"
-#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

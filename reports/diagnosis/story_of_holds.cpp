@@ -7,9 +7,9 @@
 #include "checker/held_by_a_connection.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/lease_left.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/traced.hpp"
 
 namespace lockstep::reports {
 namespace {

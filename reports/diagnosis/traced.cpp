@@ -4,8 +4,8 @@
 #include <set>
 
 #include "core/sorting.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 

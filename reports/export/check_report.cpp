@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "reports/text/plain.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
+#include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

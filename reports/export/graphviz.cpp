@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
-#include "reports/text/plain.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/html/timeline_lanes.hpp"
+#include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

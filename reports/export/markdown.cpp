@@ -5,11 +5,11 @@
 
 #include "checker/check_result.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/text/plain.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/text/summary.hpp"
 #include "reports/diagnosis/warnings.hpp"
+#include "reports/report.hpp"
+#include "reports/text/plain.hpp"
+#include "reports/text/summary.hpp"
 
 namespace lockstep::reports {
 namespace {

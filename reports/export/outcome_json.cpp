@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include "checker/check_result.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/fields.hpp"
-#include "reports/report.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/report.hpp"
 
 namespace lockstep::reports {
 namespace {

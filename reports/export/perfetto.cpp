@@ -8,9 +8,9 @@
 
 #include "core/sorting.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/html/timeline_lanes.hpp"
+#include "reports/report.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,8 +6,8 @@
 #include <cctype>
 
 #include "formats/syntax/json_writer.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

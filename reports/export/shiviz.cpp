@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "formats/syntax/json_writer.hpp"
-#include "reports/text/plain.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "checker/property.hpp"
+#include "reports/diagnosis/question.hpp"
 #include "reports/diagnosis/severity.hpp"
+#include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/question.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/diagnosis/warnings.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

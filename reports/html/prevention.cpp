@@ -6,10 +6,10 @@
 #include <optional>
 #include <string_view>
 
-#include "reports/diagnosis/severity.hpp"
-#include "reports/html/html.hpp"
 #include "reports/diagnosis/remedy.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/html/html.hpp"
 #include "reports/text/summary_without_overlap.hpp"
 #include "reports/text/violation_words.hpp"
 

@@ -6,15 +6,15 @@
 #include <utility>
 
 #include "formats/text/gzip.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/prevention.hpp"
-#include "reports/report.hpp"
-#include "reports/diagnosis/story.hpp"
-#include "reports/text/text.hpp"
 #include "reports/html/timeline_data.hpp"
+#include "reports/report.hpp"
 #include "reports/text/summary.hpp"
-#include "reports/diagnosis/warnings.hpp"
+#include "reports/text/text.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -40,7 +40,8 @@ std::string origin_line(const Outcome& outcome, const Background& background) {
 }
 
 /// What came of the run, and why, and why that may say little.
-std::string head_of(const Outcome& outcome, const Background& background, const RunSummaryView& tale) {
+std::string head_of(const Outcome& outcome, const Background& background,
+                    const RunSummaryView& tale) {
   std::string html = "<header>\n" + origin_line(outcome, background);
   html += tale.headline();
   // Where a whole run shows a violation, what else it did not test is beside the point.

@@ -7,12 +7,12 @@
 #include <map>
 
 #include "checker/check_result.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/text/plain.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/html/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
+#include "reports/html/timeline_lanes.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -7,13 +7,13 @@
 #include "checker/check_result.hpp"
 #include "core/sorting.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/warnings.hpp"
+#include "reports/html/html.hpp"
+#include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/text/summary.hpp"
 #include "reports/text/violation_words.hpp"
-#include "reports/diagnosis/warnings.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

@@ -13,11 +13,11 @@
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/html/timeline_lanes.hpp"
-#include "reports/text/summary_without_overlap.hpp"
+#include "reports/text/plain.hpp"
 #include "reports/text/summary_cause.hpp"
 #include "reports/text/summary_effect.hpp"
+#include "reports/text/summary_without_overlap.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {

@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <string_view>
 
-#include "reports/html/html.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/reason_missed_renewal.hpp"
+#include "reports/diagnosis/servers.hpp"
+#include "reports/diagnosis/traced.hpp"
+#include "reports/html/html.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/lease_left.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/reason_missed_renewal.hpp"
-#include "reports/diagnosis/servers.hpp"
-#include "reports/diagnosis/traced.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
-#include "reports/text/ink.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/diagnosis/question.hpp"
 #include "reports/diagnosis/warnings.hpp"
+#include "reports/text/ink.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -6,13 +6,13 @@
 #include <algorithm>
 
 #include "checker/check_result.hpp"
+#include "reports/diagnosis/question.hpp"
+#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/warnings.hpp"
+#include "reports/report.hpp"
 #include "reports/text/ink.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/question.hpp"
-#include "reports/report.hpp"
-#include "reports/diagnosis/story.hpp"
 #include "reports/text/sweep_text.hpp"
-#include "reports/diagnosis/warnings.hpp"
 
 namespace lockstep::reports {
 namespace {

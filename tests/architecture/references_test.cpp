@@ -30,7 +30,8 @@ std::vector<Source> read_all_that_cites() {
     // Notes to oneself are hidden from git and may cite anything.
     if (entry.path().stem() == "README" || entry.path().stem() == "CONTRIBUTING") add(entry.path());
   }
-  for (const char* folder : {"bench", "docs", "data/lessons", "data/scenarios", "data/verdicts", "tools"}) {
+  for (const char* folder :
+       {"bench", "docs", "data/lessons", "data/scenarios", "data/verdicts", "tools"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / folder)) add(entry.path());
   }
   return all;

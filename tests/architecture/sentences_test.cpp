@@ -16,7 +16,7 @@ bool is_a_sentence(const std::string& member, const std::string& folder) {
       R"((explanation|headline|change|(evidence|entry|fault|span)\.text)$)");
   static const std::regex of_reports(R"((\.|->)(text|why|harm|mark|summary|advice|drawn)$)");
   static const std::set<std::string> judges = {"checker", "harness", "nemesis",
-                                               "sdk", "cli",     "playground"};
+                                               "sdk",     "cli",     "playground"};
   return std::regex_search(member, of_others) ||
          (judges.contains(folder) && std::regex_search(member, of_reports));
 }

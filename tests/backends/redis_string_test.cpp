@@ -1,5 +1,5 @@
-// Locks live on SET: what it takes, keeps and drops (tests/conformance/servers/redis_same_replies_test.cpp asks a
-// real server).
+// Locks live on SET: what it takes, keeps and drops
+// (tests/conformance/servers/redis_same_replies_test.cpp asks a real server).
 #include <gtest/gtest.h>
 
 #include "tests/backends/redis_play.hpp"

@@ -2,9 +2,9 @@
 #include <nlohmann/json.hpp>
 
 #include "backends/backend.hpp"
+#include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/programs/host_support.hpp"
-#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,8 +1,8 @@
 // A program of the user's stands where a lock's name can.
 
+#include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/programs/host_support.hpp"
-#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

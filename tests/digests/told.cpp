@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "formats/syntax/json_writer.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "playground/glance.hpp"
 #include "playground/told.hpp"

@@ -1,6 +1,6 @@
 // Compressed histories: the bytes as they are, the same compressed, and that with a byte damaged.
-#include "formats/text/gzip.hpp"
 #include "formats/history/edn.hpp"
+#include "formats/text/gzip.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,8 +1,8 @@
 // Histories that come in pieces: they read as the whole file does.
 #include "formats/history/stream.hpp"
 
-#include "formats/text/code_pages.hpp"
 #include "formats/history/detect.hpp"
+#include "formats/text/code_pages.hpp"
 #include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -1,7 +1,7 @@
 // Text of any encoding: it becomes UTF-8, also where the code page is named.
 #include "formats/text/clean_name.hpp"
-#include "formats/text/unicode.hpp"
 #include "formats/text/decoding.hpp"
+#include "formats/text/unicode.hpp"
 #include "formats/text/utf8.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -1,5 +1,5 @@
-// What data/verdicts/*.toml say of each wrong variant, its story says too: which assumption broke, with
-// which event. And what a story says is what the record and the trace say.
+// What data/verdicts/*.toml say of each wrong variant, its story says too: which assumption broke,
+// with which event. And what a story says is what the record and the trace say.
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@
 #include <sstream>
 
 #include "backends/backend.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/remedy.hpp"
 #include "tests/reports/true_story.hpp"

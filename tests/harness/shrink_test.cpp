@@ -10,8 +10,8 @@
 #include "backends/backend.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
-#include "harness/shrink/shrinking.hpp"
 #include "harness/search/witness_pattern.hpp"
+#include "harness/shrink/shrinking.hpp"
 
 namespace lockstep {
 namespace {

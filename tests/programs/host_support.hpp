@@ -23,7 +23,7 @@ inline void skip_unless_required(const std::string& reason) {
 }  // namespace lockstep::programs
 
 #define LOCKSTEP_NEEDS_PROGRAMS()                                                        \
-  if (const auto possible = ::lockstep::programs::check_host_support(); !possible) {      \
+  if (const auto possible = ::lockstep::programs::check_host_support(); !possible) {     \
     return ::lockstep::programs::skip_unless_required("real programs can't run here: " + \
                                                       possible.error().text);            \
   }                                                                                      \

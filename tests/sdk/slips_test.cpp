@@ -43,8 +43,9 @@ TEST(Slips, AreNotSeenWhereThereIsNone) {
 }
 
 TEST(Damage, ThatOutlastsItsFaultIsToldWithEachLaterBreak) {
-  const Said said = with_plugin(
-      "unrenewed", "run", "--json " LOCKSTEP_SOURCE_DIR "/tests/data/stories/damage-that-stays.toml");
+  const Said said =
+      with_plugin("unrenewed", "run",
+                  "--json " LOCKSTEP_SOURCE_DIR "/tests/data/stories/damage-that-stays.toml");
   const nlohmann::json outcome = nlohmann::json::parse(said.text);
   const nlohmann::json& beliefs = outcome.at("record").at("beliefs");
   const std::int64_t calm = outcome.at("record").at("faults").at(0).at("to_ns");

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <string_view>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/heuristics/vocabulary.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

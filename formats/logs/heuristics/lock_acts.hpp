@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "formats/logs/lock_event.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
+#include "formats/logs/lock_event.hpp"
 
 namespace lockstep {
 

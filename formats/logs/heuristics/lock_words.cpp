@@ -9,14 +9,14 @@
 #include <utility>
 #include <vector>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/heuristics/handle_ids.hpp"
 #include "formats/logs/heuristics/lease_text.hpp"
 #include "formats/logs/heuristics/lock_acts.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
-#include "formats/logs/records/record_fields.hpp"
-#include "formats/logs/heuristics/vocabulary.hpp"
 #include "formats/logs/heuristics/name_boundaries.hpp"
+#include "formats/logs/heuristics/vocabulary.hpp"
+#include "formats/logs/records/record_fields.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

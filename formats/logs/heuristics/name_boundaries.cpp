@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/event_names.hpp"
 #include "formats/logs/heuristics/vocabulary.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// The words of formats/logs/heuristics/vocabulary.hpp in other languages, small and without accents as
-// plain_word has them: German, French, Spanish, Portuguese, Italian, Dutch, Polish, Turkish,
+// The words of formats/logs/heuristics/vocabulary.hpp in other languages, small and without accents
+// as plain_word has them: German, French, Spanish, Portuguese, Italian, Dutch, Polish, Turkish,
 // Russian, Chinese, Japanese and Korean.
 
 #include <array>

@@ -5,8 +5,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/heuristics/translations.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
 #include "formats/logs/records/log_line.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "core/sorting.hpp"
-#include "formats/text/unicode.hpp"
-#include "formats/logs/lock_log.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
+#include "formats/logs/lock_log.hpp"
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/syntax/table_rows.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -4,10 +4,10 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "formats/syntax/flat_object.hpp"
-#include "formats/syntax/json_depth.hpp"
 #include "formats/logs/records/log_line.hpp"
 #include "formats/logs/records/record_fields.hpp"
+#include "formats/syntax/flat_object.hpp"
+#include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/lenient_json.hpp"
 
 namespace lockstep {

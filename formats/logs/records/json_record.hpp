@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "formats/syntax/json_objects.hpp"
 #include "formats/logs/records/log_record.hpp"
+#include "formats/syntax/json_objects.hpp"
 
 namespace lockstep {
 

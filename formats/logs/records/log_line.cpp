@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <array>
 
-#include "formats/logs/records/json_record.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
-#include "formats/logs/records/user_fields.hpp"
+#include "formats/logs/records/json_record.hpp"
 #include "formats/logs/records/record_fields.hpp"
+#include "formats/logs/records/user_fields.hpp"
 
 namespace lockstep {
 namespace {

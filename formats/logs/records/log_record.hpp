@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "formats/time/timestamp.hpp"
 #include "formats/text/file_error.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 

@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "formats/logs/records/json_record.hpp"
 #include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/json_objects.hpp"
-#include "formats/logs/records/json_record.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,13 +5,13 @@
 #include <cstdint>
 #include <string>
 
-#include "formats/text/clean_name.hpp"
-#include "formats/text/unicode.hpp"
+#include "formats/history/op_field.hpp"
 #include "formats/logs/heuristics/handle_ids.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
-#include "formats/logs/records/user_fields.hpp"
 #include "formats/logs/heuristics/vocabulary.hpp"
-#include "formats/history/op_field.hpp"
+#include "formats/logs/records/user_fields.hpp"
+#include "formats/text/clean_name.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "formats/syntax/json_depth.hpp"
-#include "formats/logs/lock_log.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
+#include "formats/logs/lock_log.hpp"
 #include "formats/logs/records/record_fields.hpp"
+#include "formats/syntax/json_depth.hpp"
 
 namespace lockstep {
 namespace {

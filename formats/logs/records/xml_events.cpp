@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "formats/text/clean_name.hpp"
-#include "formats/text/blank_lines.hpp"
 #include "formats/logs/records/log_line.hpp"
 #include "formats/logs/records/record_fields.hpp"
+#include "formats/text/blank_lines.hpp"
+#include "formats/text/clean_name.hpp"
 
 namespace lockstep {
 namespace {

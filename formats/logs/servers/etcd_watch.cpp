@@ -5,11 +5,11 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "formats/time/timestamp.hpp"
-#include "formats/syntax/json_depth.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
+#include "formats/syntax/json_depth.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

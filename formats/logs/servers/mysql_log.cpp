@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "formats/time/timestamp.hpp"
-#include "formats/text/unicode.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/text/unicode.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "formats/time/timestamp.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/syntax/table_rows.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "formats/time/timestamp.hpp"
 #include "formats/text/unicode.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

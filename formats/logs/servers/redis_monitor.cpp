@@ -13,9 +13,9 @@
 #include <span>
 #include <vector>
 
-#include "formats/text/unicode.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/redis_commands.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {

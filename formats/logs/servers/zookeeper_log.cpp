@@ -7,10 +7,10 @@
 #include <array>
 #include <map>
 
-#include "formats/time/timestamp.hpp"
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/text/lines.hpp"
+#include "formats/time/timestamp.hpp"
 
 namespace lockstep {
 namespace {

@@ -8,12 +8,12 @@
 #include <utility>
 
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/text/plain.hpp"
 #include "reports/html/timeline_lanes.hpp"
-#include "reports/diagnosis/traced.hpp"
+#include "reports/text/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "reports/diagnosis/servers.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/servers.hpp"
 
 namespace lockstep::reports {
 namespace {

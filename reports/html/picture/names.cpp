@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "reports/html/html.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/html/html.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -38,8 +38,8 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
         believers(scene, hold->from) > permits) {
       const bool one_more = believers(scene, hold->from) == permits + 1;
       list.push_back({Severity::doubt, !one_more      ? "too many"
-                                      : permits == 1 ? "two holders"
-                                                     : "one too many"});
+                                       : permits == 1 ? "two holders"
+                                                      : "one too many"});
     }
     if (access == nullptr) continue;
     if (!access->access.accepted) list.push_back({Severity::fine, "refused"});

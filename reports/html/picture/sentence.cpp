@@ -7,12 +7,12 @@
 
 #include "core/violation.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/lease_left.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/text/plain.hpp"
-#include "reports/diagnosis/traced.hpp"
 
 namespace lockstep::reports {
 namespace {

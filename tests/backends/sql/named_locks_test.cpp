@@ -1,5 +1,6 @@
 // Locks on names as MySQL, MariaDB and SQL Server have them (the sources stand in
-// backends/sql/database_named.cpp; tests/conformance/servers/mariadb_named_locks_test.cpp asks a real MariaDB).
+// backends/sql/database_named.cpp; tests/conformance/servers/mariadb_named_locks_test.cpp asks a
+// real MariaDB).
 #include <gtest/gtest.h>
 
 #include "tests/backends/sql/database_play.hpp"

@@ -1,5 +1,5 @@
-// One small recording of each kind that people bring: in tests/data/recordings/two_held two hold a lock
-// at once, in one_held they never do. No option is needed for any of them.
+// One small recording of each kind that people bring: in tests/data/recordings/two_held two hold a
+// lock at once, in one_held they never do. No option is needed for any of them.
 #include <algorithm>
 
 #include "tests/cli/driver.hpp"

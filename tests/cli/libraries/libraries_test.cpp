@@ -1,11 +1,11 @@
 // Published lock libraries, run as they are: needs what `./dev libraries` installs, and says so.
 #include <nlohmann/json.hpp>
 
+#include "programs/workers/library.hpp"
+#include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/programs/container.hpp"
 #include "tests/programs/host_support.hpp"
-#include "programs/workers/library.hpp"
-#include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

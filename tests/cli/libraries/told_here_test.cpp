@@ -8,9 +8,9 @@
 #include "cli/libraries/trial.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
-#include "tests/support/sample.hpp"
-#include "tests/programs/host_support.hpp"
 #include "programs/workers/worker_lock.hpp"
+#include "tests/programs/host_support.hpp"
+#include "tests/support/sample.hpp"
 
 namespace lockstep {
 namespace {

@@ -5,9 +5,9 @@
 #include "formats/history/detect.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
-#include "formats/text/decoding.hpp"
 #include "formats/scenario/saved_outcome.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/text/decoding.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "formats/logs/lock_log.hpp"
 #include "formats/logs/date_inference.hpp"
+#include "formats/logs/lock_log.hpp"
 
 namespace lockstep {
 namespace {

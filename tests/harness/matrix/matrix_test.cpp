@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/injection/fault_class.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 #include "tests/support/sample.hpp"
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/search/lock_states.hpp"
 #include "harness/run.hpp"
+#include "harness/search/lock_states.hpp"
 #include "harness/search/strategies/stroke.hpp"
 #include "harness/sweep.hpp"
 

@@ -3,8 +3,8 @@
 
 #include "harness/contained.hpp"
 #include "harness/isolation/divergence.hpp"
-#include "tests/programs/workers/workers.hpp"
 #include "programs/workers/start_date.hpp"
+#include "tests/programs/workers/workers.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "checker/check_result.hpp"
 #include "harness/run.hpp"
-#include "tests/programs/host_support.hpp"
 #include "programs/workers/worker_lock.hpp"
+#include "tests/programs/host_support.hpp"
 
 namespace lockstep {
 

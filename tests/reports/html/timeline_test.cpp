@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "reports/report.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/html/timeline_data.hpp"
 #include "reports/html/timeline_lanes.hpp"
-#include "reports/diagnosis/traced.hpp"
+#include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

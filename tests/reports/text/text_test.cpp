@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
-#include "reports/text/plain.hpp"
 #include "reports/report.hpp"
+#include "reports/text/plain.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
