@@ -35,16 +35,16 @@ struct OpValue {
 
 /// One event of a history.
 struct Op {
-  std::int64_t index = 0;    // its place in the history
-  WorldTime time{};          // when it happened
-  std::int64_t process = 0;  // who: a client; nemesis_process for faults
+  std::int64_t index = 0;     // its place in the history
+  WorldTime time{};           // when it happened
+  std::int64_t process = 0;   // who: a client; nemesis_process for faults
   OpType type = OpType::invoke;
-  std::string f{};          // "acquire", "release", "read", "write", "cas", ...
-  std::string key{};        // which lock, or which resource
-  OpValue value{};          // what was read or written
-  std::string owner{};      // for locks: who holds, as the service knows it
-  std::uint64_t token = 0;  // the fencing token; 0: none
-  std::string error{};      // why it ended in fail or info
+  std::string f{};            // "acquire", "release", "read", "write", "cas", ...
+  std::string key{};          // which lock, or which resource
+  OpValue value{};            // what was read or written
+  std::string owner{};        // for locks: who holds, as the service knows it
+  std::uint64_t token = 0;    // the fencing token; 0: none
+  std::string error{};        // why it ended in fail or info
 
   friend bool operator==(const Op&, const Op&) = default;
 };

@@ -34,12 +34,12 @@ class Waiter {
   static constexpr std::uint32_t no_slot = 0xffffffffu;
 
   std::coroutine_handle<> coroutine{};
-  Runtime* runtime = nullptr;    // set while the runtime may still wake it
-  Waiter** listed_at = nullptr;  // the place where a socket or queue points at it
-  std::uint32_t slot = no_slot;  // its place in the agenda
-  std::uint32_t cause = 0;       // the trace entry that armed it
-  bool parked = false;           // its moment came while the node was paused
-  bool timed = false;            // `until` is on `clock`, and moves when that clock is changed
+  Runtime* runtime = nullptr;     // set while the runtime may still wake it
+  Waiter** listed_at = nullptr;   // the place where a socket or queue points at it
+  std::uint32_t slot = no_slot;   // its place in the agenda
+  std::uint32_t cause = 0;        // the trace entry that armed it
+  bool parked = false;            // its moment came while the node was paused
+  bool timed = false;             // `until` is on `clock`, and moves when that clock is changed
   ClockKind clock{};
   std::int64_t until = 0;
 };

@@ -5,8 +5,8 @@ namespace {
 
 Sleep think(Session& session) {
   const Settings& settings = session.settings();
-  const Duration pause =
-      session.env.random().between(settings.duration("think_min"), settings.duration("think_max"));
+  const Duration pause = session.env.random().between(settings.duration("think_min"),
+                                                      settings.duration("think_max"));
   return session.env.sleep_for(pause);
 }
 

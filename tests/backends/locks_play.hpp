@@ -72,8 +72,8 @@ class LocksPlay final : public sim::Observer {
     if (known != actors_.end()) return known->second;
     // A machine's clocks begin with it: those that come later read the same time all the same.
     const Duration since_begin = world.now() - WorldTime{};
-    sim::Node& node =
-        world.add(name, [](Env& env) { return idle(env); }, 1'700'000'000s + since_begin);
+    sim::Node& node = world.add(
+        name, [](Env& env) { return idle(env); }, 1'700'000'000s + since_begin);
     LockOptions options;
     options.servers = server_ids();
     options.settings = settings;

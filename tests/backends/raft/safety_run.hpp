@@ -50,7 +50,7 @@ struct SafetyReport {
 
 struct NamedMistake {
   std::string_view name;
-  bool Mistakes::* mistake;
+  bool Mistakes::*mistake;
   Temper shown_by;  // where it shows soonest
 };
 inline constexpr NamedMistake all_mistakes[] = {
