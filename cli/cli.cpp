@@ -12,7 +12,7 @@
 #include "cli/output/guard.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

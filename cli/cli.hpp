@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/exit_code.hpp"
+#include "cli/support/exit_code.hpp"
 #include "cli/support/terminal.hpp"
 
 namespace lockstep {

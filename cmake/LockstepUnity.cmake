@@ -20,6 +20,9 @@ function(lockstep_unity_group directory)
   endforeach()
 endfunction()
 
+# gcc takes the members of a group for headers, in which a file-local type would be suspicious.
+target_compile_options(lockstep_compiler INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+
 function(lockstep_use_unity_groups target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${lockstep_unity} UNITY_BUILD_MODE GROUP)
 endfunction()

@@ -6,7 +6,7 @@
 
 #include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

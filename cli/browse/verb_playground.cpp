@@ -7,7 +7,7 @@
 #include "cli/output/file.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 

@@ -9,7 +9,7 @@
 #include "core/sorting.hpp"
 #include "formats/logs/lock_event.hpp"
 #include "formats/time/timestamp.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

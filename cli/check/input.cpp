@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "cli/support/spread.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -13,7 +13,7 @@
 #include "formats/history/jsonl.hpp"
 #include "formats/time/timestamp.hpp"
 #include "reports/html/recording_page.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 

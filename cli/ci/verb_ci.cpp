@@ -21,7 +21,7 @@
 #include "harness/campaign/rows.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/warnings.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

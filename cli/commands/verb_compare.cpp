@@ -8,7 +8,7 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/analysis/compare.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

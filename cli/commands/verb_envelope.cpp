@@ -7,7 +7,7 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

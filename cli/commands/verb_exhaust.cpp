@@ -16,7 +16,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
 #include "harness/search/exhaust.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

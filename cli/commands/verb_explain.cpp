@@ -14,7 +14,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 
 namespace lockstep {

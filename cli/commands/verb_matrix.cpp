@@ -18,7 +18,7 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/matrix_page.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -12,7 +12,7 @@
 #include "harness/plug_in.hpp"
 #include "reports/html/odds_page.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

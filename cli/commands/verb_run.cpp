@@ -10,7 +10,7 @@
 #include "harness/plug_in.hpp"
 #include "programs/workers/worker_lock.hpp"
 #include "reports/export/outcome_json.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 
 namespace lockstep {

@@ -13,7 +13,7 @@
 #include "harness/matrix/scoreboard.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

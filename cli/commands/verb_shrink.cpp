@@ -5,7 +5,7 @@
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
 #include "harness/run.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 
 namespace lockstep {

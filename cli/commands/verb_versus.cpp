@@ -5,7 +5,7 @@
 #include "cli/verbs.hpp"
 #include "formats/scenario/toml.hpp"
 #include "reports/html/versus.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -9,7 +9,7 @@
 #include "formats/history/detect.hpp"
 #include "harness/isolation/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

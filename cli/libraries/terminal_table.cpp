@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

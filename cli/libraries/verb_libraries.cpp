@@ -22,7 +22,7 @@
 #include "harness/run.hpp"
 #include "programs/program.hpp"
 #include "reports/html/libraries_page.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 
 namespace lockstep {

@@ -8,7 +8,7 @@
 
 #include "cli/output/envelope_files.hpp"
 #include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep {

@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "core/suggest.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/exit_code.hpp"
+#include "cli/support/exit_code.hpp"
 #include "formats/text/file_error.hpp"
 
 namespace lockstep {

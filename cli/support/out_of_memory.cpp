@@ -16,7 +16,7 @@
 #include <string_view>
 #include <thread>
 
-#include "cli/exit_code.hpp"
+#include "cli/support/exit_code.hpp"
 #include "cli/support/memory_pressure.hpp"
 #include "core/sanitized.hpp"
 

@@ -15,7 +15,7 @@
 #include "formats/scenario/toml.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/witness_pattern.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

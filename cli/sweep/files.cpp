@@ -16,7 +16,7 @@
 #include "harness/search/default_faults.hpp"
 #include "reports/html/campaign_page.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

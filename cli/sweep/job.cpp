@@ -16,7 +16,7 @@
 #include "harness/campaign/missing.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/strategy.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/sorting.hpp"
 #include "harness/campaign/rows.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {

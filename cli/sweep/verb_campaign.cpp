@@ -14,7 +14,7 @@
 #include "formats/text/shell_word.hpp"
 #include "harness/campaign/merge.hpp"
 #include "harness/shrink.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep {

@@ -22,7 +22,7 @@
 #include "harness/search/default_faults.hpp"
 #include "harness/sweep.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep {

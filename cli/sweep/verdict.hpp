@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "cli/exit_code.hpp"
+#include "cli/support/exit_code.hpp"
 #include "cli/sweep/job.hpp"
 #include "reports/export/check_report.hpp"
 

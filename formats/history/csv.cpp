@@ -11,7 +11,7 @@
 #include "formats/history/op_field.hpp"
 #include "formats/syntax/edn.hpp"
 #include "formats/syntax/table_rows.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 #include "formats/text/unicode.hpp"
 
 namespace lockstep {

@@ -20,7 +20,7 @@
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/logs/records/xml_events.hpp"
 #include "formats/text/decoding.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 namespace {

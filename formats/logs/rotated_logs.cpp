@@ -7,7 +7,7 @@
 
 #include "core/sorting.hpp"
 #include "formats/logs/records/log_line.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 namespace {

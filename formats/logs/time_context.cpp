@@ -10,7 +10,7 @@
 #include <set>
 
 #include "formats/logs/records/log_line.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 namespace {

@@ -12,8 +12,8 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/lease_left.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/lease_left.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

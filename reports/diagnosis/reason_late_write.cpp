@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "checker/late_copy.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 

@@ -8,7 +8,7 @@
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

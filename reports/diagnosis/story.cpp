@@ -10,7 +10,7 @@
 #include "reports/diagnosis/incident_facts.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

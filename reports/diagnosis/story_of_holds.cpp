@@ -8,8 +8,8 @@
 #include "core/sorting.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/lease_left.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/lease_left.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

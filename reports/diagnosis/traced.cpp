@@ -5,7 +5,7 @@
 
 #include "core/sorting.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 

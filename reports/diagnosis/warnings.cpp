@@ -7,7 +7,7 @@
 
 #include "checker/check_result.hpp"
 #include "core/program_error.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

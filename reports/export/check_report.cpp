@@ -7,7 +7,7 @@
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -4,9 +4,9 @@
 #include <fmt/core.h>
 
 #include "reports/diagnosis/story.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

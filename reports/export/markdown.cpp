@@ -8,7 +8,7 @@
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/summary.hpp"
 
 namespace lockstep::reports {

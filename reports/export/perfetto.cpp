@@ -9,7 +9,7 @@
 #include "core/sorting.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {

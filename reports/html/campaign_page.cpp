@@ -10,7 +10,7 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports_embedded.hpp"
 

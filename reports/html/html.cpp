@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

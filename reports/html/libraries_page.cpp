@@ -6,7 +6,7 @@
 
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 #include "reports/text/violation_words.hpp"
 

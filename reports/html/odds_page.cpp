@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "reports/html/html.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports_embedded.hpp"
 

@@ -11,8 +11,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/timeline_lanes.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -11,7 +11,7 @@
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/summary.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports_embedded.hpp"

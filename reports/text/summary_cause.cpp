@@ -12,10 +12,10 @@
 #include "reports/html/html.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/html/picture/lease_left.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

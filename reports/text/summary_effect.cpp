@@ -7,8 +7,8 @@
 
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/html/timeline_lanes.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "reports/html/picture/fault_words.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::reports {
 namespace {

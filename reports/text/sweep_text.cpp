@@ -9,7 +9,7 @@
 #include "reports/diagnosis/question.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/text/ink.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

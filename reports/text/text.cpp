@@ -11,7 +11,7 @@
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/text/ink.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep::reports {

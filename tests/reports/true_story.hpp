@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "reports/diagnosis/story.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::tests {
 

@@ -8,7 +8,7 @@
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/syntax/json_depth.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 #include "formats/time/timestamp.hpp"
 
 namespace lockstep {

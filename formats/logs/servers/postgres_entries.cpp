@@ -7,7 +7,7 @@
 #include "formats/logs/records/log_line.hpp"
 #include "formats/syntax/placed_json.hpp"
 #include "formats/syntax/table_rows.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 namespace {

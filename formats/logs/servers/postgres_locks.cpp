@@ -8,7 +8,7 @@
 
 #include "formats/logs/lock_log.hpp"
 #include "formats/syntax/table_rows.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 #include "formats/time/timestamp.hpp"
 
 namespace lockstep {

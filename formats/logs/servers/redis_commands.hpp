@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 

@@ -9,7 +9,7 @@
 
 #include "formats/logs/lock_log.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 #include "formats/time/timestamp.hpp"
 
 namespace lockstep {

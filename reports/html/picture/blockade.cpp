@@ -12,8 +12,8 @@
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/html/timeline_lanes.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

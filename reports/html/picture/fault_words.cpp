@@ -9,7 +9,7 @@
 
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

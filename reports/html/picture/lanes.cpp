@@ -7,11 +7,11 @@
 
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/html.hpp"
-#include "reports/html/picture/lease_left.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

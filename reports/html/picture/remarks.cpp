@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "reports/html/picture/sentence.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {

@@ -10,9 +10,9 @@
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/html/picture/lease_left.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/money.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {

@@ -17,8 +17,8 @@
 #include "reports/html/picture/takeover.hpp"
 #include "reports/html/picture/waits.hpp"
 #include "reports/html/picture/witnesses.hpp"
-#include "reports/html/timeline_lanes.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {

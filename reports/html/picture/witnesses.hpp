@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/outcome.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::reports {
 

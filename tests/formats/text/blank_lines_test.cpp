@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "formats/history/detect.hpp"
-#include "formats/text/lines.hpp"
+#include "formats/syntax/text_lines.hpp"
 
 namespace lockstep {
 namespace {

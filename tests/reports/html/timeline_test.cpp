@@ -8,7 +8,7 @@
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/timeline_data.hpp"
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"
 

@@ -5,7 +5,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "reports/report.hpp"
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {

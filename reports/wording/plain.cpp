@@ -1,5 +1,5 @@
 // Text for a terminal: nothing that comes out of a run may steer it.
-#include "reports/text/plain.hpp"
+#include "reports/wording/plain.hpp"
 
 #include <fmt/core.h>
 

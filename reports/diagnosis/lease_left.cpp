@@ -1,4 +1,4 @@
-#include "reports/html/picture/lease_left.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // What the rows of the timeline show, put together from the events of a record.
-#include "reports/html/timeline_lanes.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 
 #include <algorithm>
 #include <cstdlib>
