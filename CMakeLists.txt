@@ -14,8 +14,6 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
-set(CMAKE_CXX_FLAGS_RELEASE "${LOCKSTEP_OPTIMISED}")  # assertions stay on
-
 option(LOCKSTEP_WERROR "Treat warnings as errors" ${PROJECT_IS_TOP_LEVEL})
 option(LOCKSTEP_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(LOCKSTEP_BENCH "Build the benchmarks" OFF)
@@ -60,6 +58,7 @@ find_package(SQLite3 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(CLI11 REQUIRED)
+find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
 
 lockstep_library(sim DEPENDS lockstep::core)
 lockstep_library(workloads DEPENDS lockstep::core)
@@ -75,18 +74,19 @@ lockstep_uses_headers(lockstep_formats nlohmann_json::nlohmann_json tomlplusplus
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
 
 lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
+target_include_directories(lockstep_reports SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR})
 lockstep_embed(lockstep_reports reports_embedded lockstep::reports::embedded ${report_assets})
 
 lockstep_library(harness EXCEPT campaign DEPENDS lockstep::core lockstep::sim lockstep::backends
   lockstep::workloads lockstep::checker lockstep::nemesis lockstep::reports)
-lockstep_uses_headers(lockstep_harness Boost::headers tomlplusplus::tomlplusplus)
+lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 
 lockstep_library(programs EXCEPT workers DEPENDS lockstep::core lockstep::sim)
 include(LockstepVdso)
 lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
-lockstep_uses_headers(lockstep_workers nlohmann_json::nlohmann_json)
+lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 
 lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::workers)

@@ -9,54 +9,55 @@ lockstep_unity_group(backends backend limits queue chubby/caches chubby/cell chu
   chubby/messages consul/client consul/store consul/locks/api_lock consul/locks/entry etcd/calls
   etcd/client etcd/lessor etcd/machine etcd/store etcd/locks/mutex etcd/locks/semaphore raft/applier
   raft/consensus raft/election raft/entry raft/log raft/member raft/member_options raft/member_pump
-  raft/membership raft/messages raft/reads raft/replicated_server raft/replication raft/storage
-  raft/service/client_session raft/service/variant records/locks/azure_blob_lease
-  records/locks/dynamodb_lock records/locks/nfs_lock_directory records/locks/s3_lock_file
-  redis/blocking redis/client_bytes redis/command redis/commands_bits redis/commands_config
-  redis/commands_hash)
+  raft/membership raft/messages raft/reads raft/replicated_server raft/replication
+  raft/service/client_session raft/service/variant records/record records/locks/azure_blob_lease
+  records/locks/dynamodb_lock records/locks/k8s_lease records/locks/kept_record
+  records/locks/nfs_lock_directory records/locks/quartz_check_in records/locks/s3_lock_file
+  redis/blocking redis/client_bytes)
 lockstep_unity_group(backends chubby/server chubby/locks/chubby_lock etcd/messages etcd/session
   raft/fail_over raft/fail_over_with_client records/client records/storage records/store
-  records/locks/kept_record redis/commands redis/commands_connection redis/commands_list
-  redis/commands_pop redis/commands_pubsub redis/commands_script redis/commands_server
-  redis/commands_set redis/commands_transaction redis/commands_zrange redis/config redis/deployment
-  redis/functions redis/lua_bit redis/lua_cjson redis/lua_cmsgpack redis/lua_functions
-  redis/lua_struct redis/reply redis/script redis/script_memory redis/script_random
-  redis/script_values redis/sha1)
+  redis/commands redis/commands_bits redis/commands_config redis/commands_connection
+  redis/commands_hash redis/commands_list redis/commands_pop redis/commands_pubsub
+  redis/commands_script redis/commands_server redis/commands_set redis/commands_transaction
+  redis/commands_zrange redis/config redis/deployment redis/functions redis/lua_bit redis/lua_cjson
+  redis/lua_cmsgpack redis/lua_functions redis/lua_struct redis/reply redis/script
+  redis/script_memory)
 lockstep_unity_group(backends consul/messages consul/server etcd/locks/entry
-  etcd/locks/server_siblings raft/locks/single_server_change records/record records/locks/k8s_lease
-  records/locks/quartz_check_in redis/as_typed redis/client redis/commands_info redis/commands_key
-  redis/commands_random redis/commands_rename redis/commands_replication redis/commands_scan
-  redis/commands_stream redis/commands_zcombine redis/database redis/dispatch redis/eviction
-  redis/persistence redis/sentinel redis/sentinel_failover redis/storage redis/subscriptions
-  redis/text redis/unsupported redis/value redis/locks/blpop redis/locks/fence_after
-  redis/locks/fence_atomic redis/locks/fence_clock redis/locks/fenced redis/locks/getset_ts
-  redis/locks/local_first redis/locks/owner_hash redis/locks/setpx_del)
+  etcd/locks/server_siblings raft/locks/single_server_change redis/as_typed redis/client
+  redis/command redis/commands_info redis/commands_key redis/commands_random redis/commands_rename
+  redis/commands_replication redis/commands_scan redis/commands_stream redis/commands_zcombine
+  redis/database redis/dispatch redis/eviction redis/persistence redis/script_random
+  redis/script_values redis/sentinel redis/sentinel_failover redis/sha1 redis/storage
+  redis/subscriptions redis/text redis/unsupported redis/value redis/locks/blpop
+  redis/locks/fence_after redis/locks/fence_atomic redis/locks/fence_clock redis/locks/fenced
+  redis/locks/getset_ts redis/locks/local_first redis/locks/owner_hash redis/locks/reentrant_setnx
+  redis/locks/setnx redis/locks/setnx_expire redis/locks/setnx_owned)
 lockstep_unity_group(backends etcd/server etcd/locks/k8s_lease raft/leader_client raft/locks/entry
   raft/service/messages redis/script_redis redis/script_sandbox redis/locks/fail_over
-  redis/locks/polling redis/locks/reentrant redis/locks/reentrant_setnx redis/locks/setnx
-  redis/locks/setnx_expire redis/locks/setnx_owned redis/locks/setpx redis/locks/setpx_evicted
-  redis/locks/setpx_getdel redis/locks/setpx_lease redis/locks/setpx_pid redis/locks/wait
-  redis/redlock/expire_tail redis/redlock/extend redis/redlock/instances redis/redlock/valid_late
-  redis/semaphores/counter redis/semaphores/counter_lua redis/semaphores/zset_clientclock
-  redis/tutorial/lock redis/tutorial/semaphore sql/database sql/database_named sql/database_rows
-  sql/tables sql/locks/deadlock_keep sql/locks/mssql_applock sql/locks/mysql_getlock
-  sql/locks/pooler sql/locks/row_ttl sql/locks/session sql/locks/session_lock sql/locks/transaction
-  sql/locks/transaction_lock zookeeper/locks/rw zookeeper/locks/seq)
+  redis/locks/polling redis/locks/reentrant redis/locks/setpx redis/locks/setpx_del
+  redis/locks/setpx_evicted redis/locks/setpx_getdel redis/locks/setpx_lease redis/locks/setpx_pid
+  redis/locks/wait redis/redlock/expire_tail redis/redlock/extend redis/redlock/instances
+  redis/redlock/valid_late redis/semaphores/counter redis/semaphores/counter_lua
+  redis/semaphores/zset_clientclock redis/tutorial/lock redis/tutorial/semaphore sql/database
+  sql/database_named sql/database_rows sql/tables sql/locks/deadlock_keep sql/locks/mssql_applock
+  sql/locks/mysql_getlock sql/locks/pooler sql/locks/row_ttl sql/locks/session
+  sql/locks/session_lock sql/locks/transaction sql/locks/transaction_lock zookeeper/locks/rw
+  zookeeper/locks/seq)
 lockstep_unity_group(backends etcd/locks/siblings raft/locks/raft_lock records/server
   records/locks/entry redis/commands_zset redis/redlock/redlock redis/redlock/variants sql/driver
   sql/lock_table sql/monitor sql/statement sql/locks/entry sql/locks/resource_rows
   zookeeper/messages zookeeper/locks/curator)
+lockstep_unity_group(backends raft/storage raft/service/server sql/pooler zookeeper/data
+  zookeeper/tree zookeeper/watches)
 lockstep_unity_group(backends raft/service/lock_machine records/locks/gcs_lock redis/locks/entry
-  redis/redlock/replicated sql/server sql/sessions zookeeper/client zookeeper/data zookeeper/watches
-  zookeeper/locks/ephemeral zookeeper/locks/sequence)
-lockstep_unity_group(backends raft/service/server redis/locks/fair redis/locks/watchdog
-  redis/locks/watchdog_leak redis/semaphores/permit_expirable redis/semaphores/semaphore sql/pooler
-  zookeeper/tree)
-lockstep_unity_group(backends redis/commands_string redis/replication redis/server
-  redis/redlock/key_shared_node redis/semaphores/zset_lua zookeeper/locks/entry)
-lockstep_unity_group(backends redis/semaphores/zset_fair sql/locks/autoreconnect zookeeper/machine
-  zookeeper/locks/belief zookeeper/tutorial/lock)
-lockstep_unity_group(backends zookeeper/server zookeeper/locks/semaphore)
+  redis/redlock/replicated sql/server sql/sessions zookeeper/client zookeeper/locks/ephemeral
+  zookeeper/locks/sequence)
+lockstep_unity_group(backends redis/commands_string redis/replication redis/server redis/locks/fair
+  redis/locks/watchdog redis/locks/watchdog_leak redis/semaphores/permit_expirable)
+lockstep_unity_group(backends redis/redlock/key_shared_node redis/semaphores/semaphore
+  redis/semaphores/zset_lua sql/locks/autoreconnect zookeeper/machine zookeeper/locks/entry
+  zookeeper/tutorial/lock)
+lockstep_unity_group(backends redis/semaphores/zset_fair zookeeper/server)
 lockstep_unity_group(workloads counter resource session several turns workload)
 lockstep_unity_group(checker by_key check_result core_of holds late_copy linearizable lock_input
   model operation order_cycle overlaps stuck models/kv models/leader models/lease models/mutex
@@ -93,15 +94,15 @@ lockstep_unity_group(formats history/log import/initial_state logs/records/recor
 lockstep_unity_group(formats history/proto logs/servers/etcd_watch logs/servers/zookeeper_log
   scenario/toml time/timestamp)
 lockstep_unity_group(formats scenario/saved_scenario text/code_pages)
-lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/question
-  diagnosis/reason diagnosis/reason_clocks diagnosis/reason_late_write
+lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left
+  diagnosis/question diagnosis/reason diagnosis/reason_clocks diagnosis/reason_late_write
   diagnosis/reason_missed_renewal diagnosis/reason_of_verdict diagnosis/remedy
-  diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story diagnosis/warnings
-  export/check_report export/edn export/outcome_json export/shiviz html/campaign_page html/html
-  html/run_summary html/timeline_lanes html/picture/lanes html/picture/lease_left
+  diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story
+  diagnosis/timeline_lanes diagnosis/warnings export/check_report export/edn export/outcome_json
+  export/shiviz html/campaign_page html/html html/run_summary html/picture/lanes
   html/picture/moments html/picture/money html/picture/picture html/picture/quiet html/picture/steps
-  html/picture/takeover html/picture/waits html/picture/witnesses text/plain text/summary_effect
-  text/text)
+  html/picture/takeover html/picture/waits html/picture/witnesses text/summary_effect text/text
+  wording/plain)
 lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds diagnosis/traced
   export/graphviz export/markdown export/perfetto export/sarif html/library_report
   html/recording_page html/timeline_data html/picture/blockade html/picture/fault_words
@@ -120,11 +121,10 @@ lockstep_unity_group(harness contained contention distrust draw plug_in problems
   search/strategies/swarm search/strategies/targeted shrink/clients)
 lockstep_unity_group(harness sweep analysis/odds matrix/expected_verdicts matrix/matrix
   search/default_faults search/exhaust search/witness_pattern shrink/faults)
-lockstep_unity_group(harness analysis/compare isolation/divergence isolation/rewound_run
-  matrix/scoreboard)
+lockstep_unity_group(harness analysis/compare isolation/rewound_run matrix/scoreboard)
 lockstep_unity_group(harness analysis/no_return analysis/thresholds isolation/run_request
   shrink/afresh)
-lockstep_unity_group(harness isolation/plug_in_library shrink/settings)
+lockstep_unity_group(harness isolation/divergence isolation/plug_in_library shrink/settings)
 lockstep_unity_group(programs/workers command cpu_time_watch failure_log library lock_keys
   output_tail protocol_reader resource_log simulated_redis start_date waiters worker_cluster
   worker_lock worker_session write_basis)
@@ -149,19 +149,20 @@ lockstep_unity_group(cli cli command_line browse/browser browse/lesson_pages bro
   commands/verb_scoreboard commands/verb_version input/plug_in libraries/files
   libraries/other_version libraries/terminal_table output/exports output/folder output/manifest
   output/signature output/staging scaffold/install_location scaffold/new_project support/descriptor)
-lockstep_unity_group(cli check/follow check/initial_state check/order_graph check/streaming
-  ci/corpus commands/verb_compare commands/verb_demo output/guard support/memory_pressure
-  support/out_of_memory support/spread support/workflow_filter sweep/coverage sweep/see_again)
-lockstep_unity_group(cli check/verb_check check/while_written libraries/trial output/file
-  support/interrupt sweep/files sweep/progress)
-lockstep_unity_group(cli ci/verb_ci commands/verb_envelope commands/verb_shrink
-  input/saved_scenarios)
-lockstep_unity_group(cli commands/verb_exhaust commands/verb_replay scaffold/verb_new)
+lockstep_unity_group(cli check/follow output/file support/complaint support/interrupt
+  support/memory_pressure support/out_of_memory support/spread support/workflow_filter)
+lockstep_unity_group(cli check/initial_state check/order_graph check/streaming check/while_written
+  ci/corpus ci/verb_ci commands/verb_envelope commands/verb_shrink output/envelope_files
+  output/guard sweep/coverage sweep/see_again)
+lockstep_unity_group(cli check/verb_check libraries/trial sweep/campaign_rows)
+lockstep_unity_group(cli commands/verb_compare commands/verb_demo sweep/job)
+lockstep_unity_group(cli commands/verb_exhaust commands/verb_replay scaffold/verb_new
+  sweep/progress)
 lockstep_unity_group(cli commands/verb_explain commands/verb_run commands/verb_versus
-  input/scenario_source output/envelope_files output/envelope_page output/run_files sweep/job
-  sweep/verdict)
-lockstep_unity_group(cli commands/verb_list commands/verb_matrix sweep/campaign_rows)
-lockstep_unity_group(cli commands/verb_odds sweep/verb_campaign)
-lockstep_unity_group(cli output/shrink_files support/complaint)
+  input/scenario_source output/run_files sweep/verdict)
+lockstep_unity_group(cli commands/verb_list commands/verb_matrix)
+lockstep_unity_group(cli commands/verb_odds input/saved_scenarios)
+lockstep_unity_group(cli libraries/verb_libraries sweep/files)
+lockstep_unity_group(cli output/envelope_page output/shrink_files)
 lockstep_unity_group(sdk/testing judge_lock linked_plug_in scenario_builder)
 lockstep_unity_group(playground challenge change glance grips told)

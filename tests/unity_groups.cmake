@@ -7,19 +7,19 @@ lockstep_unity_group(tests/core random_test time_test)
 lockstep_unity_group(tests/sim agenda_test disk_test keep_alive_test ports_test)
 lockstep_unity_group(tests/backends libraries_test locks_acquire_test locks_every_test
   locks_lease_test locks_release_test queue_test redis_string_test redis_transaction_test
-  chubby/cell_test etcd/etcd_history_test etcd/lessor_test raft/consensus_test raft/member_test
-  raft/raft_service_deadlines_test raft/raft_service_history_test redis/as_typed_test
-  redis/client_bytes_test redis/redlock_test redis/replication_test redis/sentinel_test
-  redis/server_clock_test redis/variants_test sql/advisory_locks_test sql/named_locks_test
-  sql/pooler_test sql/rows_test sql/server_test zookeeper/tutorial_test)
+  etcd/etcd_history_test etcd/lessor_test raft/consensus_test raft/encoding_test raft/member_test
+  raft/raft_service_deadlines_test raft/raft_service_history_test redis/redlock_test
+  redis/replication_test redis/sentinel_test redis/server_clock_test redis/variants_test
+  sql/advisory_locks_test sql/named_locks_test sql/pooler_test sql/rows_test sql/server_test
+  zookeeper/tutorial_test)
 lockstep_unity_group(tests/backends redis_collections_test redis_observer_test
-  chubby/chubby_history_test raft/encoding_test)
+  chubby/chubby_history_test redis/as_typed_test redis/client_bytes_test)
 lockstep_unity_group(tests/backends redis_eviction_test redis_persistence_test consul/store_test
-  raft/raft_service_locks_test redis/semaphore_test sql/locks_test sql/row_locks_test
-  zookeeper/sessions_test)
+  raft/raft_service_locks_test redis/semaphore_test sql/row_locks_test zookeeper/sessions_test)
 lockstep_unity_group(tests/backends redis_expiry_test consul/consul_history_test)
 lockstep_unity_group(tests/backends redis_script_test records/locks_test zookeeper/locks_test)
 lockstep_unity_group(tests/backends redis_server_test etcd/watch_test redis/keyspaces_test)
+lockstep_unity_group(tests/backends chubby/cell_test etcd/store_test sql/locks_test)
 lockstep_unity_group(tests/checker agreement_test docs_test models_test operation_test property_test
   properties/leadership_test properties/livelock_test properties/permits_test
   properties/transactional_test properties/workload_invariants_test)
@@ -57,10 +57,11 @@ lockstep_unity_group(tests/cli evidence_test limits_test program_test tour_test 
   check/check_test check/incident_test check/kinds_test check/known_histories_test check/long_test
   check/open_end_test check/page_test check/parts_test check/recordings_test check/times_test
   check/writers_test ci/ci_test commands/misleading_stories_test commands/replay_test
-  commands/run_test commands/saved_stories_test commands/search_test commands/shrink_test
-  commands/summary_cause_test commands/versus_test input/saved_scenarios_test output/file_test
-  output/folder_test output/ownership_test output/pages_test output/staging_test
-  scaffold/install_location_test sweep/campaign_kill_test sweep/campaign_test sweep/sweep_test)
+  commands/saved_stories_test commands/search_test commands/shrink_test commands/summary_cause_test
+  commands/versus_test input/saved_scenarios_test output/file_test output/folder_test
+  output/ownership_test output/pages_test output/staging_test scaffold/install_location_test
+  sweep/campaign_kill_test sweep/campaign_test sweep/sweep_test)
+lockstep_unity_group(tests/cli check/user_files_test commands/run_test)
 lockstep_unity_group(tests/conformance/servers campaign_engines_test etcd_cluster_test
   etcd_lock_test etcd_process etcd_same_answers_test mariadb_named_locks_test mariadb_process
   pgbouncer_process postgres_pooler_test postgres_same_answers_test redis_clock_test
@@ -75,8 +76,8 @@ lockstep_unity_group(tests/fuzz checker clock corpus_test csv edn edn_gzip etcd_
   trace_spans zookeeper_log)
 lockstep_unity_group(tests/playground challenge_test change_test glance_test)
 lockstep_unity_group(tests/architecture bans bans_test floors names_test packages_test plugins
-  references_test sentences_test shape source)
-lockstep_unity_group(tests/architecture coroutines coroutines_test public_headers_test shape_test)
+  references_test sentences_test shape shape_test source)
+lockstep_unity_group(tests/architecture coroutines coroutines_test public_headers_test)
 lockstep_unity_group(tests/sdk gtest_macros_test manual_test many_runs_test out_of_memory_test)
 lockstep_unity_group(tests/sdk pasted_test plug_in_test)
 lockstep_unity_group(tests/docs code_test fields page page_test reader reader_test)

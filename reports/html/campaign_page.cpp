@@ -10,8 +10,8 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -44,7 +44,7 @@ std::string head_of(const SweepSummary& sweep) {
 }
 
 /// How bad what was violated is; nothing was: how it stands.
-Severity severity_of(const SweepProperty& one) {
+Severity severity_in_sweep(const SweepProperty& one) {
   return one.violated == 0 ? Severity::fine : severity_of(std::vector{one.property});
 }
 
@@ -60,7 +60,7 @@ std::string lead_of(const SweepSummary& sweep) {
   for (const Severity severity : {Severity::harm, Severity::stuck, Severity::doubt}) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
-      if (severity_of(one) != severity) continue;
+      if (severity_in_sweep(one) != severity) continue;
       if (most == nullptr || tells_more(one, *most)) most = &one;
     }
     if (most == nullptr) continue;
@@ -97,7 +97,8 @@ std::string row_of(const SweepProperty& one, const SweepSummary& sweep) {
   return fmt::format(
       "<tr class=\"{}\"><th scope=\"row\">{} <code class=\"small\">{}</code></th><td>{}</td>"
       "<td>{}{}</td><td>{}</td></tr>\n",
-      violated || result_of(one, sweep) == CheckResult::pass ? name_of(severity_of(one)) : "open",
+      violated || result_of(one, sweep) == CheckResult::pass ? name_of(severity_in_sweep(one))
+                                                             : "open",
       escaped(violation_in_words(one.property)), escaped(one.property), times, share,
       escaped(violated || sweep.untested.empty() ? one.odds : ""),
       one.first_seed ? fmt::format("seed {}", *one.first_seed) : "");

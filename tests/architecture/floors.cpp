@@ -1,4 +1,5 @@
 // Who may include whom, as docs/architecture.md says.
+#include <algorithm>
 #include <charconv>
 #include <stdexcept>
 
@@ -59,6 +60,25 @@ void require_below(const Floors& floors) {
   }
 }
 
+/// The row of the innermost directory that contains the path; null if there is none.
+const Folder* row_of(const Floors& floors, std::string path) {
+  for (std::size_t end = 0; (end = path.rfind('/')) != std::string::npos;) {
+    path.resize(end);
+    if (const auto found = floors.find(path); found != floors.end()) return &found->second;
+  }
+  return nullptr;
+}
+
+/// A directory may include its own subdirectories on lower layers, and those of what it lists.
+bool may_include(const Folder& from, const Folder& to) {
+  if (&from == &to) return true;
+  const auto contains = [&to](const std::string& name) {
+    return to.name == name || to.name.starts_with(name + "/");
+  };
+  return to.floor < from.floor &&
+         (contains(from.name) || std::ranges::any_of(from.may_include, contains));
+}
+
 }  // namespace
 
 Floors parse_floors(std::string_view markdown) {
@@ -82,17 +102,15 @@ Floors parse_floors(std::string_view markdown) {
 }
 
 bool in_heart(const Floors& floors, const std::string& path) {
-  const auto found = floors.find(top_folder(path));
-  if (found == floors.end() || !found->second.heart) return false;
-  const auto& files = found->second.heart_files;
-  return files.empty() || files.contains(stem(path));
+  const Folder* row = row_of(floors, path);
+  if (row == nullptr || !row->heart) return false;
+  return row->heart_files.empty() || row->heart_files.contains(stem(path));
 }
 
 std::vector<Finding> check_floors(const Floors& floors, const Source& source) {
-  const auto from = top_folder(source.path);
-  const auto found = floors.find(from);
-  if (found == floors.end()) {
-    return {{source.path, 1, "docs/architecture.md has no row for " + from + "/"}};
+  const Folder* from = row_of(floors, source.path);
+  if (from == nullptr) {
+    return {{source.path, 1, "docs/architecture.md has no row for " + source.path}};
   }
   std::vector<Finding> findings;
   constexpr std::string_view directive = "#include \"";
@@ -100,12 +118,12 @@ std::vector<Finding> check_floors(const Floors& floors, const Source& source) {
   for (auto at = text.find(directive); at != std::string::npos; at = text.find(directive, at + 1)) {
     const auto start = at + directive.size();
     const auto path = text.substr(start, text.find('"', start) - start);
-    const auto to = top_folder(path);
-    if (!floors.contains(to) || to == from || found->second.may_include.contains(to)) continue;
+    const Folder* to = row_of(floors, path);
+    if (to == nullptr || may_include(*from, *to)) continue;
     findings.push_back({source.path, line_at(text, at),
-                        from + "/ may not include " + to +
-                            "/ (the floors are in "
-                            "docs/architecture.md); put what both need into core/"});
+                        from->name + "/ may not include " + to->name +
+                            "/ (see \"Layers\" in docs/architecture.md); move what both need to a "
+                            "lower layer"});
   }
   return findings;
 }

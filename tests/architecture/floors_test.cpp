@@ -18,7 +18,9 @@ constexpr std::string_view small_house = R"(# Architecture
 | `core/` | 1 | nothing | yes | words |
 | `sim/` | 2 | `core/` | yes | worlds |
 | `backends/` | 2 | `core/` | yes | locks |
+| `harness/store/` | 2 | `core/` | no | a subdirectory below its parent |
 | `harness/` | 4 | `core/`, `sim/`, `backends/` | `run`, `phases` | meets all |
+| `harness/extra/` | 5 | `harness/` | no | a subdirectory above its parent |
 | `cli/` | 5 | `core/`, `harness/` | no | the terminal |
 <!-- /floors -->
 )";
@@ -44,6 +46,16 @@ TEST(Floors, AnIncludeOfAFloorAboveIsFoundWithItsLine) {
 
 TEST(Floors, StrangersOnOneFloorMayNotMeet) {
   EXPECT_THAT(findings_in("backends/lock.cpp", "#include \"sim/world.hpp\"\n"), SizeIs(1));
+}
+
+TEST(Floors, ASubdirectoryWithARowIsALayerOfItsOwn) {
+  const auto includes = [](const std::string& path) { return "#include \"" + path + "\"\n"; };
+  EXPECT_THAT(findings_in("harness/store/a.cpp", includes("harness/run.hpp")), SizeIs(1));
+  EXPECT_THAT(findings_in("harness/store/a.cpp", includes("sim/world.hpp")), SizeIs(1));
+  EXPECT_THAT(findings_in("harness/run.cpp", includes("harness/extra/a.hpp")), SizeIs(1));
+  EXPECT_THAT(findings_in("harness/run.cpp", includes("harness/store/a.hpp")), IsEmpty());
+  EXPECT_THAT(findings_in("harness/other/a.cpp", includes("sim/world.hpp")), IsEmpty());
+  EXPECT_THAT(findings_in("cli/main.cpp", includes("harness/store/a.hpp")), IsEmpty());
 }
 
 TEST(Floors, AFolderWithoutARowIsFound) {

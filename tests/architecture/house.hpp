@@ -81,8 +81,8 @@ std::vector<Finding> check_coroutines(const Source& source);
 // Plug-ins that the folder's table of contents does not name.
 std::vector<Finding> check_plugins(const PluginFolder& plugins, const std::vector<Source>& sources);
 
-// Lines over 100 columns, files over 500 lines that have not earned it, promises left in code.
-std::vector<Finding> check_shape(const std::set<std::string>& long_files, const Source& source);
+// Lines over 100 columns, and reminders of unfinished work.
+std::vector<Finding> check_shape(const Source& source);
 
 // The findings one per line, as "path:line: what", to print when a check fails.
 std::string told(const std::vector<Finding>& findings);

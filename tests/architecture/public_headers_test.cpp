@@ -1,8 +1,9 @@
 // What other people's projects include: one namespace, macros of one name, and nothing private.
 #include <gmock/gmock.h>
 
-#include <filesystem>
+#include <iterator>
 #include <regex>
+#include <sstream>
 
 #include "tests/architecture/house.hpp"
 
@@ -12,27 +13,19 @@ namespace {
 using testing::IsEmpty;
 using Names = std::set<std::string>;
 
-/// The headers of include/lockstep/ and all that they include, by path.
+const std::string root = LOCKSTEP_SOURCE_DIR "/";
+
+Names listed_headers() {
+  std::istringstream list(read_file(root + "cmake/public_headers.txt"));
+  return {std::istream_iterator<std::string>(list), {}};
+}
+
+/// The headers that are installed, by path.
 const std::map<std::string, Source>& public_headers() {
   static const std::map<std::string, Source> all = [] {
     std::map<std::string, Source> found;
-    const std::string root = std::string(LOCKSTEP_SOURCE_DIR) + "/";
-    std::vector<std::string> waiting;
-    for (const auto& entry : std::filesystem::directory_iterator(root + "include/lockstep")) {
-      waiting.push_back("include/lockstep/" + entry.path().filename().string());
-    }
-    const std::regex include("(?:^|\n)#include \"([^\"]+)\"");
-    while (!waiting.empty()) {
-      std::string path = waiting.back();
-      waiting.pop_back();
-      if (path.starts_with("lockstep/")) path = "include/" + path;
-      if (path == "include/lockstep/version.hpp" || found.contains(path)) continue;  // made
-      const Source& source =
-          found.emplace(path, make_source(path, read_file(root + path))).first->second;
-      for (std::sregex_iterator at(source.text.begin(), source.text.end(), include), end; at != end;
-           ++at) {
-        waiting.push_back((*at)[1].str());
-      }
+    for (const std::string& path : listed_headers()) {
+      found.emplace(path, make_source(path, read_file(root + path)));
     }
     return found;
   }();
@@ -40,15 +33,33 @@ const std::map<std::string, Source>& public_headers() {
 }
 
 TEST(PublicHeaders, LeadToNothingPrivate) {
+  const std::regex include("(?:^|\n)#include \"([^\"]+)\"");
   std::vector<std::string> found;
   for (const auto& [path, source] : public_headers()) {
-    const std::string folder = top_folder(path);
-    if (Names{"cli", "campaign", "formats", "reports", "proto"}.contains(folder)) {
-      found.push_back(path);
+    for (std::sregex_iterator at(source.text.begin(), source.text.end(), include), end; at != end;
+         ++at) {
+      const std::string name = (*at)[1].str();
+      const bool is_listed =
+          public_headers().contains(name) || public_headers().contains("include/" + name);
+      if (!is_listed && name != "lockstep/version.hpp") found.push_back(path + ": " + name);
     }
   }
-  EXPECT_GT(public_headers().size(), 50u);
   EXPECT_THAT(found, IsEmpty());
+}
+
+TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
+  std::istringstream interface(read_file(root + "tests/released/8b5370c/interface.txt"));
+  constexpr std::string_view prefix = "header lockstep/";
+  const Names listed = listed_headers();
+  std::size_t count = 0;
+  for (std::string line; std::getline(interface, line);) {
+    if (!line.starts_with(prefix) || line.ends_with("/version.hpp")) continue;
+    const std::string path = line.substr(prefix.size());
+    EXPECT_THAT(listed,
+                testing::Contains(testing::AnyOf(path, "sdk/" + path, "include/lockstep/" + path)));
+    ++count;
+  }
+  EXPECT_EQ(count, 143u);
 }
 
 TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {

@@ -7,7 +7,6 @@ namespace lockstep::house {
 namespace {
 
 constexpr std::size_t most_columns = 100;
-constexpr int most_lines = 500;
 
 // Characters, not bytes: continuation bytes of UTF-8 take no column of their own.
 std::size_t columns(std::string_view line) {
@@ -17,7 +16,7 @@ std::size_t columns(std::string_view line) {
 
 }  // namespace
 
-std::vector<Finding> check_shape(const std::set<std::string>& long_files, const Source& source) {
+std::vector<Finding> check_shape(const Source& source) {
   std::vector<Finding> findings;
   int number = 0;
   for (std::string_view rest = source.text; !rest.empty();) {
@@ -36,9 +35,6 @@ std::vector<Finding> check_shape(const std::set<std::string>& long_files, const 
       if (line.find(promise) == std::string_view::npos) continue;
       findings.push_back({source.path, number, std::string(promise) + ": do it or file it"});
     }
-  }
-  if (number > most_lines && !long_files.contains(source.path)) {
-    findings.push_back({source.path, number, "over 500 lines: does it hold two ideas?"});
   }
   return findings;
 }

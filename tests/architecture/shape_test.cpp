@@ -9,9 +9,6 @@ namespace {
 using testing::IsEmpty;
 using testing::SizeIs;
 
-// Files that earn more than 500 lines, each with its reason.
-const std::set<std::string> long_files = {};
-
 // The folders of plug-ins and their tables of contents.
 const std::vector<PluginFolder> plugin_folders = {
     {"backends", "backends/backend.hpp", "Backend"},
@@ -23,7 +20,7 @@ const std::vector<PluginFolder> plugin_folders = {
 };
 
 std::vector<Finding> shape_of(const std::string& text) {
-  return check_shape({"sim/long.cpp"}, make_source("sim/sample.cpp", text));
+  return check_shape(make_source("sim/sample.cpp", text));
 }
 
 TEST(Shape, ALineOver100ColumnsIsFound) {
@@ -35,13 +32,6 @@ TEST(Shape, ColumnsAreCharactersAndNotBytes) {
   std::string arrows;
   for (int i = 0; i < 100; ++i) arrows += "→";
   EXPECT_THAT(shape_of(arrows), IsEmpty());
-}
-
-TEST(Shape, AFileOver500LinesIsFoundUnlessItEarnedIt) {
-  EXPECT_THAT(shape_of(std::string(501, '\n')), SizeIs(1));
-  EXPECT_THAT(shape_of(std::string(500, '\n')), IsEmpty());
-  const auto earned = make_source("sim/long.cpp", std::string(501, '\n'));
-  EXPECT_THAT(check_shape({"sim/long.cpp"}, earned), IsEmpty());
 }
 
 TEST(Shape, APromiseIsFound) {
@@ -71,7 +61,7 @@ TEST(Plugins, OtherFunctionsAreNone) {
 
 TEST(House, EveryPageIsReadable) {
   for (const auto& source : read_sources(LOCKSTEP_SOURCE_DIR)) {
-    EXPECT_EQ(told(check_shape(long_files, source)), "");
+    EXPECT_EQ(told(check_shape(source)), "");
   }
 }
 

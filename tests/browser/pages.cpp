@@ -4,7 +4,7 @@
 #include <fstream>
 #include <string>
 
-#include "reports/odds_page.hpp"
+#include "reports/html/odds_page.hpp"
 #include "reports/report.hpp"
 #include "tests/reports/story_fixture.hpp"
 

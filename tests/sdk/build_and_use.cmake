@@ -62,7 +62,7 @@ foreach(project IN LISTS PROJECTS)
   must(${CMAKE_COMMAND} -S ${source} -B ${source}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX}
     -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_CXX_COMPILER_LAUNCHER=${LAUNCHER}
     "-DCMAKE_CXX_FLAGS=${FLAGS} -Wall -Wextra -Werror -I${source}"
-    -DCMAKE_CXX_FLAGS_RELEASE=-Og)  # the quickest to compile; tests/pages builds as a reader does
+    -DCMAKE_CXX_FLAGS_RELEASE=-Og)  # the quickest to compile; tests/docs builds as a reader does
   must(${CMAKE_COMMAND} --build ${source}/build)
   must(${CMAKE_CTEST_COMMAND} --test-dir ${source}/build --output-on-failure)
   check(${source} ${source}/build)

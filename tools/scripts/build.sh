@@ -65,6 +65,7 @@ do_test() {
       --real) sets+=(real) ;;
       --browser) sets+=(browser) ;;
       --long) export LOCKSTEP_LONG_TESTS=1 ;;
+      --update-golden) export LOCKSTEP_UPDATE=1 ;;
       --preset) preset=${2:-} && shift ;;
       --) shift && break ;;
       *) die "test does not take \"$1\": see \`./dev help\` (what follows -- goes to ctest)" 64 ;;

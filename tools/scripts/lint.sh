@@ -1,39 +1,161 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# The layout of the sources and the static checks. Sourced by ./dev.
+# `./dev format` and `./dev lint`. Both cover the files that were added since the commit in
+# .ci/release. Older files are exempt. Sourced by ./dev.
 
-# The sources that are ours, NUL-separated.
-sources() {
-  git -C "$root" ls-files -z --cached --others --exclude-standard -- '*.cpp' '*.hpp'
+# A shallow clone, such as that of a pull request in CI, may lack the commit, so it is fetched.
+exempt_commit() {
+  local commit
+  commit=$(<"$root/.ci/release")
+  if ! git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null; then
+    say "Fetching $commit, to find out which files are new"
+    git -C "$root" fetch --quiet --no-tags --depth=1 origin "$commit" >&2 ||
+      die "cannot fetch that commit: run \`git fetch --unshallow\`, and try again"
+  fi
+  printf '%s' "$commit"
+}
+
+# One file per line. A moved file is not new, and tests/released stays as the releases wrote it.
+new_files() {
+  local commit
+  commit=$(exempt_commit)
+  {
+    git -C "$root" -c core.quotePath=false diff --name-only --diff-filter=A --find-renames -l0 "$commit"
+    git -C "$root" -c core.quotePath=false ls-files --others --exclude-standard
+  } | grep -v '^tests/released/' || true
 }
 
 do_format() {
-  need format
+  need new format
   local how=(-i)
   [[ ${1:-} != --check ]] || how=(--dry-run --Werror)
   cd "$root" || exit
-  sources | xargs -0 -r -P "$jobs" -n 20 clang-format-19 "${how[@]}"
+  new_files | grep '\.[ch]pp$' | xargs -d '\n' -r -P "$jobs" -n 20 clang-format-19 "${how[@]}"
 }
 
-# clang-tidy sees what clang compiles, so generated headers are built first.
-do_lint() {
-  if [[ ${1:-} == --new ]]; then
-    lint_new
-    return
-  fi
-  need program tests clang lint
-  configure clang LOCKSTEP_TESTS=ON
-  compile clang
-  "$root/build/clang/house_tests" --gtest_brief=1 >&2
-  cd "$root" || exit
+# The language of a file, by its extension or else by its first line.
+language_of() {
+  local first=''
+  case ${1##*/} in
+    *.cpp | *.hpp | *.c | *.h) echo cpp ;;
+    *.sh | *.bash) echo shell ;;
+    *.js | *.mjs | *.cjs) echo javascript ;;
+    *.py) echo python ;;
+    *.*) ;;
+    *)
+      IFS= read -r first <"$root/$1" 2>/dev/null || true
+      case $first in
+        '#!'*python*) echo python ;;
+        '#!'*node*) echo javascript ;;
+        '#!'*sh*) echo shell ;;
+      esac
+      ;;
+  esac
+}
+
+# check <linter> <command...> -- <file...>: runs a linter, and adds its name to `found` if it fails.
+check() {
+  local linter=$1 command=() start=$SECONDS
+  shift
+  while [[ $1 != -- ]]; do command+=("$1") && shift; done
+  shift
   if [[ $# == 0 ]]; then
-    sources | grep -z '\.cpp$' | grep -zv '^tests/' | tidy
+    say "  $linter: no new files"
+  elif "${command[@]}" "$@" >&2; then
+    say "  $linter: $# files, nothing found ($((SECONDS - start)) s)"
   else
-    printf '%s\0' "$@" | tidy
+    say "  $linter: $# files, see its findings above ($((SECONDS - start)) s)"
+    found+=("$linter")
   fi
 }
 
-# clang-tidy over the files named on stdin, without its count of what it did not say.
+# do_lint [FILE...]: without arguments, or with --new, it checks all new files.
+do_lint() {
+  local file all=() cpp=() shell=() javascript=() python=() typed=() sets=(shell) found=()
+  need new
+  cd "$root" || exit
+  mkdir -p build/lint
+  if [[ $# == 0 || $1 == --new ]]; then
+    exempt_commit >/dev/null
+    mapfile -t all < <(new_files)
+    shell=(dev .ci/run)
+  else
+    all=("$@")
+  fi
+  for file in "${all[@]}"; do
+    [[ -f $file && ! -L $file ]] || continue
+    case $(language_of "$file") in
+      cpp) cpp+=("$file") ;;
+      shell) shell+=("$file") ;;
+      javascript) javascript+=("$file") ;;
+      python) python+=("$file") ;;
+    esac
+  done
+  [[ ${#cpp[@]} == 0 ]] || sets+=(format program tests clang lint)
+  [[ ${#javascript[@]} == 0 ]] || sets+=(scripts)
+  [[ ${#python[@]} == 0 ]] || sets+=(python)
+  need "${sets[@]}"
+  say "Checking ${#all[@]} files:"
+  check shellcheck shellcheck -- "${shell[@]}"
+  check flake8 flake8 --max-line-length=100 -- "${python[@]}"
+  # Tests need no type annotations.
+  for file in "${python[@]}"; do [[ $file == tests/* ]] || typed+=("$file"); done
+  check mypy types_of_python -- "${typed[@]}"
+  [[ ${#javascript[@]} == 0 ]] || javascript_linters
+  check ESLint "$root/build/lint/javascript/node_modules/.bin/eslint" --max-warnings=0 \
+    -c build/lint/javascript/eslint.config.js -- "${javascript[@]}"
+  check "TypeScript's checkJs" node build/lint/javascript/types.js -- "${javascript[@]}"
+  check clang-format clang-format-19 --dry-run --Werror -- "${cpp[@]}"
+  check clang-tidy tidy -- "${cpp[@]}"
+  [[ ${#found[@]} == 0 ]] ||
+    die "there are findings of $(printf '%s, ' "${found[@]}" | sed 's/, $//')"
+}
+
+# mypy gets one directory at a time, because it cannot read two modules of one name together. All
+# scripts without an extension have the name __main__.
+types_of_python() {
+  local file together status=0
+  local -A lists=()
+  for file in "$@"; do
+    [[ $file == *.py ]] && together=$(dirname "$file")/ || together=$file
+    lists[$together]+=$file$'\n'
+  done
+  for together in "${!lists[@]}"; do
+    printf '%s' "${lists[$together]}" | xargs -d '\n' mypy --strict --ignore-missing-imports \
+      --disable-error-code=import --follow-imports=silent --no-error-summary \
+      --cache-dir=build/lint/mypy || status=1
+  done
+  return "$status"
+}
+
+# The linters are installed under build/, to keep the source tree clean.
+javascript_linters() {
+  local folder=$root/build/lint/javascript lock=package-lock.json
+  command -v npm >/dev/null || need npm
+  mkdir -p "$folder"
+  if [[ ! -d $folder/node_modules ]] || ! cmp -s "tools/scripts/javascript/$lock" "$folder/$lock"; then
+    cp tools/scripts/javascript/package{,-lock}.json "$folder/"
+    # Without this option, Node.js ignores the machine's certificates.
+    (cd "$folder" && NODE_OPTIONS=--use-openssl-ca npm ci --ignore-scripts --no-audit --no-fund >npm.log 2>&1) || {
+      rm -rf "$folder/node_modules"
+      die "npm cannot install what tools/scripts/javascript names: see build/lint/javascript/npm.log"
+    }
+  fi
+  cp tools/scripts/javascript/*.js "$folder/"
+}
+
+# clang-tidy needs the compile commands and the generated headers. Their commands are run directly,
+# because ninja would first build every library that their target links.
+configure_for_tidy() {
+  local tree=$1 header
+  cmake --preset clang -B "$tree" -DLOCKSTEP_TESTS=ON -DCMAKE_UNITY_BUILD=ON || return
+  ninja -C "$tree" -t targets all | sed -n 's/^\(generated\/.*\.h[a-z]*\): CUSTOM_COMMAND$/\1/p' |
+    while read -r header; do
+      ninja -C "$tree" -t commands -s "$header" | (cd "$tree" && sh -e) || return
+    done
+}
+
 tidy() {
-  xargs -0 -r -P "$jobs" -n 1 clang-tidy-19 --quiet -p build/clang \
-    2> >(grep -v 'warnings\? generated' >&2)
+  configure_for_tidy build/lint/tree >build/lint/cmake.log 2>&1 ||
+    { cat build/lint/cmake.log && return 1; }
+  tools/scripts/tidy.py build/lint/tree build/lint/clean "$@"
 }

@@ -19,6 +19,7 @@ zlib1g-dev           | program | histories that were gzipped
 libsqlite3-dev       | program | the files of campaigns
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | commands and snapshots of replicated logs as bytes
+libkainjow-mustache-dev | program | templates of HTML pages
 libmimalloc-dev      | program | a faster malloc for programs that run many scenarios
 liblua5.1-0-dev      | program | runs the EVAL scripts of the simulated Redis, as Redis does
 libgtest-dev         | tests   | the test framework
@@ -68,6 +69,7 @@ dpkg-dev             | playground | unpacks the source of Lua
 libclang-rt-19-dev   | fuzz    | libFuzzer and its sanitizers
 clang-format-19      | format  | one layout for all
 clang-tidy-19        | lint    | static checks, those for coroutines among them
+python3              | lint    | runs clang-tidy and caches its results
 git                  | new     | tells the files that are new since the last release
 shellcheck           | shell   | checks new shell scripts
 nodejs               | scripts | runs ESLint and TypeScript on new JavaScript

@@ -148,15 +148,15 @@ std::string_view first_words(std::string_view name, std::size_t count) {
 /// Of "orders finally" and "orders" the first word is the name; of "job mail" and "job bills", each
 /// of which was taken and let go, both are.
 void settle_lengths(LockLog& log) {
-  struct Names {
+  struct NamesOfLock {
     std::set<std::string_view> taken{};
     std::set<std::string_view> let_go{};
     std::size_t longest = 1;
   };
-  std::map<std::string, Names> names;  // by their first word
+  std::map<std::string, NamesOfLock> names;  // by their first word
   for (const LockEvent& event : log.events) {
     if (event.act >= LockAct::speaks || event.key.empty()) continue;
-    Names& alike = names[std::string(first_words(event.key, 1))];
+    NamesOfLock& alike = names[std::string(first_words(event.key, 1))];
     if (is_take(event)) alike.taken.insert(event.key);
     if (is_release(event)) alike.let_go.insert(event.key);
     const auto blanks = std::count(event.key.begin(), event.key.end(), ' ');

@@ -89,15 +89,6 @@ done
 git config user.name tests && git config user.email tests@localhost
 git commit -qm 'a release'
 git rev-parse HEAD >.ci/release
-# Of two files that were tidied since, one is as it was then, and the other got its fault afterwards.
-if [[ -f tests/faults/moved.cpp ]]; then
-  mv tests/faults/moved.cpp tests/faults/older_than_the_last_tidying.cpp
-  : >tests/faults/moved.cpp
-  git add tests/faults/moved.cpp tests/faults/older_than_the_last_tidying.cpp
-  git commit -qm 'tidied'
-  git rev-parse HEAD >.ci/tidied
-  cp tests/faults/older_than_the_last_tidying.cpp tests/faults/moved.cpp
-fi
 
 if ./dev lint --new >said 2>&1; then
   echo "faults were found to be fine"
@@ -111,16 +102,15 @@ done
 ! grep older_ said || { echo "files of the last release are held against new checks" && failed=yes; }
 [[ $failed == no ]] || { cat said && exit 1; }
 
-# Scripts are read again after a change of any of them, or of their packages, and not before.
-# shellcheck disable=SC2034  # the sourced script uses root
-scripts_are_read() { (root=$PWD && source tools/scripts/lint_new.sh && ! scripts_are_as_tidied); }
-git add . && git commit -qm 'all passed' && git rev-parse HEAD >.ci/tidied
-! scripts_are_read || { echo "scripts that passed are read again" && exit 1; }
-for file in new.mjs reports/html/run_summary/tell.js tools/scripts/javascript/package-lock.json .ci/tidied; do
-  echo >"$file"
-  scripts_are_read || { echo "a change of $file goes unread" && exit 1; }
-  git clean -qf && git checkout -q . && git rev-parse HEAD >.ci/tidied
-done
+# A source that has passed is checked again when a header that it includes changes.
+if [[ -f tests/faults/slow.hpp ]]; then
+  printf '#include "tests/faults/later.hpp"\n' >tests/faults/user.cpp
+  printf '#pragma once\n' >tests/faults/later.hpp
+  ./dev lint tests/faults/{user.cpp,later.hpp} >said 2>&1 || { cat said && exit 1; }
+  printf 'inline int BadName = 0;\n' >>tests/faults/later.hpp
+  ! ./dev lint tests/faults/{user.cpp,later.hpp} >said 2>&1 || { echo "a changed header passed" && exit 1; }
+  grep -qF readability-identifier-naming said
+fi
 
 echo "found: ${#faults[@]} faults of ${#faults[@]}"
 [[ ${#absent[@]} == 0 ]] || { echo "skipped: no ${absent[*]} here" && exit 77; }

@@ -9,7 +9,7 @@ namespace {
 
 std::vector<std::string> recordings() {
   const std::filesystem::path folder =
-      std::filesystem::path(LOCKSTEP_SOURCE_DIR) / "tests" / "recordings";
+      std::filesystem::path(LOCKSTEP_SOURCE_DIR) / "tests/data/recordings";
   std::vector<std::string> files;
   for (const char* kind : {"two_held", "one_held"}) {
     for (const auto& entry : std::filesystem::directory_iterator(folder / kind)) {

@@ -1,5 +1,5 @@
-// Runs whose first reading misleads (tests/stories). What each story says is compared with what the
-// record and the trace of its run have.
+// Runs whose first reading misleads (tests/data/stories). What each story says is compared with
+// what the record and the trace of its run have.
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"

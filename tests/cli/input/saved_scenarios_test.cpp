@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "checker/property.hpp"
-#include "driver.hpp"
 #include "harness/run.hpp"
+#include "tests/cli/driver.hpp"
 #include "tests/support/sample.hpp"
 
 namespace lockstep {

@@ -16,7 +16,7 @@ using testing::IsEmpty;
 using testing::StartsWith;
 using Json = nlohmann::json;
 
-const std::string folder = std::string(LOCKSTEP_SOURCE_DIR) + "/libraries";
+const std::string folder = std::string(LOCKSTEP_SOURCE_DIR) + "/data/libraries";
 
 class Libraries : public ScratchFolder {
  protected:

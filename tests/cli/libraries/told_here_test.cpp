@@ -19,7 +19,7 @@ constexpr Duration lease = 10s;
 const std::uint64_t seeds = tests::sample_of(1, 2);
 
 workers::Library redis_py() {
-  const auto all = workers::libraries_in(LOCKSTEP_SOURCE_DIR "/libraries");
+  const auto all = workers::libraries_in(LOCKSTEP_SOURCE_DIR "/data/libraries");
   return *std::ranges::find(*all, "redis-py", &workers::Library::name);
 }
 
