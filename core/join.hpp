@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "core/task.hpp"
 
@@ -95,7 +96,7 @@ inline Task<bool> sleep_arm(Env& env, Deadline until) {
 /// as soon as one of them throws; the others are destroyed.
 template <class T>
 Task<std::vector<T>> when_all(std::vector<Task<T>> given) {
-  std::vector<Task<T>> tasks = std::move(given);  // which lives until the result is taken
+  OrderedVector<Task<T>> tasks(std::move(given));  // which lives until the result is taken
   detail::Join join;
   join.left = tasks.size();
   std::vector<Task<void>> arms = detail::arms_of(tasks, join);
@@ -119,7 +120,7 @@ struct Winner {
 /// Needs at least one task.
 template <class T>
 Task<Winner<T>> when_any(std::vector<Task<T>> given) {
-  std::vector<Task<T>> tasks = std::move(given);
+  OrderedVector<Task<T>> tasks(std::move(given));
   detail::Join join;
   join.left = 1;
   std::vector<Task<void>> arms = detail::arms_of(tasks, join);

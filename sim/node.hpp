@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "sim/clock.hpp"
 #include "sim/disk.hpp"
@@ -189,11 +190,11 @@ class Node final : public Env, public Runtime {
   std::vector<std::unique_ptr<Root>> tasks_;
   std::size_t finished_ = 0;
   std::vector<Waiter*> parked_;
-  Waiter* stepping_ = nullptr;           // who reached a step last, until it goes on
-  std::string_view step_;                // which one
-  Door front_;                           // for whoever names no port
-  std::map<std::uint16_t, Door> doors_;  // the ports that the process listens on
-  bool accepts_any_ = false;             // it has asked for a connection to whichever port
+  Waiter* stepping_ = nullptr;             // who reached a step last, until it goes on
+  std::string_view step_;                  // which one
+  Door front_;                             // for whoever names no port
+  OrderedMap<std::uint16_t, Door> doors_;  // the ports that the process listens on
+  bool accepts_any_ = false;               // it has asked for a connection to whichever port
   Ring<Datagram> datagrams_;
   Waiter* listening_ = nullptr;
   std::vector<ClockWatch*> watches_;

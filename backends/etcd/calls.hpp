@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "backends/etcd/messages.hpp"
+#include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "core/result.hpp"
 
@@ -22,7 +23,7 @@ class Calls {
   Task<Result<ConnectionPtr>> take(NodeId peer, Deadline connect_by);
 
   Env& env_;
-  std::map<NodeId, std::vector<ConnectionPtr>> idle_;
+  OrderedMap<NodeId, OrderedVector<ConnectionPtr>> idle_;
 };
 
 }  // namespace lockstep::etcd

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
@@ -48,8 +49,8 @@ class LeaderClient {
   Env& env_;
   std::vector<NodeId> servers_;
   LeaderClientOptions options_;
-  std::vector<std::vector<ConnectionPtr>> idle_;  // of each server
-  std::size_t leader_ = 0;                        // whom it takes for it
+  OrderedVector<OrderedVector<ConnectionPtr>> idle_;  // of each server
+  std::size_t leader_ = 0;                            // whom it takes for it
 };
 
 }  // namespace lockstep::raft

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "backends/records/record.hpp"
+#include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "core/result.hpp"
 #include "core/settings.hpp"
@@ -35,7 +36,7 @@ class Client {
   Env& env_;
   NodeId server_;
   ClientOptions options_;
-  std::vector<ConnectionPtr> idle_;
+  OrderedVector<ConnectionPtr> idle_;
 };
 
 }  // namespace lockstep::records

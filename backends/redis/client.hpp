@@ -9,6 +9,7 @@
 
 #include "backends/redis/reply.hpp"
 #include "backends/redis/words.hpp"
+#include "core/destruction_order.hpp"
 #include "core/lock.hpp"
 
 namespace lockstep::redis {
@@ -72,7 +73,7 @@ class Client {
   Env& env_;
   Endpoint endpoint_;
   ClientOptions options_;
-  std::vector<ConnectionPtr> idle_;
+  OrderedVector<ConnectionPtr> idle_;
 };
 
 /// A connection that listens to channels. Messages published while it is not connected are lost.

@@ -14,6 +14,7 @@
 
 #include "backends/redis/client.hpp"
 #include "backends/redis/deployment.hpp"
+#include "core/destruction_order.hpp"
 #include "core/lock.hpp"
 
 namespace lockstep::redis {
@@ -48,7 +49,7 @@ struct WatchedGroup {
   std::uint64_t config_epoch = 0;  // of that configuration
   std::uint64_t voted_epoch = 0;   // the last in which we voted, and for whom
   NodeId voted_for = no_node;
-  std::vector<WatchedServer> servers{};
+  OrderedVector<WatchedServer> servers{};
   std::vector<SteadyTime> called_down{};  // when each other Sentinel last said that it is
   SteadyTime no_failover_before{};
 };
@@ -106,8 +107,8 @@ class Sentinel {
   Duration period_;  // between two looks at anything
   std::int64_t quorum_;
   std::uint64_t epoch_ = 0;  // the newest that anybody has mentioned
-  std::vector<WatchedGroup> groups_;
-  std::vector<PeerSentinel> peers_;
+  OrderedVector<WatchedGroup> groups_;
+  OrderedVector<PeerSentinel> peers_;
   std::string saved_;
 };
 

@@ -8,6 +8,7 @@
 
 #include "backends/sql/driver.hpp"
 #include "backends/sql/server.hpp"
+#include "core/destruction_order.hpp"
 
 namespace lockstep::sql {
 namespace {
@@ -56,7 +57,7 @@ struct Pool {
   DriverOptions driver;
   std::size_t size;
   bool round_robin;
-  std::vector<std::unique_ptr<Driver>> sessions;
+  OrderedVector<std::unique_ptr<Driver>> sessions;
   std::deque<std::size_t> idle;
   std::deque<std::pair<ClientPtr, Statement>> waiting;  // for a session
 };

@@ -11,6 +11,7 @@
 #include "backends/zookeeper/machine.hpp"
 #include "backends/zookeeper/messages.hpp"
 #include "backends/zookeeper/watches.hpp"
+#include "core/destruction_order.hpp"
 
 namespace lockstep::zookeeper {
 namespace {
@@ -148,8 +149,8 @@ class Server final : public Listener {
   raft::Member member_;
   Deadlines deadlines_;
   Watches watches_;
-  std::map<SessionId, ConversationPtr> conversations_;
-  std::vector<ConversationPtr> ending_;
+  OrderedMap<SessionId, ConversationPtr> conversations_;
+  OrderedVector<ConversationPtr> ending_;
   std::vector<SessionId> heard_;
 };
 using ServerPtr = std::shared_ptr<Server>;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "backends/redis/client.hpp"
+#include "core/destruction_order.hpp"
 #include "core/lock.hpp"
 
 namespace lockstep::redis {
@@ -36,7 +37,7 @@ class Instances {
  private:
   Frame frame_for(std::size_t which, Words command) const;
 
-  std::vector<Client> clients_;
+  OrderedVector<Client> clients_;
   bool own_keys_;
 };
 
