@@ -15,6 +15,8 @@ target_compile_options(lockstep_compiler INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow -Wno-stringop-overread>
   # A third of all calls go to libc, libstdc++ and the allocator: without a jump on the way.
   -fno-plt
+  # Results must be equal on arm64, where char is unsigned and gcc fuses multiply and add.
+  -fsigned-char -ffp-contract=off
   # libstdc++ 12's stable_sort uses what clang 19 calls deprecated.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
   $<$<BOOL:${LOCKSTEP_WERROR}>:-Werror>

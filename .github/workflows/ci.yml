@@ -1,4 +1,4 @@
-# The whole of CI is .ci/run; this only gives it a fresh Debian, and keeps what was compiled.
+# For every change: the flags that the packages ship, and clang with ASan and UBSan.
 name: ci
 on:
   push:
@@ -10,26 +10,13 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  run:
-    runs-on: ubuntu-24.04
-    container:
-      image: debian:bookworm
-      # Real programs need namespaces, mounts and pidfd_getfd, which Docker's defaults refuse.
-      options: --privileged
-    env:
-      LOCKSTEP_REQUIRE_PROGRAMS: 1  # fail their tests instead of skipping them
-    timeout-minutes: 60
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates ccache git
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0  # what a change adds is told from the history
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v5
-        with:
-          path: |
-            ~/.cache/ccache
-            build/lint/clean
-          key: ccache-${{ github.sha }}
-          restore-keys: ccache-
-      - run: .ci/run
+  gcc:
+    uses: ./.github/workflows/dev.yml
+    with:
+      name: gcc
+      command: .ci/run
+  sanitizers:
+    uses: ./.github/workflows/dev.yml
+    with:
+      name: clang-asan
+      command: ./dev test --preset clang-asan

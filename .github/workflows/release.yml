@@ -1,5 +1,5 @@
-# For a tag: the packages of Debian 12 and 13, and the tarball, tried in clean roots and attached to the
-# release of that tag.
+# For a tag: runs the nightly checks, then builds the packages for Debian 12 and 13 and the tarball,
+# tests them in clean chroots, and attaches them to the release.
 name: release
 on:
   push:
@@ -7,7 +7,10 @@ on:
 permissions:
   contents: write
 jobs:
+  checks:
+    uses: ./.github/workflows/nightly.yml
   packages:
+    needs: checks
     runs-on: ubuntu-24.04
     container:
       image: debian:bookworm

@@ -80,7 +80,8 @@ TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {
       return fits;
     });
     check(macro, [](const std::string& name) {
-      return name.starts_with("LOCKSTEP_") || name.starts_with("EXPECT_LOCK_");
+      return name.starts_with("LOCKSTEP_") || name.starts_with("EXPECT_LOCK_") ||
+             name.starts_with("TOML_");  // core/toml.hpp configures toml++
     });
   }
   EXPECT_THAT(found, IsEmpty());

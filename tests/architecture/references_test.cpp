@@ -1,9 +1,10 @@
-// What is cited can be opened: pages that a file names are in the repository, and docs/bugs.md says
-// what the codes of the scenarios' bugs stand for.
+// References can be followed: cited pages and source files exist, and docs/bugs.md explains the bug
+// code of each scenario.
 #include <gmock/gmock.h>
 
 #include <cctype>
 #include <filesystem>
+#include <regex>
 
 #include "tests/architecture/house.hpp"
 
@@ -14,12 +15,12 @@ namespace fs = std::filesystem;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-// Pages that the program writes for its users, and the form of a name.
+// These are output files of the program, or a pattern for names.
 const std::set<std::string> not_in_the_repository = {"summary.md", "score/scoreboard.md",
                                                      "NNNN-what-was-decided.md"};
 
-// The sources, and whatever else is written for readers.
-std::vector<Source> read_all_that_cites() {
+// The sources, the documents and the data files.
+std::vector<Source> read_citing_files() {
   const fs::path root = LOCKSTEP_SOURCE_DIR;
   std::vector<Source> all = read_sources(root.string());
   const auto add = [&](const fs::path& path) {
@@ -27,7 +28,7 @@ std::vector<Source> read_all_that_cites() {
     all.push_back({path.lexically_relative(root).generic_string(), read_file(path.string()), {}});
   };
   for (const auto& entry : fs::directory_iterator(root)) {
-    // Notes to oneself are hidden from git and may cite anything.
+    // Other top-level files may be untracked notes, which can cite anything.
     if (entry.path().stem() == "README" || entry.path().stem() == "CONTRIBUTING") add(entry.path());
   }
   for (const char* folder :
@@ -37,13 +38,13 @@ std::vector<Source> read_all_that_cites() {
   return all;
 }
 
-bool is_of_path(char c) {
+bool is_path_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
          std::string_view("_-./@%~").find(c) != std::string_view::npos;
 }
 
-// Pages are named from the root, from docs/ or from the folder of whoever names them.
-bool is_there(const std::string& page, const std::string& named_by) {
+// A path is relative to the root, to docs/, or to the directory of the file that cites it.
+bool page_exists(const std::string& page, const std::string& named_by) {
   const fs::path root = LOCKSTEP_SOURCE_DIR;
   const fs::path own_folder = root / fs::path(named_by).parent_path();
   return fs::is_regular_file(root / page) || fs::is_regular_file(root / "docs" / page) ||
@@ -58,13 +59,13 @@ std::vector<Finding> check_pages(const Source& source) {
     const std::size_t end = at + extension.size();
     if (end < text.size() && std::isalnum(static_cast<unsigned char>(text[end])) != 0) continue;
     std::size_t begin = at;
-    while (begin > 0 && is_of_path(text[begin - 1])) --begin;
+    while (begin > 0 && is_path_character(text[begin - 1])) --begin;
     std::string page = text.substr(begin, end - begin);
-    const bool is_address = page.starts_with("//");  // what stands before it is "https:"
+    const bool is_address = page.starts_with("//");  // It follows "https:".
     const bool is_pattern = begin == at || text[at - 1] == '/';
     if (is_address || is_pattern) continue;
     if (page.front() == '/') page.erase(0, 1);  // follows LOCKSTEP_SOURCE_DIR
-    if (not_in_the_repository.contains(page) || is_there(page, source.path)) continue;
+    if (not_in_the_repository.contains(page) || page_exists(page, source.path)) continue;
     findings.push_back({source.path, line_at(text, begin), page + " is not in the repository"});
   }
   return findings;
@@ -77,7 +78,7 @@ std::string value_of(const std::string& toml, const std::string& key) {
   if (at == std::string::npos) return {};
   const auto begin = at + opening.size();
   std::string value = toml.substr(begin, toml.find("\"\n", begin) - begin);
-  std::erase(value, '\\');  // of \", the only escape in use
+  std::erase(value, '\\');  // The only escape in use is \".
   return value;
 }
 
@@ -90,15 +91,33 @@ std::vector<Finding> check_row(const std::string& page, const Source& scenario) 
   return {{scenario.path, 1, "docs/bugs.md lacks the row" + row}};
 }
 
-TEST(References, NamePagesThatAreThere) {
+TEST(References, CitedPagesExist) {
   std::vector<Finding> findings;
-  for (const Source& source : read_all_that_cites()) {
+  for (const Source& source : read_citing_files()) {
     for (Finding& finding : check_pages(source)) findings.push_back(std::move(finding));
   }
   EXPECT_EQ(told(findings), "");
 }
 
-TEST(References, ToAPageThatIsNotThereAreFound) {
+TEST(References, TheMapOfChangesNamesFilesThatExist) {
+  const std::string page = read_file(LOCKSTEP_SOURCE_DIR "/docs/architecture.md");
+  const std::string map = page.substr(0, page.find("## Layers"));
+  const std::regex path("`(\\w+/[^`<]*)");
+  std::vector<std::string> paths;
+  for (std::sregex_iterator at(map.begin(), map.end(), path), end; at != end; ++at) {
+    const std::string text = (*at)[1].str();
+    // Of a pattern such as `nemesis/<fault>.cpp`, only the directory exists.
+    const bool is_pattern = *at->suffix().first == '<';
+    paths.push_back(is_pattern ? text.substr(0, text.rfind('/')) : text);
+  }
+  ASSERT_THAT(paths, SizeIs(testing::Gt(20U)));
+  std::erase_if(paths, [](const std::string& name) {
+    return fs::exists(fs::path(LOCKSTEP_SOURCE_DIR) / name);
+  });
+  EXPECT_THAT(paths, IsEmpty());
+}
+
+TEST(References, AMissingPageIsReported) {
   const auto findings_in = [](const std::string& text) {
     return check_pages({"core/sample.hpp", text, {}});
   };
@@ -109,17 +128,17 @@ TEST(References, ToAPageThatIsNotThereAreFound) {
   EXPECT_THAT(findings_in("/// All of docs/lessons/*.md.\n"), IsEmpty());
 }
 
-TEST(References, ToBugsStandInTheirTable) {
+TEST(References, EveryBugHasARowInTheTable) {
   const std::string page = read_file(LOCKSTEP_SOURCE_DIR "/docs/bugs.md");
   std::vector<Finding> findings;
-  for (const Source& source : read_all_that_cites()) {
+  for (const Source& source : read_citing_files()) {
     if (!source.path.starts_with("data/scenarios/")) continue;
     for (Finding& finding : check_row(page, source)) findings.push_back(std::move(finding));
   }
   EXPECT_EQ(told(findings), "");
 }
 
-TEST(References, ToABugWithoutARowAreFound) {
+TEST(References, ABugWithoutARowIsReported) {
   const Source scenario{
       "data/scenarios/late.toml",
       "[about]\ntitle = \"The \\\"late\\\" one\"\nbug = \"H99\"\nsource = \"us\"\n",

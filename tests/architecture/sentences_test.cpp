@@ -1,6 +1,5 @@
-// What a verdict or a message means stands in its data (Verdict::breach, Evidence::sort and source,
-// TraceEntry::gist). Sentences are written last and read by people: whoever looks for words in one
-// breaks when they are mended.
+// Logic must read the data of a verdict or message (Verdict::breach, Evidence::sort and source,
+// TraceEntry::gist). Code that searches generated text breaks when the text is reworded.
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -10,18 +9,18 @@
 namespace lockstep::house {
 namespace {
 
-/// Nobody searches what was written elsewhere. reports/ may cut its own sentences.
+/// Whether the member holds generated text. Only reports/ may split the sentences that it wrote.
 bool is_a_sentence(const std::string& member, const std::string& folder) {
   static const std::regex of_others(
       R"((explanation|headline|change|(evidence|entry|fault|span)\.text)$)");
   static const std::regex of_reports(R"((\.|->)(text|why|harm|mark|summary|advice|drawn)$)");
-  static const std::set<std::string> judges = {"checker", "harness", "nemesis",
-                                               "sdk",     "cli",     "playground"};
+  static const std::set<std::string> readers_of_reports = {"checker", "harness", "nemesis",
+                                                           "sdk",     "cli",     "playground"};
   return std::regex_search(member, of_others) ||
-         (judges.contains(folder) && std::regex_search(member, of_reports));
+         (readers_of_reports.contains(folder) && std::regex_search(member, of_reports));
 }
 
-/// `// house: why` on the line excuses it: the words of a protocol are no sentence.
+/// A `// house: why` comment on the line allows the search, for example for a protocol keyword.
 bool is_excused(const Source& source, std::size_t at) {
   const std::string_view rest = std::string_view(source.text).substr(at);
   return rest.substr(0, rest.find('\n')).find("// house: ") != std::string_view::npos;
@@ -32,7 +31,7 @@ std::vector<Finding> check_sentences(const Source& source) {
   std::vector<Finding> findings;
   const std::string& code = source.code;
   const std::string folder = top_folder(source.path);
-  if (folder == "tests" || folder == "formats") return findings;  // they read what others wrote
+  if (folder == "tests" || folder == "formats") return findings;  // They parse text.
   for (const std::string_view search :
        {".find", ".rfind", ".starts_with", ".ends_with", ".compare"}) {
     for (std::size_t at = 0; (at = code.find(search, at + 1)) != std::string::npos;) {
@@ -45,7 +44,7 @@ std::vector<Finding> check_sentences(const Source& source) {
   return findings;
 }
 
-TEST(Sentences, AreReadByPeopleAlone) {
+TEST(Sentences, NoLogicSearchesGeneratedText) {
   std::vector<Finding> findings;
   for (const Source& source : read_sources(LOCKSTEP_SOURCE_DIR)) {
     for (Finding& finding : check_sentences(source)) findings.push_back(std::move(finding));
@@ -53,7 +52,7 @@ TEST(Sentences, AreReadByPeopleAlone) {
   EXPECT_EQ(told(findings), "");
 }
 
-TEST(Sentences, ThatAreSearchedForWordsAreFound) {
+TEST(Sentences, ASearchInGeneratedTextIsReported) {
   const auto findings_in = [](const std::string& folder, const char* code) {
     return check_sentences(make_source(folder + "/sample.cpp", code)).size();
   };

@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# The steps of action.yml: get (the tarball of the release), build (where there is none), use.
-# GitHub says in its variables where things are, and reads what is written into its files:
-# docs.github.com, "Workflow commands".
+# The steps of action.yml: `get` downloads the release, `build` compiles if there is none, and `use`
+# sets up PATH. For the GITHUB_* variables and files, see "Workflow commands" on docs.github.com.
 set -euo pipefail
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 folder=${RUNNER_TOOL_CACHE:-$HOME/.cache}/lockstep
 
-# This version's folder and file, as tools/packaging/tarball/make.sh names them.
+# The name must match the one in tools/packaging/tarball/make.sh.
 version=$(sed -n 's/^project(lockstep VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=lockstep-$version-linux-$(uname -m)
 
-# Which sources, made on which system: what is built may be kept under this name.
+# The cache key of a build: a hash of the sources and the operating system.
 key() {
   {
     cat /etc/os-release
@@ -20,7 +19,7 @@ key() {
 }
 
 get() {
-  # Inside of an action that uses this one, GitHub names the outer one's tag; the folder never errs:
+  # Inside a composite action, GitHub reports the outer action's tag. The path is always right:
   # .../_actions/<owner>/<repository>/<tag>
   if [[ $source =~ /_actions/([^/]+/[^/]+)/([^/]+)$ ]]; then
     REPOSITORY=${BASH_REMATCH[1]} REF=${BASH_REMATCH[2]}
@@ -43,8 +42,8 @@ build() {
 }
 
 use() {
-  echo "$folder/bin" >>"$GITHUB_PATH"  # where CMake's find_package looks, too
-  # A plug-in must be made by the compiler that made the command.
+  echo "$folder/bin" >>"$GITHUB_PATH"  # CMake's find_package searches PATH too.
+  # A plugin must be built by the same compiler as the command.
   local made_by
   made_by=$(sed -n 's/.*"GNU \([0-9]*\)".*/g++-\1/p' \
     "$folder"/lib/cmake/lockstep/lockstep-made-by.cmake 2>/dev/null || true)

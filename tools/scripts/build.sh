@@ -1,31 +1,31 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# Configuring and compiling a preset, running the program, its tests and its benchmarks. Sourced by ./dev.
+# Configures and compiles a preset, and runs the program, tests and benchmarks. Sourced by ./dev.
 
-# configure <preset> [name=value...]: does nothing when the tree already has each of these options.
+# configure <preset> [name=value...]: does nothing if the tree already has all of these options.
 configure() {
-  local tree=$root/build/$1 option fresh=no
+  local tree=$root/build/$1 option current=no
   if [[ -f $tree/build.ninja ]]; then
-    fresh=yes
+    current=yes
     for option in "${@:2}"; do
-      grep -qx "${option%%=*}:[A-Z]*=${option#*=}" "$tree/CMakeCache.txt" || fresh=no
+      grep -qx "${option%%=*}:[A-Z]*=${option#*=}" "$tree/CMakeCache.txt" || current=no
     done
   fi
-  if [[ $fresh == no ]]; then
+  if [[ $current == no ]]; then
     local options=("${@:2}")
     (cd "$root" && cmake --preset "$1" --log-level=NOTICE "${options[@]/#/-D}") >&2
   fi
 }
 
-# compile <preset> [target...]: everything when no target is named. Progress goes to stderr.
+# compile <preset> [target...]: builds everything if no target is named. Progress goes to stderr.
 compile() {
   local targets=()
   [[ $# == 1 ]] || targets=(--target "${@:2}")
-  # ccache leaves alone what goes by precompiled headers, unless told that this is safe: it is.
+  # Without these settings, ccache does not cache files that use a precompiled header.
   CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros} \
     cmake --build "$root/build/$1" --parallel "$jobs" "${targets[@]}" >&2
 }
 
-# The sets of packages that a preset's compiler adds.
+# The package sets that a preset's compiler needs.
 compiler_of() {
   case $1 in
     clang) echo clang ;;
@@ -38,11 +38,11 @@ known_preset() {
     die "no preset \"$1\"; there are: release debug asan tsan clang clang-asan clang-tsan fuzz" 64
 }
 
-# Builds the program alone. A tree that was set up for tests keeps them, unbuilt.
+# Builds only the program. A tree that was configured with tests keeps that setting.
 program() {
   local preset=$1
   known_preset "$preset"
-  # shellcheck disable=SC2046  # no word or one
+  # shellcheck disable=SC2046  # The sets are separate arguments.
   need program $(compiler_of "$preset")
   [[ -f $root/build/$preset/build.ninja ]] || configure "$preset" LOCKSTEP_TESTS=OFF
   compile "$preset" lockstep
@@ -58,8 +58,23 @@ do_run() {
   exec "$root/build/release/lockstep" "$@"
 }
 
+# run_tests <tree> <ctest argument...>: an unexpected skip fails in CI, and is only listed elsewhere.
+run_tests() {
+  local tree=$1 results=$1/test-results.xml status=0
+  # Each tree has its own scratch directory, so that two checkouts can be tested at once.
+  export TEST_TMPDIR="$tree/scratch"
+  mkdir -p "$TEST_TMPDIR"
+  rm -f "$results"
+  ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 600 \
+    --output-junit "$results" --test-output-size-passed 8192 "${@:2}" || status=$?
+  if [[ -f $results ]] && ! "$root/tools/scripts/skips.py" "$results" "$root/tests/expected_skips.txt"; then
+    [[ ${CI:-} != true ]] || status=1
+  fi
+  return "$status"
+}
+
 do_test() {
-  local preset=release sets=(program tests) left_out=() choice=() what
+  local preset=release sets=(program tests) left_out=() choice=() label
   while [[ $# -gt 0 ]]; do
     case $1 in
       --real) sets+=(real) ;;
@@ -73,24 +88,20 @@ do_test() {
     [[ $# == 0 ]] || shift
   done
   known_preset "$preset"
-  # shellcheck disable=SC2046  # no word or one
+  # shellcheck disable=SC2046  # The sets are separate arguments.
   need "${sets[@]}" $(compiler_of "$preset")
-  # Some builds of node bring npm with them.
+  # Some builds of Node.js include npm.
   [[ " ${sets[*]} " != *" browser "* ]] || command -v npm >/dev/null || need npm
   configure "$preset" LOCKSTEP_TESTS=ON
   compile "$preset"
-  for what in real browser; do
-    [[ " ${sets[*]} " == *" $what "* ]] || left_out+=("$what")
+  for label in real browser; do
+    [[ " ${sets[*]} " == *" $label "* ]] || left_out+=("$label")
   done
   if [[ ${#left_out[@]} -gt 0 ]]; then
     choice=(-LE "^($(IFS='|' && echo "${left_out[*]}"))\$")
     say "Left out: tests with ${left_out[*]/#/--} (./dev help)."
   fi
-  # Two checkouts may be tested at once, each in a folder of its own.
-  export TEST_TMPDIR="$root/build/$preset/scratch"
-  mkdir -p "$TEST_TMPDIR"
-  exec ctest --test-dir "$root/build/$preset" --output-on-failure --parallel "$jobs" \
-    --timeout 600 "${choice[@]}" "$@"
+  run_tests "$root/build/$preset" "${choice[@]}" "$@"
 }
 
 do_bench() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# Lockstep as others install it. Sourced by ./dev.
+# Installs and packages Lockstep. Sourced by ./dev.
 
-# The command, the public headers, the libraries and the manual, in a folder of the caller's choice.
+# Installs the command, the public headers, the libraries and the manual.
 do_install() {
   [[ $# == 1 ]] || die "install takes the folder to install into, such as ~/.local" 64
   program release
@@ -9,8 +9,8 @@ do_install() {
   say "Installed into $1 (build/install.log has the files)"
 }
 
-# build/packages: the Debian packages for this machine's Debian, and a tarball for any newer Linux.
-# With --check, both are tried in clean roots of the named Debians, as root and with a network.
+# Writes Debian packages and a portable tarball to build/packages. With --check, it tests both in
+# clean chroots of the named Debian releases, which needs root and a network.
 do_package() {
   local folder=$root/build/packages here suite
   make_packages "$folder"
@@ -33,7 +33,7 @@ make_packages() {
     ${LOCKSTEP_REPOSITORY:+"LOCKSTEP_REPOSITORY=$LOCKSTEP_REPOSITORY"}
   program release
   do_playground
-  # Packages of one commit differ in nothing that the clock or the user's name decides.
+  # The packages are reproducible: they do not depend on the time or the user.
   SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct)}
   export SOURCE_DATE_EPOCH
   rm -rf "$1"
@@ -46,7 +46,7 @@ make_packages() {
   (cd "$1" && du -h -- *) >&2
 }
 
-# The Debian packages alone, in a clean root of this machine's Debian.
+# Tests only the Debian packages, in a clean chroot of this machine's Debian release.
 do_deb-check() {
   need program deb
   program release

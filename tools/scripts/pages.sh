@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# The pages that are made, not written: costs, lessons, the picture, the API reference. Sourced by ./dev.
+# Generates documentation: costs, lessons, screenshots and the API reference. Sourced by ./dev.
 
-# What each lock costs is simulated, and so the same everywhere: the page is made, not written.
+# The costs of locks are simulated, so the generated page is the same on every machine.
 do_costs() {
   need program tests
   configure release LOCKSTEP_TESTS=ON
@@ -14,8 +14,7 @@ do_costs() {
   say "Wrote docs/costs.md"
 }
 
-# The pages of docs/lessons are made of data/lessons/*.toml and of the scenarios that they show, and their
-# pictures of the same lessons as a site.
+# Generates docs/lessons from data/lessons/*.toml. The pictures are screenshots of the HTML lessons.
 do_lessons() {
   local file name site=$root/build/picture/lessons
   need_pictures
@@ -30,14 +29,14 @@ do_lessons() {
   say "Wrote docs/lessons"
 }
 
-# build/reference/html: what each public header promises.
+# Generates the reference of the public headers in build/reference/html.
 do_docs() {
   command -v cmake >/dev/null || need program
   need docs
   cmake -DSOURCE="$root" -DOUTPUT="$root/build/reference" -P "$root/docs/reference/reference.cmake"
 }
 
-# The README's picture: the head of the page that the demo writes.
+# The README's picture is a screenshot of the top of the demo's page.
 do_picture() {
   local demo=$root/build/picture/demo
   need_pictures
@@ -46,7 +45,7 @@ do_picture() {
   say "Wrote docs/timeline.png"
 }
 
-# The program, and a browser that takes pictures of its pages.
+# Builds the program, and installs a browser for screenshots.
 need_pictures() {
   local folder=$root/build/picture
   need browser

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# What is too long for every test run: digests across compilers, models against all orders, fuzzers.
+# Checks that are too slow for every test run: digests across compilers, brute force, and fuzzers.
 # Sourced by ./dev.
 
-# digests_of <preset> <runs> <workers>: builds the tool, and gives the file with its lines.
+# digests_of <preset> <runs> <workers>: builds and runs the tool, and prints its output file.
 digests_of() {
   local file=$root/build/digests-$1-$3.txt
   configure "$1" LOCKSTEP_TESTS=ON
@@ -12,13 +12,13 @@ digests_of() {
   printf '%s' "$file"
 }
 
-# The same scenarios must give the same digests whatever built and however many ran them.
+# The same scenarios must give the same digests with every compiler and number of workers.
 do_digests() {
   local runs=${1:-1000} reference other differs=no build
   need program tests clang
   reference=$(digests_of release "$runs" 1)
   for build in "release 2" "clang 1" "asan $jobs"; do
-    # shellcheck disable=SC2086  # two words
+    # shellcheck disable=SC2086  # The preset and the workers are separate arguments.
     other=$(digests_of ${build% *} "$runs" ${build#* })
     cmp -s "$reference" "$other" || { differs=yes; diff "$reference" "$other" | head -n 5 || true; }
   done
@@ -28,7 +28,7 @@ do_digests() {
   tail -n 1 "$reference"
 }
 
-# Every model against all orders of so many small histories of each of its worlds.
+# Compares every model with a brute-force search over all orders of small histories.
 do_agree() {
   need program tests
   configure release LOCKSTEP_TESTS=ON
@@ -37,18 +37,17 @@ do_agree() {
     --gtest_filter='Worlds/*' --gtest_output="xml:$root/build/agree.xml"
 }
 
-# The names of what can be fuzzed.
 fuzz_targets() {
   sed -n 's/^  X(\([a-z_]*\)).*/\1/p' "$root/tests/fuzz/targets.hpp"
 }
 
-# fuzz_one <preset> <target> <executions> <option...>. What a fuzzer finds interesting is kept in
-# corpus/ of the preset's tree, what breaks in found/.
+# fuzz_one <preset> <target> <executions> <option...>. New inputs go to corpus/ in the preset's
+# tree, and failing inputs to found/.
 fuzz_one() {
   local target=$2 tree=$root/build/$1
   mkdir -p "$tree/corpus/$target" "$tree/found"
   compile "$1" "lockstep_fuzz_$target"
-  say "Fuzzing $target: $3 executions (what it says: build/$1/$target.log)"
+  say "Fuzzing $target: $3 executions (log: build/$1/$target.log)"
   ASAN_OPTIONS=quarantine_size_mb=16 nice "$tree/lockstep_fuzz_$target" "$tree/corpus/$target" \
     "$root/tests/fuzz/corpus/$target" -runs="$3" -timeout=10 "${@:4}" -rss_limit_mb=1024 \
     -artifact_prefix="$tree/found/$target-" -print_final_stats=1 >"$tree/$target.log" 2>&1 ||

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154  # root is given by ./dev
-# The files that GitHub Actions reads. Sourced by ./dev.
+# `./dev workflows`: checks the files of GitHub Actions. Sourced by ./dev.
 
-# Ours, and the one that `lockstep new` writes, against actionlint and the schemas.
+# Runs actionlint and the schemas on our workflows and on the one that `lockstep new` writes.
 do_workflows() {
   local folder=$root/build/workflows
-  command -v npm >/dev/null || need npm  # which brings node
+  command -v npm >/dev/null || need npm  # It depends on Node.js.
   mkdir -p "$folder"
   cp "$root"/tools/packaging/workflows/{package.json,package-lock.json,check.mjs} "$folder/"
   (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund >npm.log 2>&1) ||

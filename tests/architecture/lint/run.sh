@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# `./dev lint --new` finds the fault of each new file, and none in a file of the last release:
-# run.sh SOURCE FOLDER. Linters that are absent are left out, and it then exits with 77, which ctest
-# shows as skipped.
+# run.sh SOURCE FOLDER: tests that `./dev lint` finds a planted defect in each new file, and ignores
+# the same defect in an exempt file. If a linter is missing, it exits with 77, which CTest counts as
+# a skip.
 set -euo pipefail
 source=$1 folder=$2
 absent=() failed=no
 
-git -C "$source" rev-parse HEAD >/dev/null 2>&1 || { echo "skipped: this is no clone"; exit 77; }
-# ./dev would install it, which is not for a test to do.
-command -v shellcheck >/dev/null || { echo "skipped: \`./dev lint --new\` installs the linters"; exit 77; }
+git -C "$source" rev-parse HEAD >/dev/null 2>&1 || { echo "skipped: the sources are not a git clone"; exit 77; }
+# ./dev would install it, but a test must not install packages.
+command -v shellcheck >/dev/null || { echo "skipped: ./dev lint installs the linters"; exit 77; }
 rm -rf "$folder" && mkdir -p "$folder"
 (cd "$source" && git ls-files -z --cached --others --exclude-standard |
   xargs -0 sh -c 'ls -d "$@" 2>/dev/null || true' sh | tar -cf - -T -) | tar -xf - -C "$folder"
 cd "$folder"
 mkdir -p tests/faults build
 
-# fault <linter> <file> <words of the finding>: the text of the file is on stdin, its twin is older.
+# fault <linter> <file> <expected finding>: writes stdin to the file and to an exempt copy.
 faults=()
 fault() {
   mkdir -p "$(dirname "$2")"
@@ -90,26 +90,26 @@ git config user.name tests && git config user.email tests@localhost
 git commit -qm 'a release'
 git rev-parse HEAD >.ci/release
 
-if ./dev lint --new >said 2>&1; then
-  echo "faults were found to be fine"
+if ./dev lint >lint.log 2>&1; then
+  echo "the linters passed files with defects"
   failed=yes
 fi
 for one in "${faults[@]}"; do
   IFS='|' read -r linter file words <<<"$one"
-  grep -qF "$words" said ||
-    { echo "$linter says nothing of $file: $words" && failed=yes; }
+  grep -qF "$words" lint.log ||
+    { echo "$linter did not report $file: $words" && failed=yes; }
 done
-! grep older_ said || { echo "files of the last release are held against new checks" && failed=yes; }
-[[ $failed == no ]] || { cat said && exit 1; }
+! grep older_ lint.log || { echo "an exempt file was checked" && failed=yes; }
+[[ $failed == no ]] || { cat lint.log && exit 1; }
 
 # A source that has passed is checked again when a header that it includes changes.
 if [[ -f tests/faults/slow.hpp ]]; then
   printf '#include "tests/faults/later.hpp"\n' >tests/faults/user.cpp
   printf '#pragma once\n' >tests/faults/later.hpp
-  ./dev lint tests/faults/{user.cpp,later.hpp} >said 2>&1 || { cat said && exit 1; }
+  ./dev lint tests/faults/{user.cpp,later.hpp} >lint.log 2>&1 || { cat lint.log && exit 1; }
   printf 'inline int BadName = 0;\n' >>tests/faults/later.hpp
-  ! ./dev lint tests/faults/{user.cpp,later.hpp} >said 2>&1 || { echo "a changed header passed" && exit 1; }
-  grep -qF readability-identifier-naming said
+  ! ./dev lint tests/faults/{user.cpp,later.hpp} >lint.log 2>&1 || { echo "a changed header passed" && exit 1; }
+  grep -qF readability-identifier-naming lint.log
 fi
 
 echo "found: ${#faults[@]} faults of ${#faults[@]}"
