@@ -1,6 +1,6 @@
-// Where a message took no time at all, the receiver's clock is ahead by what the lines differ. So
-// the quickest message each way bounds the difference from both sides, as in NTP (RFC 5905, section
-// 8).
+// If a message took no time, the difference between its two timestamps is the receiver's clock
+// offset. So the fastest message in each direction bounds the skew from both sides, as in NTP (RFC
+// 5905, section 8).
 #include "formats/logs/clock_skew_bounds.hpp"
 
 #include <fmt/core.h>
@@ -16,9 +16,9 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_lines = 1'000'000;
+constexpr std::size_t max_message_lines = 1'000'000;
 
-/// True: it was sent; false: received. By the first word that says so.
+/// Returns true for a word that means "sent", false for "received", and nullopt for other words.
 std::optional<bool> direction_of(std::string_view word) {
   constexpr auto sends =
       std::to_array<std::string_view>({"sent", "sending", "sends", "publishing", "published"});
@@ -30,24 +30,24 @@ std::optional<bool> direction_of(std::string_view word) {
   return std::nullopt;
 }
 
-/// "7f3a-01" of "id=7f3a-01," and of "[7f3a-01]".
-std::string id_in(std::string_view word) {
-  word.remove_prefix(word.find_last_of("=:([\"'") + 1);  // nothing where there is none
+/// Returns "7f3a-01" for "id=7f3a-01," and for "[7f3a-01]".
+std::string parse_message_id(std::string_view word) {
+  word.remove_prefix(word.find_last_of("=:([\"'") + 1);  // npos + 1 is 0
   word = word.substr(0, word.find_last_not_of(",.;:)]\"'") + 1);
   const bool fits = word.size() >= 4 && word.find_first_of("0123456789") != std::string_view::npos;
   return fits ? std::string(word) : std::string();
 }
 
-bool may_tell_of_messages(std::string_view line) {
+bool may_mention_message(std::string_view line) {
   for (const std::string_view part : {"sen", "Sen", "ublish", "eceiv", "onsum", "got "}) {
     if (line.find(part) != std::string_view::npos) return true;
   }
   return false;
 }
 
-/// The quickest message from one host to another, by their own clocks.
-struct Quickest {
-  Duration took = Duration::max();
+/// The fastest message from one host to another, measured with their own clocks.
+struct FastestMessage {
+  Duration latency = Duration::max();
   std::string id{};
 };
 
@@ -57,7 +57,7 @@ std::vector<MessageLine> message_lines(std::string_view text, const std::string&
   std::vector<MessageLine> found;
   TextLines lines(text);
   while (const std::optional<PlacedText> line = lines.next()) {
-    if (found.size() >= most_lines || !may_tell_of_messages(line->text)) continue;
+    if (found.size() >= max_message_lines || !may_mention_message(line->text)) continue;
     const LogRecord record = read_log_line(line->text, line->at);
     if (!record.time || record.time->open.day != ClockDay::whole) continue;
     std::optional<bool> sent;
@@ -67,7 +67,7 @@ std::vector<MessageLine> message_lines(std::string_view text, const std::string&
       at = end + 1;
       if (!sent) {
         sent = direction_of(word);
-      } else if (std::string id = id_in(word); !id.empty()) {
+      } else if (std::string id = parse_message_id(word); !id.empty()) {
         found.push_back({record.host.empty() ? host : record.host, std::move(id),
                          WorldTime(Duration(record.time->ns)), *sent, line->at});
         break;
@@ -79,37 +79,37 @@ std::vector<MessageLine> message_lines(std::string_view text, const std::string&
 
 std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
                                       const std::vector<std::string>& hosts) {
-  struct Ends {
+  struct Endpoints {
     const MessageLine* sent = nullptr;
     const MessageLine* received = nullptr;
-    bool once = true;  // a message that was sent again can't be told from the first
+    bool unique = true;  // a retransmission cannot be distinguished from the original
   };
-  std::map<std::string, Ends> messages;
+  std::map<std::string, Endpoints> messages;
   for (const MessageLine& line : lines) {
-    Ends& ends = messages[line.id];
+    Endpoints& ends = messages[line.id];
     const MessageLine*& end = line.sent ? ends.sent : ends.received;
-    ends.once = ends.once && end == nullptr;
+    ends.unique = ends.unique && end == nullptr;
     end = &line;
   }
-  std::map<std::pair<std::string, std::string>, Quickest> ways;  // from, to
+  std::map<std::pair<std::string, std::string>, FastestMessage> routes;  // from, to
   for (const auto& [id, ends] : messages) {
-    if (!ends.once || ends.sent == nullptr || ends.received == nullptr) continue;
-    Quickest& way = ways[{ends.sent->host, ends.received->host}];
-    const Duration took = ends.received->time - ends.sent->time;
-    if (took < way.took) way = {took, id};
+    if (!ends.unique || ends.sent == nullptr || ends.received == nullptr) continue;
+    FastestMessage& route = routes[{ends.sent->host, ends.received->host}];
+    const Duration latency = ends.received->time - ends.sent->time;
+    if (latency < route.latency) route = {latency, id};
   }
   std::optional<ClockBound> bound;
   bool differ = false;
   for (const std::string& one : hosts) {
     for (const std::string& other : hosts) {
       if (one == other) continue;
-      const auto way = ways.find({one, other});
-      if (way == ways.end()) return std::nullopt;
-      const Duration most = std::max(way->second.took, -way->second.took);
-      differ = differ || way->second.took < Duration(0);
+      const auto route = routes.find({one, other});
+      if (route == routes.end()) return std::nullopt;
+      const Duration most = std::max(route->second.latency, -route->second.latency);
+      differ = differ || route->second.latency < Duration(0);
       if (bound && bound->most >= most) continue;
       bound = ClockBound{.most = most,
-                         .message = fmt::format("{} from {} to {}", way->second.id, one, other)};
+                         .message = fmt::format("{} from {} to {}", route->second.id, one, other)};
     }
   }
   if (bound) bound->differ = differ;

@@ -1,6 +1,5 @@
 #pragma once
-// How far the clocks of hosts can be apart, by the messages between them: nothing arrives before it
-// is sent.
+// Bounds the clock skew between hosts, using the fact that no message arrives before it is sent.
 
 #include <optional>
 #include <string>
@@ -12,7 +11,7 @@
 
 namespace lockstep {
 
-/// A line that says that its host sent or received something with this name.
+/// A log line that says that its host sent or received the message with this ID.
 struct MessageLine {
   std::string host;
   std::string id;
@@ -21,17 +20,17 @@ struct MessageLine {
   Place at{};
 };
 
-/// "sent request 7f3a-01 to api-2", "received msg id=7f3a-01": names have a digit and at least four
-/// characters. `host` is that of lines which name none.
+/// Finds lines such as "sent request 7f3a-01 to api-2" and "received msg id=7f3a-01". An ID has a
+/// digit and at least four characters. `host` is the default for lines that name no host.
 std::vector<MessageLine> message_lines(std::string_view text, const std::string& host);
 
 struct ClockBound {
-  Duration most{};        // the clocks of any two hosts are no further apart
-  bool differ = false;    // a message arrived before it was sent: they are apart for certain
-  std::string message{};  // the one that says so, and between whom
+  Duration most{};        // upper bound on the skew between any two hosts
+  bool differ = false;    // a message arrived before it was sent, so the clocks certainly differ
+  std::string message{};  // the message that sets the bound, with its sender and receiver
 };
 
-/// Nothing where not all hosts of `hosts` have had messages both ways with each other.
+/// Returns nullopt unless every pair of `hosts` has exchanged messages in both directions.
 std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
                                       const std::vector<std::string>& hosts);
 

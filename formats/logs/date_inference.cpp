@@ -18,10 +18,10 @@ using std::chrono::days;
 using std::chrono::years;
 
 constexpr Duration one_day = days(1);
-constexpr int most_days = 10'000;  // that a file may go on for: beyond 2262 there is no WorldTime
-constexpr int most_years = 50;
+constexpr int max_rollover_days = 10'000;  // the span of one file; WorldTime overflows in 2262
+constexpr int max_rollover_years = 50;
 
-struct Range {
+struct TimeRange {
   WorldTime first = WorldTime::max();
   WorldTime last = WorldTime::min();
 
@@ -30,14 +30,14 @@ struct Range {
     first = std::min(first, time);
     last = std::max(last, time);
   }
-  void add(const Range& other) {
+  void add(const TimeRange& other) {
     first = std::min(first, other.first);
     last = std::max(last, other.last);
   }
-  Duration gap_to(const Range& other) const {
+  Duration gap_to(const TimeRange& other) const {
     return std::max({Duration(0), other.first - last, first - other.last});
   }
-  Range moved(Duration by) const { return {first + by, last + by}; }
+  TimeRange shifted(Duration by) const { return {first + by, last + by}; }
 };
 
 int year_of(WorldTime time) {
@@ -45,7 +45,7 @@ int year_of(WorldTime time) {
   return static_cast<int>(std::chrono::year_month_day(day).year());
 }
 
-/// The same day and time so many years later; of 29 February the day after it where there is none.
+/// Adds years. February 29 becomes March 1 if the target year is not a leap year.
 WorldTime years_later(WorldTime time, int count) {
   const std::chrono::nanoseconds since(nanos(time));
   const auto day = std::chrono::floor<days>(since);
@@ -54,38 +54,38 @@ WorldTime years_later(WorldTime time, int count) {
   return WorldTime(Duration((later.time_since_epoch() + (since - day)).count()));
 }
 
-/// The events of one machine in one file, in the order of their lines.
-using Lines = std::vector<LockEvent*>;
+/// Events in the order of their lines.
+using EventList = std::vector<LockEvent*>;
 
-class Calendar {
+class DateResolver {
  public:
-  Calendar(LockLog& log, const std::vector<std::string>& files) : log_(log), files_(files) {
-    pass_new_year();
-    std::map<std::pair<std::size_t, std::string>, Lines> machines;
+  DateResolver(LockLog& log, const std::vector<std::string>& files) : log_(log), files_(files) {
+    roll_over_new_year();
+    std::map<std::pair<std::size_t, std::string>, EventList> by_host;
     for (LockEvent& event : log.events) {
-      machines[{event.at.file, event.host}].push_back(&event);
+      by_host[{event.at.file, event.host}].push_back(&event);
       by_file_[event.at.file].push_back(&event);
     }
-    for (auto& [name, lines] : machines) {
+    for (auto& [name, lines] : by_host) {
       sort_stably(lines,
                   [](const LockEvent* a, const LockEvent* b) { return a->at.byte < b->at.byte; });
-      pass_midnight(lines);
+      roll_over_midnight(lines);
     }
   }
 
-  void settle(std::optional<bool> day_first) {
-    settle_months(day_first);
-    settle_years();
-    settle_days();
-    tell_zones();
+  void resolve(std::optional<bool> day_first) {
+    resolve_day_month_order(day_first);
+    resolve_years();
+    resolve_days();
+    check_time_zones();
   }
 
  private:
-  /// Without years, what is of late December and of early January is of two, whichever file or
-  /// machine tells it: so all of it is of a few weeks.
-  void pass_new_year() {
+  /// If dates without a year cluster in late December and early January, moves the January dates to
+  /// the next year. This applies across all files and hosts.
+  void roll_over_new_year() {
     constexpr Duration few_weeks = days(60);
-    Lines lines;
+    EventList lines;
     for (LockEvent& event : log_.events) {
       if (event.open.day == ClockDay::without_year) lines.push_back(&event);
     }
@@ -104,89 +104,92 @@ class Calendar {
     }
   }
 
-  /// A clock that goes back by half a day shows the next one; one without a year, the next year.
-  static void pass_midnight(const Lines& lines) {
+  /// Advances the day when a time of day jumps back by more than half a day. Advances the year when
+  /// a date without a year jumps back by more than half a year.
+  static void roll_over_midnight(const EventList& lines) {
     int later = 0;
     std::optional<WorldTime> before;
     for (LockEvent* event : lines) {
-      const bool of_day = event->open.day == ClockDay::none;
+      const bool time_only = event->open.day == ClockDay::none;
       if (event->open.day == ClockDay::whole) continue;
-      const WorldTime told = event->time;
-      const bool anew = before && *before - told > (of_day ? one_day / 2 : 180 * one_day);
-      if (anew && later < (of_day ? most_days : most_years)) ++later;
-      before = told;
-      event->time = of_day ? told + later * one_day : years_later(told, later);
+      const WorldTime logged = event->time;
+      const bool rolled_over =
+          before && *before - logged > (time_only ? one_day / 2 : 180 * one_day);
+      if (rolled_over && later < (time_only ? max_rollover_days : max_rollover_years)) ++later;
+      before = logged;
+      event->time = time_only ? logged + later * one_day : years_later(logged, later);
     }
   }
 
-  static Range range_of(const Lines& lines) {
-    Range range;
+  static TimeRange range_of(const EventList& lines) {
+    TimeRange range;
     for (const LockEvent* event : lines) range.add(event->time);
     return range;
   }
 
-  /// What is sure of all files: whole dates that can be read in one way.
-  Range sure() const {
-    Range range;
+  /// Returns the range of all complete, unambiguous timestamps in all files.
+  TimeRange known_range() const {
+    TimeRange range;
     for (const LockEvent& event : log_.events) {
-      const bool is_sure = event.open.day == ClockDay::whole && event.time != WorldTime{} &&
-                           event.open.order != DayOrder::open;
-      if (is_sure) range.add(event.time);
+      const bool is_known = event.open.day == ClockDay::whole && event.time != WorldTime{} &&
+                            event.open.order != DayOrder::open;
+      if (is_known) range.add(event.time);
     }
     return range;
   }
 
-  static bool has(const Lines& lines, ClockDay day) {
+  static bool has(const EventList& lines, ClockDay day) {
     return std::any_of(lines.begin(), lines.end(),
                        [&](const LockEvent* event) { return event->open.day == day; });
   }
-  static bool has(const Lines& lines, DayOrder order) {
+  static bool has(const EventList& lines, DayOrder order) {
     return std::any_of(lines.begin(), lines.end(),
                        [&](const LockEvent* event) { return event->open.order == order; });
   }
 
-  /// Programs write dates as their neighbours do: what one file tells counts for all, and where
-  /// none does and all are open, the order that puts them nearest together.
-  std::optional<bool> order_of_all() const {
-    std::set<bool> told;
-    std::size_t open = 0;
-    Range as_read;
-    Range swapped;
+  /// Assumes that all files use the same order of day and month. If no file shows the order and all
+  /// dates are ambiguous, chooses the order that puts them closest together.
+  std::optional<bool> common_day_first() const {
+    std::set<bool> known_orders;
+    std::size_t ambiguous_files = 0;
+    TimeRange as_read;
+    TimeRange swapped;
     for (const auto& [file, lines] : by_file_) {
       const bool day_first = has(lines, DayOrder::day_first);
       if (day_first || has(lines, DayOrder::month_first)) {
-        told.insert(day_first);
+        known_orders.insert(day_first);
       } else if (has(lines, DayOrder::open)) {
-        ++open;
+        ++ambiguous_files;
         for (const LockEvent* event : lines) {
           as_read.add(event->time);
           swapped.add(event->time + Duration(event->open.swap));
         }
       }
     }
-    if (told.size() == 1) return *told.begin();
-    if (open < 2 || !told.empty() || !sure().is_empty()) return std::nullopt;
+    if (known_orders.size() == 1) return *known_orders.begin();
+    if (ambiguous_files < 2 || !known_orders.empty() || !known_range().is_empty())
+      return std::nullopt;
     return swapped.last - swapped.first < as_read.last - as_read.first;
   }
 
-  void settle_months(std::optional<bool> chosen) {
-    const std::optional<bool> common = order_of_all();
-    Range others = sure();
+  void resolve_day_month_order(std::optional<bool> chosen) {
+    const std::optional<bool> common = common_day_first();
+    TimeRange others = known_range();
     for (auto& [file, lines] : by_file_) {
       if (!has(lines, DayOrder::open)) continue;
-      Range as_read;
-      Range swapped;
+      TimeRange as_read;
+      TimeRange swapped;
       for (const LockEvent* event : lines) {
         as_read.add(event->time);
         swapped.add(event->time + Duration(event->open.swap));
       }
       bool day_first = has(lines, DayOrder::day_first);
-      const bool told = chosen || day_first || has(lines, DayOrder::month_first);
+      const bool order_known = chosen || day_first || has(lines, DayOrder::month_first);
       if (chosen) day_first = *chosen;
-      if (!told && common) {
+      if (!order_known && common) {
         day_first = *common;
-        const Range& taken = day_first ? swapped : as_read;
-        const Range& other = day_first ? as_read : swapped;
+        const TimeRange& taken = day_first ? swapped : as_read;
+        const TimeRange& other = day_first ? as_read : swapped;
         if (!others.is_empty() && taken.gap_to(others) > one_day &&
             other.gap_to(others) < one_day) {
           log_.doubts.push_back(
@@ -194,17 +197,17 @@ class Calendar {
                           "another order than theirs; if they are not, add --dates {}",
                           files_[file], day_first ? "day-first" : "month-first"));
         }
-      } else if (!told && !others.is_empty()) {
+      } else if (!order_known && !others.is_empty()) {
         day_first = swapped.gap_to(others) < as_read.gap_to(others);
-      } else if (!told) {
+      } else if (!order_known) {
         day_first = swapped.last - swapped.first < as_read.last - as_read.first;
       }
       for (LockEvent* event : lines) {
         if (day_first) event->time += Duration(event->open.swap);
         event->open.order = DayOrder::settled;
       }
-      others.add(range_of(lines));  // the next file may be near to this one
-      if (told) continue;
+      others.add(range_of(lines));  // the next file may be close to this one
+      if (order_known) continue;
       note(fmt::format(
           "{}: the {} is taken to stand first in its dates, so that they begin with {}; "
           "else add --dates {}",
@@ -213,17 +216,17 @@ class Calendar {
     }
   }
 
-  void settle_years() {
-    const Range others = sure();
+  void resolve_years() {
+    const TimeRange others = known_range();
     if (others.is_empty()) return;
     for (auto& [file, lines] : by_file_) {
       if (!has(lines, ClockDay::without_year)) continue;
-      const Range told = range_of(lines);
+      const TimeRange logged = range_of(lines);
       std::pair<Duration, int> nearest(Duration::max(), 0);
       for (int year = year_of(others.first) - 1; year <= year_of(others.last) + 1; ++year) {
-        const int later = year - year_of(told.first);
-        const Range moved{years_later(told.first, later), years_later(told.last, later)};
-        const std::pair<Duration, int> one(moved.gap_to(others), later);
+        const int later = year - year_of(logged.first);
+        const TimeRange shifted{years_later(logged.first, later), years_later(logged.last, later)};
+        const std::pair<Duration, int> one(shifted.gap_to(others), later);
         nearest = std::min(nearest, one);
       }
       for (LockEvent* event : lines) {
@@ -236,24 +239,24 @@ class Calendar {
     }
   }
 
-  void settle_days() {
-    Range others = sure();
+  void resolve_days() {
+    TimeRange others = known_range();
     for (const auto& [file, lines] : by_file_) {
       if (others.is_empty() && has(lines, ClockDay::without_year)) others = range_of(lines);
     }
     const bool dated = !others.is_empty();
     for (auto& [file, lines] : by_file_) {
       if (!has(lines, ClockDay::none)) continue;
-      const Range told = range_of(lines);
+      const TimeRange logged = range_of(lines);
       if (!dated && others.is_empty()) {
-        others = told;
+        others = logged;
         continue;
       }
-      const auto first_day = std::chrono::floor<days>(others.first - told.first) - days(1);
-      std::pair<Duration, Duration> nearest(Duration::max(), 0);  // how near, moved by how much
+      const auto first_day = std::chrono::floor<days>(others.first - logged.first) - days(1);
+      std::pair<Duration, Duration> nearest(Duration::max(), 0);  // gap, shift
       std::size_t within = 0;
-      for (Duration by = first_day; by <= others.last - told.first + one_day; by += one_day) {
-        const std::pair<Duration, Duration> one(told.moved(by).gap_to(others), by);
+      for (Duration by = first_day; by <= others.last - logged.first + one_day; by += one_day) {
+        const std::pair<Duration, Duration> one(logged.shifted(by).gap_to(others), by);
         if (one.first < std::chrono::hours(1)) ++within;
         nearest = std::min(nearest, one);
         if (within > 1) break;
@@ -264,8 +267,8 @@ class Calendar {
             files_[file]));
         log_.unsettled.push_back({.file = file, .why = log_.doubts.back()});
       }
-      // Without any date, only what follows shortly behind midnight is of another day.
-      if (!dated && nearest.first > told.gap_to(others) / 12) continue;
+      // If no file has a date, shift only a file that follows shortly after midnight.
+      if (!dated && nearest.first > logged.gap_to(others) / 12) continue;
       for (LockEvent* event : lines) event->time += nearest.second;
       if (!dated) others.add(range_of(lines));
       if (dated && within < 2) {
@@ -275,20 +278,20 @@ class Calendar {
     }
   }
 
-  void tell_zones() {
+  void check_time_zones() {
     std::set<std::string> unknown;
-    std::set<std::size_t> doubtful;
+    std::set<std::size_t> unknown_zone_files;
     std::set<std::size_t> zoned;
-    std::set<std::size_t> bare;
+    std::set<std::size_t> unzoned;
     bool others = false;
     for (const LockEvent& event : log_.events) {
       if (event.time == WorldTime{}) continue;
       if (!event.open.zone.empty()) {
         unknown.insert(event.open.zone);
-        doubtful.insert(event.at.file);
+        unknown_zone_files.insert(event.at.file);
       } else {
         others = true;
-        (event.open.zoned ? zoned : bare).insert(event.at.file);
+        (event.open.zoned ? zoned : unzoned).insert(event.at.file);
       }
     }
     if (!unknown.empty() && (others || unknown.size() > 1)) {
@@ -296,17 +299,17 @@ class Calendar {
           "how far {} is from UTC is not known, or has several answers: such times can't be put "
           "beside others",
           *unknown.begin()));
-      for (const std::size_t file : doubtful) {
+      for (const std::size_t file : unknown_zone_files) {
         log_.unsettled.push_back({.file = file, .why = log_.doubts.back()});
       }
     }
-    for (const std::size_t file : bare) {
+    for (const std::size_t file : unzoned) {
       if (zoned.empty() || zoned.contains(file)) continue;
       note(fmt::format("{} names no time zone, and others do: its times are taken for UTC",
                        files_[file]));
-      Range named;
+      TimeRange named;
       for (const std::size_t other : zoned) named.add(range_of(by_file_[other]));
-      if (!meets_in_another_zone(range_of(by_file_[file]), named)) continue;
+      if (!overlaps_in_another_zone(range_of(by_file_[file]), named)) continue;
       log_.doubts.push_back(fmt::format(
           "{} names no time zone: in UTC it is of another time than the files that name "
           "theirs, and in another zone it may be of the same",
@@ -314,12 +317,13 @@ class Calendar {
     }
   }
 
-  /// Logs of one incident are of one time. These are not in UTC, but they would be elsewhere.
-  static bool meets_in_another_zone(const Range& bare, const Range& zoned) {
+  /// Logs of one incident should overlap in time. Returns true if these do not overlap in UTC, but
+  /// would in another time zone.
+  static bool overlaps_in_another_zone(const TimeRange& unzoned, const TimeRange& zoned) {
     constexpr Duration half_hour = std::chrono::minutes(30);
-    if (bare.gap_to(zoned) == Duration(0)) return false;
+    if (unzoned.gap_to(zoned) == Duration(0)) return false;
     for (int i = -28; i <= 28; ++i) {
-      if (bare.moved(i * half_hour).gap_to(zoned) == Duration(0)) return true;
+      if (unzoned.shifted(i * half_hour).gap_to(zoned) == Duration(0)) return true;
     }
     return false;
   }
@@ -330,11 +334,11 @@ class Calendar {
 
   LockLog& log_;
   const std::vector<std::string>& files_;
-  std::map<std::size_t, Lines> by_file_;
+  std::map<std::size_t, EventList> by_file_;
 };
 
-/// Whole dates that can be read in one way, and all of them with a zone, or none.
-bool is_settled(const LockLog& log) {
+/// Whether all dates are complete and unambiguous, and either all or none have a time zone.
+bool has_complete_timestamps(const LockLog& log) {
   return std::all_of(log.events.begin(), log.events.end(), [&](const LockEvent& event) {
     return event.time != WorldTime{} && event.open.day == ClockDay::whole &&
            event.open.order == DayOrder::settled && event.open.zone.empty() &&
@@ -346,7 +350,7 @@ bool is_settled(const LockLog& log) {
 
 void put_on_one_calendar(LockLog& log, const std::vector<std::string>& files,
                          std::optional<bool> day_first) {
-  if (!is_settled(log)) Calendar(log, files).settle(day_first);
+  if (!has_complete_timestamps(log)) DateResolver(log, files).resolve(day_first);
 }
 
 }  // namespace lockstep

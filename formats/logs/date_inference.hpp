@@ -1,6 +1,6 @@
 #pragma once
-// Times that leave something open - the year, the day, which of 5/12 is the month - settled by
-// those beside them, so that the events of several files can be put in order.
+// Completes partial timestamps from their context, so that events from several files can be
+// ordered. A timestamp may lack the year or the date, or have an ambiguous date such as 5/12.
 
 #include <optional>
 #include <string>
@@ -10,11 +10,14 @@
 
 namespace lockstep {
 
-/// - times of day that go back by half a day have passed midnight;
-/// - a year or a day that a file does not name is that of the other files;
-/// - of 5/12/24 the month is where another line of the file has it, or what is nearest to others.
-/// Whatever was assumed is noted; what can't be settled is a doubt. `files` are the names of
-/// Place::file. `day_first`, where it is given, settles 5/12/24.
+/// Applies these rules:
+/// - A time of day that jumps back by more than half a day has passed midnight.
+/// - A missing year or date is taken from the other files.
+/// - 5/12/24 gets the order that another line of the file shows, or else the order that puts it
+///   closest to the other files.
+///
+/// Adds a note for each assumption, and an ambiguity for anything that cannot be resolved. `files`
+/// is indexed by the events' file numbers. `day_first`, if set, decides the order of 5/12/24.
 void put_on_one_calendar(LockLog& log, const std::vector<std::string>& files,
                          std::optional<bool> day_first = {});
 

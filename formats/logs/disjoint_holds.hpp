@@ -1,6 +1,6 @@
 #pragma once
-// A "no" that was bound to come: holds of several files that, as they were read, could never have
-// met.
+// Detects a meaningless pass: logs that were read in such a way that their holds could never
+// overlap.
 
 #include <span>
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace lockstep {
 
-/// A doubt where a lock was taken at no known time; a note where hosts have no lock in common.
+/// Adds an ambiguity if an acquisition has no time, and a note if no two hosts share a lock.
 void tell_what_cannot_meet(LockLog& log, std::span<const std::string> files);
 
 }  // namespace lockstep

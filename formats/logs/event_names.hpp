@@ -1,5 +1,5 @@
 #pragma once
-// How the owner and the lock of an event are called.
+// Names of an event's owner and lock. The display names are for messages, and are never empty.
 
 #include <string>
 
@@ -12,12 +12,12 @@ inline std::string owner_of(const LockEvent& event) {
   return event.host + " " + event.who;
 }
 
-inline std::string owner_told(const LockEvent& event) {
+inline std::string owner_display_name(const LockEvent& event) {
   const std::string owner = owner_of(event);
   return owner.empty() ? "somebody" : owner;
 }
 
-inline std::string lock_told(const LockEvent& event) {
+inline std::string lock_display_name(const LockEvent& event) {
   return event.key.empty() ? "the lock" : event.key;
 }
 

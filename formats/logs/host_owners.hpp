@@ -9,6 +9,6 @@ namespace lockstep {
 
 /// Ignores what one host reports about another host that has its own log, and drops the thread
 /// name of a host on which only one thread uses locks.
-void settle_host_owners(std::vector<LockEvent>& events);
+void resolve_host_owners(std::vector<LockEvent>& events);
 
 }  // namespace lockstep

@@ -1,6 +1,6 @@
 #pragma once
-// When an owner of a lock was last heard of, by lines about anything: who hangs or crashes with a
-// lock in its hands says nothing more of the lock.
+// Finds each owner's last log line on any subject. An owner that hangs or crashes while it holds a
+// lock writes nothing more about the lock, so its other lines must show how long it was alive.
 
 #include <map>
 #include <optional>
@@ -14,39 +14,39 @@
 
 namespace lockstep {
 
-class LastLines {
+class LastActivity {
  public:
-  /// Listens for those of these events' owners.
-  explicit LastLines(const std::vector<LockEvent>& events);
+  /// Tracks the owners of these events.
+  explicit LastActivity(const std::vector<LockEvent>& events);
 
-  /// Is there a hold without an end? Otherwise nobody needs to be heard.
-  bool are_needed() const { return from_.has_value(); }
-  /// The line with which the first of them begins.
-  Place from() const { return from_.value_or(Place{1, 1, 0}); }
+  /// Whether some hold has no release. If all have one, no second pass over the log is needed.
+  bool has_open_holds() const { return first_open_hold_.has_value(); }
+  /// The line at which the earliest open hold begins.
+  Place first_open_hold() const { return first_open_hold_.value_or(Place{1, 1, 0}); }
 
-  void hear(const LogRecord& record);
+  void observe(const LogRecord& record);
 
-  /// The last that was heard of each owner before it took a lock anew, started anew or fell silent:
-  /// LockAct::speaks. And what may have been the end of a hold.
+  /// Returns LockAct::other for each owner's last line before it acquired a lock again, restarted
+  /// or stopped logging. Also returns the restarts and the possible releases.
   std::vector<LockEvent> events() const;
 
  private:
   using Owner = std::pair<std::string, std::string>;  // host, who
 
-  void pass(LockAct act, const Owner& owner, const LockEvent& event);
-  void hear_lease(const LogRecord& record, const LockEvent& event);
-  void hear_gap(const LockEvent& event);
+  void checkpoint(LockAct act, const Owner& owner, const LockEvent& event);
+  void observe_lease(const LogRecord& record, const LockEvent& event);
+  void observe_missing_lines(const LockEvent& event);
 
   std::set<Owner> owners_;
   std::set<std::string> hosts_;
-  std::map<std::size_t, Owner> takers_;  // of every lock, by where these lines begin
-  std::map<Owner, Duration> leases_;     // that each owner's lock has
+  std::map<std::size_t, Owner> acquirers_;  // by the byte offset of each acquisition
+  std::map<Owner, Duration> leases_;        // each owner's lease duration
 
-  std::set<std::size_t> takes_;  // by who had the lock: where these lines begin
+  std::set<std::size_t> reacquisitions_;  // byte offsets of acquisitions by the current holder
   std::map<Owner, LockEvent> last_;
-  std::set<Owner> hinted_;  // since it took a lock
-  std::vector<LockEvent> before_;
-  std::optional<Place> from_{};
+  std::set<Owner> maybe_released_;  // since the owner's last checkpoint
+  std::vector<LockEvent> events_;
+  std::optional<Place> first_open_hold_{};
 };
 
 }  // namespace lockstep

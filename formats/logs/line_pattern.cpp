@@ -14,20 +14,20 @@
 namespace lockstep {
 namespace {
 
-bool is_gap(char c) {
+bool is_space_or_tab(char c) {
   return c == ' ' || c == '\t';
 }
 
-bool is_name_letter(char c) {
+bool is_word_char(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 }
 
-/// "release: ...": what the lines tell, taken off the text.
-std::optional<LockAct> act_before(std::string_view& text) {
+/// Removes a prefix such as "release:" from the text, and returns its operation.
+std::optional<LockAct> strip_act_prefix(std::string_view& text) {
   constexpr auto acts =
-      std::to_array<std::pair<std::string_view, LockAct>>({{"take:", LockAct::takes},
-                                                           {"release:", LockAct::lets_go},
-                                                           {"ask:", LockAct::asks},
+      std::to_array<std::pair<std::string_view, LockAct>>({{"take:", LockAct::acquired},
+                                                           {"release:", LockAct::released},
+                                                           {"ask:", LockAct::requested},
                                                            {"refuse:", LockAct::refused}});
   for (const auto& [name, act] : acts) {
     if (!text.starts_with(name)) continue;
@@ -40,98 +40,99 @@ std::optional<LockAct> act_before(std::string_view& text) {
 
 }  // namespace
 
-/// Tries the pieces one after the other. What failed once is not tried again, so that a line costs
-/// no more than its length times the pieces.
-class LinePattern::Match {
+/// A backtracking matcher. It memoizes failures, so that each element is tried at most once at each
+/// position of the line.
+class LinePattern::Matcher {
  public:
-  Match(const std::vector<Piece>& pieces, std::string_view line)
-      : pieces_(pieces), line_(line), failed_(pieces.size() * (line.size() + 1)) {}
+  Matcher(const std::vector<Element>& elements, std::string_view line)
+      : elements_(elements), line_(line), failed_(elements.size() * (line.size() + 1)) {}
 
-  std::optional<Told> found() {
+  std::optional<ParsedLine> search() {
     for (std::size_t at = 0; at <= line_.size(); ++at) {
-      if (matches(0, at)) return std::move(told_);
+      if (matches(0, at)) return std::move(parsed_);
     }
     return std::nullopt;
   }
 
  private:
-  bool matches(std::size_t piece, std::size_t at) {
-    if (piece == pieces_.size()) return true;
-    const std::size_t place = piece * (line_.size() + 1) + at;
-    if (failed_[place]) return false;
-    if (tries(piece, at)) return true;
-    failed_[place] = true;
+  bool matches(std::size_t element, std::size_t at) {
+    if (element == elements_.size()) return true;
+    const std::size_t state = element * (line_.size() + 1) + at;
+    if (failed_[state]) return false;
+    if (match_element(element, at)) return true;
+    failed_[state] = true;
     return false;
   }
 
-  bool tries(std::size_t piece, std::size_t at) {
-    const Piece& one = pieces_[piece];
+  bool match_element(std::size_t element, std::size_t at) {
+    const Element& one = elements_[element];
     switch (one.kind) {
       case Kind::text:
-        return line_.substr(at).starts_with(one.text) && matches(piece + 1, at + one.text.size());
-      case Kind::blanks: {
+        return line_.substr(at).starts_with(one.text) && matches(element + 1, at + one.text.size());
+      case Kind::whitespace: {
         const std::size_t end = std::min(line_.find_first_not_of(" \t", at), line_.size());
-        return (end > at || at == 0 || is_gap(line_[at - 1])) && matches(piece + 1, end);
+        return (end > at || at == 0 || is_space_or_tab(line_[at - 1])) && matches(element + 1, end);
       }
-      case Kind::anything:
+      case Kind::wildcard:
         for (std::size_t end = at; end <= line_.size(); ++end) {
-          if (matches(piece + 1, end)) return true;
+          if (matches(element + 1, end)) return true;
         }
         return false;
       case Kind::time: {
         const std::optional<ClockText> time = read_clock(line_.substr(at));
-        if (!time || !matches(piece + 1, at + time->length)) return false;
-        told_.event.time = WorldTime(Duration(time->ns));
-        told_.event.open = time->open;
-        told_.east = time->east;
+        if (!time || !matches(element + 1, at + time->length)) return false;
+        parsed_.event.time = WorldTime(Duration(time->ns));
+        parsed_.event.open = time->open;
+        parsed_.east = time->east;
         return true;
       }
       case Kind::act: {
         std::size_t end = at;
-        while (end < line_.size() && is_name_letter(line_[end])) ++end;
-        const auto act = lock_act_named(line_.substr(at, end - at));
-        const bool begins = at == 0 || !is_name_letter(line_[at - 1]);
-        if (!begins || !act || !matches(piece + 1, end)) return false;
-        told_.event.act = *act;
+        while (end < line_.size() && is_word_char(line_[end])) ++end;
+        const auto act = parse_lock_act(line_.substr(at, end - at));
+        const bool begins = at == 0 || !is_word_char(line_[at - 1]);
+        if (!begins || !act || !matches(element + 1, end)) return false;
+        parsed_.event.act = *act;
         return true;
       }
-      default: return name(piece, at);
+      default: return match_name(element, at);
     }
   }
 
-  /// Up to what the pattern has behind it; else up to the next blank.
-  bool name(std::size_t piece, std::size_t at) {
-    const bool bounded = piece + 1 < pieces_.size() && pieces_[piece + 1].kind == Kind::text;
+  /// A name extends to the literal that follows it in the pattern, or else to the next whitespace.
+  bool match_name(std::size_t element, std::size_t at) {
+    const bool bounded =
+        element + 1 < elements_.size() && elements_[element + 1].kind == Kind::text;
     const bool enclosed =
         bounded && at > 0 &&
         std::string_view("\"'`([{<").find(line_[at - 1]) != std::string_view::npos;
     for (std::size_t end = at; end < line_.size();) {
-      if (is_gap(line_[end]) && !enclosed) break;
+      if (is_space_or_tab(line_[end]) && !enclosed) break;
       ++end;
-      if (bounded && matches(piece + 1, end)) return take(pieces_[piece].kind, at, end);
+      if (bounded && matches(element + 1, end)) return capture(elements_[element].kind, at, end);
     }
     if (bounded) return false;
     std::size_t end = std::min(line_.find_first_of(" \t", at), line_.size());
     const std::size_t whole = end;
     while (end > at && std::string_view(",;.").find(line_[end - 1]) != std::string_view::npos)
       --end;
-    return end > at && matches(piece + 1, whole) && take(pieces_[piece].kind, at, end);
+    return end > at && matches(element + 1, whole) && capture(elements_[element].kind, at, end);
   }
 
-  bool take(Kind kind, std::size_t begin, std::size_t end) {
+  bool capture(Kind kind, std::size_t begin, std::size_t end) {
     const std::string_view text = line_.substr(begin, end - begin);
-    if (kind == Kind::host) told_.event.host = text;
-    if (kind == Kind::who) told_.event.who = text;
-    if (kind == Kind::key) told_.event.key = text;
+    if (kind == Kind::host) parsed_.event.host = text;
+    if (kind == Kind::who) parsed_.event.who = text;
+    if (kind == Kind::key) parsed_.event.key = text;
     if (kind != Kind::token) return true;
-    return std::from_chars(text.data(), text.data() + text.size(), told_.event.token).ec ==
+    return std::from_chars(text.data(), text.data() + text.size(), parsed_.event.token).ec ==
            std::errc();
   }
 
-  const std::vector<Piece>& pieces_;
+  const std::vector<Element>& elements_;
   std::string_view line_;
   std::vector<bool> failed_;
-  Told told_;
+  ParsedLine parsed_;
 };
 
 tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text) {
@@ -144,30 +145,30 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
   if (text.size() > 1000)
     return tl::unexpected(std::string("a pattern has at most 1000 characters"));
   LinePattern pattern;
-  pattern.act_ = act_before(text);
-  bool named = pattern.act_.has_value();
+  pattern.act_ = strip_act_prefix(text);
+  bool has_act = pattern.act_.has_value();
   const auto add = [&](char c) {
-    if (pattern.pieces_.empty() || pattern.pieces_.back().kind != Kind::text) {
-      pattern.pieces_.push_back({Kind::text});
+    if (pattern.elements_.empty() || pattern.elements_.back().kind != Kind::text) {
+      pattern.elements_.push_back({Kind::text});
     }
-    pattern.pieces_.back().text += c;
+    pattern.elements_.back().text += c;
   };
   for (std::size_t at = 0; at < text.size();) {
     const std::string_view rest = text.substr(at);
     const auto* name = std::find_if(names.begin(), names.end(),
                                     [&](const auto& one) { return rest.starts_with(one.first); });
     if (name != names.end()) {
-      pattern.pieces_.push_back({name->second});
-      named = named || name->second == Kind::act;
+      pattern.elements_.push_back({name->second});
+      has_act = has_act || name->second == Kind::act;
       at += name->first.size();
     } else if (rest.starts_with(".*")) {
-      pattern.pieces_.push_back({Kind::anything});
+      pattern.elements_.push_back({Kind::wildcard});
       at += 2;
-    } else if (is_gap(rest[0])) {
-      pattern.pieces_.push_back({Kind::blanks});
+    } else if (is_space_or_tab(rest[0])) {
+      pattern.elements_.push_back({Kind::whitespace});
       at += std::min(rest.find_first_not_of(" \t"), rest.size());
     } else if (rest[0] == '{' && rest.find('}') != std::string_view::npos &&
-               is_name_letter(rest[1]) && rest.find_first_of(" \":") > rest.find('}')) {
+               is_word_char(rest[1]) && rest.find_first_of(" \":") > rest.find('}')) {
       return tl::unexpected(fmt::format(
           "{} is not known: there are {{time}}, {{host}}, {{who}}, {{key}}, {{token}} and {{act}}",
           rest.substr(0, rest.find('}') + 1)));
@@ -176,10 +177,11 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
       add(text[at++]);
     }
   }
-  if (!named) {
+  if (!has_act) {
     std::string words;
-    for (const Piece& piece : pattern.pieces_) words += piece.kind == Kind::text ? piece.text : " ";
-    pattern.act_ = lock_act_named(words);
+    for (const Element& element : pattern.elements_)
+      words += element.kind == Kind::text ? element.text : " ";
+    pattern.act_ = parse_lock_act(words);
     if (!pattern.act_) {
       return tl::unexpected(
           std::string("the pattern does not say what its lines tell; begin it with take: or "
@@ -189,27 +191,28 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
   return pattern;
 }
 
-std::optional<LinePattern::Told> LinePattern::read(const PlacedText& line) const {
-  if (pieces_.empty()) return std::nullopt;
-  std::optional<Told> told = Match(pieces_, line.text).found();
-  if (!told) return std::nullopt;
-  if (act_) told->event.act = *act_;
-  told->event.at = line.at;
-  return told;
+std::optional<LinePattern::ParsedLine> LinePattern::read(const PlacedText& line) const {
+  if (elements_.empty()) return std::nullopt;
+  std::optional<ParsedLine> parsed = Matcher(elements_, line.text).search();
+  if (!parsed) return std::nullopt;
+  if (act_) parsed->event.act = *act_;
+  parsed->event.at = line.at;
+  return parsed;
 }
 
-std::optional<LinePattern> LinePattern::for_any_act() const {
-  LinePattern wider = *this;
-  for (const bool noun : {false, true}) {  // "lock acquired" says it in its second word
-    for (Piece& piece : wider.pieces_) {
-      const bool word = piece.kind == Kind::text &&
-                        std::all_of(piece.text.begin(), piece.text.end(), is_name_letter) &&
-                        (lock_word(piece.text) == LockWord::lock) == noun &&
-                        lock_act_named(piece.text) == act_;
+std::optional<LinePattern> LinePattern::with_any_act() const {
+  LinePattern general = *this;
+  // Prefer the verb: in "lock acquired", replace the second word.
+  for (const bool noun : {false, true}) {
+    for (Element& element : general.elements_) {
+      const bool word = element.kind == Kind::text &&
+                        std::all_of(element.text.begin(), element.text.end(), is_word_char) &&
+                        (classify_word(element.text) == LockWord::lock) == noun &&
+                        parse_lock_act(element.text) == act_;
       if (!word) continue;
-      piece = {Kind::act};
-      wider.act_.reset();
-      return wider;
+      element = {Kind::act};
+      general.act_.reset();
+      return general;
     }
   }
   return std::nullopt;
@@ -224,11 +227,12 @@ tl::expected<std::vector<LinePattern>, std::string> parse_line_patterns(
     if (!pattern) return tl::unexpected(fmt::format("{}: {}", text, pattern.error()));
     patterns.push_back(std::move(*pattern));
   }
-  const bool ends = std::any_of(patterns.begin(), patterns.end(), [](const LinePattern& pattern) {
-    return !pattern.act() || *pattern.act() == LockAct::lets_go;
-  });
-  for (std::size_t i = 0, own = patterns.size(); i < own && !ends; ++i) {
-    if (auto wider = patterns[i].for_any_act()) patterns.push_back(std::move(*wider));
+  const bool has_release =
+      std::any_of(patterns.begin(), patterns.end(), [](const LinePattern& pattern) {
+        return !pattern.act() || *pattern.act() == LockAct::released;
+      });
+  for (std::size_t i = 0, count = patterns.size(); i < count && !has_release; ++i) {
+    if (auto general = patterns[i].with_any_act()) patterns.push_back(std::move(*general));
   }
   return patterns;
 }

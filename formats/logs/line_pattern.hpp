@@ -1,13 +1,12 @@
 #pragma once
-// A user's own words for the lines of a log that tell of locks:
+// User-defined patterns (--line) for log lines about locks:
 //
 //   {time} {host} .* locked {key}
 //   release: {time} * {who}: done with [{key}]
 //
-// {time}, {host}, {who}, {key}, {token} and {act} stand for what they name, .* for any text, a
-// blank for any blanks; all else is meant as it stands. What a line tells is said before the
-// pattern (take:, release:, ask: or refuse:), or by a word of the line: {act}, or "locked" in the
-// pattern.
+// {time}, {host}, {who}, {key}, {token} and {act} capture fields. `.*` matches any text, a space
+// matches any whitespace, and everything else is literal. The operation comes from a prefix (take:,
+// release:, ask: or refuse:), from {act}, or from a word such as "locked" in the pattern.
 
 #include <cstdint>
 #include <optional>
@@ -23,38 +22,39 @@ namespace lockstep {
 
 class LinePattern {
  public:
-  /// What a line tells, and how many minutes east of UTC its time is, where it says so.
-  struct Told {
+  /// A matched line's event, and its UTC offset in minutes if the timestamp has one.
+  struct ParsedLine {
     LockEvent event;
     std::optional<int> east{};
   };
 
-  /// The error says what is wrong with the pattern.
+  /// On failure, returns a message that says what is wrong with the pattern.
   static tl::expected<LinePattern, std::string> parse(std::string_view text);
 
-  /// Nothing where the pattern is not in this line.
-  std::optional<Told> read(const PlacedText& line) const;
+  /// Returns nullopt if the pattern matches no part of the line.
+  std::optional<ParsedLine> read(const PlacedText& line) const;
 
-  /// What its lines tell; nothing where a word of the line says it.
+  /// The operation of all matching lines, or nullopt if {act} captures it.
   std::optional<LockAct> act() const { return act_; }
 
-  /// The same with any act in the place of its own word: of "locked {key}" also "unlocked {key}".
-  std::optional<LinePattern> for_any_act() const;
+  /// Replaces the pattern's verb with {act}, so that "locked {key}" also matches "unlocked {key}".
+  std::optional<LinePattern> with_any_act() const;
 
  private:
-  enum class Kind : std::uint8_t { text, blanks, anything, time, host, who, key, token, act };
-  struct Piece {
+  enum class Kind : std::uint8_t { text, whitespace, wildcard, time, host, who, key, token, act };
+  struct Element {
     Kind kind;
     std::string text{};
   };
-  class Match;
+  class Matcher;
 
-  std::vector<Piece> pieces_;
+  std::vector<Element> elements_;
   std::optional<LockAct> act_;
 };
 
-/// One pattern a line; blank lines and those that begin with # are passed over. The error names the
-/// line. Where no pattern tells the end of a hold, one that tells its beginning stands for both.
+/// Parses one pattern per string, and skips blank strings and those that start with #. An error
+/// quotes the pattern. If no pattern matches releases, the others are generalized to match them
+/// too.
 tl::expected<std::vector<LinePattern>, std::string> parse_line_patterns(
     const std::vector<std::string>& texts);
 

@@ -5,8 +5,8 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_shapes = 20'000;
-constexpr std::size_t longest_line = 2'000;
+constexpr std::size_t max_shapes = 20'000;
+constexpr std::size_t max_cached_line_size = 2'000;
 
 bool is_digit(char c) {
   return c >= '0' && c <= '9';
@@ -14,8 +14,8 @@ bool is_digit(char c) {
 
 }  // namespace
 
-std::optional<LineShapes::Told> LineShapes::recall(const PlacedText& line) {
-  if (line.text.size() > longest_line) return std::nullopt;
+std::optional<LineShapeCache::ParsedLine> LineShapeCache::lookup(const PlacedText& line) {
+  if (line.text.size() > max_cached_line_size) return std::nullopt;
   mask_.resize(line.text.size());
   const std::string_view text = line.text;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -26,14 +26,14 @@ std::optional<LineShapes::Told> LineShapes::recall(const PlacedText& line) {
   const auto known = shapes_.find(mask_);
   if (known == shapes_.end()) return std::nullopt;
   const Shape& shape = known->second;
-  Told told;
-  if (!shape.act) return told;
+  ParsedLine parsed;
+  if (!shape.act) return parsed;
   LockEvent event{.act = *shape.act,
-                  .host = shape.host.in(line.text),
-                  .who = shape.who.in(line.text),
-                  .key = shape.key.in(line.text),
-                  .topic = shape.topic.in(line.text),
-                  .thread = shape.thread.in(line.text),
+                  .host = shape.host.extract(line.text),
+                  .who = shape.who.extract(line.text),
+                  .key = shape.key.extract(line.text),
+                  .topic = shape.topic.extract(line.text),
+                  .thread = shape.thread.extract(line.text),
                   .shared = shape.shared,
                   .at = line.at};
   if (shape.token.size > 0) {
@@ -45,14 +45,14 @@ std::optional<LineShapes::Told> LineShapes::recall(const PlacedText& line) {
     if (!clock || clock->length != shape.time.size) return std::nullopt;
     event.time = WorldTime(Duration(clock->ns));
     event.open = std::move(clock->open);
-    told.east = clock->east;
+    parsed.east = clock->east;
   }
-  told.event = std::move(event);
-  return told;
+  parsed.event = std::move(event);
+  return parsed;
 }
 
-std::optional<LineShapes::Part> LineShapes::part_of(std::string_view line,
-                                                    const std::string& text) {
+std::optional<LineShapeCache::Part> LineShapeCache::locate(std::string_view line,
+                                                           const std::string& text) {
   if (text.find_first_of("0123456789") == std::string::npos) return Part{.text = text};
   const std::size_t at = line.find(text);
   const bool once =
@@ -60,7 +60,8 @@ std::optional<LineShapes::Part> LineShapes::part_of(std::string_view line,
   return once ? std::optional(Part{at, text.size(), {}}) : std::nullopt;
 }
 
-std::optional<LineShapes::Part> LineShapes::time_in(std::string_view line, const LockEvent& event) {
+std::optional<LineShapeCache::Part> LineShapeCache::locate_time(std::string_view line,
+                                                                const LockEvent& event) {
   if (event.time == WorldTime{}) return Part{};
   for (std::size_t i = 0; i < line.size(); ++i) {
     const std::optional<ClockText> clock = read_clock(line.substr(i));
@@ -74,22 +75,22 @@ std::optional<LineShapes::Part> LineShapes::time_in(std::string_view line, const
   return std::nullopt;
 }
 
-std::optional<LineShapes::Shape> LineShapes::shape_of(std::string_view line,
-                                                      const LockEvent& event) {
-  const std::optional<Part> host = part_of(line, event.host);
-  const std::optional<Part> who = part_of(line, event.who);
-  const std::optional<Part> key = part_of(line, event.key);
-  const std::optional<Part> topic = part_of(line, event.topic);
-  const std::optional<Part> thread = part_of(line, event.thread);
+std::optional<LineShapeCache::Shape> LineShapeCache::shape_of(std::string_view line,
+                                                              const LockEvent& event) {
+  const std::optional<Part> host = locate(line, event.host);
+  const std::optional<Part> who = locate(line, event.who);
+  const std::optional<Part> key = locate(line, event.key);
+  const std::optional<Part> topic = locate(line, event.topic);
+  const std::optional<Part> thread = locate(line, event.thread);
   const std::optional<Part> token =
-      event.token == 0 ? Part{} : part_of(line, std::to_string(event.token));
-  const std::optional<Part> time = time_in(line, event);
+      event.token == 0 ? Part{} : locate(line, std::to_string(event.token));
+  const std::optional<Part> time = locate_time(line, event);
   if (!host || !who || !key || !topic || !thread || !token || !time) return std::nullopt;
   return Shape{event.act, *host, *who, *key, *topic, *thread, event.shared, *token, *time};
 }
 
-void LineShapes::learn(const PlacedText& line, const std::optional<LockEvent>& event) {
-  if (line.text.size() > longest_line || shapes_.size() >= most_shapes) return;
+void LineShapeCache::insert(const PlacedText& line, const std::optional<LockEvent>& event) {
+  if (line.text.size() > max_cached_line_size || shapes_.size() >= max_shapes) return;
   const std::optional<Shape> shape = event ? shape_of(line.text, *event) : Shape{};
   if (shape) shapes_.try_emplace(mask_, *shape);
 }

@@ -1,6 +1,6 @@
 #pragma once
-// Lines that differ in their digits alone tell the same of other numbers: what one of them means is
-// found out once.
+// A cache of parsed lines. Lines that differ only in their digits have the same shape, so each
+// shape is parsed once and later lines only have their fields extracted.
 
 #include <optional>
 #include <string>
@@ -11,28 +11,28 @@
 
 namespace lockstep {
 
-class LineShapes {
+class LineShapeCache {
  public:
-  struct Told {
-    std::optional<LockEvent> event{};  // nothing: such lines don't tell of locks
-    std::optional<int> east{};         // of the time
+  struct ParsedLine {
+    std::optional<LockEvent> event{};  // nullopt if the line is not about locks
+    std::optional<int> east{};         // UTC offset in minutes
   };
 
-  /// What this line tells, if one like it was learnt.
-  std::optional<Told> recall(const PlacedText& line);
+  /// Returns nullopt on a cache miss.
+  std::optional<ParsedLine> lookup(const PlacedText& line);
 
-  /// What the line tells that recall was asked about last. Kept where all of it can be found in the
-  /// line again.
-  void learn(const PlacedText& line, const std::optional<LockEvent>& event);
+  /// Caches the result for the line that was last passed to `lookup`. Does nothing unless all
+  /// fields of the event can be located in the line.
+  void insert(const PlacedText& line, const std::optional<LockEvent>& event);
 
  private:
-  /// A part of the line, or a text without digits, which is the same in all such lines.
+  /// Either a range of the line, or a text without digits, which is constant for the shape.
   struct Part {
     std::size_t from = 0;
     std::size_t size = 0;
     std::string text{};
 
-    std::string in(std::string_view line) const {
+    std::string extract(std::string_view line) const {
       return size == 0 ? text : std::string(line.substr(from, size));
     }
   };
@@ -48,13 +48,13 @@ class LineShapes {
     Part time{};
   };
 
-  static std::optional<Part> part_of(std::string_view line, const std::string& text);
-  static std::optional<Part> time_in(std::string_view line, const LockEvent& event);
+  static std::optional<Part> locate(std::string_view line, const std::string& text);
+  static std::optional<Part> locate_time(std::string_view line, const LockEvent& event);
   static std::optional<Shape> shape_of(std::string_view line, const LockEvent& event);
 
   std::unordered_map<std::string, Shape> shapes_;
-  std::string
-      mask_;  // the line with 9 for every digit, but for a lone 0 or 1: that may be no or yes
+  /// The last line with each digit replaced by 9. A lone 0 or 1 stays, because it may be a boolean.
+  std::string mask_;
 };
 
 }  // namespace lockstep

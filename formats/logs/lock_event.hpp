@@ -1,5 +1,5 @@
 #pragma once
-// What the log of an application or of a server says about locks, whatever its words were.
+// Lock events: the common form of all application and server logs, and its conversion to a history.
 
 #include <cstdint>
 #include <map>
@@ -14,65 +14,65 @@
 
 namespace lockstep {
 
+/// The order matters: the values before `other` are lock operations, and the rest are context.
 enum class LockAct : std::uint8_t {
-  asks,     // is about to acquire, or waits
-  takes,    // has acquired
-  refused,  // was told that it can't, or gave up
-  lets_go,  // has released, or knows that it lost the lock
-  leaving,  // is about to release
-  keeps,    // could not release
-  speaks,   // of something else: it was still there
-  hints,    // of a lock, in words that are not known (LockEvent::topic): it may have let go
-  starts    // anew: whatever it had is not in its hands any more
+  requested,  // is about to acquire, or is waiting
+  acquired,
+  refused,    // was refused, or gave up
+  released,   // has released, or knows that it lost the lock
+  releasing,  // is about to release
+  release_failed,
+  other,           // an unrelated line, which shows that the owner was still alive
+  maybe_released,  // LockEvent::topic has the unrecognized line, or a reason
+  restarted        // the owner no longer holds any of its locks
 };
 
 struct LockEvent {
   LockAct act{};
-  WorldTime time{};    // since 1970 where there is a date; zero where there is no time
+  WorldTime time{};    // since 1970 if the line has a date; zero if it has no time
   std::string host{};  // the machine, pod or file
-  std::string who{};   // the worker, client or thread on it; may be empty where the host is not
-  std::string key{};   // which lock
-  /// Of a line that does not name the lock, what its message is about: of "Job mail: lock acquired"
-  /// it is "Job mail".
+  std::string who{};   // the worker, client or thread; may be empty if `host` is set
+  std::string key{};   // the lock's name
+  /// The subject of a message that names no lock: "Job mail" in "Job mail: lock acquired".
   std::string topic{};
-  std::string thread{};  // that the logger names, where the message names `who`
-  bool shared = false;   // a lock for readers: others may have it, too
+  std::string thread{};  // the thread in the line's prefix; the message may name another `who`
+  bool shared = false;   // a read lock, which may have several holders
   std::uint64_t token = 0;
   Place at{};
-  ClockGaps open{};  // of the time: see one_calendar.hpp
+  ClockGaps open{};  // the parts that the timestamp lacks; see date_inference.hpp
 };
 
-/// The first of the lines that were taken for one act, and how many they are.
+/// The first line that was interpreted as one kind of operation, and the number of such lines.
 struct LineExample {
   std::size_t count = 0;
-  std::size_t event = 0;  // which one it became
+  std::size_t event = 0;  // index in LockLog::events
   std::string text{};
 };
 
-/// What a whole log says, in the order of its lines.
+/// The events of a whole log, in the order of its lines.
 struct LockLog {
   std::vector<LockEvent> events{};
-  std::map<LockAct, LineExample> examples{};  // of logs that are read by their words
+  std::map<LockAct, LineExample> examples{};  // only for logs that are read with heuristics
   std::vector<std::string> notes{};
-  std::vector<std::string> doubts{};   // HistoryFile::doubts
-  std::vector<Unsettled> unsettled{};  // HistoryFile::unsettled
-  std::optional<int> east{};           // HistoryFile::east
+  std::vector<std::string> doubts{};   // copied to HistoryFile
+  std::vector<Unsettled> unsettled{};  // copied to HistoryFile
+  std::optional<int> east{};           // UTC offset in minutes
 };
 
-/// The mark (Op::error) of a release that no line tells: its owner is not heard of any more, or
-/// took the lock anew. It may have let go at any time after its last line, or never. Where another
-/// took the lock since, that is a doubt.
+/// The Op::error of a release that no line reports: the owner stopped logging, or acquired the lock
+/// again. It may have released at any time after its last line, or never. If another owner acquired
+/// the lock later, that is an ambiguity.
 constexpr std::string_view unseen_release = "no line says so";
 
-/// Topics of LockAct::hints that say by themselves why the hold may have ended; a line has no such
-/// sign in front.
-constexpr char end_unknown = '\t';
-constexpr std::string_view lease_ended = "\tits lease ended";
-constexpr std::string_view lines_missing = "\tlines of its host are missing";
-constexpr std::string_view failed_to_let_go = "\tit failed to let go";
+/// Topics of LockAct::maybe_released that give a reason why the hold may have ended. The prefix
+/// distinguishes them from quoted log lines, which never start with it.
+constexpr char reason_prefix = '\t';
+constexpr std::string_view reason_lease_expired = "\tits lease ended";
+constexpr std::string_view reason_lines_missing = "\tlines of its host are missing";
+constexpr std::string_view reason_release_failed = "\tit failed to let go";
 
-/// The operations that these events were, each at the time of its line. Fails where two lines say
-/// that a lock was taken and neither says by whom.
+/// Converts events to operations, each at the time of its line. Fails if two acquisitions of one
+/// lock overlap and neither names an owner.
 FileResult<HistoryFile> lock_history(LockLog log);
 
 }  // namespace lockstep

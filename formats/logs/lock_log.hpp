@@ -1,5 +1,5 @@
 #pragma once
-// Which logs tell of locks, and how each is read: the table of contents of this folder.
+// The entry point for reading logs, and the registry of product-specific log formats.
 
 #include <cstdint>
 #include <filesystem>
@@ -16,14 +16,15 @@
 
 namespace lockstep {
 
-/// A log whose lines mean something only together, or in the words of one product.
+/// A log format that needs its own reader, because its lines are specific to one product or have a
+/// meaning only together.
 struct LogKind {
   std::string_view name;  // "Redis MONITOR"
-  bool (*begins)(std::string_view beginning);
+  bool (*detect)(std::string_view beginning);
   LockLog (*read)(std::string_view text);
 };
 
-// The order is that in which they are asked: first the one that can be mistaken least.
+// Formats are tried in this order, so the most distinctive ones come first.
 #define LOCKSTEP_LOG_KINDS(X)                                            \
   X("a table of holds", is_hold_table, read_hold_table)                  \
   X("traces", are_trace_spans, read_trace_spans)                         \
@@ -34,32 +35,32 @@ struct LogKind {
   X("PostgreSQL's log", is_postgres_log, read_postgres_log)              \
   X("MySQL's general log", is_mysql_log, read_mysql_log)
 
-#define LOCKSTEP_DECLARE(name, begins, read) \
-  bool begins(std::string_view beginning);   \
+#define LOCKSTEP_DECLARE(name, detect, read) \
+  bool detect(std::string_view beginning);   \
   LockLog read(std::string_view text);
 LOCKSTEP_LOG_KINDS(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 
-/// The product whose log this is; null for the logs of applications, whatever they are.
+/// Returns the product-specific format of the text, or null for an application log.
 const LogKind* log_kind_of(std::string_view text);
 
-/// A log's own words, and those that mean the same here.
-using OwnWords = std::map<std::string, std::string>;
+/// Text replacements from --word: the log's own words, and the known words that they mean.
+using WordAliases = std::map<std::string, std::string>;
 
-/// Reads a log of any kind: lines, rows of an export, JSON objects. Patterns, where there are some,
-/// are all that counts. Empty where nothing tells of a lock.
+/// Reads a log of any kind: lines, table rows or JSON objects. If there are patterns, only they are
+/// used. The result is empty if nothing in the text is about locks.
 LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patterns = {},
-                      const OwnWords& words = {}, std::span<const OwnField> fields = {});
+                      const WordAliases& words = {}, std::span<const OwnField> fields = {});
 
-/// What a large file of an application's lines says, without what is nothing new.
+/// The events of a large application log, without its regular holds (see regular_holds.hpp).
 struct LongLog {
   LockLog log;
   LeftOut left_out{};
 };
 
-/// Reads it piece by piece, so that it takes no memory. Nothing where the file has fewer bytes than
-/// `least`, is anything else, or must be read as a whole.
+/// Streams a file in chunks to save memory. Returns nullopt if the file is smaller than
+/// `min_bytes`, is not an application log, or must be read as a whole.
 std::optional<LongLog> read_long_log(const std::filesystem::path& path,
-                                     std::uintmax_t least = std::uintmax_t{1} << 20);
+                                     std::uintmax_t min_bytes = std::uintmax_t{1} << 20);
 
 }  // namespace lockstep

@@ -1,11 +1,12 @@
 #pragma once
-// A machine that takes a lock that it holds: one holder that enters again, or two on one machine.
+// Detects a host that acquires a lock that it already holds. This is either one reentrant holder or
+// two holders on the same host.
 
 #include "formats/logs/lock_event.hpp"
 
 namespace lockstep {
 
-/// Doubts the first such hold whose lines name no thread or worker that would settle it.
+/// Adds an ambiguity for the first nested hold whose lines name no thread or worker.
 void doubt_nested_holds(LockLog& log);
 
 }  // namespace lockstep

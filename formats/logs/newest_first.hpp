@@ -1,15 +1,14 @@
 #pragma once
-// Logs that have their newest line first, as `tac` and most search pages give them. Events are put
-// in the order of their times anyway; this is about those of one time, of which the lower came
-// first.
+// Handles logs with the newest line first, as from `tac` and most search pages. Events are sorted
+// by time anyway, so this only matters for events with equal timestamps.
 
 #include "formats/logs/lock_event.hpp"
 
 namespace lockstep {
 
-/// Turns the events of one file round, and notes that, if their times only fall and some are equal.
-/// An export that is sorted by falling times may have equal ones as they came: it stays as it is
-/// where turning it would make more owners release what they have not taken.
-void turn_if_newest_first(LockLog& log);
+/// Reverses one file's events and adds a note, if its times never increase and some are equal. An
+/// export sorted by descending time may keep ties in their original order. So the events are not
+/// reversed if that would cause more releases without an acquisition.
+void reverse_if_newest_first(LockLog& log);
 
 }  // namespace lockstep

@@ -4,25 +4,22 @@
 #include <iterator>
 
 #include "core/sorting.hpp"
+#include "formats/logs/heuristics/log_tokens.hpp"
 
 namespace lockstep {
 namespace {
 
-bool has_digit(std::string_view text) {
-  return text.find_first_of("0123456789") != std::string_view::npos;
-}
-
-/// What the lock will be called: see settle_topics of formats/logs/heuristics/name_resolution.cpp.
-const std::string& lock_in(const LockEvent& event) {
-  const bool by_somebody = !event.host.empty() || !event.who.empty();
-  const bool is_topic = event.key.empty() && by_somebody && !has_digit(event.topic);
+/// Predicts the name that resolve_topics in heuristics/name_resolution.cpp will give the lock.
+const std::string& resolved_lock_name(const LockEvent& event) {
+  const bool has_owner = !event.host.empty() || !event.who.empty();
+  const bool is_topic = event.key.empty() && has_owner && !has_digit(event.topic);
   return is_topic ? event.topic : event.key;
 }
 
 }  // namespace
 
-/// A time that leaves nothing open, and a lock of its own.
-bool RegularHolds::is_plain(const LockEvent& event) {
+/// Whether the event has a complete, unambiguous time and an exclusive lock.
+bool RegularHoldFilter::is_supported(const LockEvent& event) {
   const ClockGaps& open = event.open;
   if (event.time == WorldTime{} || open.day != ClockDay::whole || open.order != DayOrder::settled ||
       !open.zone.empty() || event.shared) {
@@ -32,184 +29,190 @@ bool RegularHolds::is_plain(const LockEvent& event) {
   return open.zoned == *zoned_;
 }
 
-/// Asked once of each owner and lock. Of some names, the lines beside them say what they mean.
-bool RegularHolds::is_known_by_itself(const LockEvent& event) {
-  const std::string& lock = lock_in(event);
+/// Whether the names can be resolved without other lines. Called once per owner and lock.
+bool RegularHoldFilter::has_self_contained_names(const LockEvent& event) {
+  const std::string& lock = resolved_lock_name(event);
   if (lock.find(' ') != std::string::npos) return false;
   if (named_.value_or(!lock.empty()) != !lock.empty()) return false;
   named_ = !lock.empty();
   if (event.host.empty() || event.who.empty() || event.who == event.thread) return true;
-  if (tellers_.try_emplace(event.who, event.host).first->second != event.host) return false;
-  return std::none_of(tellers_.begin(), tellers_.end(), [&](const auto& one) {
+  if (reporting_host_.try_emplace(event.who, event.host).first->second != event.host) return false;
+  return std::none_of(reporting_host_.begin(), reporting_host_.end(), [&](const auto& one) {
     return one.second != event.host &&
            (one.second.ends_with(event.who) || event.host.ends_with(one.first));
   });
 }
 
-RegularHolds::Party* RegularHolds::party_of(const LockEvent& event) {
-  const std::string& lock = lock_in(event);
-  name_.assign(event.host).append(1, '\n').append(event.who).append(1, '\n');
-  name_.append(event.thread).append(1, '\n').append(lock);
-  if (lock.empty()) name_.append(1, '\n').append(event.topic);
-  const auto known = parties_.find(name_);
-  if (known != parties_.end()) return &known->second;
-  if (!is_known_by_itself(event)) return nullptr;
-  Lock*& of_party = lock_names_[lock];
-  if (of_party == nullptr) of_party = &locks_.emplace_back(Lock{.first_byte = event.at.byte});
+RegularHoldFilter::Participant* RegularHoldFilter::participant_of(const LockEvent& event) {
+  const std::string& lock = resolved_lock_name(event);
+  lookup_key_.assign(event.host).append(1, '\n').append(event.who).append(1, '\n');
+  lookup_key_.append(event.thread).append(1, '\n').append(lock);
+  if (lock.empty()) lookup_key_.append(1, '\n').append(event.topic);
+  const auto known = participants_.find(lookup_key_);
+  if (known != participants_.end()) return &known->second;
+  if (!has_self_contained_names(event)) return nullptr;
+  Lock*& state = lock_names_[lock];
+  if (state == nullptr) state = &locks_.emplace_back(Lock{.first_byte = event.at.byte});
   SharedHold& last = last_holds_[event.host + "\n" + event.who];
-  return &parties_.emplace(name_, Party{.lock = of_party, .last = &last}).first->second;
+  return &participants_.emplace(lookup_key_, Participant{.lock = state, .last = &last})
+              .first->second;
 }
 
-/// "releasing", and then "released"
-bool RegularHolds::is_said_again(const LockEvent& event, const Party& party) {
-  const Lock& lock = *party.lock;
-  return event.act == LockAct::lets_go && lock.holder == nullptr && lock.before != nullptr &&
-         lock.holder_before == &party && lock.before->events.back().act == LockAct::leaving;
+/// Detects a "released" line that follows "releasing".
+bool RegularHoldFilter::is_repeated_release(const LockEvent& event,
+                                            const Participant& participant) {
+  const Lock& lock = *participant.lock;
+  return event.act == LockAct::released && lock.holder == nullptr && lock.previous != nullptr &&
+         lock.previous_holder == &participant &&
+         lock.previous->events.back().act == LockAct::releasing;
 }
 
-/// Can the answer do without it, should all go on like this?
-bool RegularHolds::is_regular(const LockEvent& event, const Party& party) {
-  const Lock& lock = *party.lock;
-  if (lock.rough || event.time < lock.latest) return false;
+/// Whether the event can be omitted, provided that the following events are regular too.
+bool RegularHoldFilter::is_regular(const LockEvent& event, const Participant& participant) {
+  const Lock& lock = *participant.lock;
+  if (lock.irregular || event.time < lock.latest) return false;
   switch (event.act) {
-    case LockAct::asks: return !party.ask && lock.holder != &party;
-    case LockAct::refused: return party.ask.has_value() && lock.holder != &party;
-    case LockAct::takes: return lock.holder == nullptr;
-    case LockAct::leaving:
-    case LockAct::lets_go: return lock.holder == &party || is_said_again(event, party);
+    case LockAct::requested: return !participant.request && lock.holder != &participant;
+    case LockAct::refused: return participant.request.has_value() && lock.holder != &participant;
+    case LockAct::acquired: return lock.holder == nullptr;
+    case LockAct::releasing:
+    case LockAct::released:
+      return lock.holder == &participant || is_repeated_release(event, participant);
     default: return false;
   }
 }
 
-bool RegularHolds::add(LockEvent event) {
-  if (!is_plain(event)) return false;
-  Party* const party = party_of(event);
-  if (party == nullptr) return false;
-  Lock& lock = *party->lock;
-  if (event.time < lock.left_out_until) return false;
-  // Which release it was that failed must still be known.
-  const bool lost = event.act == LockAct::keeps && !lock.rough &&
-                    (lock.holder_before != party || lock.before == nullptr);
+bool RegularHoldFilter::add(LockEvent event) {
+  if (!is_supported(event)) return false;
+  Participant* const participant = participant_of(event);
+  if (participant == nullptr) return false;
+  Lock& lock = *participant->lock;
+  if (event.time < lock.omitted_until) return false;
+  // A failed release needs the hold that it belongs to, so that hold must not have been dropped.
+  const bool lost = event.act == LockAct::release_failed && !lock.irregular &&
+                    (lock.previous_holder != participant || lock.previous == nullptr);
   if (lost) return false;
-  if (event.act == LockAct::takes && (party->depth > 0 || lock.holder == party)) return false;
-  const bool regular = is_regular(event, *party);
+  if (event.act == LockAct::acquired && (participant->depth > 0 || lock.holder == participant))
+    return false;
+  const bool regular = is_regular(event, *participant);
   lock.latest = std::max(lock.latest, event.time);
   if (!regular) {
-    keep_roughly(std::move(event), *party);
-  } else if (event.act == LockAct::asks) {
-    party->ask = std::move(event);
+    keep_irregular(std::move(event), *participant);
+  } else if (event.act == LockAct::requested) {
+    participant->request = std::move(event);
   } else if (event.act == LockAct::refused) {
-    refuse(std::move(event), *party);
-  } else if (event.act == LockAct::takes) {
-    take(std::move(event), *party);
+    refuse(std::move(event), *participant);
+  } else if (event.act == LockAct::acquired) {
+    acquire(std::move(event), *participant);
   } else {
-    release(std::move(event), *party);
+    release(std::move(event), *participant);
   }
   return true;
 }
 
-void RegularHolds::refuse(LockEvent event, Party& party) {
-  if (std::exchange(party.was_refused, true)) {
+void RegularHoldFilter::refuse(LockEvent event, Participant& participant) {
+  if (std::exchange(participant.was_refused, true)) {
     left_out_.events += 2;
     ++left_out_.operations;
-    party.lock->left_out_until = event.time;
-    party.ask.reset();
+    participant.lock->omitted_until = event.time;
+    participant.request.reset();
     return;
   }
-  keep_ask(party);
+  keep_request(participant);
   kept_.push_back(std::move(event));
 }
 
-void RegularHolds::take(LockEvent event, Party& party) {
-  Lock& lock = *party.lock;
-  lock.now = std::make_shared<Hold>();
-  lock.now->stays = !party.took || lock.next_stays;
-  party.took = true;
-  lock.next_stays = false;
-  if (lock.before != nullptr) compare(lock, event);
-  if (party.ask) lock.now->events.push_back(std::move(*party.ask));
-  party.ask.reset();
-  lock.now->events.push_back(std::move(event));
-  lock.holder = &party;
-  hear(party, lock.now);
+void RegularHoldFilter::acquire(LockEvent event, Participant& participant) {
+  Lock& lock = *participant.lock;
+  lock.current = std::make_shared<Hold>();
+  lock.current->pinned = !participant.has_acquired || lock.pin_next;
+  participant.has_acquired = true;
+  lock.pin_next = false;
+  if (lock.previous != nullptr) update_closest_pair(lock, event);
+  if (participant.request) lock.current->events.push_back(std::move(*participant.request));
+  participant.request.reset();
+  lock.current->events.push_back(std::move(event));
+  lock.holder = &participant;
+  set_last_hold(participant, lock.current);
 }
 
-void RegularHolds::release(LockEvent event, Party& party) {
-  Lock& lock = *party.lock;
+void RegularHoldFilter::release(LockEvent event, Participant& participant) {
+  Lock& lock = *participant.lock;
   if (lock.holder == nullptr) {
-    lock.before->events.push_back(std::move(event));
+    lock.previous->events.push_back(std::move(event));
     return;
   }
-  if (lock.before != nullptr) lock.left_out_until = lock.before->end;
-  leave_out(lock.before);
-  lock.now->end = event.time;
-  hear(party, lock.now);
-  lock.now->events.push_back(std::move(event));
-  lock.before = std::move(lock.now);
-  lock.holder_before = std::exchange(lock.holder, nullptr);
+  if (lock.previous != nullptr) lock.omitted_until = lock.previous->end;
+  drop(lock.previous);
+  lock.current->end = event.time;
+  set_last_hold(participant, lock.current);
+  lock.current->events.push_back(std::move(event));
+  lock.previous = std::move(lock.current);
+  lock.previous_holder = std::exchange(lock.holder, nullptr);
 }
 
-void RegularHolds::hear(Party& party, const SharedHold& hold) {
-  if (*party.last == hold) return;
-  SharedHold before = std::exchange(*party.last, hold);
-  leave_out(before);
+void RegularHoldFilter::set_last_hold(Participant& participant, const SharedHold& hold) {
+  if (*participant.last == hold) return;
+  SharedHold previous = std::exchange(*participant.last, hold);
+  drop(previous);
 }
 
-/// How long after the hold before does this one begin? What one machine does has one clock.
-void RegularHolds::compare(Lock& lock, const LockEvent& take) {
-  const Duration gap = take.time - lock.before->end;
+/// Tracks the smallest gap between consecutive holds. Ignores holds that were timed by one clock.
+void RegularHoldFilter::update_closest_pair(Lock& lock, const LockEvent& acquisition) {
+  const Duration gap = acquisition.time - lock.previous->end;
   if (gap > gap_ || (gap == gap_ && lock.first_byte >= closest_byte_)) return;
-  const LockEvent& before = lock.before->events.back();
-  const bool one_clock = before.host == take.host && (!take.host.empty() || before.who == take.who);
+  const LockEvent& previous = lock.previous->events.back();
+  const bool one_clock = previous.host == acquisition.host &&
+                         (!acquisition.host.empty() || previous.who == acquisition.who);
   if (one_clock) return;
   gap_ = gap;
   closest_byte_ = lock.first_byte;
-  auto [first, second] = std::exchange(closest_, {lock.before, lock.now});
-  leave_out(first);
-  leave_out(second);
+  auto [first, second] = std::exchange(closest_, {lock.previous, lock.current});
+  drop(first);
+  drop(second);
 }
 
-/// All that is at hand of this lock may matter, and so does what follows, until it is free.
-void RegularHolds::keep_roughly(LockEvent event, Party& party) {
-  Lock& lock = *party.lock;
-  if (!std::exchange(lock.rough, true)) {
-    if (lock.before != nullptr) keep(*lock.before);
-    lock.before = nullptr;
+/// Keeps everything that is still buffered for this lock, and all its events until it is free.
+void RegularHoldFilter::keep_irregular(LockEvent event, Participant& participant) {
+  Lock& lock = *participant.lock;
+  if (!std::exchange(lock.irregular, true)) {
+    if (lock.previous != nullptr) keep(*lock.previous);
+    lock.previous = nullptr;
     if (lock.holder != nullptr) {
-      keep(*lock.now);
-      lock.now = nullptr;
+      keep(*lock.current);
+      lock.current = nullptr;
       std::exchange(lock.holder, nullptr)->depth = 1;
       lock.open = 1;
     }
   }
-  keep_ask(party);
-  if (event.act == LockAct::takes || event.act == LockAct::keeps) {
-    party.took = true;
-    if (party.depth++ == 0) ++lock.open;
-  } else if (event.act == LockAct::lets_go || event.act == LockAct::leaving) {
-    if (party.depth > 0 && --party.depth == 0) --lock.open;
+  keep_request(participant);
+  if (event.act == LockAct::acquired || event.act == LockAct::release_failed) {
+    participant.has_acquired = true;
+    if (participant.depth++ == 0) ++lock.open;
+  } else if (event.act == LockAct::released || event.act == LockAct::releasing) {
+    if (participant.depth > 0 && --participant.depth == 0) --lock.open;
   }
   kept_.push_back(std::move(event));
   if (lock.open > 0) return;
-  lock.rough = false;
-  lock.next_stays = true;
+  lock.irregular = false;
+  lock.pin_next = true;
 }
 
-void RegularHolds::keep(Hold& hold) {
-  hold.stays = true;
+void RegularHoldFilter::keep(Hold& hold) {
+  hold.pinned = true;
   std::move(hold.events.begin(), hold.events.end(), std::back_inserter(kept_));
   hold.events.clear();
 }
 
-void RegularHolds::keep_ask(Party& party) {
-  if (party.ask) kept_.push_back(std::move(*party.ask));
-  party.ask.reset();
+void RegularHoldFilter::keep_request(Participant& participant) {
+  if (participant.request) kept_.push_back(std::move(*participant.request));
+  participant.request.reset();
 }
 
-/// Unless somebody else has a use for it.
-void RegularHolds::leave_out(SharedHold& hold) {
+/// Drops a reference. The hold is omitted if this was the last one and the hold is not pinned.
+void RegularHoldFilter::drop(SharedHold& hold) {
   if (hold == nullptr) return;
-  if (hold->stays) {
+  if (hold->pinned) {
     keep(*hold);
   } else if (hold.use_count() == 1) {
     left_out_.events += 4;
@@ -219,24 +222,24 @@ void RegularHolds::leave_out(SharedHold& hold) {
   hold = nullptr;
 }
 
-std::optional<std::vector<LockEvent>> RegularHolds::kept() {
-  const bool unended = std::any_of(parties_.begin(), parties_.end(),
-                                   [](const auto& one) { return one.second.depth > 0; });
-  if (unended) return std::nullopt;
+std::optional<std::vector<LockEvent>> RegularHoldFilter::finish() {
+  const bool has_open_hold = std::any_of(participants_.begin(), participants_.end(),
+                                         [](const auto& one) { return one.second.depth > 0; });
+  if (has_open_hold) return std::nullopt;
   for (SharedHold* const hold : {&closest_.first, &closest_.second}) {
     if (*hold != nullptr) keep(**hold);
     hold->reset();
   }
-  for (auto& [name, party] : parties_) {
-    const bool has_it = party.lock->holder == &party;
-    if (has_it && *party.last != nullptr) keep(**party.last);
+  for (auto& [name, participant] : participants_) {
+    const bool is_holder = participant.lock->holder == &participant;
+    if (is_holder && *participant.last != nullptr) keep(**participant.last);
   }
-  for (auto& [name, last] : last_holds_) leave_out(last);
+  for (auto& [name, last] : last_holds_) drop(last);
   for (Lock& lock : locks_) {
-    leave_out(lock.before);
-    if (lock.now != nullptr) keep(*lock.now);
+    drop(lock.previous);
+    if (lock.current != nullptr) keep(*lock.current);
   }
-  for (auto& [name, party] : parties_) keep_ask(party);
+  for (auto& [name, participant] : participants_) keep_request(participant);
   sort_stably(kept_, [](const LockEvent& a, const LockEvent& b) { return a.at.byte < b.at.byte; });
   return std::move(kept_);
 }

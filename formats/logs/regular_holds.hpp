@@ -1,6 +1,6 @@
 #pragma once
-// Of a long log, the events without which the answer would be another. Who takes a free lock and
-// lets go of it, as it did before, is counted and left out.
+// Reduces a long log to the events that can affect the result. A regular hold, in which a known
+// owner acquires a free lock and releases it, is counted and omitted.
 
 #include <cstddef>
 #include <deque>
@@ -16,88 +16,87 @@
 
 namespace lockstep {
 
-/// What was left out would have been so much of a history.
+/// The amount of history that the omitted events would have produced.
 struct LeftOut {
   std::size_t events = 0;
   std::size_t operations = 0;
   std::size_t holds = 0;
 };
 
-/// Kept are the first hold of each lock by each owner, the two holds that came nearest to each
-/// other, and whatever is out of the ordinary, with what was done with that lock before and after.
-class RegularHolds {
+/// Keeps each owner's first hold of each lock, the two holds that came closest to overlapping, and
+/// anything irregular together with the holds just before and after it.
+class RegularHoldFilter {
  public:
-  /// The next event of the log. False where nothing can be left out: times must be whole dates in
-  /// one zone, names must not hang on those beside them
-  /// (formats/logs/heuristics/name_resolution.hpp), and who takes a lock must have let go of it
-  /// before.
+  /// Adds the log's next event. Returns false, and the log must be read as a whole, unless:
+  /// - all times have complete dates and the same time zone;
+  /// - no name depends on other lines (heuristics/name_resolution.hpp);
+  /// - no owner acquires a lock that it already holds.
   bool add(LockEvent event);
 
-  /// The events that are kept, in the order of their lines. Nothing where somebody took a lock that
-  /// another never let go of: how long that was held, all lines say together. Nothing is added
-  /// behind this.
-  std::optional<std::vector<LockEvent>> kept();
+  /// Returns the kept events in line order. Returns nullopt if an irregular hold was never
+  /// released, because only the complete log shows how long it lasted. Do not call `add` afterward.
+  std::optional<std::vector<LockEvent>> finish();
   const LeftOut& left_out() const { return left_out_; }
 
  private:
-  struct Party;
-  /// All that an owner said of it, from asking to letting go.
+  struct Participant;
+  /// The events of one hold, from the request to the release.
   struct Hold {
     std::vector<LockEvent> events{};
     WorldTime end{};
-    bool stays = false;
+    bool pinned = false;
   };
   using SharedHold = std::shared_ptr<Hold>;
 
   struct Lock {
     std::size_t first_byte = 0;
-    SharedHold now{};
-    SharedHold before{};
-    Party* holder = nullptr;  // of `now`
-    Party* holder_before = nullptr;
+    SharedHold current{};
+    SharedHold previous{};
+    Participant* holder = nullptr;  // the owner of `current`
+    Participant* previous_holder = nullptr;
     WorldTime latest{};
-    WorldTime left_out_until{};
-    std::size_t open = 0;     // holds, while something is out of the ordinary
-    bool rough = false;       // it is
-    bool next_stays = false;  // it was
+    WorldTime omitted_until{};
+    std::size_t open = 0;  // open holds, counted only while `irregular`
+    bool irregular = false;
+    bool pin_next = false;  // the next hold follows an irregular period
   };
-  /// An owner and a lock.
-  struct Party {
+  /// The state of one owner for one lock.
+  struct Participant {
     Lock* lock = nullptr;
-    SharedHold* last = nullptr;  // of this owner, whatever the lock: the last that is known of it
-    std::optional<LockEvent> ask{};
-    std::size_t depth = 0;  // of its holds, while something is out of the ordinary
-    bool took = false;
+    SharedHold* last = nullptr;  // the owner's latest hold of any lock
+    std::optional<LockEvent> request{};
+    std::size_t depth = 0;  // open holds, counted only while the lock is irregular
+    bool has_acquired = false;
     bool was_refused = false;
   };
 
-  bool is_plain(const LockEvent& event);
-  bool is_known_by_itself(const LockEvent& event);
-  Party* party_of(const LockEvent& event);
-  static bool is_said_again(const LockEvent& event, const Party& party);
-  static bool is_regular(const LockEvent& event, const Party& party);
-  void take(LockEvent event, Party& party);
-  void release(LockEvent event, Party& party);
-  void refuse(LockEvent event, Party& party);
-  void keep_roughly(LockEvent event, Party& party);
-  void hear(Party& party, const SharedHold& hold);
-  void compare(Lock& lock, const LockEvent& take);
+  bool is_supported(const LockEvent& event);
+  bool has_self_contained_names(const LockEvent& event);
+  Participant* participant_of(const LockEvent& event);
+  static bool is_repeated_release(const LockEvent& event, const Participant& participant);
+  static bool is_regular(const LockEvent& event, const Participant& participant);
+  void acquire(LockEvent event, Participant& participant);
+  void release(LockEvent event, Participant& participant);
+  void refuse(LockEvent event, Participant& participant);
+  void keep_irregular(LockEvent event, Participant& participant);
+  void set_last_hold(Participant& participant, const SharedHold& hold);
+  void update_closest_pair(Lock& lock, const LockEvent& acquisition);
   void keep(Hold& hold);
-  void keep_ask(Party& party);
-  void leave_out(SharedHold& hold);
+  void keep_request(Participant& participant);
+  void drop(SharedHold& hold);
 
   std::deque<Lock> locks_;
   std::unordered_map<std::string, Lock*> lock_names_;
-  std::unordered_map<std::string, Party> parties_;          // by host, worker, thread and lock
-  std::unordered_map<std::string, SharedHold> last_holds_;  // by owner
-  std::map<std::string, std::string> tellers_;  // by owner, the only host that tells of it
-  std::string name_;                            // that is looked for
+  std::unordered_map<std::string, Participant> participants_;  // by host, worker, thread and lock
+  std::unordered_map<std::string, SharedHold> last_holds_;     // by owner
+  std::map<std::string, std::string> reporting_host_;  // by owner: the only host that logs about it
+  std::string lookup_key_;                             // reused to avoid allocations
   std::vector<LockEvent> kept_;
   LeftOut left_out_;
   std::optional<bool> zoned_{};
-  std::optional<bool> named_{};  // do lines name their locks?
+  std::optional<bool> named_{};  // whether lines name their locks
   std::pair<SharedHold, SharedHold> closest_{};
-  std::size_t closest_byte_ = 0;  // the first of that lock
+  std::size_t closest_byte_ = 0;  // first_byte of the closest pair's lock
   Duration gap_ = Duration::max();
 };
 

@@ -12,8 +12,8 @@
 namespace lockstep {
 namespace {
 
-/// Where "-2026-12-04_1015" or "_20261204" begins at the end of a name; else its end.
-std::size_t date_at_the_end(std::string_view name) {
+/// Returns the offset of a suffix such as "-2026-12-04_1015" or "_20261204", or the name's size.
+std::size_t find_date_suffix(std::string_view name) {
   const std::size_t tail = name.find_last_not_of("0123456789-_T") + 1;
   for (std::size_t at = tail; at < name.size(); ++at) {
     const std::string_view date = name.substr(at + 1);
@@ -24,28 +24,28 @@ std::size_t date_at_the_end(std::string_view name) {
   return name.size();
 }
 
-struct Written {
+struct TimeSpan {
   std::int64_t from = 0;
   std::int64_t to = 0;
 };
 
-/// By the lines at both ends.
-std::optional<Written> when_written(std::string_view text) {
+/// Looks only at the lines near the start and the end of the text.
+std::optional<TimeSpan> time_span_of(std::string_view text) {
   constexpr std::size_t end_bytes = 16384;
   const std::size_t tail =
       text.size() <= end_bytes ? 0 : text.rfind('\n', text.size() - end_bytes) + 1;
   const std::size_t head = text.find('\n', end_bytes);
-  std::optional<Written> written;
+  std::optional<TimeSpan> span;
   for (const std::string_view end : {text.substr(0, head), text.substr(tail)}) {
     TextLines lines(end);
     while (const std::optional<PlacedText> line = lines.next()) {
       const std::optional<ClockText> time = read_log_line(line->text, line->at).time;
       if (!time) continue;
-      const Written so_far = written.value_or(Written{time->ns, time->ns});
-      written = {std::min(so_far.from, time->ns), std::max(so_far.to, time->ns)};
+      const TimeSpan so_far = span.value_or(TimeSpan{time->ns, time->ns});
+      span = {std::min(so_far.from, time->ns), std::max(so_far.to, time->ns)};
     }
   }
-  return written;
+  return span;
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ std::string name_before_rotation(const std::string& path) {
   const std::filesystem::path whole(path);
   std::string name = whole.filename().string();
   name.resize(std::min(name.find('.', 1), name.size()));
-  name.resize(date_at_the_end(name));
+  name.resize(find_date_suffix(name));
   // log_filename with %a: postgresql.org/docs/current/runtime-config-logging.html
   for (const std::string_view day : {"-Mon", "-Tue", "-Wed", "-Thu", "-Fri", "-Sat", "-Sun"}) {
     if (name.ends_with(day)) name.resize(name.size() - day.size());
@@ -63,25 +63,25 @@ std::string name_before_rotation(const std::string& path) {
 }
 
 bool put_in_sequence(std::vector<LogPart>& parts) {
-  std::map<std::size_t, Written> times;  // by file
+  std::map<std::size_t, TimeSpan> times;  // by file
   for (const LogPart& part : parts) {
-    const std::optional<Written> written = when_written(part.text);
-    if (!written) return false;
-    times.emplace(part.file, *written);
+    const std::optional<TimeSpan> span = time_span_of(part.text);
+    if (!span) return false;
+    times.emplace(part.file, *span);
   }
   sort_stably_by(parts, [&](const LogPart& part) { return times[part.file].from; });
-  const auto at_once = [&](const LogPart& one, const LogPart& next) {
+  const auto overlap = [&](const LogPart& one, const LogPart& next) {
     return times[next.file].from < times[one.file].to;
   };
-  return std::ranges::adjacent_find(parts, at_once) == parts.end();
+  return std::ranges::adjacent_find(parts, overlap) == parts.end();
 }
 
 LockLog read_in_sequence(const LogKind& kind, std::span<const LogPart> parts) {
   std::string text;
-  std::vector<Place> before;  // each part: so many lines and bytes
+  std::vector<Place> offsets;  // the lines and bytes before each part
   std::size_t lines = 0;
   for (const LogPart& part : parts) {
-    Place& at = before.emplace_back(Place{lines, 0, text.size()});
+    Place& at = offsets.emplace_back(Place{lines, 0, text.size()});
     at.file = part.file;
     text += part.text;
     if (!text.ends_with('\n')) text += '\n';
@@ -91,7 +91,7 @@ LockLog read_in_sequence(const LogKind& kind, std::span<const LogPart> parts) {
   LockLog log = kind.read(text);
   for (LockEvent& event : log.events) {
     const Place& part =
-        *std::prev(std::ranges::upper_bound(before, event.at.byte, {}, &Place::byte));
+        *std::prev(std::ranges::upper_bound(offsets, event.at.byte, {}, &Place::byte));
     event.at.file = part.file;
     event.at.line -= part.line;
     event.at.byte -= part.byte;

@@ -15,32 +15,31 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t no_line = 0;  // Place::line of what is added here
+constexpr std::size_t synthetic_line = 0;  // the line number of the events that this file adds
 
-/// This line as one of the host's, where it tells its time in the form that this event has.
-std::optional<LockEvent> beside(const LockEvent& event, const PlacedText& line) {
+/// Converts the line to an event of the same host, if its timestamp has the same form as `event`'s.
+std::optional<LockEvent> context_event(const LockEvent& event, const PlacedText& line) {
   const LogRecord record = read_log_line(line.text, line.at);
   if (!record.time || record.time->open.day != event.open.day ||
       record.time->open.zoned != event.open.zoned || record.time->open.zone != event.open.zone) {
     return std::nullopt;
   }
-  LockEvent heard{.act = LockAct::speaks, .host = event.host, .open = record.time->open};
-  heard.time = WorldTime(Duration(record.time->ns));
-  heard.at = {no_line, 1, line.at.byte, event.at.file};
-  return heard;
+  LockEvent context{.act = LockAct::other, .host = event.host, .open = record.time->open};
+  context.time = WorldTime(Duration(record.time->ns));
+  context.at = {synthetic_line, 1, line.at.byte, event.at.file};
+  return context;
 }
 
-/// The first line of a log and the last one.
-void add_ends(LockLog& log, const LockEvent& event, std::string_view text) {
-  constexpr std::size_t most_lines = 20;
+void add_first_and_last_lines(LockLog& log, const LockEvent& event, std::string_view text) {
+  constexpr std::size_t max_lines = 20;
   constexpr std::size_t end_bytes = 16384;
   TextLines first(text);
-  for (std::size_t i = 0; i < most_lines; ++i) {
+  for (std::size_t i = 0; i < max_lines; ++i) {
     const std::optional<PlacedText> line = first.next();
     if (!line) break;
-    std::optional<LockEvent> heard = beside(event, *line);
-    if (!heard) continue;
-    log.events.push_back(std::move(*heard));
+    std::optional<LockEvent> context = context_event(event, *line);
+    if (!context) continue;
+    log.events.push_back(std::move(*context));
     break;
   }
   std::size_t from = text.size() - std::min(text.size(), end_bytes);
@@ -49,38 +48,38 @@ void add_ends(LockLog& log, const LockEvent& event, std::string_view text) {
   TextLines rest(text.substr(from));
   while (std::optional<PlacedText> line = rest.next()) {
     line->at.byte += from;
-    if (std::optional<LockEvent> heard = beside(event, *line)) last = std::move(heard);
+    if (std::optional<LockEvent> context = context_event(event, *line)) last = std::move(context);
   }
   if (last) log.events.push_back(std::move(*last));
 }
 
-/// A date such as 31/03/2026, which can be read in one way only.
-void add_date(LockLog& log, const LockEvent& event, std::string_view text) {
+/// Adds the first line with a date such as 31/03/2026, which shows the order of day and month.
+void add_unambiguous_date(LockLog& log, const LockEvent& event, std::string_view text) {
   constexpr std::size_t head = 100;
   TextLines lines(text);
   while (const std::optional<PlacedText> line = lines.next()) {
-    const std::size_t sign = line->text.substr(0, head).find('/');
-    if (sign == std::string_view::npos || sign == 0) continue;
-    const std::size_t begin = line->text[sign - 1] >= '0' && sign > 1 &&
-                                      line->text[sign - 2] >= '0' && line->text[sign - 2] <= '9'
-                                  ? sign - 2
-                                  : sign - 1;
+    const std::size_t slash = line->text.substr(0, head).find('/');
+    if (slash == std::string_view::npos || slash == 0) continue;
+    const std::size_t begin = line->text[slash - 1] >= '0' && slash > 1 &&
+                                      line->text[slash - 2] >= '0' && line->text[slash - 2] <= '9'
+                                  ? slash - 2
+                                  : slash - 1;
     const std::optional<ClockText> clock = read_clock(line->text.substr(begin));
     if (!clock ||
         (clock->open.order != DayOrder::day_first && clock->open.order != DayOrder::month_first)) {
       continue;
     }
-    LockEvent told{.act = LockAct::speaks, .host = event.host, .open = clock->open};
-    told.time = WorldTime(Duration(clock->ns));
-    told.at = {no_line, 1, line->at.byte, event.at.file};
-    log.events.push_back(std::move(told));
+    LockEvent context{.act = LockAct::other, .host = event.host, .open = clock->open};
+    context.time = WorldTime(Duration(clock->ns));
+    context.at = {synthetic_line, 1, line->at.byte, event.at.file};
+    log.events.push_back(std::move(context));
     return;
   }
 }
 
-/// Summer time ends on the last Sunday of October in Europe, and on the first of November in
-/// America: an hour in the night is told twice.
-bool is_told_twice(WorldTime time) {
+/// Daylight saving time ends on the last Sunday of October in Europe, and on the first Sunday of
+/// November in America. One hour of that night occurs twice.
+bool is_in_repeated_hour(WorldTime time) {
   using namespace std::chrono;
   const nanoseconds since(nanos(time));
   const sys_days day(floor<days>(since));
@@ -91,8 +90,8 @@ bool is_told_twice(WorldTime time) {
   return weekday(day) == Sunday && (europe || america) && hour >= 1 && hour < 3;
 }
 
-/// Where the clock of this log goes back by up to an hour in such a night: the line behind that.
-std::optional<std::size_t> end_of_summer(std::string_view text) {
+/// Returns the offset of the first line after the clock goes back by up to an hour in such a night.
+std::optional<std::size_t> find_dst_end(std::string_view text) {
   std::optional<WorldTime> before;
   TextLines lines(text);
   while (const std::optional<PlacedText> line = lines.next()) {
@@ -101,20 +100,21 @@ std::optional<std::size_t> end_of_summer(std::string_view text) {
     const WorldTime time(Duration(record.time->ns));
     const bool back = before && *before - time > std::chrono::minutes(1) &&
                       *before - time <= std::chrono::hours(1);
-    if (back && is_told_twice(time) && is_told_twice(*before)) return line->at.byte;
+    if (back && is_in_repeated_hour(time) && is_in_repeated_hour(*before)) return line->at.byte;
     before = time;
   }
   return std::nullopt;
 }
 
-void end_summer(LockLog& log, std::size_t file, std::string_view text) {
+void adjust_for_dst_end(LockLog& log, std::size_t file, std::string_view text) {
   const auto of_file = [&](const LockEvent& event) { return event.at.file == file; };
-  const bool may_be = std::any_of(log.events.begin(), log.events.end(), [&](const LockEvent& one) {
-    return of_file(one) && !one.open.zoned && one.open.day == ClockDay::whole &&
-           is_told_twice(one.time);
-  });
-  if (!may_be) return;
-  const std::optional<std::size_t> from = end_of_summer(text);
+  const bool may_be_affected =
+      std::any_of(log.events.begin(), log.events.end(), [&](const LockEvent& one) {
+        return of_file(one) && !one.open.zoned && one.open.day == ClockDay::whole &&
+               is_in_repeated_hour(one.time);
+      });
+  if (!may_be_affected) return;
+  const std::optional<std::size_t> from = find_dst_end(text);
   if (!from) return;
   for (LockEvent& event : log.events) {
     if (of_file(event) && event.at.byte >= *from) event.time += std::chrono::hours(1);
@@ -124,8 +124,8 @@ void end_summer(LockLog& log, std::size_t file, std::string_view text) {
       "later");
 }
 
-/// The time that a host's log goes on for, and the locks that it took.
-struct Heard {
+/// The period that a host's log covers, and the locks that the host acquired.
+struct HostActivity {
   WorldTime first = WorldTime::max();
   WorldTime last = WorldTime::min();
   std::set<std::string> locks{};
@@ -137,49 +137,51 @@ struct Heard {
 void hear_other_lines(LockLog& log, std::size_t file, std::string_view text, bool among_others) {
   const LockEvent* one = nullptr;
   bool open = false;
-  bool told = false;
+  bool order_known = false;
   for (const LockEvent& event : log.events) {
     if (event.at.file != file || event.time == WorldTime{}) continue;
-    if (one != nullptr && one->host != event.host) return;  // each may have a clock of its own
+    if (one != nullptr && one->host != event.host) return;  // each host may have its own clock
     if (one == nullptr) one = &event;
     open = open || event.open.order == DayOrder::open;
-    told = told || event.open.order == DayOrder::day_first ||
-           event.open.order == DayOrder::month_first;
+    order_known = order_known || event.open.order == DayOrder::day_first ||
+                  event.open.order == DayOrder::month_first;
   }
   if (one == nullptr) return;
   const LockEvent event = *one;
-  if (open && !told) add_date(log, event, text);
+  if (open && !order_known) add_unambiguous_date(log, event, text);
   if (!among_others) return;
-  add_ends(log, event, text);
-  end_summer(log, file, text);
+  add_first_and_last_lines(log, event, text);
+  adjust_for_dst_end(log, file, text);
 }
 
 void doubt_silent_hosts(LockLog& log, const std::vector<std::string>& files) {
-  constexpr Duration one_run = std::chrono::hours(1);  // what runs by turns follows sooner
-  constexpr Duration one_week = std::chrono::hours(24 * 7);
-  std::map<std::string, Heard> hosts;
+  // hosts that take turns follow each other sooner
+  constexpr Duration min_gap = std::chrono::hours(1);
+  constexpr Duration max_gap = std::chrono::hours(24 * 7);
+  std::map<std::string, HostActivity> hosts;
   std::map<std::size_t, std::string> by_file;
-  bool apart = true;  // each file is of one host
+  bool one_host_per_file = true;
   for (const LockEvent& event : log.events) {
-    Heard& host = hosts[event.host];
+    HostActivity& host = hosts[event.host];
     host.first = std::min(host.first, event.time);
     host.last = std::max(host.last, event.time);
     host.file = event.at.file;
-    if (event.act == LockAct::takes) host.locks.insert(event.key);
-    apart = apart && by_file.try_emplace(event.at.file, event.host).first->second == event.host;
+    if (event.act == LockAct::acquired) host.locks.insert(event.key);
+    one_host_per_file = one_host_per_file &&
+                        by_file.try_emplace(event.at.file, event.host).first->second == event.host;
   }
   std::erase_if(log.events, [](const LockEvent& event) {
-    return event.act == LockAct::speaks && event.at.line == no_line;
+    return event.act == LockAct::other && event.at.line == synthetic_line;
   });
-  constexpr std::size_t most_hosts = 100;
-  if (!apart || hosts.size() > most_hosts) return;
+  constexpr std::size_t max_hosts = 100;
+  if (!one_host_per_file || hosts.size() > max_hosts) return;
   for (const auto& [name, host] : hosts) {
     for (const auto& [other_name, other] : hosts) {
       const Duration gap = host.first - other.last;
-      const bool one_lock = std::any_of(
+      const bool share_a_lock = std::any_of(
           host.locks.begin(), host.locks.end(),
           [&locks = other.locks](const std::string& lock) { return locks.contains(lock); });
-      if (!one_lock || gap <= one_run || gap >= one_week) continue;
+      if (!share_a_lock || gap <= min_gap || gap >= max_gap) continue;
       log.doubts.push_back(
           fmt::format("{} begins {} h after {} ends: what {} did before is not known; add its "
                       "log of that time",

@@ -1,6 +1,6 @@
 #pragma once
-// What lines about anything say of the times of those that tell of locks: how long a log goes on,
-// which comes first in 5/12/24, and that summer time ended.
+// Uses lines that are not about locks to interpret timestamps. They show the period that a log
+// covers, the order of day and month in 5/12/24, and the end of daylight saving time.
 
 #include <string>
 #include <string_view>
@@ -10,13 +10,13 @@
 
 namespace lockstep {
 
-/// Adds such lines of this file to its events, as LockAct::speaks, and puts what stands behind the
-/// end of summer time an hour later. `among_others`: there are other files.
+/// Adds such lines of this file as LockAct::other events. If there are other files
+/// (`among_others`), also adds an hour to the times after the end of daylight saving time.
 void hear_other_lines(LockLog& log, std::size_t file, std::string_view text, bool among_others);
 
-/// Where the logs of two hosts are of different hours, neither tells what its host did while the
-/// other one held a lock: a doubt. Takes away what hear_other_lines added. `files` are the names of
-/// Place::file.
+/// Adds an ambiguity if two hosts' logs cover different hours, because neither shows what its host
+/// did while the other held the lock. Removes the events that add_time_context added. `files` is
+/// indexed by the events' file numbers.
 void doubt_silent_hosts(LockLog& log, const std::vector<std::string>& files);
 
 }  // namespace lockstep

@@ -1,6 +1,6 @@
 #pragma once
-// Numbers that a library gives to each hold or handle. Taken for names they would make every lock
-// another one, and no two holders would ever meet.
+// Recognizes the IDs that libraries generate for each hold or handle. If they were used as lock
+// names, every hold would have its own lock, and no overlap would ever be found.
 
 #include <span>
 #include <string_view>
@@ -9,11 +9,11 @@
 
 namespace lockstep {
 
-/// An address, a UUID or a hash.
-bool is_an_id(std::string_view text);
+/// Whether the text looks like an address, a UUID or a hash.
+bool looks_like_id(std::string_view text);
 
-/// What is locked in "Lock 140234137 acquired on /run/db.lock" and in "acquired lock 7f3a4137-1c2d
-/// for resource orders"; empty where no such number stands behind the word for the lock.
-std::string_view locked_behind_an_id(std::span<const LogToken> tokens);
+/// Returns the locked resource in "Lock 140234137 acquired on /run/db.lock" or "acquired lock
+/// 7f3a4137-1c2d for resource orders". The result is empty if no ID follows the word "lock".
+std::string_view resource_after_id(std::span<const LogToken> tokens);
 
 }  // namespace lockstep

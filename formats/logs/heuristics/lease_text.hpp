@@ -1,6 +1,5 @@
 #pragma once
-// Until when a lock is held by what its line says, whoever lets it go: "lease 10s", "until
-// 03:00:30".
+// Finds the end of a lease in a message, such as "lease 10s" or "until 03:00:30".
 
 #include <optional>
 
@@ -9,13 +8,13 @@
 
 namespace lockstep {
 
-/// How long the lease is that this entry tells of. Where it names its end in another time zone than
-/// the entry's own time, no longer than it can be at least.
-std::optional<Duration> lease_in(const LogRecord& record);
+/// Returns the lease duration that the entry mentions. If the end time and the entry's own time may
+/// be in different time zones, returns the shortest possible duration.
+std::optional<Duration> parse_lease(const LogRecord& record);
 
-/// "Task finished, lock 'orders' will be released at 2026-12-04T10:16:00Z", as ShedLock says where
-/// a lock has a shortest time (DefaultLockingTaskExecutor.java): when that is. Nothing where the
-/// entry's own time is of another zone.
-std::optional<ClockText> release_to_come(const LogRecord& record);
+/// Returns the time in "Task finished, lock 'orders' will be released at 2026-12-04T10:16:00Z".
+/// ShedLock logs this if a lock has a minimum duration (DefaultLockingTaskExecutor.java). Returns
+/// nullopt if the entry's own time has a different form or time zone.
+std::optional<ClockText> scheduled_release(const LogRecord& record);
 
 }  // namespace lockstep

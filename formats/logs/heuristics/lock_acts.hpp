@@ -1,5 +1,5 @@
 #pragma once
-// What the words of a message say that was done with a lock.
+// Determines which lock operation a message reports.
 
 #include <optional>
 #include <span>
@@ -10,13 +10,15 @@
 
 namespace lockstep {
 
-/// Of the first clause that tells one: "Locked 'report', lock will be held until ..." was taken.
-std::optional<LockAct> act_of(std::span<const LogToken> tokens);
+/// Uses the first clause that reports an operation. So "Locked 'report', lock will be held until
+/// ..." is an acquisition.
+std::optional<LockAct> classify_message(std::span<const LogToken> tokens);
 
-/// "given to: worker-3": who hands it out says who takes it.
-bool is_handed_to(std::span<const LogToken> tokens, std::size_t i);
+/// Whether token `i` starts a phrase such as "given to: worker-3", which names the new holder.
+bool is_handover(std::span<const LogToken> tokens, std::size_t i);
 
-/// Of "released a connection while holding lock orders" the lock is not what was released.
-void drop_what_is_held_meanwhile(std::vector<LogToken>& tokens);
+/// Cuts "released a connection while holding lock orders" off at "while", because the lock is not
+/// what was released.
+void drop_while_holding_clause(std::vector<LogToken>& tokens);
 
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-// Of a message's words and what was done: the lock and its owner.
+// Finds the names of the lock and its owner in a message. lock_acts.cpp finds the operation.
 #include "formats/logs/heuristics/lock_words.hpp"
 
 #include <algorithm>
@@ -21,300 +21,307 @@
 namespace lockstep {
 namespace {
 
-/// What stands behind "owner=" or "thread:" within one token.
-struct Labelled {
+/// A token of the form "owner=a" or "thread:7".
+struct LabeledValue {
   LockWord label;
   std::string_view value;
 };
 
-std::optional<Labelled> labelled(std::string_view text) {
-  constexpr std::string_view object = "lease/";  // as kubectl tells events
+std::optional<LabeledValue> split_label(std::string_view text) {
+  constexpr std::string_view object = "lease/";  // as in kubectl's events
   if (text.starts_with(object) && text.size() > object.size()) {
-    return Labelled{LockWord::lock, text.substr(object.size())};
+    return LabeledValue{LockWord::lock, text.substr(object.size())};
   }
-  const std::size_t sign = text.find_first_of(":=");
-  if (sign == std::string_view::npos || sign + 1 == text.size()) return std::nullopt;
-  const std::string_view name = text.substr(0, sign);
+  const std::size_t separator = text.find_first_of(":=");
+  if (separator == std::string_view::npos || separator + 1 == text.size()) return std::nullopt;
+  const std::string_view name = text.substr(0, separator);
   const std::size_t last = name.find_last_of("._-");
-  std::optional<LockWord> part = lock_word(name);
-  if (!part && last != std::string_view::npos) part = lock_word(name.substr(last + 1));
-  if (!part && name.size() > 4 && name.ends_with("Name"))
-    part = lock_word(name.substr(0, name.size() - 4));
-  if (!part && name.size() > 3 && name.ends_with("Key")) part = LockWord::of_lock;
-  if (!part) return std::nullopt;
-  std::string_view value = text.substr(sign + 1);
+  std::optional<LockWord> kind = classify_word(name);
+  if (!kind && last != std::string_view::npos) kind = classify_word(name.substr(last + 1));
+  if (!kind && name.size() > 4 && name.ends_with("Name"))
+    kind = classify_word(name.substr(0, name.size() - 4));
+  if (!kind && name.size() > 3 && name.ends_with("Key")) kind = LockWord::lock_label;
+  if (!kind) return std::nullopt;
+  std::string_view value = text.substr(separator + 1);
   while (!value.empty() && (value.front() == '"' || value.front() == '\'')) value.remove_prefix(1);
   if (value.empty()) return std::nullopt;
-  return Labelled{*part, value};
+  return LabeledValue{*kind, value};
 }
 
 bool is_number(std::string_view text) {
   return text.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
-/// "lease=10s", "lease=30000" and etcd's "lease=326963a02758b52f" name no lock.
-bool tells_a_lease(std::string_view value) {
-  constexpr std::size_t shortest_id = 12;
-  const bool id = value.size() >= shortest_id &&
+/// The values in "lease=10s", "lease=30000" and etcd's "lease=326963a02758b52f" are not lock names.
+bool is_lease_value(std::string_view value) {
+  constexpr std::size_t min_id_size = 12;
+  const bool id = value.size() >= min_id_size &&
                   value.find_first_not_of("0123456789abcdef") == std::string_view::npos;
-  return id || is_number(value) || is_length_of_time(value);
+  return id || is_number(value) || is_duration_text(value);
 }
 
-/// Words that lead to other names, and are one themselves in "lock leader acquired".
+/// These keywords can also be a lock's name, as in "lock leader acquired".
 bool may_be_a_name(std::string_view word) {
   return is_one_of(word, {"leader", "lock", "worker", "session", "client", "node", "instance",
                           "host", "consumer", "election", "campaign", "section"});
 }
 
-/// "ms", "%", "℃": the number before it is an amount.
+/// A number before a unit, such as "ms", "%" or "℃", is a quantity and not part of a name.
 bool is_unit(std::string_view word) {
-  constexpr auto units = std::to_array<std::string_view>(
-      {"ms", "us", "ns", "s", "sec", "secs", "seconds", "min", "minutes", "times", "%"});
-  return word.starts_with("\xE2\x84") || std::find(units.begin(), units.end(), word) != units.end();
+  return word.starts_with("\xE2\x84") ||
+         is_one_of(word, {"ms", "us", "ns", "s", "sec", "secs", "seconds", "min", "minutes",
+                          "times", "%"});
 }
 
-/// What programs lock, each by its number. A job or a user would be who locks.
-bool is_thing(std::string_view word) {
-  constexpr auto things = std::to_array<std::string_view>(
+/// Entities that programs lock by number. Jobs and users are excluded, because they are usually
+/// owners.
+bool is_lockable_entity(std::string_view word) {
+  constexpr auto entities = std::to_array<std::string_view>(
       {"order", "invoice", "account", "item", "product", "payment", "cart", "document", "file",
        "record", "row", "resource", "booking", "ticket", "article", "shipment", "wallet"});
-  std::string small(word);
-  if (!small.empty() && small[0] >= 'A' && small[0] <= 'Z') {
-    small[0] = static_cast<char>(small[0] - 'A' + 'a');
+  std::string lower(word);
+  if (!lower.empty() && lower[0] >= 'A' && lower[0] <= 'Z') {
+    lower[0] = static_cast<char>(lower[0] - 'A' + 'a');
   }
-  return std::find(things.begin(), things.end(), small) != things.end();
+  return std::find(entities.begin(), entities.end(), lower) != entities.end();
 }
 
-/// What kind of lock it is: "distributed lock", "redis lock".
-bool is_kind_of_lock(std::string_view word) {
-  constexpr auto kinds = std::to_array<std::string_view>(
+/// Adjectives that describe a lock and do not name it: "distributed lock", "redis lock".
+bool is_lock_type(std::string_view word) {
+  return is_one_of(
+      plain_word(word),
       {"advisory", "cache", "cluster",   "consul",     "database",    "db",       "distributed",
        "dynamodb", "etcd",  "exclusive", "fair",       "file",        "global",   "hazelcast",
        "local",    "mongo", "mysql",     "optimistic", "pessimistic", "postgres", "process",
        "read",     "redis", "reentrant", "remote",     "row",         "shared",   "table",
        "update",   "write", "zk",        "zookeeper",  "resource",    "session"});
-  return std::find(kinds.begin(), kinds.end(), plain_word(word)) != kinds.end();
 }
 
-/// "api-1" and "worker3" are one of several, "Scheduler" is not.
-bool is_one_of_many(std::string_view name) {
+/// "api-1" and "worker3" look like one of several instances, but "Scheduler" does not.
+bool is_instance_name(std::string_view name) {
   const bool letter = std::any_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
   });
   return letter && name.find_first_of("0123456789-") != std::string_view::npos;
 }
 
-class Names {
+/// Fills in an event's lock, owner and topic from the tokens of its message.
+class NameFinder {
  public:
-  Names(std::string_view text, const std::vector<LogToken>& tokens, LockEvent& event)
+  NameFinder(std::string_view text, const std::vector<LogToken>& tokens, LockEvent& event)
       : text_(text), tokens_(tokens), event_(event) {}
 
   void find() {
     for (const LogToken& token : tokens_) {
-      if (token.part != LockWord::name) continue;
-      if (const std::optional<Labelled> one = labelled(token.text)) take(*one);
+      if (token.kind != LockWord::name) continue;
+      if (const std::optional<LabeledValue> one = split_label(token.text)) apply_label(*one);
     }
     for (std::size_t i = 0; i < tokens_.size(); ++i) {
-      if (is_act(i) || tokens_[i].part == LockWord::lock) {
-        if (first_ == tokens_.size()) first_ = i;
+      if (is_verb(i) || tokens_[i].kind == LockWord::lock) {
+        if (anchor_ == tokens_.size()) anchor_ = i;
       }
     }
-    leader();
-    subject();
-    walk();
-    if (event_.key.empty()) thing();
-    if (event_.key.empty() && event_.topic.empty()) thing_behind();
+    find_leader();
+    find_subject();
+    find_names_after_verb();
+    if (event_.key.empty()) find_numbered_entity();
+    if (event_.key.empty() && event_.topic.empty()) find_labeled_entity();
     if (!event_.key.empty()) event_.topic.clear();
   }
-  /// The owner that the head of the line names gives way to one that the message names.
-  void may_replace_owner() { from_head_ = true; }
+  /// Lets an owner in the message replace the one that came from the line's prefix.
+  void mark_owner_from_prefix() { owner_from_prefix_ = true; }
 
  private:
-  bool is_act(std::size_t i) const {
-    const LockWord part = tokens_[i].part;
-    return part >= LockWord::takes && part <= LockWord::asks;
+  bool is_verb(std::size_t i) const {
+    const LockWord kind = tokens_[i].kind;
+    return kind >= LockWord::acquired && kind <= LockWord::trying;
   }
-  bool plain_name(std::size_t i) const {
+  bool is_plain_name(std::size_t i) const {
     const LogToken& token = tokens_[i];
-    if (token.part != LockWord::name) return false;
-    return token.quoted || (!labelled(token.text) && !is_length_of_time(token.text) &&
-                            !tells_of_the_call(token.text));
+    if (token.kind != LockWord::name) return false;
+    return token.quoted || (!split_label(token.text) && !is_duration_text(token.text) &&
+                            !is_per_call_field(token.text));
   }
 
-  /// "lock leader acquired", "acquired lock session": behind "lock" stands its name, whatever else
-  /// that word may mean, where what was done or nothing follows.
-  bool is_called_so(std::size_t i) const {
+  /// A keyword after "lock" is the lock's name if a verb or nothing follows it: "lock leader
+  /// acquired", "acquired lock session".
+  bool is_keyword_used_as_name(std::size_t i) const {
     if (i == 0 || !may_be_a_name(tokens_[i].text)) return false;
     const LogToken& before = tokens_[i - 1];
-    if (before.ends || !is_one_of(before.text, {"lock", "Lock", "LOCK", "mutex"})) return false;
-    if (i + 1 == tokens_.size() || tokens_[i].ends || tokens_[i].stops) return true;
+    if (before.ends_clause || !is_one_of(before.text, {"lock", "Lock", "LOCK", "mutex"}))
+      return false;
+    if (i + 1 == tokens_.size() || tokens_[i].ends_clause || tokens_[i].ends_name) return true;
     const LogToken& next = tokens_[i + 1];
-    const bool follows = next.part >= LockWord::takes && next.part <= LockWord::renews;
-    return (follows || next.part == LockWord::filler || next.part == LockWord::aside ||
+    const bool follows = next.kind >= LockWord::acquired && next.kind <= LockWord::renewal;
+    return (follows || next.kind == LockWord::filler || next.kind == LockWord::qualifier ||
             next.text == "for" || next.text == "by") &&
            !is_one_of(next.text, {"expired", "lost"});
   }
 
-  /// "lease/ctl p-0_1f became leader": whoever stands before that leads.
-  void leader() {
+  /// In "lease/ctl p-0_1f became leader", the word before the verb is the owner.
+  void find_leader() {
     for (std::size_t i = 1; i + 1 < tokens_.size(); ++i) {
       const bool leads = is_one_of(tokens_[i].text, {"became", "stopped"}) &&
                          is_one_of(tokens_[i + 1].text, {"leader", "leading"});
-      if (leads && plain_name(i - 1)) owner(tokens_[i - 1].text);
+      if (leads && is_plain_name(i - 1)) set_owner(tokens_[i - 1].text);
     }
   }
 
-  void take(const Labelled& one) {
-    const bool of_lock = one.label == LockWord::of_lock || one.label == LockWord::lock;
-    const bool names = one.label != LockWord::lock || !tells_a_lease(one.value);
-    if (of_lock && names && event_.key.empty()) event_.key = one.value;
-    if (one.label == LockWord::of_owner) owner(one.value);
-    if (one.label == LockWord::aside && event_.token == 0) {
+  void apply_label(const LabeledValue& one) {
+    const bool is_lock_name = one.label == LockWord::lock_label || one.label == LockWord::lock;
+    const bool names = one.label != LockWord::lock || !is_lease_value(one.value);
+    if (is_lock_name && names && event_.key.empty()) event_.key = one.value;
+    if (one.label == LockWord::owner_label) set_owner(one.value);
+    if (one.label == LockWord::qualifier && event_.token == 0) {
       std::from_chars(one.value.data(), one.value.data() + one.value.size(), event_.token);
     }
   }
-  void owner(std::string_view name) {
-    if (!event_.who.empty() && (!from_head_ || event_.who.starts_with(name))) {
-      from_head_ = from_head_ && !event_.who.starts_with(name);
+  void set_owner(std::string_view name) {
+    if (!event_.who.empty() && (!owner_from_prefix_ || event_.who.starts_with(name))) {
+      owner_from_prefix_ = owner_from_prefix_ && !event_.who.starts_with(name);
       return;
     }
     event_.who = name;
-    from_head_ = false;
+    owner_from_prefix_ = false;
   }
 
-  /// Who or what stands before the act and before the lock: "worker-3 acquired ...", "srv1 Job
-  /// mail: lock acquired", "import lock acquired".
-  void subject() {
-    if (first_ == tokens_.size()) return;
-    if (first_ == 1 && tokens_[0].text == "a" && is_act(1)) owner("a");  // no article there
-    std::size_t begin = first_;
-    while (begin > 0 && !tokens_[begin - 1].ends) --begin;
-    while (begin < first_ && !plain_name(begin)) ++begin;
-    if (begin == first_) return;
-    std::size_t last = first_ - 1;  // of the names
-    while (last > begin && !plain_name(last)) --last;
-    if (begin < last && is_one_of_many(tokens_[begin].text) &&
+  /// Interprets the words before the verb and the word "lock" as an owner or a topic: "worker-3
+  /// acquired ...", "srv1 Job mail: lock acquired", "import lock acquired".
+  void find_subject() {
+    if (anchor_ == tokens_.size()) return;
+    // a name, not an article
+    if (anchor_ == 1 && tokens_[0].text == "a" && is_verb(1)) set_owner("a");
+    std::size_t begin = anchor_;
+    while (begin > 0 && !tokens_[begin - 1].ends_clause) --begin;
+    while (begin < anchor_ && !is_plain_name(begin)) ++begin;
+    if (begin == anchor_) return;
+    std::size_t last = anchor_ - 1;  // the last name token
+    while (last > begin && !is_plain_name(last)) --last;
+    if (begin < last && is_instance_name(tokens_[begin].text) &&
         !is_number(tokens_[begin + 1].text)) {
-      owner(tokens_[begin++].text);
+      set_owner(tokens_[begin++].text);
     }
-    const bool verb = tokens_[first_].part != LockWord::lock || tokens_[first_].text == "LOCK";
-    const bool of_lock = !verb && last + 1 == first_;
-    if (begin < last || of_lock) {
-      const bool several = is_one_of_many(tokens_[last].text) && begin == last;
-      if (several) {
-        owner(tokens_[last].text);
-      } else if (tokens_[last].stops || (of_lock && begin == last)) {
-        if (begin < last || !is_kind_of_lock(tokens_[last].text)) event_.topic = words(begin, last);
-      } else if (begin + 1 == last && names_a_thing(tokens_[begin].text)) {  // or what it locks
-        owner(words(begin, last));
+    const bool verb = tokens_[anchor_].kind != LockWord::lock || tokens_[anchor_].text == "LOCK";
+    const bool is_lock_name = !verb && last + 1 == anchor_;
+    if (begin < last || is_lock_name) {
+      const bool is_instance = is_instance_name(tokens_[last].text) && begin == last;
+      if (is_instance) {
+        set_owner(tokens_[last].text);
+      } else if (tokens_[last].ends_name || (is_lock_name && begin == last)) {
+        if (begin < last || !is_lock_type(tokens_[last].text))
+          event_.topic = source_text(begin, last);
+        // The words may name either the owner or the locked entity.
+      } else if (begin + 1 == last && is_entity_name(tokens_[begin].text)) {
+        set_owner(source_text(begin, last));
         event_.thread = event_.who;
       }
       return;
     }
-    const LockWord next = tokens_[begin + 1].part;
-    const bool leads = begin + 1 == first_ || next == LockWord::filler ||
-                       next == LockWord::denies || next == LockWord::fails;
-    if (leads) owner(tokens_[begin].text);
+    const LockWord next = tokens_[begin + 1].kind;
+    const bool leads = begin + 1 == anchor_ || next == LockWord::filler ||
+                       next == LockWord::negation || next == LockWord::failure;
+    if (leads) set_owner(tokens_[begin].text);
   }
 
-  /// "order 17: lock acquired": what the message is about, where that is a thing and not a doer.
-  void thing() {
-    for (std::size_t i = 0; i + 1 < first_; ++i) {
-      if (is_thing(tokens_[i].text) && is_number(tokens_[i + 1].text)) {
-        event_.key = words(i, i + 1);
+  /// In "order 17: lock acquired", the subject is the lock because an order cannot be an owner.
+  void find_numbered_entity() {
+    for (std::size_t i = 0; i + 1 < anchor_; ++i) {
+      if (is_lockable_entity(tokens_[i].text) && is_number(tokens_[i + 1].text)) {
+        event_.key = source_text(i, i + 1);
       }
     }
   }
 
-  /// "lock acquired [job=mail]", "Lock acquired. Job: mail"
-  void thing_behind() {
+  /// Finds the topic in "lock acquired [job=mail]" and "Lock acquired. Job: mail".
+  void find_labeled_entity() {
     for (std::size_t i = 0; i < tokens_.size(); ++i) {
       const std::string_view text = tokens_[i].text;
-      const std::size_t sign = text.find_first_of("=:");
-      if (tokens_[i].part != LockWord::name || !names_a_thing(text.substr(0, sign))) continue;
-      if (sign != std::string_view::npos) {
-        event_.topic = text.substr(sign + 1);
-      } else if (tokens_[i].stops && i + 1 < tokens_.size() && i > first_) {
+      const std::size_t separator = text.find_first_of("=:");
+      if (tokens_[i].kind != LockWord::name || !is_entity_name(text.substr(0, separator))) continue;
+      if (separator != std::string_view::npos) {
+        event_.topic = text.substr(separator + 1);
+      } else if (tokens_[i].ends_name && i + 1 < tokens_.size() && i > anchor_) {
         event_.topic = tokens_[i + 1].text;
       }
     }
   }
 
-  /// From the act on: the lock's name, and the owner's behind "by". Of several names the lock's is
-  /// the one in quotes, else the one behind the word for it, else the first: "redis lock mail".
-  void walk() {
-    enum Rank : std::uint8_t { quoted, behind_lock, behind_act, before_lock, none };
+  /// Scans from the anchor for the lock's name, and for the owner after "by". A quoted name is
+  /// preferred, then a name after the word "lock", then the first name: "redis lock mail".
+  void find_names_after_verb() {
+    enum Rank : std::uint8_t { quoted, after_lock, after_verb, before_lock, none };
     Rank best = event_.key.empty() ? none : quoted;
-    bool told = false;  // the act, in a clause that has ended
-    bool acted = false;
-    for (std::size_t i = first_; i < tokens_.size(); ++i) {
-      const LockWord part = tokens_[i].part;
+    bool past_verb_clause = false;  // the clause with the verb has ended
+    bool saw_verb = false;
+    for (std::size_t i = anchor_; i < tokens_.size(); ++i) {
+      const LockWord kind = tokens_[i].kind;
       const bool more = i + 1 < tokens_.size();
-      acted = acted || is_act(i);
-      if (is_called_so(i)) {
-        if (best > behind_lock) event_.key = tokens_[i].text;
-        best = std::min(best, behind_lock);
-      } else if (part == LockWord::aside) {
-        if (more && !is_act(i + 1)) ++i;  // "after 12 ms"
+      saw_verb = saw_verb || is_verb(i);
+      if (is_keyword_used_as_name(i)) {
+        if (best > after_lock) event_.key = tokens_[i].text;
+        best = std::min(best, after_lock);
+      } else if (kind == LockWord::qualifier) {
+        if (more && !is_verb(i + 1)) ++i;  // "after 12 ms"
         while (i + 1 < tokens_.size() && is_number(tokens_[i].text)) ++i;
-      } else if (more && (plain_name(i + 1) || is_called_a(i + 1)) &&
-                 (part == LockWord::of_owner || (i > 0 && is_handed_to(tokens_, i - 1)))) {
-        owner(tokens_[++i].text);
-      } else if (plain_name(i)) {
-        const std::size_t last = last_of_name(i);
-        const LockWord before = i == 0 ? LockWord::filler : tokens_[i - 1].part;
-        const bool named = before == LockWord::lock || before == LockWord::of_lock;
-        const bool leads = last + 1 < tokens_.size() && tokens_[last + 1].part == LockWord::lock &&
-                           !tokens_[last].stops && !tokens_[last].ends;
-        Rank rank = behind_act;
+      } else if (more && (is_plain_name(i + 1) || is_owner_named_a(i + 1)) &&
+                 (kind == LockWord::owner_label || (i > 0 && is_handover(tokens_, i - 1)))) {
+        set_owner(tokens_[++i].text);
+      } else if (is_plain_name(i)) {
+        const std::size_t last = last_token_of_name(i);
+        const LockWord before = i == 0 ? LockWord::filler : tokens_[i - 1].kind;
+        const bool named = before == LockWord::lock || before == LockWord::lock_label;
+        const bool leads = last + 1 < tokens_.size() && tokens_[last + 1].kind == LockWord::lock &&
+                           !tokens_[last].ends_name && !tokens_[last].ends_clause;
+        Rank rank = after_verb;
         if (leads) rank = before_lock;
-        if (named) rank = behind_lock;
+        if (named) rank = after_lock;
         if (tokens_[i].quoted) rank = quoted;
-        if (leads && last == i && is_kind_of_lock(tokens_[i].text)) rank = none;
-        if (told && rank > behind_lock) rank = none;
-        if (rank == behind_act && elects()) {
-          if (i == 0 || !is_one_of(tokens_[i - 1].text, {"me", "myself"})) owner(tokens_[i].text);
+        if (leads && last == i && is_lock_type(tokens_[i].text)) rank = none;
+        if (past_verb_clause && rank > after_lock) rank = none;
+        if (rank == after_verb && is_election()) {
+          if (i == 0 || !is_one_of(tokens_[i - 1].text, {"me", "myself"}))
+            set_owner(tokens_[i].text);
         } else if (rank < best) {
           best = rank;
-          event_.key = words(i, last);
+          event_.key = source_text(i, last);
         }
         i = last;
       }
-      if (!tokens_[std::min(i, tokens_.size() - 1)].ends) continue;
+      if (!tokens_[std::min(i, tokens_.size() - 1)].ends_clause) continue;
       if (best != none) break;
-      told = told || acted;
+      past_verb_clause = past_verb_clause || saw_verb;
     }
   }
 
-  /// "acquired by a": no article stands at an end.
-  bool is_called_a(std::size_t i) const {
-    return tokens_[i].text == "a" && (i + 1 == tokens_.size() || tokens_[i].ends);
+  /// In "acquired by a", the "a" is a name because an article cannot end a clause.
+  bool is_owner_named_a(std::size_t i) const {
+    return tokens_[i].text == "a" && (i + 1 == tokens_.size() || tokens_[i].ends_clause);
   }
 
-  /// "leader elected: api-1" names who leads.
-  bool elects() const {
+  /// In "leader elected: api-1", the name is the owner's.
+  bool is_election() const {
     return std::any_of(tokens_.begin(), tokens_.end(),
                        [](const LogToken& token) { return token.text == "elected"; });
   }
 
-  /// "job 42", "table orders": up to three words, and up to a number.
-  std::size_t last_of_name(std::size_t i) const {
-    constexpr std::size_t most_words = 3;
+  /// A name has up to three words and ends at a number: "job 42", "table orders".
+  std::size_t last_token_of_name(std::size_t i) const {
+    constexpr std::size_t max_words = 3;
     if (tokens_[i].quoted) return i;
     std::size_t last = i;
-    while (last + 1 < std::min(tokens_.size(), i + most_words) && !tokens_[last].ends &&
-           !tokens_[last].stops && plain_name(last + 1) && !tokens_[last + 1].quoted &&
+    while (last + 1 < std::min(tokens_.size(), i + max_words) && !tokens_[last].ends_clause &&
+           !tokens_[last].ends_name && is_plain_name(last + 1) && !tokens_[last + 1].quoted &&
            !is_number(tokens_[last].text)) {
       const bool amount = is_number(tokens_[last + 1].text) && last + 2 < tokens_.size() &&
                           is_unit(tokens_[last + 2].text);
-      if (amount || is_another_field(tokens_[last].text, tokens_[last + 1].text)) break;
+      if (amount || is_unrelated_field(tokens_[last].text, tokens_[last + 1].text)) break;
       ++last;
     }
     return last;
   }
 
-  /// As they stand in the text.
-  std::string_view words(std::size_t first, std::size_t last) const {
+  /// Returns the original text of a range of tokens.
+  std::string_view source_text(std::size_t first, std::size_t last) const {
     const std::string_view begin = tokens_[first].text;
     const std::string_view end = tokens_[last].text;
     return text_.substr(static_cast<std::size_t>(begin.data() - text_.data()),
@@ -324,25 +331,25 @@ class Names {
   std::string_view text_;
   const std::vector<LogToken>& tokens_;
   LockEvent& event_;
-  std::size_t first_ = tokens_.size();  // the act or the lock, whichever comes first
-  bool from_head_ = false;
+  std::size_t anchor_ = tokens_.size();  // the first verb or word for "lock"
+  bool owner_from_prefix_ = false;
 };
 
-/// "lock", "unlocked", and the name in "lock:orders acquired".
-bool speaks_of_locks(const LogToken& token) {
-  if (token.part == LockWord::lock) return true;
-  if (token.part == LockWord::name) {
-    const std::optional<Labelled> one = labelled(token.text);
+/// Matches "lock", "unlocked", and the first token of "lock:orders acquired".
+bool mentions_lock(const LogToken& token) {
+  if (token.kind == LockWord::lock) return true;
+  if (token.kind == LockWord::name) {
+    const std::optional<LabeledValue> one = split_label(token.text);
     return one && one->label == LockWord::lock;
   }
   return token.text.find("ock") != std::string_view::npos ||
          token.text.find("OCK") != std::string_view::npos;
 }
 
-/// "read lock", "shared lock": others may have it, too.
+/// Matches "read lock" and "shared lock", which may have several holders.
 bool is_shared(std::span<const LogToken> tokens) {
   for (std::size_t i = 0; i < tokens.size(); ++i) {
-    if (tokens[i].part != LockWord::lock) continue;
+    if (tokens[i].kind != LockWord::lock) continue;
     if (is_one_of(tokens[i].text, {"RLock", "ReadLock", "readLock"})) return true;
     if (i > 0 && is_one_of(tokens[i - 1].text, {"read", "Read", "shared", "Shared", "reader"})) {
       return true;
@@ -351,8 +358,8 @@ bool is_shared(std::span<const LogToken> tokens) {
   return false;
 }
 
-/// "user bob account locked after 5 failed logins"
-bool is_of_a_login(std::span<const LogToken> tokens) {
+/// Matches "user bob account locked after 5 failed logins".
+bool is_account_lockout(std::span<const LogToken> tokens) {
   bool account = false;
   bool login = false;
   for (const LogToken& token : tokens) {
@@ -363,28 +370,28 @@ bool is_of_a_login(std::span<const LogToken> tokens) {
   return account && login;
 }
 
-/// "c.example.RedisLocks", but no clock.
-bool is_about_locks(std::string_view logger) {
+/// Matches "c.example.RedisLocks", but not "clock".
+bool is_lock_logger(std::string_view logger) {
   const std::size_t at = logger.find("ock");
   if (at == std::string_view::npos || at == 0) return false;
   const bool begins = at == 1 || logger[at - 2] < 'a' || logger[at - 2] > 'z';
   return logger[at - 1] == 'L' || (logger[at - 1] == 'l' && begins);
 }
 
-/// "Lock orders acquired [srv-b]"
-std::string_view last_in_brackets(std::string_view text) {
+/// Returns "srv-b" for "Lock orders acquired [srv-b]".
+std::string_view trailing_bracketed_name(std::string_view text) {
   text = text.substr(0, text.find_last_not_of(" \t\r|") + 1);
   const std::size_t open = text.find_last_of("[(");
   if (open == std::string_view::npos || open == 0 || text[open - 1] != ' ') return {};
   if (!text.ends_with(']') && !text.ends_with(')')) return {};
   const std::string_view name = text.substr(open + 1, text.size() - open - 2);
   const bool plain = name.find_first_of(" =:,") == std::string_view::npos;
-  return plain && is_one_of_many(name) && !is_length_of_time(name) ? name : std::string_view();
+  return plain && is_instance_name(name) && !is_duration_text(name) ? name : std::string_view();
 }
 
-/// Of "permit 1 of 3 of semaphore nightly" the permit is what nobody else may have: takes it out of
-/// the tokens and gives " permit 1".
-std::string take_permit(std::vector<LogToken>& tokens) {
+/// In "permit 1 of 3 of semaphore nightly", the permit is the exclusive resource. Removes its
+/// tokens and returns " permit 1" as a suffix for the lock's name.
+std::string extract_permit(std::vector<LogToken>& tokens) {
   for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
     if (!is_one_of(tokens[i].text, {"permit", "Permit", "slot", "Slot"})) continue;
     if (!is_number(tokens[i + 1].text)) continue;
@@ -400,19 +407,19 @@ std::string take_permit(std::vector<LogToken>& tokens) {
 
 }  // namespace
 
-std::optional<LockAct> lock_act_named(std::string_view words) {
-  const std::optional<LockAct> act = act_of(tokens_of(words));
-  if (act == LockAct::keeps) return std::nullopt;
-  return act == LockAct::leaving ? LockAct::lets_go : act;
+std::optional<LockAct> parse_lock_act(std::string_view words) {
+  const std::optional<LockAct> act = classify_message(tokenize_message(words));
+  if (act == LockAct::release_failed) return std::nullopt;
+  return act == LockAct::releasing ? LockAct::released : act;
 }
 
-bool may_tell_of_locks(std::string_view line) {
-  // Of lock, lease, leader, leadership, mutex, semaphore, latch, acquire and section.
+bool may_mention_locks(std::string_view line) {
+  // Fragments of lock, lease, leader, leadership, mutex, semaphore, latch, acquire and section.
   for (const std::string_view part : {"ock", "quire", "eas", "ead", "OCK", "utex", "ema", "atch",
                                       "ection", "QUIRE", "EAS", "EAD"}) {
     if (line.find(part) != std::string_view::npos) return true;
   }
-  // And of those words in other languages.
+  // Fragments of the same words in other languages.
   for (const std::string_view part :
        {"perr", "errou", "loque", "errojo", "andado", "rava", "locco", "ucchetto", "rendel",
         "lokad", "ilit", "ilid", "локир", "амок", "锁", "鎖", "ロック", "락", "잠금"}) {
@@ -421,70 +428,71 @@ bool may_tell_of_locks(std::string_view line) {
   return false;
 }
 
-bool names_no_act(std::string_view words) {
-  const std::vector<LogToken> tokens = tokens_of(words);
+bool has_no_lock_verb(std::string_view words) {
+  const std::vector<LogToken> tokens = tokenize_message(words);
   return std::none_of(tokens.begin(), tokens.end(), [](const LogToken& token) {
-    return token.part >= LockWord::takes && token.part <= LockWord::asks;
+    return token.kind >= LockWord::acquired && token.kind <= LockWord::trying;
   });
 }
 
-bool may_tell_an_end(std::string_view words) {
-  const std::vector<LogToken> tokens = tokens_of(words);
+bool may_be_unknown_release(std::string_view words) {
+  const std::vector<LogToken> tokens = tokenize_message(words);
   const bool known = std::any_of(tokens.begin(), tokens.end(), [](const LogToken& token) {
-    return token.part >= LockWord::takes && token.part <= LockWord::renews;
+    return token.kind >= LockWord::acquired && token.kind <= LockWord::renewal;
   });
-  return !known && any(tokens, LockWord::lock);
+  return !known && has_kind(tokens, LockWord::lock);
 }
 
-std::optional<LockEvent> lock_event_in(const LogRecord& record, bool of_locks) {
-  std::vector<LogToken> tokens = tokens_of(record.text);
-  drop_what_is_held_meanwhile(tokens);
-  const std::string permit = take_permit(tokens);
-  const bool about_locks = of_locks || !record.key.empty() || is_about_locks(record.logger) ||
-                           std::any_of(tokens.begin(), tokens.end(), speaks_of_locks);
-  if (!about_locks || is_of_a_login(tokens)) return std::nullopt;
-  std::optional<LockAct> act = act_of(tokens);
-  const std::optional<ClockText> later = act ? std::nullopt : release_to_come(record);
-  if (later) act = LockAct::lets_go;
+std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_lock) {
+  std::vector<LogToken> tokens = tokenize_message(record.text);
+  drop_while_holding_clause(tokens);
+  const std::string permit = extract_permit(tokens);
+  const bool about_locks = assume_lock || !record.key.empty() || is_lock_logger(record.logger) ||
+                           std::any_of(tokens.begin(), tokens.end(), mentions_lock);
+  if (!about_locks || is_account_lockout(tokens)) return std::nullopt;
+  std::optional<LockAct> act = classify_message(tokens);
+  const std::optional<ClockText> scheduled = act ? std::nullopt : scheduled_release(record);
+  if (scheduled) act = LockAct::released;
   if (!act) return std::nullopt;
-  const auto denies = [](const LogToken& token) {
-    const std::size_t sign = token.text.find('=');
-    return denies_success(token.text.substr(0, sign), token.text.substr(sign + 1));
+  const auto reports_failure = [](const LogToken& token) {
+    const std::size_t separator = token.text.find('=');
+    return denies_success(token.text.substr(0, separator), token.text.substr(separator + 1));
   };
-  const bool failed = record.failed || std::ranges::any_of(tokens, denies);
-  LockEvent event{.act = failed && *act == LockAct::takes ? LockAct::refused : *act,
+  const bool failed = record.failed || std::ranges::any_of(tokens, reports_failure);
+  LockEvent event{.act = failed && *act == LockAct::acquired ? LockAct::refused : *act,
                   .host = record.host,
                   .who = record.who,
                   .key = record.key,
                   .token = record.token,
                   .at = record.at};
-  if (const std::optional<ClockText>& time = later ? later : record.time) {
+  if (const std::optional<ClockText>& time = scheduled ? scheduled : record.time) {
     event.time = WorldTime(Duration(time->ns));
     event.open = time->open;
   }
   if (!record.is_owner) event.thread = record.who;
-  if (event.key.empty()) event.key = locked_behind_an_id(tokens);
-  Names names(record.text, tokens, event);
-  if (!record.who.empty() && !record.is_owner) names.may_replace_owner();
+  if (event.key.empty()) event.key = resource_after_id(tokens);
+  NameFinder names(record.text, tokens, event);
+  if (!record.who.empty() && !record.is_owner) names.mark_owner_from_prefix();
   names.find();
-  if (event.who.empty() && event.host.empty()) event.who = last_in_brackets(record.text);
+  if (event.who.empty() && event.host.empty()) event.who = trailing_bracketed_name(record.text);
   if (event.who == event.key) event.who.clear();
-  event.key = whole_name(event.key, record.key.empty() ? record.text : std::string_view());
+  event.key = full_lock_name(event.key, record.key.empty() ? record.text : std::string_view());
   event.shared = is_shared(tokens);
   const std::size_t blank = event.who.find(' ');
   if (event.key.empty() && blank != std::string::npos && is_number(event.who.substr(blank + 1)) &&
-      is_thing(event.who.substr(0, blank))) {
-    event.key = std::exchange(event.who, {});  // "[order 17] lock acquired" has no thread
+      is_lockable_entity(event.who.substr(0, blank))) {
+    // in "[order 17] lock acquired", this is not a thread
+    event.key = std::exchange(event.who, {});
   }
-  // "account lock acquired" with account_id=701: each account has its own.
-  const std::string& called = event.key.empty() ? event.topic : event.key;
-  if (record.key.empty() && !record.thing.empty() &&
-      record.kind_of_thing == plain_word(called) + "id") {
-    event.key = plain_word(called) + " " + record.thing;
+  // "account lock acquired" with account_id=701 means one lock per account.
+  const std::string& subject_name = event.key.empty() ? event.topic : event.key;
+  if (record.key.empty() && !record.entity.empty() &&
+      record.entity_field == plain_word(subject_name) + "id") {
+    event.key = plain_word(subject_name) + " " + record.entity;
   }
   if (event.key.empty()) event.key = record.name;
   if (!event.key.empty()) event.key += permit;
-  if (event.key.empty() && !record.thing.empty()) event.topic = record.thing;
+  if (event.key.empty() && !record.entity.empty()) event.topic = record.entity;
   if (!event.key.empty()) event.topic.clear();
   return event;
 }

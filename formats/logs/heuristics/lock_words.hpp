@@ -1,6 +1,6 @@
 #pragma once
-// What the words of a message say about a lock. Programs have no common language for it, but they
-// share a few dozen words: "acquired lock orders", "Lock 'orders' released", "lock_acquired".
+// Extracts a lock event from a free-form message. There is no standard wording, but most programs
+// use the same few dozen words: "acquired lock orders", "Lock 'orders' released", "lock_acquired".
 
 #include <optional>
 
@@ -9,21 +9,21 @@
 
 namespace lockstep {
 
-/// Nothing where the entry does not tell that somebody asks for, takes, is refused or lets go of a
-/// lock. Names are found by what stands before them (key:, lock, by, worker) and by their place.
-/// `of_locks`: it is known to be about a lock, whatever its words are.
-std::optional<LockEvent> lock_event_in(const LogRecord& record, bool of_locks = false);
+/// Returns nullopt unless the entry reports a request, an acquisition, a refusal or a release.
+/// Names are found by their labels (key:, lock, by, worker) and by their position. Set
+/// `assume_lock` if the entry is known to be about a lock, whatever its words are.
+std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_lock = false);
 
-/// The act that such words name by themselves: "locked", "unlock", "waiting for".
-std::optional<LockAct> lock_act_named(std::string_view words);
+/// Returns the operation that a phrase names on its own: "locked", "unlock", "waiting for".
+std::optional<LockAct> parse_lock_act(std::string_view words);
 
-/// False for a line that can't tell of a lock, whatever its layout: most lines of most logs.
-bool may_tell_of_locks(std::string_view line);
+/// A fast prefilter for any layout. Returns false for most lines that are not about locks.
+bool may_mention_locks(std::string_view line);
 
-/// Is there no act in them, as in "lock orders" and "nightly report"?
-bool names_no_act(std::string_view words);
+/// True for phrases such as "lock orders" and "nightly report".
+bool has_no_lock_verb(std::string_view words);
 
-/// Does it speak of a lock in words that are not known? "the lease is gone for good"
-bool may_tell_an_end(std::string_view words);
+/// Whether the message mentions a lock but has no known verb, as in "the lease is gone".
+bool may_be_unknown_release(std::string_view words);
 
 }  // namespace lockstep

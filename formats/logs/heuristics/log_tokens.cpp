@@ -9,38 +9,38 @@
 namespace lockstep {
 namespace {
 
-/// So much of the word as says one thing: of "lock=mail,host=a" the first pair, and the whole of
-/// lock="price import".
+/// Finds the end of the token at `at`. "lock=mail,host=a" has two tokens, and lock="price import"
+/// is one.
 std::size_t end_of_word(std::string_view text, std::size_t at) {
   const std::size_t end = std::min(text.find_first_of(" \t\r\n", at), text.size());
-  const std::size_t sign = text.substr(0, end).find_first_of("=:", at);
-  if (sign == std::string_view::npos || sign + 1 >= end) return end;
-  const char quote = text[sign + 1];
+  const std::size_t separator = text.substr(0, end).find_first_of("=:", at);
+  if (separator == std::string_view::npos || separator + 1 >= end) return end;
+  const char quote = text[separator + 1];
   if (quote == '"' || quote == '\'') {
-    const std::size_t close = text.find(quote, sign + 2);
+    const std::size_t close = text.find(quote, separator + 2);
     if (close != std::string_view::npos) return close + 1;
   }
-  const std::size_t comma = text.substr(0, end).find_first_of(",;", sign);
+  const std::size_t comma = text.substr(0, end).find_first_of(",;", separator);
   if (comma == std::string_view::npos || comma + 1 >= end) return end;
   const std::string_view next = text.substr(comma + 1, end - comma - 1);
   return next.find_first_of("=:") == std::string_view::npos ? end : comma + 1;
 }
 
-/// "acquired=false" says that it was not.
-bool split_answer(std::string_view word, bool ends, std::vector<LogToken>& tokens) {
-  const std::size_t sign = word.find_first_of("=:");
-  if (sign == std::string_view::npos || sign == 0) return false;
-  const std::string_view answer = word.substr(sign + 1);
+/// Turns "acquired=false" into a verb and a failure token. Returns false for other words.
+bool split_boolean_field(std::string_view word, bool ends_clause, std::vector<LogToken>& tokens) {
+  const std::size_t separator = word.find_first_of("=:");
+  if (separator == std::string_view::npos || separator == 0) return false;
+  const std::string_view answer = word.substr(separator + 1);
   const std::optional<bool> yes = yes_or_no(answer);
   if (!yes) return false;
-  const std::optional<LockWord> part = lock_word(word.substr(0, sign));
-  if (!part || *part < LockWord::takes || *part > LockWord::leaving) return false;
-  tokens.push_back({word.substr(0, sign), *part, *yes && ends});
-  if (!*yes) tokens.push_back({answer, LockWord::fails, ends});
+  const std::optional<LockWord> kind = classify_word(word.substr(0, separator));
+  if (!kind || *kind < LockWord::acquired || *kind > LockWord::releasing) return false;
+  tokens.push_back({word.substr(0, separator), *kind, *yes && ends_clause});
+  if (!*yes) tokens.push_back({answer, LockWord::failure, ends_clause});
   return true;
 }
 
-/// "lock_acquired", "LockAcquired" and "lock.acquired" are the words in them, where each is one.
+/// Splits "lock_acquired", "LockAcquired" and "lock.acquired", if every part is in the vocabulary.
 bool split_event_name(std::string_view text, std::vector<LogToken>& tokens) {
   std::vector<LogToken> parts;
   for (std::size_t begin = 0; begin < text.size();) {
@@ -51,9 +51,9 @@ bool split_event_name(std::string_view text, std::vector<LogToken>& tokens) {
            !(upper(end) && !upper(end - 1))) {
       ++end;
     }
-    const std::optional<LockWord> part = lock_word(text.substr(begin, end - begin));
-    if (!part || end == begin + 1) return false;  // "node-a" is a name
-    parts.push_back({text.substr(begin, end - begin), *part});
+    const std::optional<LockWord> kind = classify_word(text.substr(begin, end - begin));
+    if (!kind || end == begin + 1) return false;  // "node-a" is a name
+    parts.push_back({text.substr(begin, end - begin), *kind});
     begin = end;
     if (begin < text.size() && !upper(begin)) ++begin;
   }
@@ -61,7 +61,8 @@ bool split_event_name(std::string_view text, std::vector<LogToken>& tokens) {
   return parts.size() > 1;
 }
 
-/// Is it written without blanks, as Chinese, Japanese and Korean are?
+/// Whether the word has Chinese, Japanese or Korean characters, which may be written without
+/// spaces.
 bool is_unspaced(std::string_view word) {
   return std::any_of(word.begin(), word.end(), [](char c) {
     const auto byte = static_cast<unsigned char>(c);
@@ -69,30 +70,31 @@ bool is_unspaced(std::string_view word) {
   });
 }
 
-/// What is left between the words are endings, or names where they have letters or digits.
-void split_unspaced(std::string_view word, bool ends, std::vector<LogToken>& tokens) {
-  const std::vector<std::string_view> words = words_without_blanks(word);
+/// The text between known words is a name if it is not in such a script. Otherwise it is a
+/// grammatical ending, and is dropped.
+void split_unspaced(std::string_view word, bool ends_clause, std::vector<LogToken>& tokens) {
+  const std::vector<std::string_view> words = segment_unspaced_text(word);
   for (const std::string_view one : words) {
-    const std::optional<LockWord> part = lock_word(one);
+    const std::optional<LockWord> kind = classify_word(one);
     std::string_view name = one;
     while (!name.empty() &&
            std::string_view(":,.;()[]'\"").find(name.front()) != std::string_view::npos) {
       name.remove_prefix(1);
     }
     name = name.substr(0, name.find_last_not_of(":,.;()[]'\"") + 1);
-    const bool counts = words.size() == 1 || !is_unspaced(name);
-    if (part) {
-      tokens.push_back({one, *part});
-    } else if (!name.empty() && counts) {
+    const bool is_name = words.size() == 1 || !is_unspaced(name);
+    if (kind) {
+      tokens.push_back({one, *kind});
+    } else if (!name.empty() && is_name) {
       tokens.push_back({name});
     }
   }
-  if (!tokens.empty()) tokens.back().ends = ends;
+  if (!tokens.empty()) tokens.back().ends_clause = ends_clause;
 }
 
 }  // namespace
 
-std::vector<LogToken> tokens_of(std::string_view text) {
+std::vector<LogToken> tokenize_message(std::string_view text) {
   std::vector<LogToken> tokens;
   constexpr std::string_view blanks = " \t\r\n";
   for (std::size_t at = text.find_first_not_of(blanks); at < text.size() && tokens.size() < 60;
@@ -105,7 +107,8 @@ std::vector<LogToken> tokens_of(std::string_view text) {
         at = close + 1;
         while (at < text.size() &&
                std::string_view(",.;:)").find(text[at]) != std::string_view::npos) {
-          tokens.back().ends = tokens.back().ends || (text[at] != ':' && text[at] != ')');
+          tokens.back().ends_clause =
+              tokens.back().ends_clause || (text[at] != ':' && text[at] != ')');
           ++at;
         }
         continue;
@@ -115,9 +118,9 @@ std::vector<LogToken> tokens_of(std::string_view text) {
     std::string_view word = text.substr(at, end - at);
     at = end;
     const bool opens = word[0] == '(' || word[0] == '{' || word.find_first_not_of("-=>|") != 0;
-    if (opens && !tokens.empty()) tokens.back().stops = true;
+    if (opens && !tokens.empty()) tokens.back().ends_name = true;
     const std::size_t call = word.find('(');  // unlock(orders)
-    if (call != 0 && call != std::string_view::npos && lock_word(word.substr(0, call))) {
+    if (call != 0 && call != std::string_view::npos && classify_word(word.substr(0, call))) {
       at -= word.size() - call;
       word = word.substr(0, call);
     }
@@ -126,20 +129,20 @@ std::vector<LogToken> tokens_of(std::string_view text) {
     word.remove_prefix(first);
     const std::size_t last = word.find_last_not_of(",.;:)]}>!\"'");
     if (last == std::string_view::npos) continue;
-    const bool ends = word.find_first_of(",;.", last + 1) != std::string_view::npos;
-    const bool stops = last + 1 < word.size();
+    const bool ends_clause = word.find_first_of(",;.", last + 1) != std::string_view::npos;
+    const bool ends_name = last + 1 < word.size();
     word = word.substr(0, last + 1);
     if (word.find_first_not_of("-=>") == std::string_view::npos) continue;
-    if (split_answer(word, ends, tokens)) continue;
+    if (split_boolean_field(word, ends_clause, tokens)) continue;
     if (is_unspaced(word)) {
-      split_unspaced(word, ends, tokens);
+      split_unspaced(word, ends_clause, tokens);
       continue;
     }
-    if (const std::optional<LockWord> part = lock_word(word);
-        part && word.find_first_of(":=/_.") == std::string_view::npos) {
-      tokens.push_back({word, *part, ends, stops});
+    if (const std::optional<LockWord> kind = classify_word(word);
+        kind && word.find_first_of(":=/_.") == std::string_view::npos) {
+      tokens.push_back({word, *kind, ends_clause, ends_name});
     } else if (!split_event_name(word, tokens)) {
-      tokens.push_back({word, LockWord::name, ends, stops});
+      tokens.push_back({word, LockWord::name, ends_clause, ends_name});
     }
   }
   return tokens;
@@ -151,13 +154,17 @@ std::optional<bool> yes_or_no(std::string_view word) {
   return std::nullopt;
 }
 
-bool any(std::span<const LogToken> tokens, LockWord part) {
+bool has_kind(std::span<const LogToken> tokens, LockWord kind) {
   return std::any_of(tokens.begin(), tokens.end(),
-                     [&](const LogToken& token) { return token.part == part; });
+                     [&](const LogToken& token) { return token.kind == kind; });
 }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
   return std::find(words.begin(), words.end(), word) != words.end();
+}
+
+bool has_digit(std::string_view text) {
+  return text.find_first_of("0123456789") != std::string_view::npos;
 }
 
 }  // namespace lockstep

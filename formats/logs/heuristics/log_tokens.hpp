@@ -1,5 +1,5 @@
 #pragma once
-// The words of a log's message, each with its part of speech.
+// Splits a log message into tokens, and classifies each one with the vocabulary.
 
 #include <initializer_list>
 #include <optional>
@@ -13,19 +13,20 @@ namespace lockstep {
 
 struct LogToken {
   std::string_view text;
-  LockWord part = LockWord::name;
-  bool ends = false;    // a clause ends behind it
-  bool stops = false;   // a name does: a colon, a dash or a bracket follows
-  bool quoted = false;  // it is a name as a whole
+  LockWord kind = LockWord::name;
+  bool ends_clause = false;
+  bool ends_name = false;  // a colon, a dash or a bracket follows
+  bool quoted = false;     // the whole token is a name
 };
 
-/// They point into the text. A long message is read as far as it may tell of a lock.
-std::vector<LogToken> tokens_of(std::string_view text);
+/// The tokens point into `text`. Only about the first 60 tokens of a long message are returned.
+std::vector<LogToken> tokenize_message(std::string_view text);
 
-/// Of "true", "False", "yes", "0", PostgreSQL's "t" and so on; nothing where it is no such answer.
+/// Parses a boolean, such as "true", "False", "yes", "0" or PostgreSQL's "t".
 std::optional<bool> yes_or_no(std::string_view word);
 
-bool any(std::span<const LogToken> tokens, LockWord part);
+bool has_kind(std::span<const LogToken> tokens, LockWord kind);
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);
+bool has_digit(std::string_view text);
 
 }  // namespace lockstep

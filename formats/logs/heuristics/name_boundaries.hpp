@@ -1,6 +1,6 @@
 #pragma once
-// Where the name of a lock ends. Cut too short, two locks become one and somebody is accused
-// wrongly; with a part that is its holder's own, one lock becomes many and no two ever meet.
+// Finds where a lock's name ends. If the name is too short, two locks merge and cause a false
+// violation. If it includes a holder-specific part, one lock splits and violations are missed.
 
 #include <string>
 #include <string_view>
@@ -9,19 +9,20 @@
 
 namespace lockstep {
 
-/// `name` with what belongs to it in the message: all of "Key(type=ORDER, id=7)" and of "tenant
-/// acme, shard 7". Of a contender's node in ZooKeeper, /locks/a/_c_1f-lock-0000000003, its parent.
-std::string whole_name(std::string_view name, std::string_view message);
+/// Extends `name` to all of "Key(type=ORDER, id=7)" or "tenant acme, shard 7" in the message. For a
+/// ZooKeeper contender node, such as /locks/a/_c_1f-lock-0000000003, returns the parent.
+std::string full_lock_name(std::string_view name, std::string_view message);
 
-/// Is this a field of its own behind a word of a name? "task_id=9" and "user=bob" are; "id=7",
-/// "shard=7" and the "userId=7" of "user userId=7" say which lock it is.
-bool is_another_field(std::string_view before, std::string_view word);
+/// Whether `word` is a field that does not belong to the name before it, such as "task_id=9" or
+/// "user=bob". "id=7", "shard=7" and the "userId=7" in "user userId=7" identify the lock.
+bool is_unrelated_field(std::string_view before, std::string_view word);
 
-/// As etcd's keys do, /locks/a/694d7a1b101e75eb; but so may the name of any lock.
+/// Whether the name looks like an etcd key with a lease ID: /locks/a/694d7a1b101e75eb. An ordinary
+/// lock's name could look the same.
 bool may_end_in_a_lease(std::string_view name);
 
-/// Takes such keys for their parent, unless two owners used one of them, which no lease allows.
-/// If two then hold at once, that is not decided.
-void settle_lease_keys(LockLog& log);
+/// Replaces such keys with their parent, unless two owners used the same key, which is impossible
+/// for a lease ID. An overlap on a merged lock is inconclusive.
+void merge_lease_keys(LockLog& log);
 
 }  // namespace lockstep

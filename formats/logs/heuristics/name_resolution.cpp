@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "core/sorting.hpp"
+#include "formats/logs/event_names.hpp"
+#include "formats/logs/heuristics/log_tokens.hpp"
 #include "formats/logs/heuristics/name_boundaries.hpp"
 #include "formats/text/shell_word.hpp"
 
@@ -19,51 +21,42 @@ namespace {
 
 using Events = std::vector<LockEvent*>;
 
-bool has_digit(std::string_view text) {
-  return text.find_first_of("0123456789") != std::string_view::npos;
-}
-
-bool is_take(const LockEvent& event) {
-  return event.act == LockAct::takes;
+bool is_acquisition(const LockEvent& event) {
+  return event.act == LockAct::acquired;
 }
 bool is_release(const LockEvent& event) {
-  return event.act == LockAct::lets_go || event.act == LockAct::leaving;
-}
-
-std::string owner_in(const LockEvent& event) {
-  const bool both = !event.host.empty() && !event.who.empty();
-  return event.host + (both ? " " : "") + event.who;
+  return event.act == LockAct::released || event.act == LockAct::releasing;
 }
 
 std::map<std::string, Events> by_lock(LockLog& log) {
   std::map<std::string, Events> locks;
   for (LockEvent& event : log.events) {
-    if (event.act < LockAct::speaks) locks[event.key].push_back(&event);
+    if (event.act < LockAct::other) locks[event.key].push_back(&event);
   }
   return locks;
 }
 
-/// "[web-a] Scheduler acquired ...": where all lines name one and the same, and each thread ends
-/// what it began, the threads are who locks.
-void settle_threads(const Events& events) {
+/// Handles "[web-a] Scheduler acquired ...". If all lines name the same owner and each thread
+/// releases what it acquires, the threads are the owners.
+void resolve_thread_owners(const Events& events) {
   std::set<std::string_view> named;
-  std::map<std::string_view, int> threads;  // holds that have not ended
+  std::map<std::string_view, int> threads;  // open holds by thread
   for (const LockEvent* event : events) {
     if (event->thread.empty() || event->thread == event->who) return;
     named.insert(event->who);
-    threads[event->thread] += is_take(*event) ? 1 : 0;
+    threads[event->thread] += is_acquisition(*event) ? 1 : 0;
     threads[event->thread] -= is_release(*event) ? 1 : 0;
   }
-  const bool even = std::all_of(threads.begin(), threads.end(),
-                                [](const auto& thread) { return thread.second == 0; });
-  if (named.size() != 1 || threads.size() < 2 || !even) return;
+  const bool balanced = std::all_of(threads.begin(), threads.end(),
+                                    [](const auto& thread) { return thread.second == 0; });
+  if (named.size() != 1 || threads.size() < 2 || !balanced) return;
   for (LockEvent* event : events) event->who = event->thread;
 }
 
-/// "Job mail: lock acquired" tells the lock where somebody else is the owner.
-void settle_topics(LockLog& log) {
+/// In "Job mail: lock acquired", the topic is the lock if the owner is known, or else the owner.
+void resolve_topics(LockLog& log) {
   for (LockEvent& event : log.events) {
-    if (event.act >= LockAct::speaks || !event.key.empty() || event.topic.empty()) continue;
+    if (event.act >= LockAct::other || !event.key.empty() || event.topic.empty()) continue;
     if (event.host.empty() && event.who.empty()) {
       event.who = event.topic;
     } else if (!has_digit(event.topic)) {
@@ -72,16 +65,17 @@ void settle_topics(LockLog& log) {
   }
 }
 
-/// What may be the lock, or who takes it: "[stock] lock acquired", "job 17: lock acquired".
+/// Returns a label that may name either the lock or its owner: "[stock] lock acquired", "job 17:
+/// lock acquired".
 std::string_view label_of(const LockEvent& event) {
   if (!event.topic.empty()) return event.topic;
   const bool tag = event.who == event.thread && !has_digit(event.who) && event.who != "main";
   return tag ? std::string_view(event.who) : std::string_view();
 }
 
-/// No line names the lock, and hosts that held at once have labels of their own: that may be one
-/// lock or several.
-void settle_labels(LockLog& log, const Events& unnamed) {
+/// Adds an ambiguity if no line names the lock and overlapping holds on different hosts have
+/// different labels. They may be one lock or several.
+void resolve_labels(LockLog& log, const Events& unnamed) {
   Events events = unnamed;
   sort_stably_by(events, &LockEvent::time);
   std::map<std::string_view, const LockEvent*> open;  // by host
@@ -90,7 +84,7 @@ void settle_labels(LockLog& log, const Events& unnamed) {
   for (const LockEvent* event : events) {
     if (event->host.empty() || label_of(*event).empty()) return;
     if (is_release(*event)) open.erase(event->host);
-    if (!is_take(*event)) continue;
+    if (!is_acquisition(*event)) continue;
     for (const auto& [host, holder] : open) {
       if (host == event->host || label_of(*holder) == label_of(*event)) continue;
       one = holder;
@@ -108,16 +102,16 @@ void settle_labels(LockLog& log, const Events& unnamed) {
   for (LockEvent* event : events) event->key = label_of(*event);
 }
 
-/// Some name the lock and others do not: where they held at once, it may have been the same one.
-void doubt_unnamed(LockLog& log) {
+/// Adds an ambiguity if holds of a named and an unnamed lock overlap. They may be the same lock.
+void report_unnamed_locks(LockLog& log) {
   Events events;
   for (LockEvent& event : log.events) {
-    if (is_take(event) || is_release(event)) events.push_back(&event);
+    if (is_acquisition(event) || is_release(event)) events.push_back(&event);
   }
   sort_stably_by(events, &LockEvent::time);
-  std::array<std::map<std::string, const LockEvent*>, 2> open;  // by owner: unnamed, and named
+  std::array<std::map<std::string, const LockEvent*>, 2> open;  // unnamed and named, each by owner
   for (const LockEvent* event : events) {
-    const std::string owner = owner_in(*event);
+    const std::string owner = owner_of(*event);
     const bool named = !event->key.empty();
     if (is_release(*event)) {
       open[0].erase(owner);
@@ -131,7 +125,7 @@ void doubt_unnamed(LockLog& log) {
       log.doubts.push_back(fmt::format(
           "{} and {} held at once, and only one of them names its lock, {}: if both are that, add "
           "--word {}",
-          owner_in(*event), owner_in(*hold), key,
+          owner_of(*event), owner_of(*hold), key,
           shell_quoted("lock acquired=acquired lock " + key)));
       return;
     }
@@ -145,43 +139,43 @@ std::string_view first_words(std::string_view name, std::size_t count) {
   return name.substr(0, end);
 }
 
-/// Of "orders finally" and "orders" the first word is the name; of "job mail" and "job bills", each
-/// of which was taken and let go, both are.
-void settle_lengths(LockLog& log) {
+/// Shortens names until acquisitions and releases match. "orders finally" and "orders" become
+/// "orders". "job mail" and "job bills" stay if each was both acquired and released.
+void resolve_name_lengths(LockLog& log) {
   struct NamesOfLock {
-    std::set<std::string_view> taken{};
-    std::set<std::string_view> let_go{};
+    std::set<std::string_view> acquired{};
+    std::set<std::string_view> released{};
     std::size_t longest = 1;
   };
   std::map<std::string, NamesOfLock> names;  // by their first word
   for (const LockEvent& event : log.events) {
-    if (event.act >= LockAct::speaks || event.key.empty()) continue;
-    NamesOfLock& alike = names[std::string(first_words(event.key, 1))];
-    if (is_take(event)) alike.taken.insert(event.key);
-    if (is_release(event)) alike.let_go.insert(event.key);
+    if (event.act >= LockAct::other || event.key.empty()) continue;
+    NamesOfLock& group = names[std::string(first_words(event.key, 1))];
+    if (is_acquisition(event)) group.acquired.insert(event.key);
+    if (is_release(event)) group.released.insert(event.key);
     const auto blanks = std::count(event.key.begin(), event.key.end(), ' ');
-    alike.longest = std::max(alike.longest, static_cast<std::size_t>(blanks) + 1);
+    group.longest = std::max(group.longest, static_cast<std::size_t>(blanks) + 1);
   }
   std::map<std::string, std::size_t> lengths;
-  for (const auto& [first, alike] : names) {
-    if (alike.longest == 1 || alike.taken.empty() || alike.let_go.empty()) continue;
+  for (const auto& [first, group] : names) {
+    if (group.longest == 1 || group.acquired.empty() || group.released.empty()) continue;
     const auto unmatched = [&](std::size_t words) {
-      std::set<std::string_view> taken;
-      std::set<std::string_view> let_go;
-      for (const std::string_view name : alike.taken) taken.insert(first_words(name, words));
-      for (const std::string_view name : alike.let_go) let_go.insert(first_words(name, words));
+      std::set<std::string_view> acquired;
+      std::set<std::string_view> released;
+      for (const std::string_view name : group.acquired) acquired.insert(first_words(name, words));
+      for (const std::string_view name : group.released) released.insert(first_words(name, words));
       std::vector<std::string_view> left;
-      std::set_symmetric_difference(taken.begin(), taken.end(), let_go.begin(), let_go.end(),
-                                    std::back_inserter(left));
+      std::set_symmetric_difference(acquired.begin(), acquired.end(), released.begin(),
+                                    released.end(), std::back_inserter(left));
       return left.size();
     };
-    if (unmatched(alike.longest) == 0) continue;
-    for (std::size_t words = alike.longest - 1; words > 0; --words) {
-      const bool cuts_number =
-          std::any_of(alike.taken.begin(), alike.taken.end(), [&](const std::string_view name) {
+    if (unmatched(group.longest) == 0) continue;
+    for (std::size_t words = group.longest - 1; words > 0; --words) {
+      const bool cuts_number = std::any_of(
+          group.acquired.begin(), group.acquired.end(), [&](const std::string_view name) {
             const std::string_view cut = name.substr(first_words(name, words).size());
-            const bool beside = has_digit(first_words(name, words));  // "order:42 fair=1"
-            return has_digit(beside ? cut.substr(0, cut.find('=')) : cut);
+            const bool already_numbered = has_digit(first_words(name, words));  // "order:42 fair=1"
+            return has_digit(already_numbered ? cut.substr(0, cut.find('=')) : cut);
           });
       if (cuts_number) break;
       if (unmatched(words) > 0) continue;
@@ -196,36 +190,38 @@ void settle_lengths(LockLog& log) {
   }
 }
 
-/// Those who read share a lock: each is held against nobody. Whoever writes excludes them, too.
-void settle_shared(LockLog& log) {
+/// Gives each reader of a shared lock its own key, so that readers never conflict. A reader that
+/// overlaps a writer is reported as an ambiguity.
+void resolve_shared_locks(LockLog& log) {
   std::set<std::string> read;
   std::set<std::string> written;
   for (const LockEvent& event : log.events) {
-    if (event.act >= LockAct::speaks) continue;
+    if (event.act >= LockAct::other) continue;
     (event.shared ? read : written).insert(event.key);
   }
   if (read.empty()) return;
-  std::set<std::string> met;  // locks that some read while another wrote
+  std::set<std::string> overlapping;  // locks on which a reader overlapped a writer
   std::map<std::string, std::array<std::set<std::string>, 2>> holders;
   Events events;
   for (LockEvent& event : log.events) {
-    if (is_take(event) || is_release(event)) events.push_back(&event);
+    if (is_acquisition(event) || is_release(event)) events.push_back(&event);
   }
   sort_stably_by(events, &LockEvent::time);
   for (const LockEvent* event : events) {
     auto& [readers, writers] = holders[event->key];
-    std::set<std::string>& own = event->shared ? readers : writers;
-    is_take(*event) ? void(own.insert(owner_in(*event))) : void(own.erase(owner_in(*event)));
-    if (!readers.empty() && !writers.empty()) met.insert(event->key);
+    std::set<std::string>& group = event->shared ? readers : writers;
+    is_acquisition(*event) ? void(group.insert(owner_of(*event)))
+                           : void(group.erase(owner_of(*event)));
+    if (!readers.empty() && !writers.empty()) overlapping.insert(event->key);
   }
   for (LockEvent& event : log.events) {
     if (!event.shared) continue;
-    event.key += fmt::format(" (shared, {})", owner_in(event));
+    event.key += fmt::format(" (shared, {})", owner_of(event));
   }
   log.notes.push_back(fmt::format("{} is shared by those who read: they do not exclude each other",
                                   read.begin()->empty() ? "the lock" : *read.begin()));
   for (const std::string& key : read) {
-    if (!written.contains(key) || !met.contains(key)) continue;
+    if (!written.contains(key) || !overlapping.contains(key)) continue;
     log.doubts.push_back(
         fmt::format("{} is taken by some to read and by others to write, and only those who write "
                     "are compared",
@@ -233,8 +229,8 @@ void settle_shared(LockLog& log) {
   }
 }
 
-/// "app-n1" is the file or the machine of n1.
-bool is_of(std::string_view host, std::string_view who) {
+/// For example, "app-n1" is the file or the host of "n1".
+bool is_host_of(std::string_view host, std::string_view who) {
   if (who.find_first_not_of("0123456789") == std::string_view::npos) return false;
   if (!host.ends_with(who)) return false;
   return host.size() == who.size() ||
@@ -242,53 +238,53 @@ bool is_of(std::string_view host, std::string_view who) {
              std::string_view::npos;
 }
 
-/// "n1", "api-2" and "b", but not "app": that is on every machine.
-bool names_a_node(std::string_view who) {
+/// Matches "n1", "api-2" and "b", but not "app", which could run on every host.
+bool is_node_name(std::string_view who) {
   return who.size() < 3 || who.find_first_of("0123456789-") != std::string_view::npos;
 }
 
-/// Every node may log what all of them do. What a node's own log says counts; where no file is
-/// known to be a node's own, two lines about one moment are taken for one.
-void settle_hearsay(LockLog& log, const Events& events) {
-  constexpr Duration one_moment = std::chrono::seconds(5);
-  std::map<std::string, std::set<std::string>> told_by;  // owner -> hosts
-  std::map<std::string, std::set<std::string>> tells;    // host -> owners
+/// Every node may log what all nodes do. A node's own log takes precedence. If no file is known to
+/// be the node's own, two matching lines at about the same time count as one event.
+void drop_third_party_events(LockLog& log, const Events& events) {
+  constexpr Duration duplicate_window = std::chrono::seconds(5);
+  std::map<std::string, std::set<std::string>> reported_by;  // owner -> hosts
+  std::map<std::string, std::set<std::string>> reports;      // host -> owners
   for (const LockEvent* event : events) {
     if (event->host.empty()) continue;
-    std::set<std::string>& owners = tells[event->host];
+    std::set<std::string>& owners = reports[event->host];
     if (event->who.empty() || event->who == event->thread) continue;
-    told_by[event->who].insert(event->host);
+    reported_by[event->who].insert(event->host);
     owners.insert(event->who);
   }
-  if (told_by.empty() || tells.size() < 2) return;
-  std::map<std::string, std::string> own;  // owner -> its host
-  for (const auto& [who, tellers] : told_by) {
-    for (const auto& [host, owners] : tells) {
-      if (names_a_node(who) && is_of(host, who)) own.emplace(who, host);
+  if (reported_by.empty() || reports.size() < 2) return;
+  std::map<std::string, std::string> own_host;  // owner -> its host
+  for (const auto& [who, reporters] : reported_by) {
+    for (const auto& [host, owners] : reports) {
+      if (is_node_name(who) && is_host_of(host, who)) own_host.emplace(who, host);
     }
   }
   const auto many = [](const auto& one) { return one.second.size() > 1; };
-  const bool all_tell = std::any_of(told_by.begin(), told_by.end(), many) &&
-                        std::any_of(tells.begin(), tells.end(), many);
-  Events doubtful;
+  const bool cross_reported = std::any_of(reported_by.begin(), reported_by.end(), many) &&
+                              std::any_of(reports.begin(), reports.end(), many);
+  Events candidates;
   for (LockEvent* event : events) {
-    const auto host = own.find(event->who);
-    if (host != own.end() && !is_of(event->host, event->who)) {
-      event->act = LockAct::speaks;
+    const auto host = own_host.find(event->who);
+    if (host != own_host.end() && !is_host_of(event->host, event->who)) {
+      event->act = LockAct::other;
       event->who.clear();
-    } else if (all_tell && host == own.end() && told_by.contains(event->who) &&
-               told_by.at(event->who).size() > 1) {
-      doubtful.push_back(event);
+    } else if (cross_reported && host == own_host.end() && reported_by.contains(event->who) &&
+               reported_by.at(event->who).size() > 1) {
+      candidates.push_back(event);
     }
   }
-  sort_stably_by(doubtful, &LockEvent::time);
+  sort_stably_by(candidates, &LockEvent::time);
   std::map<std::pair<std::string, LockAct>, std::pair<WorldTime, std::string>> last;
   bool merged = false;
-  for (LockEvent* event : doubtful) {
+  for (LockEvent* event : candidates) {
     const auto before = last.find({event->who, event->act});
-    const bool again = before != last.end() && before->second.second != event->host &&
-                       event->time - before->second.first < one_moment;
-    if (again) {
+    const bool is_duplicate = before != last.end() && before->second.second != event->host &&
+                              event->time - before->second.first < duplicate_window;
+    if (is_duplicate) {
       if (!std::exchange(merged, true)) {
         log.doubts.push_back(fmt::format(
             "{0} and {1} both tell of {2}, at about one time: it is taken for one {2}, that all "
@@ -296,37 +292,37 @@ void settle_hearsay(LockLog& log, const Events& events) {
             "{{key}}'",
             before->second.second, event->host, event->who));
       }
-      event->act = LockAct::speaks;
+      event->act = LockAct::other;
       continue;
     }
     last[{event->who, event->act}] = {event->time, event->host};
   }
   if (!merged) return;
-  for (LockEvent* event : doubtful) event->host.clear();
+  for (LockEvent* event : candidates) event->host.clear();
 }
 
-/// "7 in database erp" is 7 where all locks are of one database.
-void settle_databases(LockLog& log) {
-  constexpr std::string_view sign = " in database ";
+/// Shortens "7 in database erp" to "7" if all locks are in one database.
+void resolve_databases(LockLog& log) {
+  constexpr std::string_view marker = " in database ";
   std::set<std::string_view> databases;
   for (const LockEvent& event : log.events) {
-    if (event.act >= LockAct::speaks) continue;
-    const std::size_t at = event.key.rfind(sign);
+    if (event.act >= LockAct::other) continue;
+    const std::size_t at = event.key.rfind(marker);
     databases.insert(at == std::string::npos ? std::string_view()
                                              : std::string_view(event.key).substr(at));
   }
   if (databases.size() == 1 && !databases.begin()->empty()) {
     const std::size_t length = databases.begin()->size();
     for (LockEvent& event : log.events) {
-      if (event.act < LockAct::speaks) event.key.resize(event.key.size() - length);
+      if (event.act < LockAct::other) event.key.resize(event.key.size() - length);
     }
     return;
   }
-  std::map<std::string_view, std::string_view> known;  // of one database
+  std::map<std::string_view, std::string_view> known;  // by the name without the database
   for (const LockEvent& event : log.events) {
-    if (event.act >= LockAct::speaks || databases.size() < 2) continue;
+    if (event.act >= LockAct::other || databases.size() < 2) continue;
     const std::string_view key = event.key;
-    const auto [one, is_new] = known.try_emplace(key.substr(0, key.rfind(sign)), key);
+    const auto [one, is_new] = known.try_emplace(key.substr(0, key.rfind(marker)), key);
     if (is_new || one->second == key) continue;
     log.notes.push_back(
         fmt::format("{0} and {1} are two locks, as each database has its own; if they are to be "
@@ -338,48 +334,48 @@ void settle_databases(LockLog& log) {
 
 }  // namespace
 
-void settle_releases(std::vector<LockEvent>& events) {
+void resolve_pending_releases(std::vector<LockEvent>& events) {
   std::map<std::string, LockEvent*> open;  // by owner
   for (LockEvent& event : events) {
-    if (event.act != LockAct::leaving && event.act != LockAct::keeps) continue;
-    LockEvent*& before = open[owner_in(event)];
-    const bool failed = event.act == LockAct::keeps;
+    if (event.act != LockAct::releasing && event.act != LockAct::release_failed) continue;
+    LockEvent*& before = open[owner_of(event)];
+    const bool failed = event.act == LockAct::release_failed;
     const bool same = before != nullptr && (before->key == event.key || event.key.empty());
-    if (failed && same) before->act = LockAct::speaks;
+    if (failed && same) before->act = LockAct::other;
     before = failed ? nullptr : &event;
-    event.act = failed ? LockAct::hints : LockAct::lets_go;
-    if (failed) event.topic = failed_to_let_go;
+    event.act = failed ? LockAct::maybe_released : LockAct::released;
+    if (failed) event.topic = reason_release_failed;
   }
 }
 
 void settle_names(LockLog& log) {
-  const auto any = [&](bool (*is_open)(const LockEvent&)) {
-    return std::any_of(log.events.begin(), log.events.end(), is_open);
+  const auto any = [&](bool (*predicate)(const LockEvent&)) {
+    return std::any_of(log.events.begin(), log.events.end(), predicate);
   };
-  settle_topics(log);
-  settle_databases(log);
-  settle_lease_keys(log);
+  resolve_topics(log);
+  resolve_databases(log);
+  merge_lease_keys(log);
   if (any([](const LockEvent& event) { return event.key.find(' ') != std::string::npos; })) {
-    settle_lengths(log);
+    resolve_name_lengths(log);
   }
   const bool named = any([](const LockEvent& event) { return event.who != event.thread; });
   if (named || any([](const LockEvent& event) { return event.key.empty(); })) {
     for (auto& [key, events] : by_lock(log)) {
-      settle_threads(events);
-      if (key.empty()) settle_labels(log, events);
+      resolve_thread_owners(events);
+      if (key.empty()) resolve_labels(log, events);
     }
   }
   if (named) {
-    for (auto& [key, events] : by_lock(log)) settle_hearsay(log, events);
+    for (auto& [key, events] : by_lock(log)) drop_third_party_events(log, events);
   }
   for (LockEvent& event : log.events) {
-    if (is_of(event.host, event.who)) event.who.clear();  // "n1" on app-n1
+    if (is_host_of(event.host, event.who)) event.who.clear();  // "n1" on app-n1
   }
   const bool some_unnamed =
-      any([](const LockEvent& event) { return is_take(event) && event.key.empty(); }) &&
-      any([](const LockEvent& event) { return is_take(event) && !event.key.empty(); });
-  if (some_unnamed) doubt_unnamed(log);
-  if (any([](const LockEvent& event) { return event.shared; })) settle_shared(log);
+      any([](const LockEvent& event) { return is_acquisition(event) && event.key.empty(); }) &&
+      any([](const LockEvent& event) { return is_acquisition(event) && !event.key.empty(); });
+  if (some_unnamed) report_unnamed_locks(log);
+  if (any([](const LockEvent& event) { return event.shared; })) resolve_shared_locks(log);
 }
 
 }  // namespace lockstep

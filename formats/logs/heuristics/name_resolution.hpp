@@ -1,6 +1,6 @@
 #pragma once
-// What a line leaves open, the lines beside it settle: whether "Scheduler" is who locks, how long
-// the name of a lock is, and whether two files tell of one owner.
+// Resolves names that a single line leaves unclear: whether "Scheduler" is the owner, how many
+// words a lock's name has, and whether two files describe the same owner.
 
 #include <vector>
 
@@ -8,12 +8,12 @@
 
 namespace lockstep {
 
-/// What was assumed is noted; what can't be settled is a doubt. Events of several files have their
-/// hosts and times by now.
+/// Adds a note for each assumption, and an ambiguity for anything that cannot be resolved. Events
+/// from several files must already have their hosts and final times.
 void settle_names(LockLog& log);
 
-/// "releasing orders" is a release unless it is said to have failed: then the lock may be free or
-/// not. The events are in the order of their times.
-void settle_releases(std::vector<LockEvent>& events);
+/// Treats "releasing orders" as a release, unless a later line says that it failed. In that case
+/// the lock may or may not be free. The events must be sorted by time.
+void resolve_pending_releases(std::vector<LockEvent>& events);
 
 }  // namespace lockstep

@@ -1,7 +1,7 @@
 #pragma once
-// The words of formats/logs/heuristics/vocabulary.hpp in other languages, small and without accents
-// as plain_word has them: German, French, Spanish, Portuguese, Italian, Dutch, Polish, Turkish,
-// Russian, Chinese, Japanese and Korean.
+// The vocabulary of vocabulary.hpp in German, French, Spanish, Portuguese, Italian, Dutch, Polish,
+// Turkish, Russian, Chinese, Japanese and Korean. Words are in lower case and have no accents, as
+// plain_word returns them.
 
 #include <array>
 #include <string_view>
@@ -11,12 +11,12 @@
 
 namespace lockstep {
 
-inline constexpr auto words_elsewhere = std::to_array<std::pair<LockWord, std::string_view>>({
+inline constexpr auto translated_words = std::to_array<std::pair<LockWord, std::string_view>>({
     {LockWord::lock,
      "sperre verrou bloqueo cerrojo candado bloqueio trava blocco lucchetto vergrendeling blokada "
      "blokade blokady kilit kilidi kilidini блокировка блокировку блокировки блокировкой лок замок "
      "锁 鎖 ロック 락 잠금"},
-    {LockWord::takes,
+    {LockWord::acquired,
      "erworben erhalten bekommen geholt gesetzt gesperrt belegt ubernommen erlangt genommen "
      "acquis acquise obtenu obtenue pris prise verrouille verrouillee "
      "adquirido adquirida adquirio obtenido obtenida tomado tomada bloqueado conseguido "
@@ -26,7 +26,7 @@ inline constexpr auto words_elsewhere = std::to_array<std::pair<LockWord, std::s
      "захвачен "
      "захвачено захватил захватила взята взят взято взял взяла заблокирован заблокирована "
      "获取 获得 加锁 上锁 拿到 抢到 取得 獲得 획득 취득"},
-    {LockWord::lets_go,
+    {LockWord::released,
      "freigegeben entsperrt aufgehoben gelost losgelassen zuruckgegeben abgegeben frei "
      "libere liberee relache relachee deverrouille deverrouillee rendu "
      "liberado liberada libero liberou soltado solto desbloqueado destravado "
@@ -35,33 +35,33 @@ inline constexpr auto words_elsewhere = std::to_array<std::pair<LockWord, std::s
      "освобождена освобожден освобождено освободил освободила снята снят снято снял сняла отпущена "
      "отпущен отпустил отпустила разблокирован разблокирована "
      "释放 解锁 放开 解放 解除 手放 해제 반환 반납"},
-    {LockWord::waits,
+    {LockWord::waiting,
      "wartet warte warten attend attente attendant espera esperando aguardando aguarda attesa "
      "attende "
      "wacht wachten czeka oczekiwanie oczekuje bekliyor bekleniyor ждет ожидание ожидает 等待 待機 "
      "待ち 待って 대기"},
-    {LockWord::asks,
+    {LockWord::trying,
      "versuche versucht anfordern angefordert fordert tente tentative demande demandee intentando "
      "intenta intento solicitando solicita solicitado tentando tenta tentativo richiede richiesto "
      "probeert aangevraagd proba probuje deniyor пытается попытка запрос запрашивает запрошена "
      "尝试 "
      "请求 試行 要求 시도 요청"},
-    {LockWord::fails,
+    {LockWord::failure,
      "fehlgeschlagen gescheitert zeituberschreitung abgelehnt verweigert echec echoue refuse "
      "refusee "
      "impossible fallo fallido fallida rechazado imposible falha falhou recusado fallito fallita "
      "impossibile rifiutato mislukt geweigerd nieudane odmowa basarisiz alinamadi ошибка отказ "
      "отказано неудача удалось 失败 超时 失敗 拒否 タイムアウト 실패 거부"},
-    {LockWord::denies,
+    {LockWord::negation,
      "nicht kein keine keinen niemals pas aucun non jamais mai nunca nao niet geen nie не нет 未 "
      "没有 无法 "
      "できません ません 못 않"},
-    {LockWord::already,
+    {LockWord::contention,
      "bereits schon gehalten deja detenu detenue ya ocupado ocupada gia occupato occupata reeds "
      "bezet juz zajety zajeta zaten уже занят занята удерживается 已被 被 既に 使用中 이미"},
-    {LockWord::of_lock, "fur auf namens pour sur para sobre per voor dla для на"},
-    {LockWord::of_owner, "von durch par por da door przez 由"},
-    {LockWord::aside,
+    {LockWord::lock_label, "fur auf namens pour sur para sobre per voor dla для на"},
+    {LockWord::owner_label, "von durch par por da door przez 由"},
+    {LockWord::qualifier,
      "nach bis apres jusqu despues hasta depois ate dopo fino tot po через после до"},
     {LockWord::filler,
      "die der das den dem ein eine hat wurde wird ist gibt erfolgreich le la les un une ete est du "

@@ -11,200 +11,146 @@
 namespace lockstep {
 namespace {
 
-struct Word {
+struct VocabularyEntry {
   std::string_view text;
-  LockWord part;
+  LockWord kind;
 };
 
-constexpr auto vocabulary = std::to_array<Word>({
-    {"lock", LockWord::lock},         {"locks", LockWord::lock},
-    {"lease", LockWord::lock},        {"leader", LockWord::lock},
-    {"leadership", LockWord::lock},   {"leading", LockWord::lock},
-    {"mutex", LockWord::lock},        {"semaphore", LockWord::lock},
-    {"redlock", LockWord::lock},      {"section", LockWord::lock},
-    {"latch", LockWord::lock},        {"acquired", LockWord::takes},
-    {"locked", LockWord::takes},      {"obtained", LockWord::takes},
-    {"got", LockWord::takes},         {"took", LockWord::takes},
-    {"taken", LockWord::takes},       {"granted", LockWord::takes},
-    {"gained", LockWord::takes},      {"elected", LockWord::takes},
-    {"became", LockWord::takes},      {"started", LockWord::takes},
-    {"entered", LockWord::takes},     {"secured", LockWord::takes},
-    {"claimed", LockWord::takes},     {"grabbed", LockWord::takes},
-    {"acquire", LockWord::take},      {"obtain", LockWord::take},
-    {"get", LockWord::take},          {"take", LockWord::take},
-    {"become", LockWord::take},       {"enter", LockWord::take},
-    {"trylock", LockWord::take},      {"grab", LockWord::take},
-    {"released", LockWord::lets_go},  {"unlocked", LockWord::lets_go},
-    {"freed", LockWord::lets_go},     {"relinquished", LockWord::lets_go},
-    {"resigned", LockWord::lets_go},  {"lost", LockWord::lets_go},
-    {"expired", LockWord::lets_go},   {"stopped", LockWord::lets_go},
-    {"stepped", LockWord::lets_go},   {"demoted", LockWord::lets_go},
-    {"left", LockWord::lets_go},      {"dropped", LockWord::lets_go},
-    {"exited", LockWord::lets_go},    {"surrendered", LockWord::lets_go},
-    {"yielded", LockWord::lets_go},   {"release", LockWord::let_go},
-    {"unlock", LockWord::let_go},     {"leave", LockWord::let_go},
-    {"releasing", LockWord::leaving}, {"unlocking", LockWord::leaving},
-    {"leaving", LockWord::leaving},   {"stepping", LockWord::leaving},
-    {"trying", LockWord::asks},       {"tries", LockWord::asks},
-    {"try", LockWord::asks},          {"attempting", LockWord::asks},
-    {"attempt", LockWord::asks},      {"attempts", LockWord::asks},
-    {"acquiring", LockWord::asks},    {"locking", LockWord::asks},
-    {"obtaining", LockWord::asks},    {"waiting", LockWord::waits},
-    {"waits", LockWord::waits},       {"wait", LockWord::waits},
-    {"requesting", LockWord::asks},   {"requested", LockWord::asks},
-    {"requests", LockWord::asks},     {"request", LockWord::asks},
-    {"queued", LockWord::waits},      {"retrying", LockWord::asks},
-    {"polling", LockWord::asks},      {"failed", LockWord::fails},
-    {"fails", LockWord::fails},       {"fail", LockWord::fails},
-    {"failure", LockWord::fails},     {"unable", LockWord::fails},
-    {"timeout", LockWord::fails},     {"timed", LockWord::fails},
-    {"denied", LockWord::fails},      {"refused", LockWord::fails},
-    {"rejected", LockWord::fails},    {"busy", LockWord::fails},
-    {"skipped", LockWord::fails},     {"skipping", LockWord::fails},
-    {"skip", LockWord::fails},        {"contended", LockWord::fails},
-    {"error", LockWord::fails},       {"false", LockWord::fails},
-    {"unavailable", LockWord::fails}, {"not", LockWord::denies},
-    {"no", LockWord::denies},         {"cannot", LockWord::denies},
-    {"cant", LockWord::denies},       {"couldnt", LockWord::denies},
-    {"didnt", LockWord::denies},      {"never", LockWord::denies},
-    {"wont", LockWord::denies},       {"could", LockWord::filler},
-    {"already", LockWord::already},   {"held", LockWord::already},
-    {"still", LockWord::already},     {"its", LockWord::already},
-    {"another", LockWord::already},   {"other", LockWord::already},
-    {"else", LockWord::already},      {"someone", LockWord::already},
-    {"somebody", LockWord::already},  {"renew", LockWord::renews},
-    {"renewed", LockWord::renews},    {"renewing", LockWord::renews},
-    {"extend", LockWord::renews},     {"extended", LockWord::renews},
-    {"extending", LockWord::renews},  {"refreshed", LockWord::renews},
-    {"key", LockWord::of_lock},       {"name", LockWord::of_lock},
-    {"named", LockWord::of_lock},     {"on", LockWord::of_lock},
-    {"for", LockWord::of_lock},       {"of", LockWord::of_lock},
-    {"resource", LockWord::of_lock},  {"by", LockWord::of_owner},
-    {"with", LockWord::aside},        {"as", LockWord::of_owner},
-    {"worker", LockWord::of_owner},   {"client", LockWord::of_owner},
-    {"owner", LockWord::of_owner},    {"thread", LockWord::of_owner},
-    {"node", LockWord::of_owner},     {"instance", LockWord::of_owner},
-    {"holder", LockWord::of_owner},   {"session", LockWord::of_owner},
-    {"host", LockWord::of_owner},     {"pid", LockWord::of_owner},
-    {"from", LockWord::of_owner},     {"consumer", LockWord::of_owner},
-    {"after", LockWord::aside},       {"until", LockWord::aside},
-    {"in", LockWord::aside},          {"within", LockWord::aside},
-    {"token", LockWord::aside},       {"ttl", LockWord::aside},
-    {"at", LockWord::aside},          {"because", LockWord::aside},
-    {"timeoutms", LockWord::aside},   {"the", LockWord::filler},
-    {"a", LockWord::filler},          {"an", LockWord::filler},
-    {"has", LockWord::filler},        {"have", LockWord::filler},
-    {"been", LockWord::filler},       {"be", LockWord::filler},
-    {"was", LockWord::filler},        {"will", LockWord::filler},
-    {"is", LockWord::filler},         {"successfully", LockWord::filler},
-    {"success", LockWord::filler},    {"ok", LockWord::filler},
-    {"true", LockWord::filler},       {"now", LockWord::filler},
-    {"to", LockWord::filler},         {"down", LockWord::filler},
-    {"hold", LockWord::filler},       {"holds", LockWord::filler},
-    {"holding", LockWord::filler},    {"critical", LockWord::filler},
-    {"returned", LockWord::filler},   {"currently", LockWord::already},
-    {"waited", LockWord::waits},      {"awaiting", LockWord::waits},
-    {"acquires", LockWord::takes},    {"obtains", LockWord::takes},
-    {"takes", LockWord::takes},       {"won", LockWord::takes},
-    {"seized", LockWord::takes},      {"reserved", LockWord::takes},
-    {"captured", LockWord::takes},    {"promoted", LockWord::takes},
-    {"gave", LockWord::lets_go},      {"given", LockWord::lets_go},
-    {"handed", LockWord::lets_go},    {"let", LockWord::lets_go},
-    {"lets", LockWord::lets_go},      {"releases", LockWord::lets_go},
-    {"unlocks", LockWord::lets_go},   {"abandoned", LockWord::lets_go},
-    {"vacated", LockWord::lets_go},   {"forfeited", LockWord::lets_go},
-    {"giving", LockWord::leaving},    {"letting", LockWord::leaving},
-    {"handing", LockWord::leaving},   {"elses", LockWord::already},
-    {"anothers", LockWord::already},  {"owned", LockWord::already},
-    {"belongs", LockWord::already},   {"back", LockWord::filler},
-    {"up", LockWord::filler},         {"go", LockWord::filler},
-    {"over", LockWord::filler},       {"errors", LockWord::fails},
-    {"exception", LockWord::fails},   {"entering", LockWord::takes},
-    {"drop", LockWord::let_go},       {"free", LockWord::let_go},
-    {"yield", LockWord::let_go},      {"relinquish", LockWord::let_go},
-    {"surrender", LockWord::let_go},  {"vacate", LockWord::let_go},
-    {"resign", LockWord::let_go},     {"exit", LockWord::let_go},
-    {"exiting", LockWord::leaving},   {"dropping", LockWord::leaving},
-    {"freeing", LockWord::leaving},   {"claim", LockWord::take},
-    {"seize", LockWord::take},        {"lead", LockWord::lock},
-    {"acquisition", LockWord::take},  {"longer", LockWord::filler},
-    {"flock", LockWord::lock},        {"lockfile", LockWord::lock},
-    {"retuned", LockWord::lets_go},  // so Quartz writes it
-    {"disposed", LockWord::lets_go},  {"disposing", LockWord::leaving},
-    {"revoked", LockWord::lets_go},   {"removed", LockWord::lets_go},
-    {"dispose", LockWord::let_go},    {"cleared", LockWord::lets_go},
-    {"elsewhere", LockWord::already}, {"desired", LockWord::asks},
-    {"wanted", LockWord::asks},       {"campaign", LockWord::lock},
-    {"election", LockWord::lock},     {"before", LockWord::aside},
-    {"when", LockWord::aside},        {"once", LockWord::aside},
-    {"if", LockWord::aside},          {"unless", LockWord::aside},
-    {"whether", LockWord::aside},     {"while", LockWord::aside},
-    {"must", LockWord::filler},       {"would", LockWord::filler},
-    {"should", LockWord::filler},     {"can", LockWord::filler},
-    {"may", LockWord::filler},        {"being", LockWord::filler},
-    {"me", LockWord::filler},         {"myself", LockWord::filler},
-    {"i", LockWord::filler},          {"we", LockWord::filler},
-    {"due", LockWord::aside},         {"out", LockWord::filler},
-    {"ran", LockWord::filler},        {"this", LockWord::filler},
-    {"my", LockWord::filler},         {"our", LockWord::filler},
-});
+// "retuned" is how Quartz spells "returned".
+constexpr auto vocabulary = [] {
+  using enum LockWord;
+  // clang-format off
+  return std::to_array<VocabularyEntry>({
+      {"lock", lock}, {"locks", lock}, {"lease", lock}, {"leader", lock}, {"leadership", lock},
+      {"leading", lock}, {"mutex", lock}, {"semaphore", lock}, {"redlock", lock}, {"section", lock},
+      {"latch", lock}, {"lead", lock}, {"flock", lock}, {"lockfile", lock}, {"campaign", lock},
+      {"election", lock},
+      {"acquired", acquired}, {"locked", acquired}, {"obtained", acquired}, {"got", acquired},
+      {"took", acquired}, {"taken", acquired}, {"granted", acquired}, {"gained", acquired},
+      {"elected", acquired}, {"became", acquired}, {"started", acquired}, {"entered", acquired},
+      {"secured", acquired}, {"claimed", acquired}, {"grabbed", acquired}, {"acquires", acquired},
+      {"obtains", acquired}, {"takes", acquired}, {"won", acquired}, {"seized", acquired},
+      {"reserved", acquired}, {"captured", acquired}, {"promoted", acquired},
+      {"entering", acquired},
+      {"acquire", acquire}, {"obtain", acquire}, {"get", acquire}, {"take", acquire},
+      {"become", acquire}, {"enter", acquire}, {"trylock", acquire}, {"grab", acquire},
+      {"claim", acquire}, {"seize", acquire}, {"acquisition", acquire},
+      {"released", released}, {"unlocked", released}, {"freed", released},
+      {"relinquished", released}, {"resigned", released}, {"lost", released}, {"expired", released},
+      {"stopped", released}, {"stepped", released}, {"demoted", released}, {"left", released},
+      {"dropped", released}, {"exited", released}, {"surrendered", released}, {"yielded", released},
+      {"gave", released}, {"given", released}, {"handed", released}, {"let", released},
+      {"lets", released}, {"releases", released}, {"unlocks", released}, {"abandoned", released},
+      {"vacated", released}, {"forfeited", released}, {"retuned", released}, {"disposed", released},
+      {"revoked", released}, {"removed", released}, {"cleared", released},
+      {"release", release}, {"unlock", release}, {"leave", release}, {"drop", release},
+      {"free", release}, {"yield", release}, {"relinquish", release}, {"surrender", release},
+      {"vacate", release}, {"resign", release}, {"exit", release}, {"dispose", release},
+      {"releasing", releasing}, {"unlocking", releasing}, {"leaving", releasing},
+      {"stepping", releasing}, {"giving", releasing}, {"letting", releasing},
+      {"handing", releasing}, {"exiting", releasing}, {"dropping", releasing},
+      {"freeing", releasing}, {"disposing", releasing},
+      {"waiting", waiting}, {"waits", waiting}, {"wait", waiting}, {"queued", waiting},
+      {"waited", waiting}, {"awaiting", waiting},
+      {"trying", trying}, {"tries", trying}, {"try", trying}, {"attempting", trying},
+      {"attempt", trying}, {"attempts", trying}, {"acquiring", trying}, {"locking", trying},
+      {"obtaining", trying}, {"requesting", trying}, {"requested", trying}, {"requests", trying},
+      {"request", trying}, {"retrying", trying}, {"polling", trying}, {"desired", trying},
+      {"wanted", trying},
+      {"failed", failure}, {"fails", failure}, {"fail", failure}, {"failure", failure},
+      {"unable", failure}, {"timeout", failure}, {"timed", failure}, {"denied", failure},
+      {"refused", failure}, {"rejected", failure}, {"busy", failure}, {"skipped", failure},
+      {"skipping", failure}, {"skip", failure}, {"contended", failure}, {"error", failure},
+      {"false", failure}, {"unavailable", failure}, {"errors", failure}, {"exception", failure},
+      {"not", negation}, {"no", negation}, {"cannot", negation}, {"cant", negation},
+      {"couldnt", negation}, {"didnt", negation}, {"never", negation}, {"wont", negation},
+      {"already", contention}, {"held", contention}, {"still", contention}, {"its", contention},
+      {"another", contention}, {"other", contention}, {"else", contention}, {"someone", contention},
+      {"somebody", contention}, {"currently", contention}, {"elses", contention},
+      {"anothers", contention}, {"owned", contention}, {"belongs", contention},
+      {"elsewhere", contention},
+      {"renew", renewal}, {"renewed", renewal}, {"renewing", renewal}, {"extend", renewal},
+      {"extended", renewal}, {"extending", renewal}, {"refreshed", renewal},
+      {"key", lock_label}, {"name", lock_label}, {"named", lock_label}, {"on", lock_label},
+      {"for", lock_label}, {"of", lock_label}, {"resource", lock_label},
+      {"by", owner_label}, {"as", owner_label}, {"worker", owner_label}, {"client", owner_label},
+      {"owner", owner_label}, {"thread", owner_label}, {"node", owner_label},
+      {"instance", owner_label}, {"holder", owner_label}, {"session", owner_label},
+      {"host", owner_label}, {"pid", owner_label}, {"from", owner_label}, {"consumer", owner_label},
+      {"with", qualifier}, {"after", qualifier}, {"until", qualifier}, {"in", qualifier},
+      {"within", qualifier}, {"token", qualifier}, {"ttl", qualifier}, {"at", qualifier},
+      {"because", qualifier}, {"timeoutms", qualifier}, {"before", qualifier}, {"when", qualifier},
+      {"once", qualifier}, {"if", qualifier}, {"unless", qualifier}, {"whether", qualifier},
+      {"while", qualifier}, {"due", qualifier},
+      {"could", filler}, {"the", filler}, {"a", filler}, {"an", filler}, {"has", filler},
+      {"have", filler}, {"been", filler}, {"be", filler}, {"was", filler}, {"will", filler},
+      {"is", filler}, {"successfully", filler}, {"success", filler}, {"ok", filler},
+      {"true", filler}, {"now", filler}, {"to", filler}, {"down", filler}, {"hold", filler},
+      {"holds", filler}, {"holding", filler}, {"critical", filler}, {"returned", filler},
+      {"back", filler}, {"up", filler}, {"go", filler}, {"over", filler}, {"longer", filler},
+      {"must", filler}, {"would", filler}, {"should", filler}, {"can", filler}, {"may", filler},
+      {"being", filler}, {"me", filler}, {"myself", filler}, {"i", filler}, {"we", filler},
+      {"out", filler}, {"ran", filler}, {"this", filler}, {"my", filler}, {"our", filler},
+  });
+  // clang-format on
+}();
 
 }  // namespace
 
-std::optional<LockWord> lock_word(std::string_view word) {
-  static const std::unordered_map<std::string_view, LockWord> parts = [] {
+std::optional<LockWord> classify_word(std::string_view word) {
+  static const std::unordered_map<std::string_view, LockWord> kinds = [] {
     std::unordered_map<std::string_view, LockWord> all;
-    for (const Word& entry : vocabulary) all.emplace(entry.text, entry.part);
-    for (const auto& [part, words] : words_elsewhere) {
+    for (const VocabularyEntry& entry : vocabulary) all.emplace(entry.text, entry.kind);
+    for (const auto& [kind, words] : translated_words) {
       for (std::size_t begin = 0; begin < words.size();) {
         const std::size_t end = std::min(words.find(' ', begin), words.size());
-        all.emplace(words.substr(begin, end - begin), part);
+        all.emplace(words.substr(begin, end - begin), kind);
         begin = end + 1;
       }
     }
     return all;
   }();
-  constexpr std::size_t longest = 20;
-  std::array<char, longest> plain{};
+  constexpr std::size_t max_word_bytes = 20;
+  std::array<char, max_word_bytes> plain{};
   std::size_t size = 0;
   for (const char c : word) {
     if (static_cast<unsigned char>(c) >= 0x80) {
-      const auto found = parts.find(plain_word(word));
-      return found == parts.end() ? std::nullopt : std::optional(found->second);
+      const auto found = kinds.find(plain_word(word));
+      return found == kinds.end() ? std::nullopt : std::optional(found->second);
     }
-    const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    if ((c >= '0' && c <= '9') || size == longest) return std::nullopt;
-    if (small >= 'a' && small <= 'z') plain[size++] = small;
+    const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    if ((c >= '0' && c <= '9') || size == max_word_bytes) return std::nullopt;
+    if (lower >= 'a' && lower <= 'z') plain[size++] = lower;
   }
-  const auto found = parts.find(std::string_view(plain.data(), size));
-  return found == parts.end() ? std::nullopt : std::optional(found->second);
+  const auto found = kinds.find(std::string_view(plain.data(), size));
+  return found == kinds.end() ? std::nullopt : std::optional(found->second);
 }
 
-bool names_a_thing(std::string_view word) {
-  constexpr auto things = std::to_array<std::string_view>(
+bool is_entity_name(std::string_view word) {
+  constexpr auto entities = std::to_array<std::string_view>(
       {"job",       "jobname",    "task",      "taskname",  "tenant",    "tenantid", "queue",
        "topic",     "table",      "shard",     "partition", "customer",  "order",    "orderid",
        "invoice",   "schedule",   "workflow",  "migration", "bucket",    "project",  "accountid",
        "invoiceid", "customerid", "productid", "itemid",    "paymentid", "cartid",   "documentid",
        "walletid",  "bookingid",  "ticketid",  "sku"});
   const std::string plain = plain_word(word);
-  return std::find(things.begin(), things.end(), plain) != things.end();
+  return std::find(entities.begin(), entities.end(), plain) != entities.end();
 }
 
-bool tells_of_the_call(std::string_view field) {
-  const std::size_t sign = field.find('=');
-  if (sign == std::string_view::npos) return false;
+bool is_per_call_field(std::string_view field) {
+  const std::size_t separator = field.find('=');
+  if (separator == std::string_view::npos) return false;
   constexpr auto parts = std::to_array<std::string_view>(
       {"time", "ttl", "wait", "took", "held", "duration", "elapsed", "expir", "attempt", "retr",
        "leasems", "trace", "span", "request", "reqid", "correlation"});
-  const std::string name = plain_word(field.substr(0, sign));
-  return is_length_of_time(field.substr(sign + 1)) ||
+  const std::string name = plain_word(field.substr(0, separator));
+  return is_duration_text(field.substr(separator + 1)) ||
          std::ranges::any_of(parts, [&](std::string_view part) {
            return name.starts_with(part) || name.ends_with(part);
          });
 }
 
-bool is_length_of_time(std::string_view word) {
+bool is_duration_text(std::string_view word) {
   constexpr auto units = std::to_array<std::string_view>(
       {"ns", "us", "ms", "s", "sec", "secs", "second", "seconds", "m", "min", "mins", "minutes",
        "h", "hours", "msec", "millis"});
@@ -214,14 +160,14 @@ bool is_length_of_time(std::string_view word) {
   return std::find(units.begin(), units.end(), word.substr(unit)) != units.end();
 }
 
-std::vector<std::string_view> words_without_blanks(std::string_view text) {
-  constexpr std::size_t longest = 18;  // bytes: six characters
+std::vector<std::string_view> segment_unspaced_text(std::string_view text) {
+  constexpr std::size_t max_word_bytes = 18;  // six characters
   std::vector<std::string_view> words;
-  std::size_t begin = 0;  // of what is no word
+  std::size_t begin = 0;  // the start of the unknown text
   for (std::size_t at = 0; at < text.size();) {
-    std::size_t length = std::min(longest, text.size() - at);
-    while (length > 0 &&
-           (static_cast<unsigned char>(text[at]) < 0x80 || !lock_word(text.substr(at, length)))) {
+    std::size_t length = std::min(max_word_bytes, text.size() - at);
+    while (length > 0 && (static_cast<unsigned char>(text[at]) < 0x80 ||
+                          !classify_word(text.substr(at, length)))) {
       --length;
     }
     if (length == 0) {

@@ -1,5 +1,5 @@
 #pragma once
-// The words in which programs speak of locks, each with its part of speech.
+// The words that programs use in messages about locks, and the class of each word.
 
 #include <cstdint>
 #include <optional>
@@ -8,39 +8,41 @@
 
 namespace lockstep {
 
+/// The order matters, because callers test ranges such as `acquired` to `trying`.
 enum class LockWord : std::uint8_t {
-  name,      // anything that is no word of the vocabulary
-  lock,      // what it is about
-  takes,     // acquired
-  take,      // acquire: an act by itself, or what somebody tries to
-  lets_go,   // released
-  let_go,    // release
-  leaving,   // releasing: "released" may follow
-  waits,     // waiting: whatever follows is what somebody else is to do
-  asks,      // trying
-  fails,     // failed, timeout
-  denies,    // not, no
-  already,   // already, still: somebody else
-  renews,    // renew, extended
-  of_lock,   // key, name: the lock's name follows
-  of_owner,  // by, worker: the owner's name follows
-  aside,     // after, until: something follows that is neither
+  name,         // any word that is not in the vocabulary
+  lock,         // lock, lease, mutex
+  acquired,     // acquired, obtained
+  acquire,      // the bare verb: an operation on its own, or part of "trying to acquire"
+  released,     // released, lost
+  release,      // the bare verb
+  releasing,    // "released" may follow
+  waiting,      // a verb that follows is another owner's operation
+  trying,       // trying, requesting
+  failure,      // failed, timeout
+  negation,     // not, no
+  contention,   // already, still: another owner holds the lock
+  renewal,      // renew, extended
+  lock_label,   // key, name: the lock's name follows
+  owner_label,  // by, worker: the owner's name follows
+  qualifier,    // after, until: neither of these names follows
   filler
 };
 
-/// What this word is, in whatever case; nothing for a word that is not among them.
-std::optional<LockWord> lock_word(std::string_view word);
+/// Looks up a word, ignoring case. Returns nullopt if it is not in the vocabulary.
+std::optional<LockWord> classify_word(std::string_view word);
 
-/// What programs work on, and lock for that: of {"job":"mail"} the job may be the lock.
-bool names_a_thing(std::string_view word);
+/// Whether the word names something that programs work on. In {"job":"mail"}, the job may be the
+/// lock.
+bool is_entity_name(std::string_view word);
 
-/// "leaseTime=10s", "attempt=2" and "traceId=4bf9" differ from call to call, and name no lock.
-bool tells_of_the_call(std::string_view field);
+/// Fields such as "leaseTime=10s", "attempt=2" and "traceId=4bf9" vary per call and name no lock.
+bool is_per_call_field(std::string_view field);
 
-/// "10s", "1500ms", "PT10M": how long, and no name.
-bool is_length_of_time(std::string_view word);
+/// Matches "10s", "1500ms" and "PT10M".
+bool is_duration_text(std::string_view word);
 
-/// The words of "获取锁orders成功", one by one, and what stands between them.
-std::vector<std::string_view> words_without_blanks(std::string_view text);
+/// Splits text such as "获取锁orders成功" into known words and the text between them.
+std::vector<std::string_view> segment_unspaced_text(std::string_view text);
 
 }  // namespace lockstep

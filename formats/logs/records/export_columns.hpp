@@ -1,6 +1,6 @@
 #pragma once
-// What the columns of an exported log hold: by their headings where these are known, else by what
-// stands in the first rows, whatever language the headings are in.
+// Detects the columns of a log that was exported as a table. Known headings decide first. Otherwise
+// the content of the first rows decides, so the headings may be in any language.
 
 #include <optional>
 #include <span>
@@ -15,32 +15,32 @@ namespace lockstep {
 
 class ExportColumns {
  public:
-  /// Nothing where the text is no table with a time, and with a message or a lock. A title and
-  /// notes may stand above it.
-  static std::optional<ExportColumns> of(std::string_view text);
+  /// Returns nullopt unless the text is a table with a time column, and a message or lock column. A
+  /// title and notes may precede the table.
+  static std::optional<ExportColumns> detect(std::string_view text);
 
   char separator() const { return separator_; }
-  /// Where the headings stand.
+  /// The position of the header row.
   Place header() const { return header_; }
 
   RecordFields read(std::span<const Cell> row) const;
-  /// What stands below that heading, in any case; nothing where there is none, or it is empty.
+  /// Returns the cell under this case-insensitive heading, or nullopt if it is missing or empty.
   std::optional<std::string_view> cell(std::span<const Cell> row, std::string_view heading) const;
 
  private:
-  /// Columns of the date and of the time of day, where each has its own.
-  struct Apart {
+  /// The columns of the date and the time of day, if they are separate.
+  struct SplitTimestamp {
     std::size_t date = 0;
     std::size_t clock = 0;
   };
 
-  static std::optional<ExportColumns> below(std::string_view text, Place header);
+  static std::optional<ExportColumns> detect_at(std::string_view text, Place header);
 
   char separator_ = ',';
   Place header_{};
-  std::vector<std::string> names_;     // as RecordFields knows them
-  std::vector<std::string> headings_;  // as they stand there, in small letters
-  std::optional<Apart> apart_{};
+  std::vector<std::string> names_;     // field names for RecordFields
+  std::vector<std::string> headings_;  // normalized by plain_word
+  std::optional<SplitTimestamp> split_timestamp_{};
 };
 
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-// A table with a row for each hold, as applications keep one: lock, owner, since when, until when.
+// Reads an application's table with one row per hold: lock, owner, start time and end time.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -25,8 +25,8 @@ TableRows rows_of_holds(std::string_view text) {
   return TableRows(text, separator_of(text.substr(0, text.find('\n'))));
 }
 
-/// Reads the headings. "start" and "end" may as well be those of a call, and an expiry is no
-/// release.
+/// Reads the header row. "start" and "end" are not accepted, because they could describe a call.
+/// Expiry columns are not accepted, because an expiry is not a release.
 std::optional<HoldColumns> hold_columns(TableRows& rows) {
   const FileResult<std::span<const Cell>> header = rows.next();
   if (!header) return std::nullopt;
@@ -45,22 +45,22 @@ std::optional<HoldColumns> hold_columns(TableRows& rows) {
   return columns;
 }
 
-/// Its two events; one whose time can't be read has none.
-std::array<LockEvent, 2> hold_in(std::span<const Cell> row, const HoldColumns& columns,
-                                 LockLog& log) {
+/// Returns the row's acquisition and release. An event's time is zero if it cannot be parsed.
+std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns& columns,
+                                    LockLog& log) {
   RecordFields fields;
   for (std::size_t i = 0; i < std::min(row.size(), columns.names.size()); ++i) {
     fields.take(columns.names[i], row[i].text);
   }
-  const LogRecord& told = fields.record();
+  const LogRecord& record = fields.record();
   const auto event = [&](LockAct act, std::size_t column) {
     LockEvent one{.act = act,
-                  .host = told.host,
-                  .who = told.who,
-                  .key = told.key,
-                  .token = told.token,
+                  .host = record.host,
+                  .who = record.who,
+                  .key = record.key,
+                  .token = record.token,
                   .at = row.front().at};
-    if (one.key.empty()) one.key = told.name.empty() ? told.thing : told.name;
+    if (one.key.empty()) one.key = record.name.empty() ? record.entity : record.name;
     const auto time = column < row.size() ? read_clock(row[column].text) : std::nullopt;
     if (!time) return one;
     one.time = WorldTime(Duration(time->ns));
@@ -68,7 +68,7 @@ std::array<LockEvent, 2> hold_in(std::span<const Cell> row, const HoldColumns& c
     if (!log.east) log.east = time->east.value_or(0);
     return one;
   };
-  return {event(LockAct::takes, columns.since), event(LockAct::lets_go, columns.until)};
+  return {event(LockAct::acquired, columns.since), event(LockAct::released, columns.until)};
 }
 
 }  // namespace
@@ -84,19 +84,19 @@ LockLog read_hold_table(std::string_view text) {
   const std::optional<HoldColumns> columns = hold_columns(rows);
   if (!columns) return log;
   std::vector<std::array<LockEvent, 2>> holds;
-  bool whole = true;
+  bool complete = true;
   for (;;) {
     const FileResult<std::span<const Cell>> row = rows.next();
-    whole = whole && row.has_value();
+    complete = complete && row.has_value();
     if (!row || row->empty()) break;
     if (std::ranges::all_of(*row, [](const Cell& cell) { return cell.text.empty(); })) continue;
-    std::array<LockEvent, 2> hold = hold_in(*row, *columns, log);
+    std::array<LockEvent, 2> hold = parse_hold(*row, *columns, log);
     const bool timed = hold[0].time != WorldTime{};
-    whole = whole && timed;
+    complete = complete && timed;
     if (timed) holds.push_back(std::move(hold));
   }
-  if (!whole) log.doubts.emplace_back("not every row of the table tells when its hold began");
-  // By their beginnings first, so that a hold which ends as the next begins is over by then.
+  if (!complete) log.doubts.emplace_back("not every row of the table tells when its hold began");
+  // Sort the holds first, so that a release precedes the next acquisition at the same time.
   sort_stably_by(holds, [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
   for (auto& hold : holds) {
     for (LockEvent& event : hold) {

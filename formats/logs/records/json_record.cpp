@@ -15,18 +15,18 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int deepest_field = 8;
+constexpr int max_field_depth = 8;
 
-void take_all(const json& object, const std::string& path, int depth, RecordFields& fields) {
+void collect_fields(const json& object, const std::string& path, int depth, RecordFields& fields) {
   for (const auto& item : object.items()) {
     const std::string name = path.empty() ? item.key() : path + "." + item.key();
     const json& value = item.value();
-    if (value.is_object() && depth < deepest_field) {
-      take_all(value, name, depth + 1, fields);
+    if (value.is_object() && depth < max_field_depth) {
+      collect_fields(value, name, depth + 1, fields);
     } else if (value.is_array()) {
-      const bool texts =
+      const bool all_strings =
           std::all_of(value.begin(), value.end(), [](const json& one) { return one.is_string(); });
-      if (texts) fields.take_list(name, value.get<std::vector<std::string>>());
+      if (all_strings) fields.take_list(name, value.get<std::vector<std::string>>());
     } else if (value.is_string()) {
       fields.take(name, value.get_ref<const std::string&>());
     } else if (value.is_primitive() && !value.is_null()) {
@@ -35,7 +35,7 @@ void take_all(const json& object, const std::string& path, int depth, RecordFiel
   }
 }
 
-/// "Acquired lock {LockName}" with the value of that field, as Serilog and others write templates.
+/// Substitutes field values into a Serilog-style template, such as "Acquired lock {LockName}".
 template <typename Value>
 void fill_template(std::string& text, const Value& value_of) {
   for (std::size_t open = text.find('{'); open != std::string::npos; open = text.find('{', open)) {
@@ -51,13 +51,14 @@ void fill_template(std::string& text, const Value& value_of) {
 
 std::optional<LogRecord> read_json_record(const PlacedText& object) {
   std::vector<FlatField> flat;
-  const auto of_container = [](const FlatField& field) { return field.name == "stream"; };
-  if (read_flat_object(object.text, flat) && std::none_of(flat.begin(), flat.end(), of_container)) {
+  const auto is_container_field = [](const FlatField& field) { return field.name == "stream"; };
+  if (read_flat_object(object.text, flat) &&
+      std::none_of(flat.begin(), flat.end(), is_container_field)) {
     RecordFields fields;
     for (const FlatField& field : flat) {
       if (field.value != "null") fields.take(field.name, field.value);
     }
-    if (!fields.tell_something()) return std::nullopt;
+    if (!fields.has_message_or_lock()) return std::nullopt;
     fill_template(fields.record().text, [&](const std::string& name) -> std::optional<std::string> {
       const auto field = std::find_if(flat.begin(), flat.end(),
                                       [&](const FlatField& one) { return one.name == name; });
@@ -71,7 +72,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     parsed = json::parse(without_deep_json(lenient_json(object.text)), nullptr, false);
   }
   if (!parsed.is_object()) return std::nullopt;
-  // A container's log wraps the program's own line: {"log":"...","stream":"stdout","time":"..."}
+  // Container runtimes wrap the program's line: {"log":"...","stream":"stdout","time":"..."}
   const auto log = parsed.find("log");
   if (log != parsed.end() && log->is_string() && parsed.contains("stream")) {
     std::string line = log->get<std::string>();
@@ -83,15 +84,15 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     return record;
   }
   RecordFields fields;
-  take_all(parsed, {}, 0, fields);
-  if (!fields.tell_something()) return std::nullopt;
+  collect_fields(parsed, {}, 0, fields);
+  if (!fields.has_message_or_lock()) return std::nullopt;
   fill_template(fields.record().text, [&](const std::string& name) -> std::optional<std::string> {
-    const json* of = &parsed;
+    const json* scope = &parsed;
     for (const char* within : {"Properties", "properties"}) {
-      if (!of->contains(name) && parsed.contains(within)) of = &parsed[within];
+      if (!scope->contains(name) && parsed.contains(within)) scope = &parsed[within];
     }
-    if (!of->is_object() || !of->contains(name)) return std::nullopt;
-    const json& value = (*of)[name];
+    if (!scope->is_object() || !scope->contains(name)) return std::nullopt;
+    const json& value = (*scope)[name];
     return value.is_string() ? value.get<std::string>() : value.dump();
   });
   fields.record().at = object.at;
@@ -102,22 +103,22 @@ void add_json_fields(std::string_view object, LogRecord& record) {
   const json parsed = json::parse(without_deep_json(object), nullptr, false);
   if (!parsed.is_object()) return;
   RecordFields fields;
-  take_all(parsed, {}, 0, fields);
-  const LogRecord& told = fields.record();
-  if (!record.time) record.time = told.time;
-  if (!told.host.empty()) record.host = told.host;
-  if (!told.who.empty()) {
-    record.who = told.who;
-    record.is_owner = told.is_owner;
+  collect_fields(parsed, {}, 0, fields);
+  const LogRecord& extra = fields.record();
+  if (!record.time) record.time = extra.time;
+  if (!extra.host.empty()) record.host = extra.host;
+  if (!extra.who.empty()) {
+    record.who = extra.who;
+    record.is_owner = extra.is_owner;
   }
-  if (!told.key.empty()) record.key = told.key;
-  if (!told.key.empty()) record.more_keys = told.more_keys;
-  record.failed = record.failed || told.failed;
-  if (!told.name.empty()) record.name = told.name;
-  if (!told.thing.empty()) record.thing = told.thing;
-  if (!told.thing.empty()) record.kind_of_thing = told.kind_of_thing;
-  if (told.token != 0) record.token = told.token;
-  if (!told.text.empty()) record.text += " ; " + told.text;
+  if (!extra.key.empty()) record.key = extra.key;
+  if (!extra.key.empty()) record.more_keys = extra.more_keys;
+  record.failed = record.failed || extra.failed;
+  if (!extra.name.empty()) record.name = extra.name;
+  if (!extra.entity.empty()) record.entity = extra.entity;
+  if (!extra.entity.empty()) record.entity_field = extra.entity_field;
+  if (extra.token != 0) record.token = extra.token;
+  if (!extra.text.empty()) record.text += " ; " + extra.text;
 }
 
 }  // namespace lockstep

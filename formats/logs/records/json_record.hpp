@@ -1,6 +1,6 @@
 #pragma once
-// Entries of structured logs: one JSON object each, flat or nested, as loggers, containers and
-// exports of log stores write them.
+// Reads structured log entries: flat or nested JSON objects from loggers, container runtimes and
+// log store exports.
 
 #include <optional>
 
@@ -9,10 +9,11 @@
 
 namespace lockstep {
 
-/// Nothing where this is no JSON object, or one that tells neither what happened nor to which lock.
+/// Returns nullopt if the text is not a JSON object, or has neither a message nor a lock name.
 std::optional<LogRecord> read_json_record(const PlacedText& object);
 
-/// What an object behind a message says more: Lock acquired {"lock":"orders","host":"web-1"}
+/// Adds the fields of an object that follows a message:
+/// Lock acquired {"lock":"orders","host":"web-1"}
 void add_json_fields(std::string_view object, LogRecord& record);
 
 }  // namespace lockstep

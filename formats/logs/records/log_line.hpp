@@ -1,5 +1,5 @@
 #pragma once
-// Lines of text logs: who wrote them and when, in front of what they say.
+// Splits a line of a text log into its prefix (time, host, thread, logger) and its message.
 
 #include <string_view>
 
@@ -7,7 +7,7 @@
 
 namespace lockstep {
 
-/// Reads what stands before the message in the layouts of common loggers and of what ships logs:
+/// Understands the layouts of common loggers and log shippers:
 ///
 ///   2024-01-12 12:00:07.514  INFO 7 --- [ XNIO-1 task-4] c.example.Locks : locked orders
 ///   [pod/scheduler-0/app] I0701 11:11:17.801300       1 leaderelection.go:250] attempting to ...
@@ -17,8 +17,8 @@ namespace lockstep {
 ///   2026-12-04T10:15:02Z stdout F {"event":"lock_acquired","lock":"orders"}
 LogRecord read_log_line(std::string_view line, Place at);
 
-/// The same where the message is a line of its own, with a time, a level or fields: what ships logs
-/// wraps the lines of programs.
+/// Parses a record's message again if it is itself a log line with a time, a level or fields. Log
+/// shippers wrap a program's lines in this way.
 LogRecord read_message(LogRecord record);
 
 }  // namespace lockstep

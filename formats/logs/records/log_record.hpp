@@ -1,5 +1,5 @@
 #pragma once
-// One entry of a log, wherever it came from: a line, a row of an export, a JSON object.
+// One log entry, from any source: a line, a row of an export, or a JSON object.
 
 #include <cstdint>
 #include <optional>
@@ -13,19 +13,19 @@ namespace lockstep {
 
 struct LogRecord {
   std::optional<ClockText> time{};
-  std::string host{};       // the machine, pod or container, where the entry names it
+  std::string host{};       // the machine, pod or container, if the entry names one
   std::string who{};        // the worker, client or thread
-  bool is_owner = false;    // a field says so: it is no mere thread or process
-  std::string key{};        // the lock, where a field of its own names it
+  bool is_owner = false;    // a field names `who` as the owner, not just as a thread or process
+  std::string key{};        // the lock, if a dedicated field names it
   std::uint64_t token = 0;  // the fencing token
-  std::string name{};       // a field of this name, where it is not the logger's
-  std::string thing{};      // what it works on: the lock, where nothing else is
+  std::string name{};       // the "name" field, unless it names the logger
+  std::string entity{};     // the object being worked on; names the lock if nothing else does
   std::string text{};       // the message
-  std::string logger{};     // the part of the program that wrote it
+  std::string logger{};     // the component that wrote the entry
   Place at{};
-  bool failed = false;                   // a field says that what the message names did not succeed
-  std::vector<std::string> more_keys{};  // where a field lists several locks
-  std::string kind_of_thing{};           // the name of that field, in small letters: "accountid"
+  bool failed = false;                   // a field says that the operation failed
+  std::vector<std::string> more_keys{};  // the other locks, if a field lists several
+  std::string entity_field{};            // the normalized field name of `entity`: "accountid"
 };
 
 }  // namespace lockstep

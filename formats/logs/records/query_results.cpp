@@ -12,22 +12,23 @@
 namespace lockstep {
 namespace {
 
-std::optional<PlacedText> next_of(JsonObjects& objects) {
+std::optional<PlacedText> next_object(JsonObjects& objects) {
   return objects.next().value_or(std::nullopt);
 }
 
-void hear_object(const PlacedText& object, const HearEntry& hear) {
-  if (const std::optional<LogRecord> entry = read_json_record(object)) hear(*entry, object.text);
+void emit_entry(const PlacedText& object, const EntryCallback& on_entry) {
+  if (const std::optional<LogRecord> entry = read_json_record(object))
+    on_entry(*entry, object.text);
 }
 
-/// {"hits": {"hits": [{"_source": ENTRY}, ...]}}
-void read_hits(JsonObjects& hits, const HearEntry& hear) {
-  while (const std::optional<PlacedText> hit = next_of(hits)) hear_object(*hit, hear);
+/// Elasticsearch: {"hits": {"hits": [{"_source": ENTRY}, ...]}}
+void read_hits(JsonObjects& hits, const EntryCallback& on_entry) {
+  while (const std::optional<PlacedText> hit = next_object(hits)) emit_entry(*hit, on_entry);
 }
 
-/// {"data": {"result": [{"stream": LABELS, "values": [["NANOSECONDS", "LINE"], ...]}, ...]}}
-void read_streams(JsonObjects& streams, const HearEntry& hear) {
-  while (std::optional<PlacedText> rest = next_of(streams)) {
+/// Loki: {"data": {"result": [{"stream": LABELS, "values": [["NANOSECONDS", "LINE"], ...]}, ...]}}
+void read_streams(JsonObjects& streams, const EntryCallback& on_entry) {
+  while (std::optional<PlacedText> rest = next_object(streams)) {
     nlohmann::json stream = nlohmann::json::parse(without_deep_json(rest->text), nullptr, false);
     if (!stream.is_object() || !stream["values"].is_array()) continue;
     nlohmann::json entry = nlohmann::json::object();
@@ -41,42 +42,42 @@ void read_streams(JsonObjects& streams, const HearEntry& hear) {
       rest = PlacedText{rest->text.substr(at), rest->of(at)};
       entry["timestamp"] = value[0];
       entry["message"] = value[1];
-      hear_object({entry.dump(), rest->at}, hear);
+      emit_entry({entry.dump(), rest->at}, on_entry);
     }
   }
 }
 
-/// {"results": [[{"field": NAME, "value": TEXT}, ...], ...]}
-void read_results(JsonObjects& cells, const HearEntry& hear) {
-  for (std::optional<PlacedText> cell = next_of(cells); cell;) {
+/// CloudWatch: {"results": [[{"field": NAME, "value": TEXT}, ...], ...]}
+void read_results(JsonObjects& cells, const EntryCallback& on_entry) {
+  for (std::optional<PlacedText> cell = next_object(cells); cell;) {
     const Place at = cell->at;
     nlohmann::json entry = nlohmann::json::object();
     for (bool same_row = true; cell && same_row;) {
       nlohmann::json one = nlohmann::json::parse(without_deep_json(cell->text), nullptr, false);
       const bool whole = one.is_object() && one["field"].is_string() && one["value"].is_string();
-      // "@log" is the group of logs, and no message.
+      // "@log" is the log group, not a message.
       if (whole && one["field"] != "@log") entry[one["field"].get<std::string>()] = one["value"];
       const char* end = &cell->text.back();
-      cell = next_of(cells);
+      cell = next_object(cells);
       same_row = cell && std::count(end, &cell->text.front(), ']') == 0;
     }
-    hear_object({entry.dump(), at}, hear);
+    emit_entry({entry.dump(), at}, on_entry);
   }
 }
 
 struct LogStore {
-  std::string_view list;   // the member that has the entries
-  std::string_view first;  // how the first of them begins
-  void (*read)(JsonObjects& objects, const HearEntry& hear);
+  std::string_view list;       // the JSON member that contains the entries
+  std::string_view first_key;  // how the first entry's first key starts
+  void (*read)(JsonObjects& objects, const EntryCallback& on_entry);
 
-  /// Where the first entry stands.
-  std::size_t entries_in(std::string_view text) const {
+  /// Returns the offset of the first entry, or npos.
+  std::size_t find_first_entry(std::string_view text) const {
     for (std::size_t at = text.find(list); at < text.size(); at = text.find(list, at + 1)) {
       const std::size_t object = text.find_first_not_of(" \t\r\n:[", at + list.size());
       if (object == std::string_view::npos || text[object] != '{') continue;
       const bool listed = text.substr(at, object - at).find('[') != std::string_view::npos;
       const std::size_t name = std::min(text.find('"', object), text.size());
-      if (listed && text.substr(name).starts_with(first)) return object;
+      if (listed && text.substr(name).starts_with(first_key)) return object;
     }
     return std::string_view::npos;
   }
@@ -90,20 +91,20 @@ constexpr auto log_stores = std::to_array<LogStore>({
 
 }  // namespace
 
-bool read_store_answer(std::string_view text, const HearEntry& hear) {
-  constexpr std::size_t longest_preamble = 4096;
+bool read_store_answer(std::string_view text, const EntryCallback& on_entry) {
+  constexpr std::size_t max_preamble_bytes = 4096;
   JsonObjects document(text);
-  const std::optional<PlacedText> page = next_of(document);
+  const std::optional<PlacedText> page = next_object(document);
   if (!page) return false;
   const auto* store = std::ranges::find_if(log_stores, [&](const LogStore& one) {
-    return one.entries_in(page->text.substr(0, longest_preamble)) != std::string_view::npos;
+    return one.find_first_entry(page->text.substr(0, max_preamble_bytes)) != std::string_view::npos;
   });
   if (store == log_stores.end()) return false;
-  for (std::optional<PlacedText> one = page; one; one = next_of(document)) {
-    const std::size_t at = store->entries_in(one->text);
+  for (std::optional<PlacedText> one = page; one; one = next_object(document)) {
+    const std::size_t at = store->find_first_entry(one->text);
     if (at == std::string_view::npos) continue;
     JsonObjects objects(one->text.substr(at), one->of(at));
-    store->read(objects, hear);
+    store->read(objects, on_entry);
   }
   return true;
 }

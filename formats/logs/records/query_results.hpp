@@ -1,6 +1,5 @@
 #pragma once
-// What a store of logs answers to a query, saved as it came: the entries lie deep in it, and each
-// store has them in a shape of its own.
+// Reads saved query results of log stores. Each store nests the entries in its own JSON layout.
 
 #include <functional>
 #include <string_view>
@@ -9,11 +8,11 @@
 
 namespace lockstep {
 
-/// Takes an entry, and a text in which its fields stand by their names.
-using HearEntry = std::function<void(const LogRecord& entry, std::string_view fields)>;
+/// Receives an entry, and the raw text in which its fields can be looked up by name.
+using EntryCallback = std::function<void(const LogRecord& entry, std::string_view fields)>;
 
-/// Tells the entries of a search of Elasticsearch, of a query of Loki or of CloudWatch Logs
-/// Insights; also of several pages in one file. False where the text is none of these.
-bool read_store_answer(std::string_view text, const HearEntry& hear);
+/// Calls `on_entry` for each entry in a result from Elasticsearch, Loki or CloudWatch Logs
+/// Insights. The text may contain several pages. Returns false if it has none of these formats.
+bool read_store_answer(std::string_view text, const EntryCallback& on_entry);
 
 }  // namespace lockstep

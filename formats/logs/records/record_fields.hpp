@@ -1,6 +1,6 @@
 #pragma once
-// What the fields of structured logs say, by the names that people give them: columns of an export,
-// members of a JSON object, name=value in a line.
+// Maps the named fields of a structured entry to a LogRecord. The fields may be table columns, JSON
+// members or name=value pairs.
 
 #include <array>
 #include <span>
@@ -10,35 +10,35 @@
 
 namespace lockstep {
 
-/// Is this what people who don't speak English call the message?
-bool names_message_elsewhere(std::string_view name);
+/// Whether the name means "message" in a language other than English.
+bool is_translated_message_field(std::string_view name);
 
 class RecordFields {
  public:
-  /// Takes what this field says. Of several names for one thing the most telling wins: "worker"
-  /// before "pid", "lock" before "resource". Of "kubernetes.pod.name" the last parts count.
+  /// Adds one field. If several fields have the same role, the most specific one wins: "worker"
+  /// over "pid", and "lock" over "resource". A dotted name, such as "kubernetes.pod.name", is
+  /// matched by its last parts.
   void take(std::string_view name, std::string_view value);
-  /// Of several values only the names of locks count, each of them.
+  /// Adds an array field. Several values are accepted only for lock names and tags.
   void take_list(std::string_view name, std::span<const std::string> values);
 
-  /// Does any field tell what happened, or which lock it was?
-  bool tell_something() const { return !record_.text.empty() || !record_.key.empty(); }
+  bool has_message_or_lock() const { return !record_.text.empty() || !record_.key.empty(); }
 
   LogRecord& record() { return record_; }
 
  private:
   void take_tags(std::string_view tags);
 
-  bool lists_ = false;  // the value at hand is one of a list
+  bool in_list_ = false;  // the current value is an array element
   LogRecord record_;
   bool logger_is_named_ = false;
-  std::array<int, 5> ranks_{};  // of what was taken so far; 0: nothing
-  std::string copy_{};          // of a name
+  std::array<int, 5> ranks_{};  // by role: the rank of the best field so far, or 0
+  std::string name_buffer_{};   // scratch space for bare_name
   std::string resource_{};
   std::string resource_id_{};
 };
 
-/// success=false, and the like.
+/// Whether the field reports a failure, as in success=false.
 bool denies_success(std::string_view name, std::string_view value);
 
 }  // namespace lockstep

@@ -1,7 +1,6 @@
-// Spans of traces: OpenTelemetry's in JSON
-// (opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding), as its exporters print them, and
-// Jaeger's. A span "acquire lock" is a call, from its beginning to its end; one that is named by
-// the lock alone, or by the work under it, is the hold.
+// Reads trace spans: OpenTelemetry JSON (opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding),
+// the output of its exporters, and Jaeger JSON. A span such as "acquire lock" covers a call. A span
+// that is named after the lock alone, or after the protected work, covers the hold.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -37,7 +36,7 @@ std::int64_t time_of(const json& span, std::initializer_list<const char*> names)
   return 0;
 }
 
-/// [{"key":"lock","value":{...}}] as OTLP and Jaeger have them, or {"lock":"orders"}.
+/// Accepts [{"key":"lock","value":{...}}], as in OTLP and Jaeger, and {"lock":"orders"}.
 void take_attributes(const json& attributes, RecordFields& fields) {
   if (attributes.is_object()) {
     for (const auto& item : attributes.items()) fields.take(item.key(), text_of(item.value()));
@@ -52,22 +51,22 @@ void take_attributes(const json& attributes, RecordFields& fields) {
 
 class SpanReader {
  public:
-  /// Whatever holds spans: resourceSpans, scopeSpans, data, spans. What stands around them, such as
-  /// the resource, is theirs.
-  void walk(const json& value, const json& around, Place at, int depth = 0) {
+  /// Searches the containers of spans recursively. Spans inherit the attributes of the enclosing
+  /// resource.
+  void walk(const json& value, const json& resource_context, Place at, int depth = 0) {
     if (depth > 12) return;
     if (value.is_array()) {
-      for (const json& item : value) walk(item, around, at, depth + 1);
+      for (const json& item : value) walk(item, resource_context, at, depth + 1);
       return;
     }
     if (!value.is_object()) return;
     if (is_span(value)) {
-      add(value, around, at);
+      add(value, resource_context, at);
       return;
     }
     const json& resource = value.contains("resource")    ? value["resource"]
                            : value.contains("processes") ? value["processes"]
-                                                         : around;
+                                                         : resource_context;
     for (const char* inside :
          {"resourceSpans", "scopeSpans", "instrumentationLibrarySpans", "data", "spans"}) {
       if (value.contains(inside)) walk(value[inside], resource, at, depth + 1);
@@ -86,47 +85,47 @@ class SpanReader {
   LockLog log() {
     LockLog log;
     log.east = 0;
-    const bool releases = std::any_of(spans_.begin(), spans_.end(), [](const Span& span) {
-      return lock_act_named(span.record.text) == LockAct::lets_go;
+    const bool has_release_spans = std::any_of(spans_.begin(), spans_.end(), [](const Span& span) {
+      return parse_lock_act(span.record.text) == LockAct::released;
     });
     for (const Span& span : spans_) {
       LogRecord record = span.record;
-      const std::optional<LockAct> act = lock_act_named(record.text);
+      const std::optional<LockAct> act = parse_lock_act(record.text);
       const std::string name = record.text;
       if (!act || *act == LockAct::refused) record.text += " acquired";
-      std::optional<LockEvent> event = lock_event_in(record);
+      std::optional<LockEvent> event = parse_lock_event(record);
       if (!event) continue;
-      const bool holds = names_no_act(name) && !releases;
-      const auto put = [&](LockAct what, std::int64_t time) {
+      const bool covers_hold = has_no_lock_verb(name) && !has_release_spans;
+      const auto emit = [&](LockAct what, std::int64_t time) {
         event->act = what;
         event->time = WorldTime(Duration(time));
         log.events.push_back(*event);
       };
-      if (act == LockAct::lets_go) {
-        put(LockAct::lets_go, span.from);
-      } else if (holds) {
-        put(LockAct::takes, span.from);
-        put(LockAct::lets_go, span.to);
+      if (act == LockAct::released) {
+        emit(LockAct::released, span.from);
+      } else if (covers_hold) {
+        emit(LockAct::acquired, span.from);
+        emit(LockAct::released, span.to);
       } else {
-        put(LockAct::asks, span.from);
-        put(span.failed ? LockAct::refused : LockAct::takes, span.to);
+        emit(LockAct::requested, span.from);
+        emit(span.failed ? LockAct::refused : LockAct::acquired, span.to);
       }
     }
     return log;
   }
 
  private:
-  void add(const json& value, const json& around, Place at) {
+  void add(const json& value, const json& resource_context, Place at) {
     Span span;
     RecordFields fields;
-    for (const json* part : {&around, &value}) {
+    for (const json* part : {&resource_context, &value}) {
       for (const char* name : {"attributes", "tags"}) {
         if (part->is_object() && part->contains(name)) take_attributes((*part)[name], fields);
       }
     }
-    if (around.is_object() && value.contains("processID")) {  // Jaeger's table of processes
-      const auto process = around.find(text_of(value["processID"]));
-      if (process != around.end() && process->is_object() && process->contains("tags")) {
+    if (resource_context.is_object() && value.contains("processID")) {  // Jaeger's process table
+      const auto process = resource_context.find(text_of(value["processID"]));
+      if (process != resource_context.end() && process->is_object() && process->contains("tags")) {
         take_attributes((*process)["tags"], fields);
       }
     }
@@ -147,7 +146,7 @@ class SpanReader {
     span.failed = status.find("ERROR") != std::string::npos ||
                   status.find("\"code\":2") != std::string::npos ||
                   outcome.find("not acquired") != std::string::npos ||
-                  lock_act_named(outcome + " lock") == LockAct::refused;
+                  parse_lock_act(outcome + " lock") == LockAct::refused;
     spans_.push_back(std::move(span));
   }
 

@@ -5,15 +5,16 @@
 namespace lockstep {
 namespace {
 
-/// What follows the name and its sign.
-std::optional<std::string_view> behind_name(std::string_view entry, std::string_view name) {
+/// Returns the text after `name:` or `name=`.
+std::optional<std::string_view> text_after_field_name(std::string_view entry,
+                                                      std::string_view name) {
   constexpr std::string_view before_a_name = " \t\"'{[(,;|";
   if (name.empty()) return std::nullopt;
   for (std::size_t at = entry.find(name); at < entry.size(); at = entry.find(name, at + 1)) {
     if (at > 0 && before_a_name.find(entry[at - 1]) == std::string_view::npos) continue;
-    const std::size_t sign = entry.find_first_not_of("\\\"' ", at + name.size());
-    if (sign < entry.size() && (entry[sign] == ':' || entry[sign] == '=')) {
-      return entry.substr(sign + 1);
+    const std::size_t separator = entry.find_first_not_of("\\\"' ", at + name.size());
+    if (separator < entry.size() && (entry[separator] == ':' || entry[separator] == '=')) {
+      return entry.substr(separator + 1);
     }
   }
   return std::nullopt;
@@ -22,21 +23,22 @@ std::optional<std::string_view> behind_name(std::string_view entry, std::string_
 }  // namespace
 
 std::optional<OwnField> own_field(std::string_view text) {
-  const std::size_t sign = text.rfind('=');
-  if (sign == 0 || sign == std::string_view::npos) return std::nullopt;
-  const std::string name(text.substr(0, sign));
-  const std::string_view tells = text.substr(sign + 1);
-  if (tells == "lock" || tells == "key") return OwnField{name, OwnField::Tells::lock};
-  if (tells == "owner" || tells == "who") return OwnField{name, OwnField::Tells::owner};
-  if (tells == "host") return OwnField{name, OwnField::Tells::host};
+  const std::size_t separator = text.rfind('=');
+  if (separator == 0 || separator == std::string_view::npos) return std::nullopt;
+  const std::string name(text.substr(0, separator));
+  const std::string_view role = text.substr(separator + 1);
+  if (role == "lock" || role == "key") return OwnField{name, OwnField::Role::lock};
+  if (role == "owner" || role == "who") return OwnField{name, OwnField::Role::owner};
+  if (role == "host") return OwnField{name, OwnField::Role::host};
   return std::nullopt;
 }
 
 std::optional<std::string_view> value_in(std::string_view entry, std::string_view name) {
-  const std::optional<std::string_view> rest = behind_name(entry, name);
+  const std::optional<std::string_view> rest = text_after_field_name(entry, name);
   if (!rest) {
     const std::size_t dot = name.find('.');
-    const auto within = dot < name.size() ? behind_name(entry, name.substr(0, dot)) : std::nullopt;
+    const auto within =
+        dot < name.size() ? text_after_field_name(entry, name.substr(0, dot)) : std::nullopt;
     return within ? value_in(*within, name.substr(dot + 1)) : std::nullopt;
   }
   const std::size_t begin = rest->find_first_not_of(" \\");
@@ -52,28 +54,28 @@ std::optional<std::string_view> value_in(std::string_view entry, std::string_vie
   return value.empty() ? std::nullopt : std::optional(value);
 }
 
-const OwnField* take_own_fields(LogRecord& record, std::span<const OwnField> fields,
-                                const FieldValues& values) {
-  const std::array<std::string*, 3> told = {&record.key, &record.who, &record.host};
-  std::array<bool, 3> begun{};
-  const OwnField* lacking = nullptr;
+const OwnField* apply_user_fields(LogRecord& record, std::span<const OwnField> fields,
+                                  const FieldValues& values) {
+  const std::array<std::string*, 3> targets = {&record.key, &record.who, &record.host};
+  std::array<bool, 3> assigned{};
+  const OwnField* missing = nullptr;
   for (const OwnField& field : fields) {
     const std::optional<std::string_view> value = values(field.name);
     if (!value) {
-      lacking = &field;
+      missing = &field;
       continue;
     }
-    const auto which = static_cast<std::size_t>(field.tells);
-    if (begun[which]) {
-      told[which]->append(1, '/').append(*value);
+    const auto which = static_cast<std::size_t>(field.role);
+    if (assigned[which]) {
+      targets[which]->append(1, '/').append(*value);
     } else {
-      *told[which] = *value;
+      *targets[which] = *value;
     }
-    begun[which] = true;
-    if (field.tells == OwnField::Tells::owner) record.is_owner = true;
-    if (field.tells == OwnField::Tells::lock) record.more_keys.clear();
+    assigned[which] = true;
+    if (field.role == OwnField::Role::owner) record.is_owner = true;
+    if (field.role == OwnField::Role::lock) record.more_keys.clear();
   }
-  return lacking;
+  return missing;
 }
 
 }  // namespace lockstep

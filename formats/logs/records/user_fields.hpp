@@ -1,5 +1,5 @@
 #pragma once
-// Fields of a log whose meaning their names don't tell, and a person does: --field account_id=lock.
+// Fields whose role the user specifies, because it cannot be guessed: --field account_id=lock.
 
 #include <cstdint>
 #include <functional>
@@ -13,24 +13,24 @@
 namespace lockstep {
 
 struct OwnField {
-  enum class Tells : std::uint8_t { lock, owner, host };
+  enum class Role : std::uint8_t { lock, owner, host };
 
   std::string name;  // "account_id", "context.tenant"
-  Tells tells{};
+  Role role{};
 };
 
-/// Of "account_id=lock"; nothing where it is not of that form.
+/// Parses "account_id=lock". Returns nullopt for any other form.
 std::optional<OwnField> own_field(std::string_view text);
 
-/// The value in `"name": 701`, `name=701`, `name="a b"` or the tag `"name:701"`, wherever that
-/// stands in an entry, also in JSON within a string. The parts of "context.tenant" may be nested.
+/// Finds the value of `"name": 701`, `name=701`, `name="a b"` or the tag `"name:701"` anywhere in
+/// an entry, even in JSON inside a string. The parts of "context.tenant" may be nested objects.
 std::optional<std::string_view> value_in(std::string_view entry, std::string_view name);
 
 using FieldValues = std::function<std::optional<std::string_view>(std::string_view name)>;
 
-/// What they say replaces what was guessed; several that tell one thing tell it together. Gives
-/// one that the entry lacks, or null.
-const OwnField* take_own_fields(LogRecord& record, std::span<const OwnField> fields,
-                                const FieldValues& values);
+/// Overrides the guessed lock, owner and host. Fields with the same role are joined with "/".
+/// Returns a field that the entry lacks, or null.
+const OwnField* apply_user_fields(LogRecord& record, std::span<const OwnField> fields,
+                                  const FieldValues& values);
 
 }  // namespace lockstep

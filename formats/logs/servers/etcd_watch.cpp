@@ -1,6 +1,7 @@
-// What `etcdctl watch --prefix` prints of locks: a key a client below the lock's name, the oldest
-// of which holds (etcd.io/docs/latest/dev-guide/api_concurrency_reference_v3), or one key a lock,
-// whose value is its owner.
+// Reads the output of `etcdctl watch --prefix`. A lock has one of two layouts:
+// - one key per client below the lock's name, where the oldest key holds the lock
+//   (etcd.io/docs/latest/dev-guide/api_concurrency_reference_v3);
+// - a single key whose value is the owner.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -16,8 +17,9 @@ namespace {
 
 using nlohmann::json;
 
-/// "locks/orders/694d77aa9e38260f": the number is that of the client's lease.
-std::size_t lease_at(std::string_view key) {
+/// Finds the slash before the client's lease ID in "locks/orders/694d77aa9e38260f", or returns
+/// npos.
+std::size_t find_lease_suffix(std::string_view key) {
   const std::size_t slash = key.rfind('/');
   const bool lease = slash != std::string_view::npos && key.size() - slash > 8 &&
                      key.find_first_not_of("0123456789abcdef", slash + 1) == std::string_view::npos;
@@ -29,35 +31,35 @@ class EtcdReader {
   explicit EtcdReader(LockLog& log) : log_(log), queue_(log) {}
 
   void put(std::string_view key, std::string_view value, LockEvent event) {
-    const std::size_t lease = lease_at(key);
+    const std::size_t lease = find_lease_suffix(key);
     event.key = key.substr(0, lease);
     if (lease != std::string_view::npos) {
-      if (!waiting_.emplace(key).second) return;
+      if (!client_keys_.emplace(key).second) return;
       event.who = "lease " + std::string(key.substr(lease + 1));
-      queue_.joins(std::move(event));
+      queue_.enqueue(std::move(event));
       return;
     }
     const auto owner = owners_.find(event.key);
-    if (owner != owners_.end() && owner->second == value) return;  // renewed
+    if (owner != owners_.end() && owner->second == value) return;  // a renewal
     event.who = value;
-    event.act = LockAct::takes;
+    event.act = LockAct::acquired;
     owners_.insert_or_assign(event.key, event.who);
     log_.events.push_back(std::move(event));
   }
 
-  void removed(std::string_view key, LockEvent event) {
-    const std::size_t lease = lease_at(key);
+  void erase(std::string_view key, LockEvent event) {
+    const std::size_t lease = find_lease_suffix(key);
     event.key = key.substr(0, lease);
     if (lease != std::string_view::npos) {
-      waiting_.erase(std::string(key));
+      client_keys_.erase(std::string(key));
       event.who = "lease " + std::string(key.substr(lease + 1));
-      queue_.leaves(event);
+      queue_.remove(event);
       return;
     }
     const auto owner = owners_.find(event.key);
     if (owner == owners_.end()) return;
     event.who = owner->second;
-    event.act = LockAct::lets_go;
+    event.act = LockAct::released;
     owners_.erase(owner);
     log_.events.push_back(std::move(event));
   }
@@ -65,8 +67,8 @@ class EtcdReader {
  private:
   LockLog& log_;
   LockQueue queue_;
-  std::set<std::string> waiting_;              // keys that stand for clients
-  std::map<std::string, std::string> owners_;  // of locks that are one key
+  std::set<std::string> client_keys_;          // for locks with one key per client
+  std::map<std::string, std::string> owners_;  // by key, for single-key locks
 };
 
 std::string from_base64(std::string_view text) {
@@ -87,8 +89,9 @@ std::string from_base64(std::string_view text) {
   return bytes;
 }
 
-/// etcdctl watch -w json: {"Header":{...},"Events":[{"type":1,"kv":{"key":"bG9jaw==",...}}]}
-void read_json(std::string_view text, Place at, EtcdReader& reader) {
+/// Reads a line of `etcdctl watch -w json`:
+/// {"Header":{...},"Events":[{"type":1,"kv":{"key":"bG9jaw==",...}}]}
+void read_json_events(std::string_view text, Place at, EtcdReader& reader) {
   const json parsed = json::parse(without_deep_json(text), nullptr, false);
   if (!parsed.is_object()) return;
   for (const char* name : {"Events", "events"}) {
@@ -102,8 +105,8 @@ void read_json(std::string_view text, Place at, EtcdReader& reader) {
                    : std::string();
       };
       const json type = event.value("type", json());
-      const bool removed = type == 1 || type == "DELETE";
-      removed ? reader.removed(text_of("key"), {.at = at})
+      const bool deleted = type == 1 || type == "DELETE";
+      deleted ? reader.erase(text_of("key"), {.at = at})
               : reader.put(text_of("key"), text_of("value"), {.at = at});
     }
   }
@@ -129,23 +132,24 @@ LockLog read_etcd_watch(std::string_view text) {
   TextLines lines(text);
   while (const std::optional<PlacedText> line = lines.next()) {
     if (line->text.starts_with('{')) {
-      read_json(line->text, line->at, reader);
+      read_json_events(line->text, line->at, reader);
       continue;
     }
     const bool put = line->text.ends_with("PUT");
     if (!put && !line->text.ends_with("DELETE")) continue;
     LockEvent event{.at = line->at};
-    const std::optional<ClockText> time = read_clock(line->text);  // of `| ts`, where it was used
+    // Lines have a timestamp only if the user piped the output through `ts`.
+    const std::optional<ClockText> time = read_clock(line->text);
     if (time) event.time = WorldTime(Duration(time->ns));
     if (time) log.east = time->east.value_or(0);
-    const auto rest = [&](const std::optional<PlacedText>& one) {
+    const auto without_timestamp = [&](const std::optional<PlacedText>& one) {
       std::string_view after = one ? one->text : std::string_view();
       if (time) after.remove_prefix(std::min(time->length, after.size()));
       return after.substr(std::min(after.find_first_not_of(' '), after.size()));
     };
-    const std::string key(rest(lines.next()));
-    const std::string value(rest(lines.next()));
-    put ? reader.put(key, value, event) : reader.removed(key, event);
+    const std::string key(without_timestamp(lines.next()));
+    const std::string value(without_timestamp(lines.next()));
+    put ? reader.put(key, value, event) : reader.erase(key, event);
   }
   log.notes.emplace_back(
       "a watch shows what etcd granted: who worked on after its lease had ended is not seen in it");

@@ -7,29 +7,29 @@
 
 namespace lockstep {
 
-void LockQueue::put(LockEvent event, LockAct act) {
+void LockQueue::emit(LockEvent event, LockAct act) {
   event.act = act;
   log_.events.push_back(std::move(event));
 }
 
-void LockQueue::joins(LockEvent event, std::string ticket) {
-  const bool again = ticket.empty() && holds(event);
+void LockQueue::enqueue(LockEvent event, std::string ticket) {
+  const bool reentrant = ticket.empty() && holds(event);
   std::deque<Request>& queue = queues_[event.key];
-  put(event, LockAct::asks);
-  if (queue.empty() || again) put(event, LockAct::takes);
-  queue.insert(again ? queue.begin() : queue.end(), {std::move(event), std::move(ticket)});
+  emit(event, LockAct::requested);
+  if (queue.empty() || reentrant) emit(event, LockAct::acquired);
+  queue.insert(reentrant ? queue.begin() : queue.end(), {std::move(event), std::move(ticket)});
 }
 
-void LockQueue::tries(LockEvent event) {
+void LockQueue::try_acquire(LockEvent event) {
   if (queues_[event.key].empty() || holds(event)) {
-    joins(std::move(event));
+    enqueue(std::move(event));
     return;
   }
-  put(event, LockAct::asks);
-  put(std::move(event), LockAct::refused);
+  emit(event, LockAct::requested);
+  emit(std::move(event), LockAct::refused);
 }
 
-void LockQueue::leaves(const LockEvent& event, std::string_view ticket) {
+void LockQueue::remove(const LockEvent& event, std::string_view ticket) {
   const auto found = queues_.find(event.key);
   if (found == queues_.end()) return;
   std::deque<Request>& queue = found->second;
@@ -39,32 +39,32 @@ void LockQueue::leaves(const LockEvent& event, std::string_view ticket) {
   if (one == queue.end()) return;
   const bool held = one == queue.begin();
   queue.erase(one);
-  put(event, held ? LockAct::lets_go : LockAct::refused);
-  if (held && !queue.empty() && !(ticket.empty() && holds(event))) hand_over(queue, event);
+  emit(event, held ? LockAct::released : LockAct::refused);
+  if (held && !queue.empty() && !(ticket.empty() && holds(event))) grant_next(queue, event);
 }
 
-void LockQueue::hand_over(const std::deque<Request>& queue, const LockEvent& now) {
+void LockQueue::grant_next(const std::deque<Request>& queue, const LockEvent& now) {
   for (const Request& request : queue) {
     LockEvent next = request.event;
     if (next.who != queue.front().event.who) return;
     next.time = now.time;
     next.at = now.at;
-    put(std::move(next), LockAct::takes);
+    emit(std::move(next), LockAct::acquired);
     if (!request.ticket.empty()) return;
   }
 }
 
-void LockQueue::leaves_all(const LockEvent& event) {
-  std::vector<Request> own;
+void LockQueue::remove_all(const LockEvent& event) {
+  std::vector<Request> requests;
   for (const auto& [key, queue] : queues_) {
-    // The last first, so that it hands nothing over to itself.
-    std::copy_if(queue.rbegin(), queue.rend(), std::back_inserter(own),
+    // Remove in reverse order, so that the session never hands a lock over to itself.
+    std::copy_if(queue.rbegin(), queue.rend(), std::back_inserter(requests),
                  [&](const Request& one) { return one.event.who == event.who; });
   }
-  for (const Request& request : own) {
+  for (const Request& request : requests) {
     LockEvent one = event;
     one.key = request.event.key;
-    leaves(one, request.ticket);
+    remove(one, request.ticket);
   }
 }
 

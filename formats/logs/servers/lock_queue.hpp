@@ -1,6 +1,6 @@
 #pragma once
-// Locks that a server grants in the order in which it was asked: who asked and who left is in its
-// log, and who held follows from that.
+// Models locks that a server grants in FIFO order. The server's log shows only requests and
+// releases, so the queue infers who held each lock and appends those events to the log.
 
 #include <deque>
 #include <map>
@@ -15,16 +15,16 @@ class LockQueue {
  public:
   explicit LockQueue(LockLog& log) : log_(log) {}
 
-  /// Waits for its turn, and holds once nobody is before it. LockEvent::act is not looked at.
-  /// A holder that asks again has it once more, as in SQL. With a ticket, such as a node of
-  /// ZooKeeper, it waits for the turn of that ticket: the threads of a process share a session.
-  void joins(LockEvent event, std::string ticket = {});
-  /// Takes the lock if it is free, and else is refused.
-  void tries(LockEvent event);
-  /// Lets go, or waits no more.
-  void leaves(const LockEvent& event, std::string_view ticket = {});
-  /// Leaves everything: a session or a connection has ended.
-  void leaves_all(const LockEvent& event);
+  /// Adds a request, which is granted when it reaches the front. Ignores LockEvent::act.
+  /// Without a ticket the lock is reentrant, as in SQL. Each ticket, such as a ZooKeeper node,
+  /// waits for its own turn, because the threads of a process share one session.
+  void enqueue(LockEvent event, std::string ticket = {});
+  /// Grants the lock if it is free or the caller holds it. Otherwise records a refusal.
+  void try_acquire(LockEvent event);
+  /// Releases the lock, or cancels a waiting request.
+  void remove(const LockEvent& event, std::string_view ticket = {});
+  /// Removes all requests of a session or connection that has ended.
+  void remove_all(const LockEvent& event);
 
   bool holds(const LockEvent& event) const;
 
@@ -34,12 +34,12 @@ class LockQueue {
     std::string ticket;
   };
 
-  void put(LockEvent event, LockAct act);
-  /// The first one holds now, as many times as it has asked.
-  void hand_over(const std::deque<Request>& queue, const LockEvent& now);
+  void emit(LockEvent event, LockAct act);
+  /// Grants the lock to the first requester, once for each of its reentrant requests.
+  void grant_next(const std::deque<Request>& queue, const LockEvent& now);
 
   LockLog& log_;
-  std::map<std::string, std::deque<Request>> queues_;  // by lock; the first one holds
+  std::map<std::string, std::deque<Request>> queues_;  // by lock; the front is the holder
 };
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
-// MySQL's and MariaDB's general query log, for GET_LOCK: who asked is in it, and who held follows,
-// for the server grants a lock to one session at a time
+// Reads GET_LOCK calls from the general query log of MySQL and MariaDB. The log shows only
+// requests. The holders can be inferred because the server grants a lock to one session at a time
 // (dev.mysql.com/doc/refman/8.0/en/locking-functions.html).
 #include <fmt/core.h>
 
@@ -18,8 +18,8 @@
 namespace lockstep {
 namespace {
 
-/// MariaDB, and MySQL before 5.7, write "261204  9:15:02".
-std::optional<ClockText> clock_of_entry(std::string_view line) {
+/// Parses an entry's timestamp. MariaDB, and MySQL before 5.7, write "261204  9:15:02".
+std::optional<ClockText> entry_timestamp(std::string_view line) {
   constexpr std::size_t length = 15;
   const bool short_form = line.size() > length && line.find_first_not_of("0123456789") == 6 &&
                           line[6] == ' ' && line[9] == ':' && line[12] == ':';
@@ -31,10 +31,10 @@ std::optional<ClockText> clock_of_entry(std::string_view line) {
   return clock;
 }
 
-/// What stands in the quotes behind this function's name.
-std::optional<std::string_view> name_in(std::string_view line, const std::string& capitals,
-                                        std::string_view function) {
-  const std::size_t at = capitals.find(function);
+/// Returns the first quoted string after the function's name. `upper` is `line` in upper case.
+std::optional<std::string_view> quoted_argument(std::string_view line, const std::string& upper,
+                                                std::string_view function) {
+  const std::size_t at = upper.find(function);
   if (at == std::string::npos) return std::nullopt;
   const std::size_t open = line.find_first_of("'\"", at);
   if (open == std::string_view::npos) return std::nullopt;
@@ -46,66 +46,68 @@ class MysqlReader {
   MysqlReader(LockLog& log, ClockText first) : log_(log), queue_(log), time_(std::move(first)) {}
 
   void read(const PlacedText& line) {
-    const std::optional<ClockText> clock = clock_of_entry(line.text);
+    const std::optional<ClockText> clock = entry_timestamp(line.text);
     if (clock) time_ = *clock;
-    std::size_t at = clock ? clock->length : 0;  // old versions tell each second once
+    // Old versions print a timestamp only on the first line of each second.
+    std::size_t at = clock ? clock->length : 0;
     at = std::min(line.text.find_first_not_of(" \t", at), line.text.size());
     const std::size_t end = std::min(line.text.find_first_of(" \t", at), line.text.size());
     const std::string_view session = line.text.substr(at, end - at);
-    const bool number = session.find_first_not_of("0123456789") == std::string_view::npos;
-    if (session.empty() || !number) return;
+    const bool is_numeric = session.find_first_not_of("0123456789") == std::string_view::npos;
+    if (session.empty() || !is_numeric) return;
     if (time_.length > 0) log_.east = time_.east.value_or(0);
     const LockEvent event{.time = WorldTime(Duration(time_.ns)),
                           .who = "session " + std::string(session),
                           .at = line.at,
                           .open = time_.open};
-    give_up(event);
-    std::erase_if(waiting_, [&](const Waiting& one) {  // who speaks again waits no more
+    expire_waiters(event);
+    // A session that sends another statement is no longer waiting.
+    std::erase_if(waiters_, [&](const Waiter& one) {
       if (one.event.who != event.who) return false;
-      LockEvent over = event;
-      over.key = one.event.key;
-      if (!queue_.holds(over)) queue_.leaves(over);
+      LockEvent cancelled = event;
+      cancelled.key = one.event.key;
+      if (!queue_.holds(cancelled)) queue_.remove(cancelled);
       return true;
     });
-    does(event, line.text.substr(end));
+    apply_statement(event, line.text.substr(end));
   }
 
  private:
-  struct Waiting {
+  struct Waiter {
     LockEvent event;
-    WorldTime until;
+    WorldTime deadline;
   };
 
-  void does(LockEvent event, std::string_view statement) {
-    const std::string capitals = in_capitals(std::string(statement));
-    if (capitals.find("PREPARE") < 10) return;  // its execution has a line of its own
-    if (capitals.find("QUIT") < 3 || capitals.find("RELEASE_ALL_LOCKS(") != std::string::npos) {
-      queue_.leaves_all(event);
-    } else if (const auto let_go = name_in(statement, capitals, "RELEASE_LOCK(")) {
-      event.key = *let_go;
-      queue_.leaves(event);
-    } else if (const auto taken = name_in(statement, capitals, "GET_LOCK(")) {
-      event.key = *taken;
-      const char* const name = taken->data() + taken->size();
-      const std::string_view behind(name, static_cast<std::size_t>(statement.end() - name));
-      const std::size_t digit = std::min(behind.find_first_of("-0123456789"), behind.size());
-      int seconds = -1;  // it waits for as long as it takes
-      std::from_chars(behind.data() + digit, behind.data() + behind.size(), seconds);
+  void apply_statement(LockEvent event, std::string_view statement) {
+    const std::string upper = in_capitals(std::string(statement));
+    if (upper.find("PREPARE") < 10) return;  // the execution is logged separately
+    if (upper.find("QUIT") < 3 || upper.find("RELEASE_ALL_LOCKS(") != std::string::npos) {
+      queue_.remove_all(event);
+    } else if (const auto released = quoted_argument(statement, upper, "RELEASE_LOCK(")) {
+      event.key = *released;
+      queue_.remove(event);
+    } else if (const auto requested = quoted_argument(statement, upper, "GET_LOCK(")) {
+      event.key = *requested;
+      const char* const name = requested->data() + requested->size();
+      const std::string_view rest(name, static_cast<std::size_t>(statement.end() - name));
+      const std::size_t digit = std::min(rest.find_first_of("-0123456789"), rest.size());
+      int seconds = -1;  // no timeout
+      std::from_chars(rest.data() + digit, rest.data() + rest.size(), seconds);
       if (seconds == 0) {
-        queue_.tries(event);
+        queue_.try_acquire(event);
         return;
       }
-      if (seconds > 0) waiting_.push_back({event, event.time + std::chrono::seconds(seconds)});
-      queue_.joins(std::move(event));
+      if (seconds > 0) waiters_.push_back({event, event.time + std::chrono::seconds(seconds)});
+      queue_.enqueue(std::move(event));
     }
   }
 
-  /// Who has waited for as long as it said.
-  void give_up(const LockEvent& now) {
-    std::erase_if(waiting_, [&](Waiting& one) {
-      if (one.until >= now.time) return false;
-      one.event.time = one.until;
-      if (!queue_.holds(one.event)) queue_.leaves(one.event);
+  /// Cancels the requests whose GET_LOCK timeout has expired.
+  void expire_waiters(const LockEvent& now) {
+    std::erase_if(waiters_, [&](Waiter& one) {
+      if (one.deadline >= now.time) return false;
+      one.event.time = one.deadline;
+      if (!queue_.holds(one.event)) queue_.remove(one.event);
       return true;
     });
   }
@@ -113,7 +115,7 @@ class MysqlReader {
   LockLog& log_;
   LockQueue queue_;
   ClockText time_;
-  std::vector<Waiting> waiting_;
+  std::vector<Waiter> waiters_;
 };
 
 }  // namespace
@@ -131,10 +133,10 @@ bool is_mysql_log(std::string_view beginning) {
 
 LockLog read_mysql_log(std::string_view text) {
   LockLog log;
-  std::optional<ClockText> first;  // stands for the lines above it, too
+  std::optional<ClockText> first;  // also applies to the lines above it
   for (TextLines lines(text); !first;) {
     const std::optional<PlacedText> line = lines.next();
-    first = line ? clock_of_entry(line->text) : ClockText();
+    first = line ? entry_timestamp(line->text) : ClockText();
   }
   MysqlReader reader(log, *first);
   TextLines lines(text);

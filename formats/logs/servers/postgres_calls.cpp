@@ -1,5 +1,5 @@
-// log_statement writes a statement as it begins. log_min_duration_statement writes it when it is
-// over, and each step of the extended protocol by itself
+// log_statement logs a statement when it starts. log_min_duration_statement logs it when it
+// finishes, and logs each step of the extended protocol separately
 // (postgresql.org/docs/current/runtime-config-logging.html).
 #include "formats/logs/servers/postgres_calls.hpp"
 
@@ -24,36 +24,35 @@ struct AdvisoryFunction {
 };
 
 constexpr auto advisory_functions = std::to_array<AdvisoryFunction>({
-    {"pg_advisory_lock(", CallKind::waits},
-    {"pg_advisory_xact_lock(", CallKind::waits},
-    {"pg_advisory_lock_shared(", CallKind::waits},
-    {"pg_try_advisory_lock(", CallKind::tries},
-    {"pg_try_advisory_xact_lock(", CallKind::tries},
-    {"pg_try_advisory_lock_shared(", CallKind::tries},
-    {"pg_advisory_unlock(", CallKind::unlocks},
-    {"pg_advisory_unlock_shared(", CallKind::unlocks},
-    {"pg_advisory_unlock_all(", CallKind::unlocks_all},
+    {"pg_advisory_lock(", CallKind::lock},
+    {"pg_advisory_xact_lock(", CallKind::lock},
+    {"pg_advisory_lock_shared(", CallKind::lock},
+    {"pg_try_advisory_lock(", CallKind::try_lock},
+    {"pg_try_advisory_xact_lock(", CallKind::try_lock},
+    {"pg_try_advisory_lock_shared(", CallKind::try_lock},
+    {"pg_advisory_unlock(", CallKind::unlock},
+    {"pg_advisory_unlock_shared(", CallKind::unlock},
+    {"pg_advisory_unlock_all(", CallKind::unlock_all},
 });
 
-bool has(std::string_view text, std::string_view part) {
+bool contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
-/// What stands behind a mark; nothing without it.
-std::optional<std::string_view> behind(std::string_view text, std::string_view mark) {
+std::optional<std::string_view> text_after(std::string_view text, std::string_view mark) {
   const std::size_t at = text.find(mark);
   if (at == std::string_view::npos) return std::nullopt;
   return text.substr(at + mark.size());
 }
 
-std::string in_small_letters(std::string_view text) {
-  std::string small(text);
-  for (char& c : small) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return small;
+std::string to_ascii_lower(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
 }
 
-/// Up to the parenthesis that closes it, without quotes and casts.
-std::string argument_in(std::string_view text) {
+/// Returns the text up to the closing parenthesis, without spaces, quotes and casts.
+std::string parse_lock_argument(std::string_view text) {
   std::string inside;
   int depth = 1;
   for (const char c : text) {
@@ -64,9 +63,10 @@ std::string argument_in(std::string_view text) {
   return inside.substr(0, inside.find("::"));
 }
 
-/// "advisory lock [16384,0,42,1]" is 42: database, high half, low half, and 1 of one number or 2.
-std::string tagged_lock(std::string_view line) {
-  const std::string_view tag = behind(line, "advisory lock [").value_or("");
+/// Returns "42" for "advisory lock [16384,0,42,1]". The fields are the database, the high half, the
+/// low half, and the number of arguments that form the key.
+std::string parse_lock_tag(std::string_view line) {
+  const std::string_view tag = text_after(line, "advisory lock [").value_or("");
   std::array<std::uint64_t, 4> parts{};
   const char* from = tag.data();
   const char* end = tag.data() + tag.size();
@@ -79,9 +79,9 @@ std::string tagged_lock(std::string_view line) {
   return std::to_string(static_cast<std::int64_t>(parts[1] << 32 | parts[2]));
 }
 
-/// Of "duration: 2003.118 ms".
-std::optional<Duration> duration_in(std::string_view line) {
-  const std::string_view number = behind(line, "duration: ").value_or("");
+/// Parses "duration: 2003.118 ms".
+std::optional<Duration> parse_duration_field(std::string_view line) {
+  const std::string_view number = text_after(line, "duration: ").value_or("");
   const char* end = number.data() + number.size();
   std::uint32_t millis = 0;
   std::uint16_t micros = 0;
@@ -91,113 +91,116 @@ std::optional<Duration> duration_in(std::string_view line) {
   return std::chrono::milliseconds(millis) + std::chrono::microseconds(micros);
 }
 
-/// The SQL of an entry that tells of its execution.
-std::optional<std::string_view> sql_in(std::string_view entry) {
+/// Returns the SQL of an entry that logs an execution. Parse and bind steps do not count.
+std::optional<std::string_view> executed_sql(std::string_view entry) {
   const std::string_view step =
-      behind(behind(entry, "duration: ").value_or(""), " ms").value_or("");
+      text_after(text_after(entry, "duration: ").value_or(""), " ms").value_or("");
   const std::string_view word = step.substr(std::min(step.find_first_not_of(' '), step.size()));
   if (word.starts_with("parse ") || word.starts_with("bind ")) return std::nullopt;
-  if (const auto simple = behind(entry, "statement: ")) return simple;
-  if (const auto prepared = behind(entry, "execute ")) return behind(*prepared, ": ");
-  return has(entry, "_advisory_") ? std::optional(entry) : std::nullopt;
+  if (const auto simple = text_after(entry, "statement: ")) return simple;
+  if (const auto prepared = text_after(entry, "execute ")) return text_after(*prepared, ": ");
+  return contains(entry, "_advisory_") ? std::optional(entry) : std::nullopt;
 }
 
-/// Behind blanks, and behind the comment with which some frameworks begin.
-std::string_view first_word_of(std::string_view command) {
+/// Skips whitespace and the leading comment that some frameworks add.
+std::string_view first_keyword(std::string_view read_command) {
   constexpr std::string_view blanks = " \t\r\n";
-  command.remove_prefix(std::min(command.find_first_not_of(blanks), command.size()));
-  if (command.starts_with("/*")) command = behind(command, "*/").value_or("");
-  command.remove_prefix(std::min(command.find_first_not_of(blanks), command.size()));
-  return command.substr(0, command.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
+  read_command.remove_prefix(std::min(read_command.find_first_not_of(blanks), read_command.size()));
+  if (read_command.starts_with("/*")) read_command = text_after(read_command, "*/").value_or("");
+  read_command.remove_prefix(std::min(read_command.find_first_not_of(blanks), read_command.size()));
+  return read_command.substr(0, read_command.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
 }
 
 class SessionsReader {
  public:
   void read(const PostgresEntry& entry) {
     const std::string_view text = entry.text;
-    if (has(text, "STATEMENT:  ") || has(text, "CONTEXT:  ")) return;  // it was said before
-    read_.east = entry.time.east.value_or(0);
-    if (entry.time.ns % 1'000'000'000 != 0) read_.blur = std::chrono::milliseconds(1);
+    // repeats earlier SQL
+    if (contains(text, "STATEMENT:  ") || contains(text, "CONTEXT:  ")) return;
+    result_.east = entry.time.east.value_or(0);
+    if (entry.time.ns % 1'000'000'000 != 0) result_.resolution = std::chrono::milliseconds(1);
     LockEvent now{.time = WorldTime(Duration(entry.time.ns)), .at = entry.at};
     now.who = "session " + (entry.process.empty() ? std::string("?") : entry.process);
     Session& session = sessions_[now.who];
-    // Each database has advisory locks of its own.
-    database_ = entry.database.empty() ? std::string() : " in database " + entry.database;
-    if (has(text, "parameters: ") || has(text, "Parameters: ")) {
-      bind(session, text);
-    } else if (has(text, "disconnection: ") || has(text, "FATAL:  ")) {
-      read_.calls.push_back({.kind = CallKind::ends, .event = now});
+    // Each database has its own advisory locks.
+    database_suffix_ = entry.database.empty() ? std::string() : " in database " + entry.database;
+    if (contains(text, "parameters: ") || contains(text, "Parameters: ")) {
+      bind_parameters(session, text);
+    } else if (contains(text, "disconnection: ") || contains(text, "FATAL:  ")) {
+      result_.calls.push_back({.kind = CallKind::disconnect, .event = now});
       session = {};
-    } else if (has(text, "ERROR:")) {
-      close(session, now, true);
+    } else if (contains(text, "ERROR:")) {
+      complete_calls(session, now, true);
       end_transaction(session, now);
-    } else if (has(text, " acquired ") && !tagged_lock(text).empty()) {
-      granted(session, now, text);
+    } else if (contains(text, " acquired ") && !parse_lock_tag(text).empty()) {
+      read_grant(session, now, text);
     } else {
-      logged(session, now, text);
+      read_statement(session, now, text);
     }
-    session.heard = now.time;
+    session.last_seen = now.time;
   }
 
-  PostgresCalls all() && {
-    const bool beginnings_were_cut_out = commits_ && !begins_;
-    for (PostgresCall& call : read_.calls) {
-      if (beginnings_were_cut_out && call.scope == CallScope::statement) {
+  PostgresCalls finish() && {
+    const bool begins_are_missing = saw_commit_ && !saw_begin_;
+    for (PostgresCall& call : result_.calls) {
+      if (begins_are_missing && call.scope == CallScope::statement) {
         call.scope = CallScope::transaction;
       }
     }
-    return std::move(read_);
+    return std::move(result_);
   }
 
  private:
   struct Session {
-    std::vector<std::size_t> last{};  // the calls of its last statement
-    WorldTime heard{};
+    std::vector<std::size_t> last_calls{};  // indexes of the last statement's calls
+    WorldTime last_seen{};
     bool in_transaction = false;
   };
 
-  void logged(Session& session, const LockEvent& now, std::string_view text) {
-    const std::optional<Duration> took = duration_in(text);
-    const std::optional<std::string_view> sql = sql_in(text);
+  void read_statement(Session& session, const LockEvent& now, std::string_view text) {
+    const std::optional<Duration> duration = parse_duration_field(text);
+    const std::optional<std::string_view> sql = executed_sql(text);
     if (!sql) {
-      if (took) close(session, now);
+      if (duration) complete_calls(session, now);
       return;
     }
     LockEvent began = now;
-    if (took && session.heard < now.time) began.time = std::max(now.time - *took, session.heard);
-    close(session, began);
-    session.last.clear();
-    const std::string small = in_small_letters(*sql);
-    for (std::size_t at = 0, end = 0; at < small.size(); at = end + 1) {
-      end = std::min(small.find(';', at), small.size());
-      command(session, began, std::string_view(small).substr(at, end - at), sql->substr(at));
+    if (duration && session.last_seen < now.time)
+      began.time = std::max(now.time - *duration, session.last_seen);
+    complete_calls(session, began);
+    session.last_calls.clear();
+    const std::string lower = to_ascii_lower(*sql);
+    for (std::size_t at = 0, end = 0; at < lower.size(); at = end + 1) {
+      end = std::min(lower.find(';', at), lower.size());
+      read_command(session, began, std::string_view(lower).substr(at, end - at), sql->substr(at));
     }
-    if (took) close(session, now);
+    if (duration) complete_calls(session, now);
   }
 
-  /// `as_written`: from the same place on, for the names of locks keep their case.
-  void command(Session& session, const LockEvent& began, std::string_view small,
-               std::string_view as_written) {
-    const std::string_view word = first_word_of(small);
+  /// `as_written` starts where `lower` does. It is needed because lock names are case-sensitive.
+  void read_command(Session& session, const LockEvent& began, std::string_view lower,
+                    std::string_view as_written) {
+    const std::string_view word = first_keyword(lower);
     if (word == "begin" || word == "start") {
-      begins_ = session.in_transaction = true;
+      saw_begin_ = session.in_transaction = true;
     } else if (word == "commit" || word == "end" || word == "abort" ||
-               (word == "rollback" && !has(small, " to "))) {
-      commits_ = true;
+               (word == "rollback" && !contains(lower, " to "))) {
+      saw_commit_ = true;
       end_transaction(session, began);
-    } else if (word == "discard" && has(small, " all")) {  // as pgbouncer resets a session
-      read_.calls.push_back({.kind = CallKind::unlocks_all, .event = began});
+    } else if (word == "discard" && contains(lower, " all")) {  // how pgbouncer resets a session
+      result_.calls.push_back({.kind = CallKind::unlock_all, .event = began});
     }
-    for (std::size_t at = 0; (at = small.find("pg_", at)) != std::string_view::npos; ++at) {
+    for (std::size_t at = 0; (at = lower.find("pg_", at)) != std::string_view::npos; ++at) {
       const auto function = std::ranges::find_if(advisory_functions, [&](const auto& one) {
-        return small.substr(at).starts_with(one.name);
+        return lower.substr(at).starts_with(one.name);
       });
       if (function == advisory_functions.end()) continue;
       PostgresCall call{.kind = function->kind, .event = began};
-      const std::string_view arguments = as_written.substr(at + function->name.size(), longest_key);
-      call.event.key = argument_in(arguments) + database_;
-      call.event.shared = has(function->name, "_shared");
-      if (has(function->name, "_xact_")) {
+      const std::string_view arguments =
+          as_written.substr(at + function->name.size(), max_key_size);
+      call.event.key = parse_lock_argument(arguments) + database_suffix_;
+      call.event.shared = contains(function->name, "_shared");
+      if (contains(function->name, "_xact_")) {
         call.scope = session.in_transaction ? CallScope::transaction : CallScope::statement;
       }
       add(session, std::move(call));
@@ -205,55 +208,58 @@ class SessionsReader {
   }
 
   void add(Session& session, PostgresCall call) {
-    session.last.push_back(read_.calls.size());
-    read_.calls.push_back(std::move(call));
+    session.last_calls.push_back(result_.calls.size());
+    result_.calls.push_back(std::move(call));
   }
 
-  /// DETAIL:  parameters: $1 = '42', $2 = '7'
-  void bind(const Session& session, std::string_view text) {
-    for (const std::size_t call : session.last) {
-      std::string& key = read_.calls[call].event.key;
+  /// Substitutes the values of "DETAIL:  parameters: $1 = '42', $2 = '7'" into lock names.
+  void bind_parameters(const Session& session, std::string_view text) {
+    for (const std::size_t call : session.last_calls) {
+      std::string& key = result_.calls[call].event.key;
       for (int i = 9; i > 0; --i) {
         const std::string name = "$" + std::to_string(i);
         const std::size_t used = key.find(name);
-        const auto value = used == std::string::npos ? std::nullopt : behind(text, name + " = '");
+        const auto value =
+            used == std::string::npos ? std::nullopt : text_after(text, name + " = '");
         if (value) key.replace(used, name.size(), value->substr(0, value->find('\'')));
       }
     }
   }
 
-  /// log_lock_waits: "process 202 acquired ExclusiveLock on advisory lock [16384,0,42,1]".
-  void granted(Session& session, const LockEvent& now, std::string_view text) {
-    if (session.last.empty() || read_.calls[session.last.back()].over) {  // no line has its call
-      PostgresCall call{.kind = CallKind::waits, .event = now};
-      call.event.key = tagged_lock(text) + database_;
-      call.event.shared = has(text, " ShareLock");
+  /// Reads a line of log_lock_waits:
+  /// "process 202 acquired ExclusiveLock on advisory lock [16384,0,42,1]"
+  void read_grant(Session& session, const LockEvent& now, std::string_view text) {
+    // The call itself may not have been logged.
+    if (session.last_calls.empty() || result_.calls[session.last_calls.back()].completion) {
+      PostgresCall call{.kind = CallKind::lock, .event = now};
+      call.event.key = parse_lock_tag(text) + database_suffix_;
+      call.event.shared = contains(text, " ShareLock");
       add(session, std::move(call));
     }
-    close(session, now);
+    complete_calls(session, now);
   }
 
-  void close(const Session& session, const LockEvent& now, bool failed = false) {
-    for (auto i = session.last.rbegin(); i != session.last.rend(); ++i) {
-      PostgresCall& call = read_.calls[*i];
-      if (call.over) return;
-      call.over = now;
+  void complete_calls(const Session& session, const LockEvent& now, bool failed = false) {
+    for (auto i = session.last_calls.rbegin(); i != session.last_calls.rend(); ++i) {
+      PostgresCall& call = result_.calls[*i];
+      if (call.completion) return;
+      call.completion = now;
       call.failed = failed;
     }
   }
 
   void end_transaction(Session& session, const LockEvent& now) {
     session.in_transaction = false;
-    read_.calls.push_back({.kind = CallKind::ends_transaction, .event = now});
+    result_.calls.push_back({.kind = CallKind::end_transaction, .event = now});
   }
 
-  static constexpr std::size_t longest_key = 256;
+  static constexpr std::size_t max_key_size = 256;
 
-  PostgresCalls read_;
+  PostgresCalls result_;
   std::map<std::string, Session> sessions_;
-  std::string database_;  // of this entry
-  bool begins_ = false;   // some transaction does
-  bool commits_ = false;
+  std::string database_suffix_;  // for the current entry
+  bool saw_begin_ = false;
+  bool saw_commit_ = false;
 };
 
 }  // namespace
@@ -261,7 +267,7 @@ class SessionsReader {
 PostgresCalls read_postgres_calls(std::string_view text) {
   SessionsReader reader;
   for (const PostgresEntry& entry : postgres_entries(text)) reader.read(entry);
-  return std::move(reader).all();
+  return std::move(reader).finish();
 }
 
 }  // namespace lockstep

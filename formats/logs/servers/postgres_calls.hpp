@@ -1,5 +1,5 @@
 #pragma once
-// What the sessions of a PostgreSQL did with advisory locks, as far as its log of statements tells.
+// Extracts each session's advisory lock calls from PostgreSQL's statement log.
 
 #include <chrono>
 #include <cstdint>
@@ -12,24 +12,32 @@
 namespace lockstep {
 
 struct PostgresCall {
-  enum class Kind : std::uint8_t { waits, tries, unlocks, unlocks_all, ends_transaction, ends };
-  /// With what the lock ends. pg_advisory_xact_lock outside of BEGIN and COMMIT: its statement.
+  enum class Kind : std::uint8_t {
+    lock,
+    try_lock,
+    unlock,
+    unlock_all,
+    end_transaction,
+    disconnect
+  };
+  /// When the lock is released. Outside BEGIN and COMMIT, pg_advisory_xact_lock lasts for one
+  /// statement.
   enum class Scope : std::uint8_t { session, transaction, statement };
 
   Kind kind{};
   Scope scope{};
-  LockEvent event{};  // at the time at which the statement began
-  /// The first line that shows the statement to be over: its duration, or the next of its session.
-  std::optional<LockEvent> over{};
-  bool failed = false;  // that line is an error: a timeout, a deadlock
+  LockEvent event{};  // has the statement's start time
+  /// The first line that shows that the statement finished: its duration, or the session's next
+  /// entry.
+  std::optional<LockEvent> completion{};
+  bool failed = false;  // `completion` is an error, such as a timeout or a deadlock
 };
 
 struct PostgresCalls {
-  std::vector<PostgresCall> calls{};  // those of each session are in their order
-  std::optional<int> east{};          // HistoryFile::east
-  /// How far a time may be from the truth: the log cuts off what is less than a second or a
-  /// millisecond.
-  Duration blur = std::chrono::seconds(1);
+  std::vector<PostgresCall> calls{};  // in order within each session
+  std::optional<int> east{};          // UTC offset in minutes
+  /// The precision of timestamps. The log truncates them to seconds or milliseconds.
+  Duration resolution = std::chrono::seconds(1);
 };
 
 PostgresCalls read_postgres_calls(std::string_view text);

@@ -14,7 +14,7 @@ namespace {
 
 using Entries = std::vector<PostgresEntry>;
 
-/// What csvlog and jsonlog have in fields. Their detail is an entry of its own in the plain log.
+/// The fields of a csvlog or jsonlog entry. `detail` becomes a separate entry, as in the plain log.
 struct EntryFields {
   std::string_view time, process, database, severity, message, detail;
 };
@@ -30,11 +30,11 @@ void add_fields(Entries& entries, const EntryFields& fields, Place at) {
   if (!fields.detail.empty()) add("DETAIL", fields.detail);
 }
 
-/// False where it is not csvlog, which has no heading, and 23 columns or more.
+/// Returns false if the log is not a csvlog, which has no header and at least 23 columns.
 bool read_csvlog(std::string_view log, Entries& entries) {
-  constexpr std::size_t fewest_columns = 23;
+  constexpr std::size_t min_columns = 23;
   TableRows rows(log);
-  for (auto row = rows.next(); row && row->size() >= fewest_columns; row = rows.next()) {
+  for (auto row = rows.next(); row && row->size() >= min_columns; row = rows.next()) {
     const std::span<const Cell> cell = *row;
     add_fields(
         entries,
@@ -44,7 +44,7 @@ bool read_csvlog(std::string_view log, Entries& entries) {
   return !entries.empty();
 }
 
-/// False where the line is not of jsonlog.
+/// Returns false if the line is not a jsonlog entry.
 bool read_jsonlog(const PlacedText& line, Entries& entries) {
   if (!line.text.starts_with("{\"timestamp\"")) return false;
   const FileResult<PlacedJson> object = read_placed_json(line.text);
@@ -62,21 +62,22 @@ bool read_jsonlog(const PlacedText& line, Entries& entries) {
   return true;
 }
 
-/// %p stands in the first brackets that have a number alone. Those behind it count its lines.
-std::string_view process_in(std::string_view head) {
-  for (std::size_t at = 0; (at = head.find('[', at)) != std::string_view::npos;) {
-    const std::size_t end = head.find_first_not_of("0123456789", ++at);
-    if (end > at && end < head.size() && head[end] == ']') return head.substr(at, end - at);
+/// The process ID (%p) is in the first brackets that contain only a number. Later brackets contain
+/// line counters.
+std::string_view find_pid(std::string_view prefix) {
+  for (std::size_t at = 0; (at = prefix.find('[', at)) != std::string_view::npos;) {
+    const std::size_t end = prefix.find_first_not_of("0123456789", ++at);
+    if (end > at && end < prefix.size() && prefix[end] == ']') return prefix.substr(at, end - at);
   }
   return {};
 }
 
-/// Of "job@erp" and "db=erp,user=job".
-std::string_view database_in(std::string_view head) {
-  for (const std::string_view sign : {"db=", "database=", "@"}) {
-    const std::size_t at = head.find(sign);
+/// Returns "erp" for "job@erp" and for "db=erp,user=job".
+std::string_view find_database(std::string_view prefix) {
+  for (const std::string_view marker : {"db=", "database=", "@"}) {
+    const std::size_t at = prefix.find(marker);
     if (at == std::string_view::npos) continue;
-    const std::string_view name = head.substr(at + sign.size());
+    const std::string_view name = prefix.substr(at + marker.size());
     const std::string_view whole = name.substr(0, name.find_first_of(" ,;:]"));
     if (!whole.empty() && whole[0] != '[') return whole;
   }
@@ -84,16 +85,16 @@ std::string_view database_in(std::string_view head) {
 }
 
 void read_plain(const PlacedText& line, Entries& entries) {
-  if (line.text.starts_with('\t') && !entries.empty()) {  // a further line of a statement
+  if (line.text.starts_with('\t') && !entries.empty()) {  // a continuation line
     entries.back().text.append("\n").append(line.text);
     return;
   }
   const LogRecord record = read_log_line(line.text, line.at);
   if (!record.time) return;
-  const std::string_view head = line.text.substr(0, line.text.find(":  "));
-  const std::string_view process = process_in(head);
+  const std::string_view prefix = line.text.substr(0, line.text.find(":  "));
+  const std::string_view process = find_pid(prefix);
   entries.push_back({*record.time, process.empty() ? record.who : std::string(process),
-                     std::string(database_in(head)), std::string(line.text), line.at});
+                     std::string(find_database(prefix)), std::string(line.text), line.at});
 }
 
 }  // namespace

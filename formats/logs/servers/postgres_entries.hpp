@@ -1,5 +1,5 @@
 #pragma once
-// The entries of PostgreSQL's log, whatever log_destination and log_line_prefix are
+// Splits PostgreSQL's log into entries, for any log_destination and log_line_prefix
 // (postgresql.org/docs/current/runtime-config-logging.html).
 
 #include <string>
@@ -13,13 +13,13 @@ namespace lockstep {
 
 struct PostgresEntry {
   ClockText time;
-  std::string process;   // empty where the log does not tell it
-  std::string database;  // likewise
-  std::string text;      // has "LOG:  statement: SELECT 1", with all its lines
+  std::string process;   // empty if not logged
+  std::string database;  // empty if not logged
+  std::string text;      // contains "LOG:  statement: SELECT 1", with any continuation lines
   Place at;
 };
 
-/// In the order of their times, which a file that was joined from several sources may not have.
+/// Returns the entries sorted by time, because a file merged from several sources may be unsorted.
 std::vector<PostgresEntry> postgres_entries(std::string_view log);
 
 }  // namespace lockstep

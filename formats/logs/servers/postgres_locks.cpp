@@ -1,5 +1,6 @@
-// PostgreSQL's view pg_locks, as psql prints it once or every second (\watch), or as CSV: who holds
-// which lock at one instant (postgresql.org/docs/current/view-pg-locks.html).
+// Reads snapshots of PostgreSQL's pg_locks view: psql output, printed once or repeatedly with
+// \watch, or CSV. A snapshot lists the holders at one instant
+// (postgresql.org/docs/current/view-pg-locks.html).
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -21,9 +22,9 @@ std::string cell(const Row& row, std::string_view name) {
   return found == row.end() ? std::string() : found->second;
 }
 
-/// Advisory locks have numbers; others are on a relation or a row. Empty for the lock that every
-/// transaction has on itself.
-std::string lock_of(const Row& row) {
+/// Advisory locks are named by their numbers, and other locks by their relation or row. Returns an
+/// empty name for the lock that every transaction holds on itself.
+std::string lock_name_of(const Row& row) {
   const std::string objid = cell(row, "objid");
   if (cell(row, "locktype") == "advisory" || !objid.empty()) {
     const std::string classid = cell(row, "classid");
@@ -37,39 +38,40 @@ std::string lock_of(const Row& row) {
   return name;
 }
 
-/// Others may hold a lock in these modes, too.
+/// Locks in all other modes can have several holders.
 bool is_exclusive(const Row& row) {
   const std::string mode = cell(row, "mode");
   return mode.empty() || mode == "ExclusiveLock" || mode == "AccessExclusiveLock";
 }
 
-/// One look at the view after the other: who is new took the lock, who is gone let it go.
-class Snapshots {
+/// Compares consecutive snapshots. A new row is an acquisition, and a missing row is a release.
+class SnapshotDiffer {
  public:
-  explicit Snapshots(LockLog& log) : log_(log) {}
+  explicit SnapshotDiffer(LockLog& log) : log_(log) {}
 
   void begin() {
     end();
     open_ = true;
   }
-  /// Of the rows that follow.
-  void time(const ClockText& clock) {
+  /// Sets the time of the rows that follow.
+  void set_time(const ClockText& clock) {
     now_ = WorldTime(Duration(clock.ns));
     log_.east = clock.east.value_or(0);
   }
-  void row(const Row& row, Place at) {
+  void add_row(const Row& row, Place at) {
     if (const auto clock = read_clock(cell(row, row.contains("now") ? "now" : "ts"))) {
-      if (has_rows_ && WorldTime(Duration(clock->ns)) != now_) begin();  // below one heading
-      time(*clock);
+      // Several snapshots may share one header.
+      if (has_rows_ && WorldTime(Duration(clock->ns)) != now_) begin();
+      set_time(*clock);
     }
     has_rows_ = true;
     const std::string granted = cell(row, "granted");
     const bool holds = granted == "t" || granted == "true";
-    if (!holds || !is_exclusive(row) || lock_of(row).empty()) return;
-    LockEvent event{.act = LockAct::takes,
+    if (!holds || !is_exclusive(row) || lock_name_of(row).empty()) return;
+    LockEvent event{.act = LockAct::acquired,
                     .time = now_,
                     .who = "session " + cell(row, "pid"),
-                    .key = lock_of(row),
+                    .key = lock_name_of(row),
                     .at = at};
     seen_.insert_or_assign({event.who, event.key}, std::move(event));
   }
@@ -77,7 +79,7 @@ class Snapshots {
     if (!open_) return;
     for (auto& [name, event] : held_) {
       if (seen_.count(name) != 0) continue;
-      event.act = LockAct::lets_go;
+      event.act = LockAct::released;
       event.time = now_;
       log_.events.push_back(event);
     }
@@ -113,7 +115,7 @@ std::vector<std::string> cells_of(std::string_view line, char separator) {
   return cells;
 }
 
-/// Tables, and the records of psql's expanded display: a line for each column.
+/// Reads tables, and the records of psql's expanded display, which has one line per column.
 class ViewReader {
  public:
   explicit ViewReader(LockLog& log) : snapshots_(log) {}
@@ -135,14 +137,14 @@ class ViewReader {
     } else if (!names_.empty() && cells.size() == names_.size()) {
       Row row;
       for (std::size_t i = 0; i < cells.size(); ++i) row[names_[i]] = cells[i];
-      snapshots_.row(row, line.at);
+      snapshots_.add_row(row, line.at);
     } else if (text.starts_with("(0 rows)")) {
       end_record();
       snapshots_.begin();
     } else if (const auto clock =
                    read_clock(text.substr(std::min(text.find_first_not_of(' '), text.size())))) {
-      end();  // the title of the next look
-      snapshots_.time(*clock);
+      end();  // this line is the title of the next snapshot
+      snapshots_.set_time(*clock);
     }
   }
 
@@ -153,11 +155,11 @@ class ViewReader {
 
  private:
   void end_record() {
-    if (record_at_) snapshots_.row(std::exchange(record_, {}), *record_at_);
+    if (record_at_) snapshots_.add_row(std::exchange(record_, {}), *record_at_);
     record_at_.reset();
   }
 
-  Snapshots snapshots_;
+  SnapshotDiffer snapshots_;
   std::vector<std::string> names_;
   char separator_ = '|';
   Row record_;

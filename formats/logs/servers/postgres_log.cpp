@@ -1,7 +1,7 @@
-// PostgreSQL's log of statements, for advisory locks: who asked is in it, and who held follows, for
-// the server grants a lock to one session at a time, in the order in which they asked
+// Reads advisory locks from PostgreSQL's statement log. The log shows only requests. The holders
+// can be inferred because the server grants a lock to one session at a time, in FIFO order
 // (postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS). So one server's log never
-// shows two holders. Where its lines can't all be true of that queue, the answer is undecided.
+// shows two holders. If its lines contradict that queue, the result is inconclusive.
 #include <fmt/core.h>
 
 #include <map>
@@ -16,105 +16,108 @@
 namespace lockstep {
 namespace {
 
-using Does = PostgresCall::Kind;
-using EndsWith = PostgresCall::Scope;
+using CallKind = PostgresCall::Kind;
+using CallScope = PostgresCall::Scope;
 
-/// What each session has asked for and not given back, held or not.
-class Requests {
+/// Tracks each session's outstanding requests, both granted and waiting.
+class AdvisoryLocks {
  public:
-  /// From the line that shows it granted until its session begins to let go.
-  struct CertainHold {
+  /// Lasts from the line that confirms the grant until the session starts to release the lock.
+  struct ConfirmedHold {
     LockEvent from;
     WorldTime until = WorldTime::max();
   };
 
-  explicit Requests(LockLog& log) : log_(log), queue_(log) {}
+  explicit AdvisoryLocks(LockLog& log) : log_(log), queue_(log) {}
 
-  void hear(const PostgresCall& call) {
-    if (call.event.shared) return share(call);
+  void apply(const PostgresCall& call) {
+    if (call.event.shared) return apply_shared(call);
     switch (call.kind) {
-      case Does::waits:
-      case Does::tries: return ask(call);
-      case Does::unlocks: return give_back({call.event.key, EndsWith::session}, call.event, 1);
-      case Does::unlocks_all: return give_back_all(EndsWith::session, call.event);
-      case Does::ends_transaction: return give_back_all(EndsWith::transaction, call.event);
-      case Does::ends: return end(call.event);
+      case CallKind::lock:
+      case CallKind::try_lock: return request(call);
+      case CallKind::unlock: return release({call.event.key, CallScope::session}, call.event, 1);
+      case CallKind::unlock_all: return release_all(CallScope::session, call.event);
+      case CallKind::end_transaction: return release_all(CallScope::transaction, call.event);
+      case CallKind::disconnect: return disconnect(call.event);
     }
   }
 
-  /// A statement that failed waits no more.
-  void give_up(const PostgresCall& call, const LockEvent& when) {
-    if (!call.event.shared) give_back({call.event.key, call.scope}, when, 1);
+  /// Cancels the request of a statement that failed.
+  void cancel(const PostgresCall& call, const LockEvent& when) {
+    if (!call.event.shared) release({call.event.key, call.scope}, when, 1);
   }
 
-  const std::vector<CertainHold>& certain() const { return certain_; }
+  const std::vector<ConfirmedHold>& confirmed() const { return confirmed_; }
 
  private:
-  using Wanted = std::pair<std::string, EndsWith>;
-  /// One for each time that it asked: which of certain_ that became.
-  using Asked = std::vector<std::optional<std::size_t>>;
+  using ScopedLock = std::pair<std::string, CallScope>;
+  /// One element per request: its index in `confirmed_`, if the log confirms the grant.
+  using RequestStack = std::vector<std::optional<std::size_t>>;
 
-  void share(const PostgresCall& call) {
+  void apply_shared(const PostgresCall& call) {
     if (call.failed) return;
     log_.events.push_back(call.event);
-    log_.events.back().act = call.kind == Does::unlocks ? LockAct::lets_go : LockAct::takes;
+    log_.events.back().act = call.kind == CallKind::unlock ? LockAct::released : LockAct::acquired;
   }
 
-  void ask(const PostgresCall& call) {
-    call.kind == Does::tries ? queue_.tries(call.event) : queue_.joins(call.event);
-    if (call.kind == Does::tries && !queue_.holds(call.event)) return;
-    if (call.scope == EndsWith::statement) return queue_.leaves(call.event);
+  void request(const PostgresCall& call) {
+    call.kind == CallKind::try_lock ? queue_.try_acquire(call.event) : queue_.enqueue(call.event);
+    if (call.kind == CallKind::try_lock && !queue_.holds(call.event)) return;
+    if (call.scope == CallScope::statement) return queue_.remove(call.event);
     std::optional<std::size_t> hold;
-    if (call.kind == Does::waits && call.over && !call.failed) {  // no line has what a try returned
-      hold = certain_.size();
-      certain_.push_back({*call.over});
-      certain_.back().from.key = call.event.key;
+    // The result of a try-lock is never logged.
+    if (call.kind == CallKind::lock && call.completion && !call.failed) {
+      hold = confirmed_.size();
+      confirmed_.push_back({*call.completion});
+      confirmed_.back().from.key = call.event.key;
     }
-    asked_[call.event.who][{call.event.key, call.scope}].push_back(hold);
+    requests_[call.event.who][{call.event.key, call.scope}].push_back(hold);
   }
 
-  void give_back(const Wanted& lock, LockEvent when, std::size_t most, Duration late = {}) {
-    std::map<Wanted, Asked>& own = asked_[when.who];
-    const auto found = own.find(lock);
-    if (found == own.end()) return;
+  void release(const ScopedLock& lock, LockEvent when, std::size_t count, Duration log_delay = {}) {
+    std::map<ScopedLock, RequestStack>& session = requests_[when.who];
+    const auto found = session.find(lock);
+    if (found == session.end()) return;
     when.key = lock.first;
-    for (Asked& asked = found->second; most > 0 && !asked.empty(); --most, asked.pop_back()) {
-      queue_.leaves(when);
-      if (const std::optional<std::size_t> hold = asked.back()) {
-        certain_[*hold].until = when.time - late;
+    for (RequestStack& stack = found->second; count > 0 && !stack.empty();
+         --count, stack.pop_back()) {
+      queue_.remove(when);
+      if (const std::optional<std::size_t> hold = stack.back()) {
+        confirmed_[*hold].until = when.time - log_delay;
       }
     }
-    if (found->second.empty()) own.erase(found);
+    if (found->second.empty()) session.erase(found);
   }
 
-  void give_back_all(EndsWith scope, const LockEvent& when, Duration late = {}) {
-    std::vector<std::pair<Wanted, std::size_t>> all;
-    for (const auto& [lock, asked] : asked_[when.who]) {
-      if (lock.second == scope) all.emplace_back(lock, asked.size());
+  void release_all(CallScope scope, const LockEvent& when, Duration log_delay = {}) {
+    std::vector<std::pair<ScopedLock, std::size_t>> all;
+    for (const auto& [lock, stack] : requests_[when.who]) {
+      if (lock.second == scope) all.emplace_back(lock, stack.size());
     }
-    for (const auto& [lock, count] : all) give_back(lock, when, count, late);
+    for (const auto& [lock, count] : all) release(lock, when, count, log_delay);
   }
 
-  /// A process has given up its locks by the time at which it writes its last line.
-  void end(const LockEvent& when) {
-    give_back_all(EndsWith::transaction, when, std::chrono::seconds(1));
-    give_back_all(EndsWith::session, when, std::chrono::seconds(1));
+  /// A process has already released its locks when it writes its last line.
+  void disconnect(const LockEvent& when) {
+    release_all(CallScope::transaction, when, std::chrono::seconds(1));
+    release_all(CallScope::session, when, std::chrono::seconds(1));
   }
 
   LockLog& log_;
   LockQueue queue_;
-  std::map<std::string, std::map<Wanted, Asked>> asked_;  // by session
-  std::vector<CertainHold> certain_;
+  std::map<std::string, std::map<ScopedLock, RequestStack>> requests_;  // by session
+  std::vector<ConfirmedHold> confirmed_;
 };
 
-/// The first session that had a lock, by its own lines, while another had it by its own.
-std::optional<std::string> contradiction_in(std::vector<Requests::CertainHold> holds,
-                                            const PostgresCalls& log) {
+/// Describes the first two sessions whose confirmed holds of one lock overlap.
+std::optional<std::string> find_contradiction(std::vector<AdvisoryLocks::ConfirmedHold> holds,
+                                              const PostgresCalls& log) {
   sort_stably_by(holds, [](const auto& hold) { return hold.from.time; });
-  std::map<std::string_view, const Requests::CertainHold*> longest;  // by lock
-  for (const Requests::CertainHold& hold : holds) {
-    const Requests::CertainHold*& before = longest.try_emplace(hold.from.key, &hold).first->second;
-    if (before->from.who != hold.from.who && hold.from.time + 2 * log.blur < before->until) {
+  std::map<std::string_view, const AdvisoryLocks::ConfirmedHold*> longest;  // by lock
+  for (const AdvisoryLocks::ConfirmedHold& hold : holds) {
+    const AdvisoryLocks::ConfirmedHold*& before =
+        longest.try_emplace(hold.from.key, &hold).first->second;
+    if (before->from.who != hold.from.who && hold.from.time + 2 * log.resolution < before->until) {
       return fmt::format(
           "{} had got {} by {}, and no line says that {} had let go of it. One server grants it "
           "once: either lines are missing (log_statement=all and log_disconnections=on write "
@@ -135,18 +138,18 @@ bool is_postgres_log(std::string_view beginning) {
 }
 
 LockLog read_postgres_log(std::string_view text) {
-  const PostgresCalls read = read_postgres_calls(text);
-  LockLog log{.east = read.east};
+  const PostgresCalls parsed = read_postgres_calls(text);
+  LockLog log{.east = parsed.east};
   struct Step {
     const PostgresCall* call;
     const LockEvent* when;
   };
   std::vector<Step> steps;
-  for (const PostgresCall& call : read.calls) {
+  for (const PostgresCall& call : parsed.calls) {
     if (call.event.key.find('$') == std::string::npos) {
       steps.push_back({&call, &call.event});
-      const bool gave_up = call.kind == Does::waits && call.failed;
-      if (gave_up && call.over) steps.push_back({&call, &*call.over});
+      const bool gave_up = call.kind == CallKind::lock && call.failed;
+      if (gave_up && call.completion) steps.push_back({&call, &*call.completion});
     } else if (log.doubts.empty()) {
       log.doubts.push_back(
           fmt::format("no line says which lock {} meant by {}: its parameters "
@@ -155,11 +158,12 @@ LockLog read_postgres_log(std::string_view text) {
     }
   }
   sort_stably_by(steps, [](const Step& step) { return step.when->time; });
-  Requests requests(log);
+  AdvisoryLocks locks(log);
   for (const auto& [call, when] : steps) {
-    when == &call->event ? requests.hear(*call) : requests.give_up(*call, *when);
+    when == &call->event ? locks.apply(*call) : locks.cancel(*call, *when);
   }
-  if (auto doubt = contradiction_in(requests.certain(), read)) log.doubts.push_back(*doubt);
+  if (auto contradiction = find_contradiction(locks.confirmed(), parsed))
+    log.doubts.push_back(*contradiction);
   return log;
 }
 

@@ -12,46 +12,49 @@ namespace {
 
 using Purpose = MonitoredCommand::Purpose;
 
-/// Nothing where it only looked: the token was not the key's, or the server lacked the script.
-std::optional<Purpose> purpose_shown(const MonitoredCommand& command) {
+/// Returns nullopt if the script changed nothing: the token did not match, or the server did not
+/// have the script.
+std::optional<Purpose> observed_purpose(const MonitoredCommand& command) {
   std::optional<Purpose> purpose;
-  for (const MonitoredCommand& done : command.script) {
-    const std::string& verb = done.words.front();
-    if (verb == "DEL" || verb == "UNLINK") return Purpose::releases;
-    if (verb == "SET" || verb.ends_with("EXPIRE")) purpose = Purpose::renews;
+  for (const MonitoredCommand& step : command.script) {
+    const std::string& verb = step.words.front();
+    if (verb == "DEL" || verb == "UNLINK") return Purpose::release;
+    if (verb == "SET" || verb.ends_with("EXPIRE")) purpose = Purpose::renew;
   }
   return purpose;
 }
 
-/// By its text; by a hash, what is given a length of time behind the token renews.
-Purpose purpose_guessed(const MonitoredCommand& command) {
+/// Guesses from the source of an EVAL. An EVALSHA counts as a renewal if a duration follows the
+/// token.
+Purpose guess_purpose(const MonitoredCommand& command) {
   const std::string text = in_capitals(command.words[1]);
   if (command.words.front() == "EVAL") {
     const bool deletes =
         text.find("DEL") != std::string::npos || text.find("UNLINK") != std::string::npos;
-    const bool renews =
+    const bool extends =
         text.find("EXPIRE") != std::string::npos || text.find("PX") != std::string::npos;
-    return renews && !deletes ? Purpose::renews : Purpose::releases;
+    return extends && !deletes ? Purpose::renew : Purpose::release;
   }
   constexpr std::size_t with_key_and_token = 5;
   const bool number = command.words.back().find_first_not_of("0123456789") == std::string::npos;
-  return number && command.words.size() > with_key_and_token ? Purpose::renews : Purpose::releases;
+  return number && command.words.size() > with_key_and_token ? Purpose::renew : Purpose::release;
 }
 
-/// A script that did nothing is for what it did at other times.
-void settle_purposes(std::vector<MonitoredCommand>& commands) {
-  std::map<std::string_view, Purpose> shown;
+/// A call that changed nothing gets the purpose that the same script showed in other calls.
+void infer_purposes(std::vector<MonitoredCommand>& commands) {
+  std::map<std::string_view, Purpose> observed;
   for (const MonitoredCommand& command : commands) {
-    const std::optional<Purpose> purpose = purpose_shown(command);
+    const std::optional<Purpose> purpose = observed_purpose(command);
     if (!purpose) continue;
-    Purpose& known = shown.try_emplace(command.words[1], *purpose).first->second;
-    known = std::min(known, *purpose);  // Redisson's unlock renews while holds are left
+    Purpose& known = observed.try_emplace(command.words[1], *purpose).first->second;
+    // Redisson's unlock script renews the key while reentrant holds remain, so `release` wins.
+    known = std::min(known, *purpose);
   }
   for (MonitoredCommand& command : commands) {
     if (!command.runs_script()) continue;
-    const auto known = shown.find(command.words[1]);
-    command.purpose = purpose_shown(command).value_or(
-        known == shown.end() ? purpose_guessed(command) : known->second);
+    const auto known = observed.find(command.words[1]);
+    command.purpose = observed_purpose(command).value_or(
+        known == observed.end() ? guess_purpose(command) : known->second);
   }
 }
 
@@ -96,7 +99,7 @@ std::vector<MonitoredCommand> monitored_commands(std::string_view text) {
       commands.back().script.push_back(std::move(*command));
     }
   }
-  settle_purposes(commands);
+  infer_purposes(commands);
   return commands;
 }
 

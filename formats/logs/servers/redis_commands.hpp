@@ -1,5 +1,5 @@
 #pragma once
-// What `redis-cli monitor` prints: commands without their replies (redis.io/commands/monitor).
+// Parses the output of `redis-cli monitor`: commands without replies (redis.io/commands/monitor).
 
 #include <cstdint>
 #include <optional>
@@ -12,24 +12,24 @@
 namespace lockstep {
 
 struct MonitoredCommand {
-  /// What a script does with a key whose token it is given.
-  enum class Purpose : std::uint8_t { releases, renews };
+  /// What a script does to the key whose token it receives.
+  enum class Purpose : std::uint8_t { release, renew };
 
   std::int64_t time = 0;
-  std::string client{};              // "10.0.0.5:60866"; of what a script does, its caller
-  std::string database{};            // "0"
-  std::vector<std::string> words{};  // the first in capitals
+  std::string client{};    // "10.0.0.5:60866"; for a command inside a script, the script's caller
+  std::string database{};  // "0"
+  std::vector<std::string> words{};  // the first word is in upper case
   Place at{};
-  std::vector<MonitoredCommand> script{};  // of EVAL and EVALSHA: the commands that it ran
-  Purpose purpose{};                       // of those two
+  std::vector<MonitoredCommand> script{};  // the commands that EVAL or EVALSHA ran
+  Purpose purpose{};                       // only for EVAL and EVALSHA
 
   bool runs_script() const;
 };
 
-/// 1339518083.107412 [0 127.0.0.1:60866] "set" "lock" "a" "NX"
+/// Parses a line such as: 1339518083.107412 [0 127.0.0.1:60866] "set" "lock" "a" "NX"
 std::optional<MonitoredCommand> monitored_command(const PlacedText& line);
 
-/// The commands of clients, each script with what it did.
+/// Returns the clients' commands. The commands that a script ran are nested in its call.
 std::vector<MonitoredCommand> monitored_commands(std::string_view text);
 
 }  // namespace lockstep
