@@ -1,4 +1,4 @@
-// Messages between hosts say how far their clocks can be apart.
+// Messages between hosts bound their clock skew.
 #include "formats/logs/clock_skew_bounds.hpp"
 
 #include <gtest/gtest.h>
@@ -12,27 +12,27 @@ std::optional<ClockBound> bound_of(const std::string& a, const std::string& b) {
   return clock_bound(lines, {"a", "b"});
 }
 
-constexpr const char* there = "2026-12-04 10:15:02.000 sent request 7f3a-01 to b\n";
-constexpr const char* and_back = "2026-12-04 10:15:02.030 received reply id=7f3a-02\n";
+constexpr const char* request_sent = "2026-12-04 10:15:02.000 sent request 7f3a-01 to b\n";
+constexpr const char* reply_received = "2026-12-04 10:15:02.030 received reply id=7f3a-02\n";
 
-TEST(MessageBounds, TheQuickestMessageEachWayIsTheBound) {
+TEST(ClockSkewBounds, FastestMessageInEachDirectionSetsTheBound) {
   // b is 10 ms ahead, and each message takes 5 ms.
-  const auto bound = bound_of(std::string(there) + and_back,
+  const auto bound = bound_of(std::string(request_sent) + reply_received,
                               "2026-12-04 10:15:02.015 received request 7f3a-01\n"
                               "2026-12-04 10:15:02.035 sending reply id=7f3a-02\n");
   if (!bound) FAIL() << "there is no bound";
   EXPECT_EQ(bound->most, std::chrono::milliseconds(15));
   EXPECT_EQ(bound->message, "7f3a-01 from a to b");
-  EXPECT_TRUE(bound->differ);  // by their clocks the reply came 5 ms before it was sent
+  EXPECT_TRUE(bound->differ);  // the reply seems to arrive 5 ms before it was sent
 }
 
-TEST(MessageBounds, OneWayAloneBoundsNothing) {
-  EXPECT_FALSE(bound_of(there, "2026-12-04 10:15:02.015 received request 7f3a-01\n"));
+TEST(ClockSkewBounds, MessagesInOneDirectionGiveNoBound) {
+  EXPECT_FALSE(bound_of(request_sent, "2026-12-04 10:15:02.015 received request 7f3a-01\n"));
   EXPECT_FALSE(bound_of("", ""));
 }
 
-TEST(MessageBounds, WhatWasSentTwiceCantBeTimed) {
-  EXPECT_FALSE(bound_of(std::string(there) + there + and_back,
+TEST(ClockSkewBounds, RetransmittedMessagesAreIgnored) {
+  EXPECT_FALSE(bound_of(std::string(request_sent) + request_sent + reply_received,
                         "2026-12-04 10:15:02.015 received request 7f3a-01\n"
                         "2026-12-04 10:15:02.035 sending reply id=7f3a-02\n"));
 }

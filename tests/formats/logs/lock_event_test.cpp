@@ -1,8 +1,10 @@
-// From what lines say to operations of a history.
+// Tests the conversion of lock events to the operations of a history.
 #include "formats/logs/lock_event.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
@@ -15,7 +17,7 @@ LockEvent event(int at, const std::string& who, LockAct act) {
           .at = Place{static_cast<std::size_t>(at), 1, 0}};
 }
 
-std::string told(std::vector<LockEvent> events) {
+std::string operations(std::vector<LockEvent> events) {
   const FileResult<HistoryFile> file = lock_history({std::move(events)});
   if (!file) return file.error().text;
   std::string text;
@@ -26,41 +28,45 @@ std::string told(std::vector<LockEvent> events) {
 }
 
 TEST(LockEvent, EachLineIsAnOperation) {
-  EXPECT_EQ(told({event(1, "a", LockAct::takes), event(2, "a", LockAct::lets_go)}),
+  EXPECT_EQ(operations({event(1, "a", LockAct::acquired), event(2, "a", LockAct::released)}),
             "a invoke acquire\na ok acquire\na invoke release\na ok release\n");
 }
 
-TEST(LockEvent, WhoAskedAndGotItWaitedInBetween) {
+TEST(LockEvent, AcquireCallSpansFromRequestToResult) {
   EXPECT_THAT(
-      told({event(1, "a", LockAct::asks), event(2, "b", LockAct::asks),
-            event(3, "b", LockAct::refused), event(4, "a", LockAct::takes)}),
+      operations({event(1, "a", LockAct::requested), event(2, "b", LockAct::requested),
+                  event(3, "b", LockAct::refused), event(4, "a", LockAct::acquired)}),
       testing::StartsWith("a invoke acquire\nb invoke acquire\nb fail acquire\na ok acquire\n"));
 }
 
-TEST(LockEvent, AReleaseThatNoLineTellsMayHaveBeenAtAnyTimeAfterItsLastLine) {
-  EXPECT_EQ(told({event(1, "a", LockAct::takes), event(5, "b", LockAct::takes)}),
+TEST(LockEvent, UnloggedReleaseIsIndeterminate) {
+  EXPECT_EQ(operations({event(1, "a", LockAct::acquired), event(5, "b", LockAct::acquired)}),
             "a invoke acquire\na ok acquire\na invoke release\na info release\n"
             "b invoke acquire\nb ok acquire\nb invoke release\nb info release\n");
 }
 
 TEST(LockEvent, ReleasingAndReleasedAreOneRelease) {
-  EXPECT_EQ(told({event(1, "a", LockAct::takes), event(2, "a", LockAct::lets_go),
-                  event(3, "a", LockAct::lets_go)}),
+  EXPECT_EQ(operations({event(1, "a", LockAct::acquired), event(2, "a", LockAct::released),
+                        event(3, "a", LockAct::released)}),
             "a invoke acquire\na ok acquire\na invoke release\na ok release\n");
 }
 
-TEST(LockEvent, WhatOneMachineSaysOfAnothersLockIsTheOthers) {
-  std::vector<LockEvent> events = {event(1, "", LockAct::takes), event(2, "api-1", LockAct::takes),
-                                   event(3, "", LockAct::lets_go)};
+TEST(LockEvent, SecondHandEventsAreIgnored) {
+  std::vector<LockEvent> events = {event(1, "", LockAct::acquired),
+                                   event(2, "api-1", LockAct::acquired),
+                                   event(3, "", LockAct::released)};
   events[0].host = events[2].host = "api-1";
   events[1].host = "api-2";
-  EXPECT_EQ(told(events),
+  EXPECT_EQ(operations(events),
             "api-1 invoke acquire\napi-1 ok acquire\napi-1 invoke release\napi-1 ok release\n");
 }
 
-TEST(LockEvent, WhereNobodyIsNamedTheOptionIsAskedFor) {
-  EXPECT_EQ(told({event(1, "", LockAct::takes), event(2, "", LockAct::takes)}),
-            "two lines say that a lock was taken, and neither says by whom");
+TEST(LockEvent, OverlappingAcquisitionsWithoutOwnersAreAnError) {
+  const FileResult<HistoryFile> file =
+      lock_history({{event(1, "", LockAct::acquired), event(2, "", LockAct::acquired)}});
+  ASSERT_FALSE(file);
+  EXPECT_EQ(file.error().at.line, 2u);
+  expect_golden("formats/logs/no_owner_error", file.error().text + "\n");
 }
 
 }  // namespace
