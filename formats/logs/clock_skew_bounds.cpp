@@ -25,8 +25,8 @@ std::optional<bool> direction_of(std::string_view word) {
   constexpr auto receives = std::to_array<std::string_view>(
       {"received", "receiving", "receives", "consumed", "consuming", "got"});
   const std::string plain = plain_word(word);
-  if (std::find(sends.begin(), sends.end(), plain) != sends.end()) return true;
-  if (std::find(receives.begin(), receives.end(), plain) != receives.end()) return false;
+  if (std::ranges::find(sends, plain) != sends.end()) return true;
+  if (std::ranges::find(receives, plain) != receives.end()) return false;
   return std::nullopt;
 }
 

@@ -139,12 +139,12 @@ class DateResolver {
   }
 
   static bool has(const EventList& lines, ClockDay day) {
-    return std::any_of(lines.begin(), lines.end(),
-                       [&](const LockEvent* event) { return event->open.day == day; });
+    return std::ranges::any_of(lines,
+                               [&](const LockEvent* event) { return event->open.day == day; });
   }
   static bool has(const EventList& lines, DayOrder order) {
-    return std::any_of(lines.begin(), lines.end(),
-                       [&](const LockEvent* event) { return event->open.order == order; });
+    return std::ranges::any_of(lines,
+                               [&](const LockEvent* event) { return event->open.order == order; });
   }
 
   /// Assumes that all files use the same order of day and month. If no file shows the order and all
@@ -339,7 +339,7 @@ class DateResolver {
 
 /// Whether all dates are complete and unambiguous, and either all or none have a time zone.
 bool has_complete_timestamps(const LockLog& log) {
-  return std::all_of(log.events.begin(), log.events.end(), [&](const LockEvent& event) {
+  return std::ranges::all_of(log.events, [&](const LockEvent& event) {
     return event.time != WorldTime{} && event.open.day == ClockDay::whole &&
            event.open.order == DayOrder::settled && event.open.zone.empty() &&
            event.open.zoned == log.events.front().open.zoned;

@@ -35,9 +35,8 @@ bool is_program_word(std::string_view word) {
   constexpr auto ends = std::to_array<std::string_view>(
       {"Application", "App", "Server", "Service", "Worker", "Daemon", "Main"});
   const std::string plain = plain_word(word);
-  return std::find(programs.begin(), programs.end(), plain) != programs.end() ||
-         std::any_of(ends.begin(), ends.end(),
-                     [&](const std::string_view end) { return word.ends_with(end); });
+  return std::ranges::find(programs, plain) != programs.end() ||
+         std::ranges::any_of(ends, [&](const std::string_view end) { return word.ends_with(end); });
 }
 
 /// Matches "Starting LedgerApplication v2" and "server started", but not "starting import".

@@ -155,8 +155,8 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
   };
   for (std::size_t at = 0; at < text.size();) {
     const std::string_view rest = text.substr(at);
-    const auto* name = std::find_if(names.begin(), names.end(),
-                                    [&](const auto& one) { return rest.starts_with(one.first); });
+    const auto* name =
+        std::ranges::find_if(names, [&](const auto& one) { return rest.starts_with(one.first); });
     if (name != names.end()) {
       pattern.elements_.push_back({name->second});
       has_act = has_act || name->second == Kind::act;
@@ -206,7 +206,7 @@ std::optional<LinePattern> LinePattern::with_any_act() const {
   for (const bool noun : {false, true}) {
     for (Element& element : general.elements_) {
       const bool word = element.kind == Kind::text &&
-                        std::all_of(element.text.begin(), element.text.end(), is_word_char) &&
+                        std::ranges::all_of(element.text, is_word_char) &&
                         (classify_word(element.text) == LockWord::lock) == noun &&
                         parse_lock_act(element.text) == act_;
       if (!word) continue;
@@ -227,10 +227,9 @@ tl::expected<std::vector<LinePattern>, std::string> parse_line_patterns(
     if (!pattern) return tl::unexpected(fmt::format("{}: {}", text, pattern.error()));
     patterns.push_back(std::move(*pattern));
   }
-  const bool has_release =
-      std::any_of(patterns.begin(), patterns.end(), [](const LinePattern& pattern) {
-        return !pattern.act() || *pattern.act() == LockAct::released;
-      });
+  const bool has_release = std::ranges::any_of(patterns, [](const LinePattern& pattern) {
+    return !pattern.act() || *pattern.act() == LockAct::released;
+  });
   for (std::size_t i = 0, count = patterns.size(); i < count && !has_release; ++i) {
     if (auto general = patterns[i].with_any_act()) patterns.push_back(std::move(*general));
   }

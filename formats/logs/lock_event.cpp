@@ -173,7 +173,7 @@ class HistoryBuilder {
   /// A lease expiry replaces an earlier expiry of the same hold (a renewal), but no other hint.
   void on_maybe_released(const LockEvent& event) {
     Sighting& hint = release_hints_[owner_of(event)];
-    const bool same_hold = std::any_of(holders_.begin(), holders_.end(), [&](const auto& one) {
+    const bool same_hold = std::ranges::any_of(holders_, [&](const auto& one) {
       return one.first.first == owner_of(event) && one.second.depth > 0 &&
              hint.history_size >= one.second.last;
     });
@@ -278,7 +278,7 @@ class HistoryBuilder {
 
   /// Whether another owner acquired this lock earlier in the log.
   bool acquired_by_another(const LockEvent& event) const {
-    return std::any_of(holders_.begin(), holders_.end(), [&](const auto& one) {
+    return std::ranges::any_of(holders_, [&](const auto& one) {
       return one.first.second == event.key && one.first.first != owner_of(event) &&
              one.second.since != WorldTime{};
     });

@@ -424,9 +424,8 @@ std::optional<LongLog> read_long_log(const std::filesystem::path& path, std::uin
   log.events = std::move(*kept_events);
   read.left_out = filter.left_out();
   for (auto& [act, example] : log.examples) {
-    const auto at = std::find_if(log.events.begin(), log.events.end(), [&](const LockEvent& event) {
-      return event.at.byte == example.event;
-    });
+    const auto at = std::ranges::find_if(
+        log.events, [&](const LockEvent& event) { return event.at.byte == example.event; });
     example.event = static_cast<std::size_t>(at - log.events.begin());
   }
   LastActivity activity(log.events);

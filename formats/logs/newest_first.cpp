@@ -29,7 +29,7 @@ bool is_descending_with_ties(const std::vector<LockEvent>& events) {
 std::size_t count_unmatched_releases(const std::vector<LockEvent>& events, bool reversed) {
   std::vector<std::size_t> order(events.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  if (reversed) std::reverse(order.begin(), order.end());
+  if (reversed) std::ranges::reverse(order);
   sort_stably_by(order, [&](std::size_t i) { return events[i].time; });
   std::map<std::tuple<std::string_view, std::string_view, std::string_view>, std::size_t> depths;
   std::size_t count = 0;
@@ -53,7 +53,7 @@ void reverse_if_newest_first(LockLog& log) {
   if (!is_descending_with_ties(log.events)) return;
   if (count_unmatched_releases(log.events, true) > count_unmatched_releases(log.events, false))
     return;
-  std::reverse(log.events.begin(), log.events.end());
+  std::ranges::reverse(log.events);
   for (auto& [act, example] : log.examples) example.event = log.events.size() - 1 - example.event;
   log.notes.emplace_back("the newest line stands first: the file was read from its end");
 }

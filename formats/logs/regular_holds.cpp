@@ -37,7 +37,7 @@ bool RegularHoldFilter::has_self_contained_names(const LockEvent& event) {
   named_ = !lock.empty();
   if (event.host.empty() || event.who.empty() || event.who == event.thread) return true;
   if (reporting_host_.try_emplace(event.who, event.host).first->second != event.host) return false;
-  return std::none_of(reporting_host_.begin(), reporting_host_.end(), [&](const auto& one) {
+  return std::ranges::none_of(reporting_host_, [&](const auto& one) {
     return one.second != event.host &&
            (one.second.ends_with(event.who) || event.host.ends_with(one.first));
   });
@@ -223,8 +223,8 @@ void RegularHoldFilter::drop(SharedHold& hold) {
 }
 
 std::optional<std::vector<LockEvent>> RegularHoldFilter::finish() {
-  const bool has_open_hold = std::any_of(participants_.begin(), participants_.end(),
-                                         [](const auto& one) { return one.second.depth > 0; });
+  const bool has_open_hold =
+      std::ranges::any_of(participants_, [](const auto& one) { return one.second.depth > 0; });
   if (has_open_hold) return std::nullopt;
   for (SharedHold* const hold : {&closest_.first, &closest_.second}) {
     if (*hold != nullptr) keep(**hold);

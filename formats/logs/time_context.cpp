@@ -108,11 +108,10 @@ std::optional<std::size_t> find_dst_end(std::string_view text) {
 
 void adjust_for_dst_end(LockLog& log, std::size_t file, std::string_view text) {
   const auto of_file = [&](const LockEvent& event) { return event.at.file == file; };
-  const bool may_be_affected =
-      std::any_of(log.events.begin(), log.events.end(), [&](const LockEvent& one) {
-        return of_file(one) && !one.open.zoned && one.open.day == ClockDay::whole &&
-               is_in_repeated_hour(one.time);
-      });
+  const bool may_be_affected = std::ranges::any_of(log.events, [&](const LockEvent& one) {
+    return of_file(one) && !one.open.zoned && one.open.day == ClockDay::whole &&
+           is_in_repeated_hour(one.time);
+  });
   if (!may_be_affected) return;
   const std::optional<std::size_t> from = find_dst_end(text);
   if (!from) return;
@@ -178,8 +177,8 @@ void doubt_silent_hosts(LockLog& log, const std::vector<std::string>& files) {
   for (const auto& [name, host] : hosts) {
     for (const auto& [other_name, other] : hosts) {
       const Duration gap = host.first - other.last;
-      const bool share_a_lock = std::any_of(
-          host.locks.begin(), host.locks.end(),
+      const bool share_a_lock = std::ranges::any_of(
+          host.locks,
           [&locks = other.locks](const std::string& lock) { return locks.contains(lock); });
       if (!share_a_lock || gap <= min_gap || gap >= max_gap) continue;
       log.doubts.push_back(

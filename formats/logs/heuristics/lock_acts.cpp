@@ -25,7 +25,7 @@ bool describes_state(std::span<const LogToken> tokens) {
 
 /// "now holding orders" is an acquisition, and "no longer holding orders" is a release.
 std::optional<LockAct> holding_change(std::span<const LogToken> tokens) {
-  const auto holds = std::find_if(tokens.begin(), tokens.end(), [](const LogToken& token) {
+  const auto holds = std::ranges::find_if(tokens, [](const LogToken& token) {
     return token.text == "holding" || token.text == "holds" || token.text == "owns";
   });
   for (auto token = tokens.begin(); token != holds && holds != tokens.end(); ++token) {
@@ -102,8 +102,8 @@ bool reports_failure(std::span<const LogToken> tokens) {
 bool continues_without_lock(std::span<const LogToken> taken, std::span<const LogToken> rest) {
   const auto has = [](std::span<const LogToken> tokens,
                       std::initializer_list<std::string_view> has_kind) {
-    return std::any_of(tokens.begin(), tokens.end(), [&](const LogToken& token) {
-      return std::find(has_kind.begin(), has_kind.end(), token.text) != has_kind.end();
+    return std::ranges::any_of(tokens, [&](const LogToken& token) {
+      return std::ranges::find(has_kind, token.text) != has_kind.end();
     });
   };
   if (has(rest, {"skipping", "skipped"})) return true;
@@ -113,8 +113,8 @@ bool continues_without_lock(std::span<const LogToken> taken, std::span<const Log
 
 std::optional<LockAct> classify_clause(std::span<const LogToken> tokens) {
   const auto first = [&](std::initializer_list<LockWord> kinds) {
-    return std::find_if(tokens.begin(), tokens.end(), [&](const LogToken& token) {
-      return std::find(kinds.begin(), kinds.end(), token.kind) != kinds.end();
+    return std::ranges::find_if(tokens, [&](const LogToken& token) {
+      return std::ranges::find(kinds, token.kind) != kinds.end();
     });
   };
   if (const std::optional<LockAct> news = holding_change(tokens)) return news;
@@ -192,7 +192,7 @@ std::optional<LockAct> classify_message(std::span<const LogToken> tokens) {
           *act == LockAct::acquired && continues_without_lock(clause, tokens.subspan(end));
       return not_acquired || (skips && *act == LockAct::acquired) ? LockAct::refused : *act;
     }
-    skips = skips || std::any_of(clause.begin(), clause.end(), [](const LogToken& token) {
+    skips = skips || std::ranges::any_of(clause, [](const LogToken& token) {
               return is_one_of(token.text, {"skipping", "Skipping", "skipped", "Skipped", "skip"});
             });
     begin = end;

@@ -83,7 +83,7 @@ bool is_lockable_entity(std::string_view word) {
   if (!lower.empty() && lower[0] >= 'A' && lower[0] <= 'Z') {
     lower[0] = static_cast<char>(lower[0] - 'A' + 'a');
   }
-  return std::find(entities.begin(), entities.end(), lower) != entities.end();
+  return std::ranges::find(entities, lower) != entities.end();
 }
 
 /// Adjectives that describe a lock and do not name it: "distributed lock", "redis lock".
@@ -99,9 +99,8 @@ bool is_lock_type(std::string_view word) {
 
 /// "api-1" and "worker3" look like one of several instances, but "Scheduler" does not.
 bool is_instance_name(std::string_view name) {
-  const bool letter = std::any_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  });
+  const bool letter = std::ranges::any_of(
+      name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); });
   return letter && name.find_first_of("0123456789-") != std::string_view::npos;
 }
 
@@ -300,8 +299,8 @@ class NameFinder {
 
   /// In "leader elected: api-1", the name is the owner's.
   bool is_election() const {
-    return std::any_of(tokens_.begin(), tokens_.end(),
-                       [](const LogToken& token) { return token.text == "elected"; });
+    return std::ranges::any_of(tokens_,
+                               [](const LogToken& token) { return token.text == "elected"; });
   }
 
   /// A name has up to three words and ends at a number: "job 42", "table orders".
@@ -430,14 +429,14 @@ bool may_mention_locks(std::string_view line) {
 
 bool has_no_lock_verb(std::string_view words) {
   const std::vector<LogToken> tokens = tokenize_message(words);
-  return std::none_of(tokens.begin(), tokens.end(), [](const LogToken& token) {
+  return std::ranges::none_of(tokens, [](const LogToken& token) {
     return token.kind >= LockWord::acquired && token.kind <= LockWord::trying;
   });
 }
 
 bool may_be_unknown_release(std::string_view words) {
   const std::vector<LogToken> tokens = tokenize_message(words);
-  const bool known = std::any_of(tokens.begin(), tokens.end(), [](const LogToken& token) {
+  const bool known = std::ranges::any_of(tokens, [](const LogToken& token) {
     return token.kind >= LockWord::acquired && token.kind <= LockWord::renewal;
   });
   return !known && has_kind(tokens, LockWord::lock);
@@ -448,7 +447,7 @@ std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_l
   drop_while_holding_clause(tokens);
   const std::string permit = extract_permit(tokens);
   const bool about_locks = assume_lock || !record.key.empty() || is_lock_logger(record.logger) ||
-                           std::any_of(tokens.begin(), tokens.end(), mentions_lock);
+                           std::ranges::any_of(tokens, mentions_lock);
   if (!about_locks || is_account_lockout(tokens)) return std::nullopt;
   std::optional<LockAct> act = classify_message(tokens);
   const std::optional<ClockText> scheduled = act ? std::nullopt : scheduled_release(record);

@@ -64,7 +64,7 @@ bool split_event_name(std::string_view text, std::vector<LogToken>& tokens) {
 /// Whether the word has Chinese, Japanese or Korean characters, which may be written without
 /// spaces.
 bool is_unspaced(std::string_view word) {
-  return std::any_of(word.begin(), word.end(), [](char c) {
+  return std::ranges::any_of(word, [](char c) {
     const auto byte = static_cast<unsigned char>(c);
     return byte >= 0xE3 && byte <= 0xED;
   });
@@ -155,12 +155,11 @@ std::optional<bool> yes_or_no(std::string_view word) {
 }
 
 bool has_kind(std::span<const LogToken> tokens, LockWord kind) {
-  return std::any_of(tokens.begin(), tokens.end(),
-                     [&](const LogToken& token) { return token.kind == kind; });
+  return std::ranges::any_of(tokens, [&](const LogToken& token) { return token.kind == kind; });
 }
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
+  return std::ranges::find(words, word) != words.end();
 }
 
 bool has_digit(std::string_view text) {

@@ -47,8 +47,8 @@ void resolve_thread_owners(const Events& events) {
     threads[event->thread] += is_acquisition(*event) ? 1 : 0;
     threads[event->thread] -= is_release(*event) ? 1 : 0;
   }
-  const bool balanced = std::all_of(threads.begin(), threads.end(),
-                                    [](const auto& thread) { return thread.second == 0; });
+  const bool balanced =
+      std::ranges::all_of(threads, [](const auto& thread) { return thread.second == 0; });
   if (named.size() != 1 || threads.size() < 2 || !balanced) return;
   for (LockEvent* event : events) event->who = event->thread;
 }
@@ -153,7 +153,7 @@ void resolve_name_lengths(LockLog& log) {
     NamesOfLock& group = names[std::string(first_words(event.key, 1))];
     if (is_acquisition(event)) group.acquired.insert(event.key);
     if (is_release(event)) group.released.insert(event.key);
-    const auto blanks = std::count(event.key.begin(), event.key.end(), ' ');
+    const auto blanks = std::ranges::count(event.key, ' ');
     group.longest = std::max(group.longest, static_cast<std::size_t>(blanks) + 1);
   }
   std::map<std::string, std::size_t> lengths;
@@ -171,8 +171,8 @@ void resolve_name_lengths(LockLog& log) {
     };
     if (unmatched(group.longest) == 0) continue;
     for (std::size_t words = group.longest - 1; words > 0; --words) {
-      const bool cuts_number = std::any_of(
-          group.acquired.begin(), group.acquired.end(), [&](const std::string_view name) {
+      const bool cuts_number =
+          std::ranges::any_of(group.acquired, [&](const std::string_view name) {
             const std::string_view cut = name.substr(first_words(name, words).size());
             const bool already_numbered = has_digit(first_words(name, words));  // "order:42 fair=1"
             return has_digit(already_numbered ? cut.substr(0, cut.find('=')) : cut);
@@ -264,8 +264,8 @@ void drop_third_party_events(LockLog& log, const Events& events) {
     }
   }
   const auto many = [](const auto& one) { return one.second.size() > 1; };
-  const bool cross_reported = std::any_of(reported_by.begin(), reported_by.end(), many) &&
-                              std::any_of(reports.begin(), reports.end(), many);
+  const bool cross_reported =
+      std::ranges::any_of(reported_by, many) && std::ranges::any_of(reports, many);
   Events candidates;
   for (LockEvent* event : events) {
     const auto host = own_host.find(event->who);
@@ -350,7 +350,7 @@ void resolve_pending_releases(std::vector<LockEvent>& events) {
 
 void settle_names(LockLog& log) {
   const auto any = [&](bool (*predicate)(const LockEvent&)) {
-    return std::any_of(log.events.begin(), log.events.end(), predicate);
+    return std::ranges::any_of(log.events, predicate);
   };
   resolve_topics(log);
   resolve_databases(log);

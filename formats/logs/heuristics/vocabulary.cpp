@@ -134,7 +134,7 @@ bool is_entity_name(std::string_view word) {
        "invoiceid", "customerid", "productid", "itemid",    "paymentid", "cartid",   "documentid",
        "walletid",  "bookingid",  "ticketid",  "sku"});
   const std::string plain = plain_word(word);
-  return std::find(entities.begin(), entities.end(), plain) != entities.end();
+  return std::ranges::find(entities, plain) != entities.end();
 }
 
 bool is_per_call_field(std::string_view field) {
@@ -157,7 +157,7 @@ bool is_duration_text(std::string_view word) {
   if (word.starts_with("PT") && word.size() > 3) return word[2] >= '0' && word[2] <= '9';
   const std::size_t unit = word.find_first_not_of("0123456789.");
   if (unit == 0 || unit == std::string_view::npos) return false;
-  return std::find(units.begin(), units.end(), word.substr(unit)) != units.end();
+  return std::ranges::find(units, word.substr(unit)) != units.end();
 }
 
 std::vector<std::string_view> segment_unspaced_text(std::string_view text) {

@@ -51,7 +51,7 @@ std::optional<std::size_t> best_column(const std::vector<ColumnStats>& columns,
 
 /// A host column has several distinct single words. So does a log level column, which is excluded.
 bool may_be_host_column(const ColumnStats& column) {
-  const bool levels = std::any_of(column.words.begin(), column.words.end(), [](const auto& word) {
+  const bool levels = std::ranges::any_of(column.words, [](const auto& word) {
     return word == "INFO" || word == "DEBUG" || word == "WARN" || word == "ERROR";
   });
   return column.words.size() > 1 && !levels && column.acts + column.times + column.clocks == 0;
@@ -101,8 +101,7 @@ std::optional<ExportColumns> ExportColumns::detect_at(std::string_view text, Pla
   const std::optional<std::size_t> clock = best_column(columns, &ColumnStats::clocks);
   if (!time && date && clock) found.split_timestamp_ = SplitTimestamp{*date, *clock};
   // If the message heading is in another language, the others are too, and could be any word.
-  const bool translated =
-      std::any_of(found.names_.begin(), found.names_.end(), is_translated_message_field);
+  const bool translated = std::ranges::any_of(found.names_, is_translated_message_field);
   const bool is_known = known.record().time && known.has_message_or_lock();
   if (is_known && (!translated || columns.size() < 3)) return found;
   // Two columns could also be a line of text that contains a comma.
@@ -114,7 +113,7 @@ std::optional<ExportColumns> ExportColumns::detect_at(std::string_view text, Pla
   if (time && !known.record().time) found.names_[*time] = "timestamp";
   if (message && known.record().text.empty()) found.names_[*message] = "message";
   if (known.record().host.empty() && known.record().who.empty()) {
-    const auto hosts = std::find_if(columns.begin(), columns.end(), may_be_host_column);
+    const auto hosts = std::ranges::find_if(columns, may_be_host_column);
     if (hosts != columns.end()) {
       found.names_[static_cast<std::size_t>(hosts - columns.begin())] = "host";
     }

@@ -25,7 +25,7 @@ void collect_fields(const json& object, const std::string& path, int depth, Reco
       collect_fields(value, name, depth + 1, fields);
     } else if (value.is_array()) {
       const bool all_strings =
-          std::all_of(value.begin(), value.end(), [](const json& one) { return one.is_string(); });
+          std::ranges::all_of(value, [](const json& one) { return one.is_string(); });
       if (all_strings) fields.take_list(name, value.get<std::vector<std::string>>());
     } else if (value.is_string()) {
       fields.take(name, value.get_ref<const std::string&>());
@@ -52,16 +52,15 @@ void fill_template(std::string& text, const Value& value_of) {
 std::optional<LogRecord> read_json_record(const PlacedText& object) {
   std::vector<FlatField> flat;
   const auto is_container_field = [](const FlatField& field) { return field.name == "stream"; };
-  if (read_flat_object(object.text, flat) &&
-      std::none_of(flat.begin(), flat.end(), is_container_field)) {
+  if (read_flat_object(object.text, flat) && std::ranges::none_of(flat, is_container_field)) {
     RecordFields fields;
     for (const FlatField& field : flat) {
       if (field.value != "null") fields.take(field.name, field.value);
     }
     if (!fields.has_message_or_lock()) return std::nullopt;
     fill_template(fields.record().text, [&](const std::string& name) -> std::optional<std::string> {
-      const auto field = std::find_if(flat.begin(), flat.end(),
-                                      [&](const FlatField& one) { return one.name == name; });
+      const auto field =
+          std::ranges::find_if(flat, [&](const FlatField& one) { return one.name == name; });
       return field == flat.end() ? std::nullopt : std::optional(std::string(field->value));
     });
     fields.record().at = object.at;

@@ -27,7 +27,7 @@ bool is_level(std::string_view word) {
     if (c >= 'a' && c <= 'z') upper += static_cast<char>(c - 'a' + 'A');
     if (c >= 'A' && c <= 'Z') upper += c;
   }
-  return std::find(levels.begin(), levels.end(), upper) != levels.end();
+  return std::ranges::find(levels, upper) != levels.end();
 }
 
 class PrefixParser {
@@ -128,8 +128,7 @@ class PrefixParser {
     const std::string_view next = word_at(pos_ + host.size());
     if (host.empty() || is_level(host) || next.empty() || !record_.host.empty()) return;
     if (host.find_first_of("[](){}=:,\"'|") != std::string_view::npos) return;
-    if (std::all_of(host.begin(), host.end(), [](char c) { return is_digit(c) || c == '-'; }))
-      return;
+    if (std::ranges::all_of(host, [](char c) { return is_digit(c) || c == '-'; })) return;
     const bool program =  // "order 17:" is not a program
         next.ends_with(':') && next.find_first_not_of("0123456789:") != std::string_view::npos;
     const bool rfc5424 = line_.starts_with('<');
@@ -160,7 +159,7 @@ class PrefixParser {
       ++pos_;
       return false;
     }
-    const bool number = std::all_of(part.begin(), part.end(), is_digit);
+    const bool number = std::ranges::all_of(part, is_digit);
     if (!part.empty() && !number && !is_level(part)) set_thread_or_logger(part);
     pos_ = end;
     return true;
@@ -176,7 +175,7 @@ class PrefixParser {
       return;
     }
     const bool is_useful = !number.empty() && number != "1" && record_.who.empty();
-    if (is_useful && std::all_of(number.begin(), number.end(), is_digit)) record_.who = number;
+    if (is_useful && std::ranges::all_of(number, is_digit)) record_.who = number;
   }
 
   /// Reads one level, thread, process, logger or source location. Returns false at the message.
@@ -214,7 +213,7 @@ class PrefixParser {
     const bool is_message =
         word.ends_with(':') && word != "lock:" && word != "LOCK:" && parse_lock_act(word);
     if (is_message) return false;  // "acquired: orders"
-    const bool number = std::all_of(word.begin(), word.end(), is_digit);
+    const bool number = std::ranges::all_of(word, is_digit);
     const bool separator = word.find_first_not_of("-:|") == std::string_view::npos;
     const bool named = !separator && (next == ":" || next == "-" || next == "--" || next == "|");
     const bool is_location = word.ends_with(']') || (word.ends_with(':') && !next.empty());

@@ -174,8 +174,8 @@ const FieldName* find_fallback_field(std::string_view name, const std::string& p
 
 const FieldName* find_field(std::string_view name) {
   const std::string plain = name == "@m" ? "mt" : plain_word(name);
-  const auto* found = std::find_if(field_names.begin(), field_names.end(),
-                                   [&](const FieldName& one) { return one.name == plain; });
+  const auto* found =
+      std::ranges::find_if(field_names, [&](const FieldName& one) { return one.name == plain; });
   return found == field_names.end() ? find_fallback_field(name, plain) : found;
 }
 
@@ -205,7 +205,7 @@ bool is_status_level(std::string_view name, std::string_view value) {
   constexpr auto levels =
       std::to_array<std::string_view>({"trace", "debug", "info", "notice", "warn", "warning",
                                        "critical", "alert", "emergency", "fatal", "emerg"});
-  return std::find(levels.begin(), levels.end(), plain) != levels.end() ||
+  return std::ranges::find(levels, plain) != levels.end() ||
          (name.ends_with("attributes.status") && (plain == "error" || plain == "ok"));
 }
 

@@ -85,7 +85,7 @@ class SpanReader {
   LockLog log() {
     LockLog log;
     log.east = 0;
-    const bool has_release_spans = std::any_of(spans_.begin(), spans_.end(), [](const Span& span) {
+    const bool has_release_spans = std::ranges::any_of(spans_, [](const Span& span) {
       return parse_lock_act(span.record.text) == LockAct::released;
     });
     for (const Span& span : spans_) {
