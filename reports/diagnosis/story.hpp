@@ -38,6 +38,17 @@ Source source_of(const Verdict& verdict, const Evidence& evidence);
 /// "expired", "gc-pause", "belief", ...: what sort of event that is, in a word of its own kind.
 std::string event_kind(const Outcome& outcome, const Source& source);
 
+/// What is wrong with a step, for code that acts on it. `StoryStep::mark` is for display only.
+enum class StepFlag {
+  none,
+  stale_write,  // the resource accepted a write from a client that had lost the lock
+  // The picture sets the following flags on steps that represent a verdict.
+  no_progress,  // no client acquires the lock any more
+  data_damage,  // the data was damaged
+  overtaking,   // the lock was granted out of turn
+  overdue       // a grant outlives its lease
+};
+
 struct StoryStep {
   WorldTime at{};
   StepKind kind{};
@@ -45,6 +56,7 @@ struct StoryStep {
   std::string text;
   std::string mark{};  // what is wrong here, in two or three words; empty: nothing
   Source source{};     // what this sentence tells
+  StepFlag flag = StepFlag::none;
 };
 
 /// What a person may try next.

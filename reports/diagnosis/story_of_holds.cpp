@@ -7,8 +7,8 @@
 #include "checker/held_by_a_connection.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
-#include "reports/diagnosis/traced.hpp"
 #include "reports/diagnosis/lease_left.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -365,6 +365,7 @@ class Teller {
     }
     add(event.at, StepKind::accepted, "resource", std::move(text),
         source_of(record_.resource, event), std::move(mark));
+    if (is_stale(event)) steps_.back().flag = StepFlag::stale_write;
   }
 
   /// A write that was on its way while the lock changed hands.

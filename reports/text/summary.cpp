@@ -8,17 +8,17 @@
 
 #include "checker/check_result.hpp"
 #include "core/violation.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/blockade.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/summary_cause.hpp"
 #include "reports/text/summary_effect.hpp"
 #include "reports/text/summary_without_overlap.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -109,8 +109,7 @@ class Judge {
     const std::string besides =
         worst.empty() ? worst : " Besides, " + violation_in_words(worst) + ".";
     std::string why = blockade_of(outcome_, verdict).cause;
-    if (why.empty()) why = story.why.substr(0, story.why.find(". "));
-    if (why.ends_with('.')) why.pop_back();
+    if (why.empty()) why = first_sentence(story.why);
     const std::string text = violation_in_words(verdict.property);
     const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
     const bool for_good = verdict.property == "deadlock-freedom";

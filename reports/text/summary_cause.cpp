@@ -6,15 +6,15 @@
 #include <string_view>
 
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/reason_missed_renewal.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/html.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
+#include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -63,13 +63,6 @@ constexpr Cause causes_of_two_holders[] = {
     {Assumption::holders_told_apart, "the service took @FIRST@ and @SECOND@ for one client"},
 };
 
-/// Without its full stop, for more follows.
-std::string first_clause(const std::string& text) {
-  std::string clause = text.substr(0, text.find(". "));
-  if (clause.ends_with('.')) clause.pop_back();
-  return clause;
-}
-
 class Explainer {
  public:
   Explainer(const Outcome& outcome, const Story& story, const Incident& incident)
@@ -88,7 +81,7 @@ class Explainer {
       if (std::string text = from(causes_with_a_fault); !text.empty()) return text;
     }
     const std::string text = from(causes_of_two_holders);
-    return text.empty() ? first_clause(story_.why) : text;
+    return text.empty() ? first_sentence(story_.why) : text;
   }
 
  private:

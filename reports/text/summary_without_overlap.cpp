@@ -4,19 +4,20 @@
 
 #include <algorithm>
 
-#include "reports/html/picture/fault_words.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/html/picture/fault_words.hpp"
+#include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-/// What had been done to that client's clock before, as the beginning of a sentence with more to
-/// come; empty: nothing.
+/// Describes the first clock fault on `client` up to `at` as a capitalized clause. Returns an empty
+/// string if there was none.
 std::string clock_of(const Outcome& outcome, const std::string& client, WorldTime at) {
   for (const FaultSpan& fault : outcome.record.faults) {
     const bool its = std::ranges::find(fault.targets, client) != fault.targets.end();
     if (its && fault.kind.starts_with("clock") && fault.from <= at) {
-      return begun(in_plain_words(outcome, fault)) + ", and ";
+      return begun(in_plain_words(outcome, fault));
     }
   }
   return "";
@@ -34,10 +35,7 @@ Explained overtaken(const Outcome& outcome, const Verdict& verdict) {
                                    ? client_name(record, record.service[last.source.index].holder)
                                    : last.who;
     if (asked.f != "acquire" || asked.type != OpType::invoke || winner == first) continue;
-    const std::string clock = clock_of(outcome, winner, last.at);
-    if (clock.empty())
-      return {"", fmt::format("{} got the lock before {}, which had asked first", winner, first)};
-    return {clock.substr(0, clock.rfind(", and ")),
+    return {clock_of(outcome, winner, last.at),
             fmt::format("{} got the lock before {}, which had asked first", winner, first)};
   }
   return {};
@@ -54,8 +52,9 @@ Explained done_again(const Outcome& outcome, const Verdict& verdict) {
     if (!told) continue;
     if (first != nullptr && event.access.resource == first->access.resource) {
       const std::string again = client_name(record, event.process);
+      const std::string clock = clock_of(outcome, again, event.at);
       return {fmt::format("{}{} came when {} had done {} and given the lock back",
-                          clock_of(outcome, again, event.at), again,
+                          clock.empty() ? "" : clock + ", and ", again,
                           client_name(record, first->process), event.access.resource),
               fmt::format("{} did it again", again)};
     }
@@ -141,9 +140,7 @@ Explained explain_alone(const Outcome& outcome, const Story& story) {
                     "exclude each other",
                     two.client, two.lock, two.other_client, two.other_lock)};
   }
-  std::string why = story.why.substr(0, story.why.find(". "));
-  if (why.ends_with('.')) why.pop_back();
-  return {std::move(why)};
+  return {first_sentence(story.why)};
 }
 
 }  // namespace lockstep::reports

@@ -42,6 +42,12 @@ std::string violation_in_words(std::string_view property) {
   return row != std::end(rows) ? std::string(row->words) : std::string(property) + " is violated";
 }
 
+std::string first_sentence(const std::string& text) {
+  std::string sentence = text.substr(0, text.find(". "));
+  if (sentence.ends_with('.')) sentence.pop_back();
+  return sentence;
+}
+
 std::string capitalised(std::string text) {
   if (!text.empty() && text[0] >= 'a' && text[0] <= 'z')
     text[0] = static_cast<char>(text[0] - 'a' + 'A');

@@ -13,4 +13,7 @@ std::string violation_in_words(std::string_view property);
 /// The text with its first letter in upper case.
 std::string capitalised(std::string text);
 
+/// Returns the first sentence without its period, so that the caller can continue it.
+std::string first_sentence(const std::string& text);
+
 }  // namespace lockstep::reports

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -324,7 +324,7 @@ class Investigation {
         in_words(due, {},
                  fmt::format("The lock of {} should end now, after {}, and does not.{}", holder_,
                              spoken(lasts), more)));
-    found_.steps.back().mark = mark_of_overdue;
+    found_.steps.back().flag = StepFlag::overdue;
     if (!why.empty()) return ", and " + why;
     const std::string by =
         command.empty() ? "" : fmt::format(" (its last command was “{}”)", command);

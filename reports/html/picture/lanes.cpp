@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/html.hpp"
-#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/sentence.hpp"
@@ -144,14 +144,14 @@ std::string Lanes::beside(std::size_t index) const {
 Lanes::Half Lanes::of_client(std::int64_t client, Instant when) const {
   const ClientView view = witnesses_.client_at(client, when);
   const bool holds = !view.held.empty() || view.overslept;
-  std::string kind;
-  if (holds) kind = "on " + colour_of(witnesses_, client);
+  const std::string colour = holds ? colour_of(witnesses_, client) : "";
+  std::string kind = holds ? "on " + colour : "";
   if (view.mistaken) kind += " mistaken";
   if (!holds && view.awaited && waits_matter_) kind = "waits";
   if (view.state == ClientState::sleeps) kind += " asleep";
   if (view.state == ClientState::is_down) kind += " down";
   if (kind.empty()) return {};
-  return {{.kind = std::move(kind), .since = holds ? view.since : WorldTime()}};
+  return {{.kind = std::move(kind), .colour = colour, .since = holds ? view.since : WorldTime()}};
 }
 
 /// The lower half of a client's row, with a word where something is new, and for as long as it
@@ -186,7 +186,8 @@ bool Lanes::another_begins(std::int64_t client, Instant before, Instant after) c
 Lanes::Half Lanes::of_lock(const std::string& lock, Instant when) const {
   Half half;
   for (const Granted& grant : witnesses_.grants_at(lock, when)) {
-    half.push_back({.kind = "on " + colour_of(witnesses_, grant.client), .since = grant.since});
+    const std::string colour = colour_of(witnesses_, grant.client);
+    half.push_back({.kind = "on " + colour, .colour = colour, .since = grant.since});
   }
   return half;
 }
@@ -195,7 +196,7 @@ Lanes::Half Lanes::of_lock(const Moment& moment, const std::string& lock, Instan
                            Instant after) const {
   const std::vector<Granted> grants = witnesses_.grants_at(lock, after);
   Half half = of_lock(lock, after);
-  if (half.size() == 1 && moment.steps.front().mark == mark_of_overdue) half[0].label = "overdue";
+  if (half.size() == 1 && moment.steps.front().flag == StepFlag::overdue) half[0].label = "overdue";
   if (grants == witnesses_.grants_at(lock, before)) return half;
   // Of several, each has its colour, and no room for a name.
   if (grants.size() == 1) half[0].label = name_in_lane(client_name(record_, grants[0].client));
@@ -232,16 +233,14 @@ std::string_view Lanes::how_it_ended(const Moment& moment) const {
 /// The two halves of a lane: until the moment, and from then until the next one.
 std::string Lanes::lane(std::size_t column, const Half& was, const Half& is, const Half& next) {
   const auto has = [](const Half& half, const Ribbon& ribbon) {
-    constexpr std::size_t colour = 5;  // "on c0", whatever follows
     return std::ranges::any_of(half, [&](const Ribbon& one) {
-      return one.since == ribbon.since &&
-             one.kind.substr(0, colour) == ribbon.kind.substr(0, colour);
+      return one.since == ribbon.since && one.colour == ribbon.colour;
     });
   };
   const auto half = [&](const Half& ribbons, const Half& above, const Half& below) {
     std::string html;
     for (const Ribbon& ribbon : ribbons) {
-      const bool line = ribbon.kind.starts_with("on");
+      const bool line = !ribbon.colour.empty();
       html += fmt::format("<i class=\"{}{}{}\">", ribbon.kind,
                           line && !has(above, ribbon) ? " begins" : "",
                           line && !has(below, ribbon) ? " ends" : "");

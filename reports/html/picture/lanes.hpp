@@ -24,7 +24,8 @@ class Lanes {
  private:
   /// One stripe of a lane within half a row. Above each other, two of one beginning are one ribbon.
   struct Ribbon {
-    std::string kind{};  // classes of picture.css
+    std::string kind{};    // classes of picture.css
+    std::string colour{};  // the holder's color class; empty if the ribbon shows no holder
     WorldTime since{};
     std::string label{};
   };

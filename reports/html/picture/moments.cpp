@@ -160,7 +160,7 @@ class Director {
       return 0;
     const bool matters = std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
       const ResourceEvent* access = told_by(step, record_.resource);
-      return !step.mark.empty() ||
+      return !step.mark.empty() || step.flag != StepFlag::none ||
              (access != nullptr &&
               (loses_update(*access) || is_wiped_out(*access) || !access->access.accepted));
     });

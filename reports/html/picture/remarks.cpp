@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "reports/html/picture/sentence.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -22,11 +22,11 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
   const Record& record = outcome.record;
   std::vector<Remark> list;
   for (const StoryStep& step : moment.steps) {
-    if (step.mark == mark_of_standstill) list.push_back({Severity::stuck, "stuck"});
-    if (step.mark == mark_of_overtaking) list.push_back({Severity::doubt, "overtakes"});
+    if (step.flag == StepFlag::no_progress) list.push_back({Severity::stuck, "stuck"});
+    if (step.flag == StepFlag::overtaking) list.push_back({Severity::doubt, "overtakes"});
     const ResourceEvent* access = told_by(step, record.resource);
     const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
-    if (step.mark == mark_of_harm && lost == 0) {
+    if (step.flag == StepFlag::data_damage && lost == 0) {
       list.push_back({Severity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
       continue;
     }
@@ -46,7 +46,7 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
     if (lost > 0 && severity_of(violated_by(outcome)) == Severity::harm) {
       list.push_back(
           {Severity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
-    } else if (access->access.accepted && step.mark.find("stale write") != std::string::npos) {
+    } else if (access->access.accepted && step.flag == StepFlag::stale_write) {
       list.push_back({Severity::doubt, "without the lock"});
     }
   }

@@ -6,11 +6,11 @@
 #include <string_view>
 
 #include "core/violation.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/fault_words.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/money.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -151,8 +151,8 @@ class Speaker {
     const ClientView view = scene_.witnesses.client_at(moment_.who, moment_.to);
     if (view.held.empty()) return text;
     if (view.state == ClientState::sleeps) return text + " Paused, it cannot know.";
-    return text +
-           fmt::format(" {} has not noticed.", !foreign && text.starts_with("The ") ? "It" : name_);
+    const bool expired_by_itself = !foreign && change.change == GrantChange::expired;
+    return text + fmt::format(" {} has not noticed.", expired_by_itself ? "It" : name_);
   }
 
   /// One command may end many grants.
@@ -286,7 +286,7 @@ class Speaker {
       const ServiceEvent* end = told_by(step, record_.service);
       const bool early = &later == &moment_ + 1 && end != nullptr && end->by < 0 &&
                          end->change == GrantChange::expired && end->at - moment_.from < lease / 2;
-      return early || step.mark == mark_of_overdue;
+      return early || step.flag == StepFlag::overdue;
     });
   }
 

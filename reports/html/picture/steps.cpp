@@ -10,6 +10,7 @@
 #include "core/sorting.hpp"
 #include "core/violation.hpp"
 #include "reports/diagnosis/severity.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/html/picture/blockade.hpp"
 #include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/quiet.hpp"
@@ -17,9 +18,8 @@
 #include "reports/html/picture/takeover.hpp"
 #include "reports/html/picture/waits.hpp"
 #include "reports/html/picture/witnesses.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -152,7 +152,7 @@ class Steps {
                    .kind = StepKind::witness,
                    .who = last->who,
                    .text = last->text,
-                   .mark = std::string(mark_of_harm)};
+                   .flag = StepFlag::data_damage};
     const auto access = std::ranges::find(record_.resource, last->at, &ResourceEvent::at);
     if (access != record_.resource.end()) step.source = source_of(record_.resource, *access);
     for (const Belief& belief : record_.beliefs) {
@@ -421,7 +421,7 @@ class Steps {
                       .kind = StepKind::witness,
                       .who = {},
                       .text = std::move(text),
-                      .mark = std::string(mark_of_standstill)});
+                      .flag = StepFlag::no_progress});
   }
 
   const Outcome& outcome_;

@@ -20,12 +20,6 @@ struct ToldSteps {
 /// Of a run in which nothing was violated: what the first fault met.
 ToldSteps told_steps(const Outcome& outcome);
 
-// Marks of steps that stand for a verdict.
-constexpr std::string_view mark_of_standstill = "standstill";
-constexpr std::string_view mark_of_harm = "harm";
-constexpr std::string_view mark_of_overtaking = "overtaking";
-constexpr std::string_view mark_of_overdue = "overdue";  // a grant outlives its lease
-
 /// It tells no event of the record, but what follows from several.
 bool has_own_words(const StoryStep& step);
 

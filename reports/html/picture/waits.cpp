@@ -40,7 +40,7 @@ void add_overtaking(const Record& record, std::vector<StoryStep>& steps) {
   const auto grant = std::ranges::find_if(
       steps, [&](const StoryStep& step) { return told_by(step, record.service) != nullptr; });
   if (grant == steps.end()) return;
-  grant->mark = mark_of_overtaking;
+  grant->flag = StepFlag::overtaking;
   const ServiceEvent& event = *told_by(*grant, record.service);
   const Op* asked = open_acquire(record, event.holder, event.at);
   if (asked == nullptr) return;
