@@ -1,7 +1,5 @@
 #include "reports/diagnosis/severity.hpp"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 
 namespace lockstep::reports {
@@ -52,14 +50,6 @@ std::vector<std::string> violated_by(const Outcome& outcome) {
     if (verdict.status == Status::violated) names.push_back(verdict.property);
   }
   return names;
-}
-
-std::string tag(Severity severity, std::string_view text) {
-  return fmt::format("<em class=\"tag {}\">{}</em>", name_of(severity), text);
-}
-
-std::string tag_undecided(std::string_view text) {
-  return fmt::format("<em class=\"tag open\">{}</em>", text);
 }
 
 }  // namespace lockstep::reports

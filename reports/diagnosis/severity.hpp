@@ -34,9 +34,4 @@ bool is_standstill(std::string_view property);
 std::string worst_harm(const std::vector<std::string>& violated);
 std::vector<std::string> violated_by(const Outcome& outcome);
 
-/// The remark as it stands in a page: a word in a frame, whose shape says as much as its colour.
-/// `text` is HTML. What is undecided gets a question mark of its own.
-std::string tag(Severity severity, std::string_view text);
-std::string tag_undecided(std::string_view text);
-
 }  // namespace lockstep::reports

@@ -10,6 +10,7 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
@@ -17,7 +18,7 @@
 namespace lockstep::reports {
 namespace {
 
-std::string head_of(const SweepSummary& sweep) {
+std::string statistics_of(const SweepSummary& sweep) {
   std::string text = fmt::format("{}, {}, {} s simulated.", counted(sweep.runs, "run"),
                                  seeds_told(sweep), to_text(WorldTime(sweep.simulated)));
   if (sweep.with_faults) {
@@ -54,9 +55,9 @@ bool tells_more(const SweepProperty& one, const SweepProperty& other) {
   return worst.empty() ? one.violated > other.violated : worst == one.property;
 }
 
-/// The worst that was seen, and one thing of each degree.
-std::string lead_of(const SweepSummary& sweep) {
-  std::string lead;
+/// Returns the most important violation of each severity, worst first.
+std::vector<TemplateData> worst_violations(const SweepSummary& sweep) {
+  std::vector<TemplateData> worst;
   for (const Severity severity : {Severity::harm, Severity::stuck, Severity::doubt}) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
@@ -64,106 +65,102 @@ std::string lead_of(const SweepSummary& sweep) {
       if (most == nullptr || tells_more(one, *most)) most = &one;
     }
     if (most == nullptr) continue;
-    lead += fmt::format("In {} of {}, {}. ", grouped(most->violated), counted(sweep.runs, "run"),
-                        tag(severity, brief_html(violation_in_words(most->property))));
+    worst.push_back(
+        {{"count", grouped(most->violated)},
+         {"badge_html", badge(severity, brief_text(violation_in_words(most->property)))}});
   }
-  if (!lead.empty()) return lead;
-  if (!sweep.untested.empty()) {
-    return tag_undecided("not tested") + " " + escaped(capitalised(sweep.untested)) + ".";
-  }
-  const bool open = std::ranges::any_of(sweep.properties, [&](const SweepProperty& one) {
-    return result_of(one, sweep) == CheckResult::unknown;
-  });
-  const std::string runs = fmt::format(" in {}.", counted(sweep.runs, "run"));
-  return open ? tag_undecided("nothing seen, and not all decided") + runs
-              : tag(Severity::fine, "nothing went wrong") + runs;
+  return worst;
 }
 
-std::string row_of(const SweepProperty& one, const SweepSummary& sweep) {
+/// The lead paragraph for a sweep without violations.
+struct SweepStatus {
+  std::string badge_html;
+  std::string details;
+};
+
+SweepStatus status_without_violations(const SweepSummary& sweep) {
+  if (!sweep.untested.empty()) {
+    return {inconclusive_badge("not tested"), capitalised(sweep.untested)};
+  }
+  const bool inconclusive = std::ranges::any_of(sweep.properties, [&](const SweepProperty& one) {
+    return result_of(one, sweep) == CheckResult::unknown;
+  });
+  return {inconclusive ? inconclusive_badge("nothing seen, and not all decided")
+                       : badge(Severity::fine, "nothing went wrong"),
+          "in " + counted(sweep.runs, "run")};
+}
+
+TemplateData row_of(const SweepProperty& one, const SweepSummary& sweep) {
   const double runs = std::max(static_cast<double>(sweep.runs), 1.0);
   const bool violated = one.violated > 0;
   std::string times = violated ? counted(one.violated, "time") : std::string("never");
   if (one.inconclusive() > 0) times += fmt::format(", {} undecided", grouped(one.inconclusive()));
   if (result_of(one, sweep) == CheckResult::not_tested) {
-    times = escaped(not_tested_text(one));
+    times = not_tested_text(one);
   } else if (!violated && one.not_tested > 0) {
     times += fmt::format(", not tested in {}", grouped(one.not_tested));
   }
   if (violated && !one.claimed) times += " (not promised)";
-  const std::string share =
-      violated ? fmt::format("<span class=\"share\"><span style=\"width:{:.2f}%\"></span></span> ",
-                             100 * static_cast<double>(one.violated) / runs)
-               : std::string();
-  return fmt::format(
-      "<tr class=\"{}\"><th scope=\"row\">{} <code class=\"small\">{}</code></th><td>{}</td>"
-      "<td>{}{}</td><td>{}</td></tr>\n",
-      violated || result_of(one, sweep) == CheckResult::pass ? name_of(severity_in_sweep(one))
-                                                             : "open",
-      escaped(violation_in_words(one.property)), escaped(one.property), times, share,
-      escaped(violated || sweep.untested.empty() ? one.odds : ""),
-      one.first_seed ? fmt::format("seed {}", *one.first_seed) : "");
+  const bool conclusive = violated || result_of(one, sweep) == CheckResult::pass;
+  const double percent = 100 * static_cast<double>(one.violated) / runs;
+  return {{"class", conclusive ? name_of(severity_in_sweep(one)) : "open"},
+          {"violation", violation_in_words(one.property)},
+          {"property", one.property},
+          {"times", times},
+          {"percent", violated ? fmt::format("{:.2f}", percent) : ""},
+          {"odds", violated || sweep.untested.empty() ? one.odds : ""},
+          {"first_seed", one.first_seed ? std::to_string(*one.first_seed) : ""}};
 }
 
-std::string rows_of(const SweepSummary& sweep) {
-  std::string rows;
+/// Groups the properties by the question that they answer.
+std::vector<TemplateData> property_groups(const SweepSummary& sweep) {
+  std::vector<TemplateData> groups;
   for (const Question question : questions) {
-    bool first = true;
+    std::vector<TemplateData> rows;
     for (const SweepProperty& one : sweep.properties) {
       if (question_of(one.property) != question) continue;
       if (one.violated == 0 && only_measures(one.property, one.claimed)) continue;
-      if (std::exchange(first, false)) {
-        rows +=
-            fmt::format("<tr class=\"group\"><th colspan=\"4\" scope=\"rowgroup\">{}</th></tr>\n",
-                        capitalised(std::string(meaning_of(question))));
-      }
-      rows += row_of(one, sweep);
+      rows.push_back(row_of(one, sweep));
     }
+    if (rows.empty()) continue;
+    groups.push_back({{"title", capitalised(std::string(meaning_of(question)))}, {"rows", rows}});
   }
-  return rows;
+  return groups;
 }
 
-/// "belief-exclusion: pause>expiry>grant" as a heading, and what led to it.
-std::string title_of(const std::string& pattern) {
+struct PatternText {
+  std::string title;
+  std::string steps{};
+};
+
+/// Formats a pattern key, such as "belief-exclusion: pause>expiry>grant", for display.
+PatternText format_pattern(const std::string& pattern) {
   const std::size_t colon = pattern.find(": ");
-  if (colon == std::string::npos) return escaped(pattern);
-  std::string steps = escaped(pattern.substr(colon + 2));
-  for (std::size_t at = 0; (at = steps.find("&gt;", at)) != std::string::npos;) {
-    steps.replace(at, 4, " → ");
-  }
-  return fmt::format("{}</h3>\n<p>{}",
-                     capitalised(escaped(violation_in_words(pattern.substr(0, colon)))), steps);
+  if (colon == std::string::npos) return {pattern};
+  PatternText text{capitalised(violation_in_words(pattern.substr(0, colon)))};
+  for (const char c : pattern.substr(colon + 2)) text.steps += c == '>' ? " → " : std::string(1, c);
+  return text;
 }
 
-std::string failure_of(const CampaignFailure& one) {
-  std::string html = fmt::format(
-      "<li>\n<h3>{}{}</p>\n<p class=\"small\">{}; the smallest has {} and {}, seed {}.",
-      title_of(one.pattern), one.promised ? "" : " (not promised)", counted(one.runs, "run"),
-      counted(one.clients, "client"), counted(one.faults, "fault"), one.seed);
-  if (!one.timeline.empty()) {
-    html += fmt::format(" <a href=\"{}\">See what happened</a>.", escaped(one.timeline));
+TemplateData failure_of(const CampaignFailure& failure) {
+  std::vector<TemplateData> commands;
+  for (const CampaignFailure::Command& command : failure.commands) {
+    commands.push_back({{"purpose", capitalised(command.what)},
+                        {"command", command.text},
+                        {"page", command.page}});
   }
-  if (!one.scenario.empty()) {
-    html += fmt::format(" <a href=\"{0}\">{0}</a> runs it again.", escaped(one.scenario));
-  }
-  html += "</p>\n";
-  if (one.commands.empty()) return html + "</li>\n";
-  html +=
-      "<details><summary>Look closer</summary>\n<p>In a shell in the folder of this page:</p>\n";
-  for (const CampaignFailure::Command& command : one.commands) {
-    html += fmt::format("<p>{}: <code class=\"copy\">{}</code> makes <code>{}</code>.</p>\n",
-                        escaped(capitalised(command.what)), escaped(command.text),
-                        escaped(command.page));
-  }
-  return html + "</details>\n</li>\n";
-}
-
-std::string failures_of(const CampaignPage& campaign) {
-  if (campaign.failures.empty()) return "<p>No run was kept.</p>";
-  std::string html =
-      "<p>Runs that went wrong in the same way count as one: by what was violated, and what led to "
-      "it.</p>\n<ol class=\"ways\">\n";
-  for (const CampaignFailure& one : campaign.failures) html += failure_of(one);
-  return html + "</ol>";
+  const PatternText pattern = format_pattern(failure.pattern);
+  return {{"title", pattern.title},
+          {"steps", pattern.steps},
+          {"promised", failure.promised},
+          {"runs", counted(failure.runs, "run")},
+          {"clients", counted(failure.clients, "client")},
+          {"faults", counted(failure.faults, "fault")},
+          {"seed", failure.seed},
+          {"timeline", failure.timeline},
+          {"scenario", failure.scenario},
+          {"has_commands", !commands.empty()},
+          {"commands", commands}};
 }
 
 }  // namespace
@@ -175,16 +172,21 @@ std::string campaign_page(const CampaignPage& campaign) {
                             : ways == 1
                                 ? "One way in which it went wrong"
                                 : fmt::format("{} ways in which it went wrong", grouped(ways));
-  return filled(embedded::campaign_html,
-                {{"@BEGIN@", page_begin(escaped(sweep.what) + ": campaign")},
-                 {"@RUNS@", counted(sweep.runs, "run")},
-                 {"@DRAWN@", escaped(campaign.drawn)},
-                 {"@NAME@", escaped(sweep.what)},
-                 {"@LEAD@", lead_of(sweep)},
-                 {"@HEAD@", escaped(head_of(sweep))},
-                 {"@COUNT@", count},
-                 {"@FAILURES@", failures_of(campaign)},
-                 {"@ROWS@", rows_of(sweep)}});
+  std::vector<TemplateData> failures;
+  for (const CampaignFailure& failure : campaign.failures) failures.push_back(failure_of(failure));
+  const SweepStatus status = status_without_violations(sweep);
+  return render_page(embedded::campaign_html, sweep.what + ": campaign", PageMay::nothing,
+                     {{"runs", counted(sweep.runs, "run")},
+                      {"drawn_faults", campaign.drawn},
+                      {"name", sweep.what},
+                      {"worst", worst_violations(sweep)},
+                      {"status_html", status.badge_html},
+                      {"status_details", status.details},
+                      {"statistics", statistics_of(sweep)},
+                      {"failures_heading", count},
+                      {"has_failures", !failures.empty()},
+                      {"failures", failures},
+                      {"groups", property_groups(sweep)}});
 }
 
 }  // namespace lockstep::reports

@@ -1,10 +1,10 @@
 #include "reports/html/html.hpp"
 
-#include <algorithm>
+#include <fmt/core.h>
+
 #include <cstdint>
 
 #include "reports/wording/plain.hpp"
-#include "reports_embedded.hpp"
 
 namespace lockstep::reports {
 
@@ -22,9 +22,21 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-std::string brief_html(std::string_view text, std::size_t most) {
+std::string brief_text(std::string_view text, std::size_t most) {
   // A name may be a megabyte long: only what can be seen is looked at.
-  return escaped(shortened(printable(text.substr(0, 4 * (most + 1))), most));
+  return shortened(printable(text.substr(0, 4 * (most + 1))), most);
+}
+
+std::string brief_html(std::string_view text, std::size_t most) {
+  return escaped(brief_text(text, most));
+}
+
+std::string badge(Severity severity, std::string_view text) {
+  return fmt::format("<em class=\"tag {}\">{}</em>", name_of(severity), escaped(text));
+}
+
+std::string inconclusive_badge(std::string_view text) {
+  return fmt::format("<em class=\"tag open\">{}</em>", escaped(text));
 }
 
 std::string base64(std::string_view bytes) {
@@ -40,40 +52,6 @@ std::string base64(std::string_view bytes) {
     }
     for (std::size_t k = 0; k < 4; ++k) {
       out += i + k <= bytes.size() ? letters[group >> (18 - 6 * k) & 63] : '=';
-    }
-  }
-  return out;
-}
-
-std::string page_begin(std::string_view title, PageMay may) {
-  const bool scripts = may != PageMay::nothing;
-  const bool frames = may == PageMay::run_scripts_and_frame_pages;
-  std::string out =
-      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-      "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; ";
-  if (scripts) out += "script-src 'unsafe-inline'; ";
-  out += "style-src 'unsafe-inline'; ";
-  if (scripts) out += "img-src data:; ";
-  if (frames) out += "frame-src 'self'; ";
-  out +=
-      "base-uri 'none'; form-action 'none'\">\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-      "<meta name=\"color-scheme\" content=\"light dark\">\n<title>";
-  return out.append(title) + "</title>\n<style>\n" + std::string(embedded::page_css) + "</style>\n";
-}
-
-std::string filled(std::string_view page, const std::vector<PagePart>& parts) {
-  std::string out;
-  while (!page.empty()) {
-    const auto part = std::ranges::find_if(
-        parts, [&](const PagePart& one) { return page.starts_with(one.place); });
-    if (part == parts.end()) {
-      const std::size_t next = std::min(page.find('@', 1), page.size());
-      out += page.substr(0, next);
-      page.remove_prefix(next);
-    } else {
-      out += part->text;
-      page.remove_prefix(part->place.size());
     }
   }
   return out;

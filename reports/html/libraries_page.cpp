@@ -6,6 +6,7 @@
 
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
@@ -84,43 +85,45 @@ std::string told_of(const LibraryCell& cell) {
   return ". Who lost the lock was told " + cell.told;
 }
 
-std::string hint_of(const LibraryColumn& column, const LibraryCell& cell) {
-  std::string hint = fmt::format("{}: {}", column.heading, look_of(cell).words);
-  hint += told_of(cell);
-  return hint;
-}
-
-std::string cell_of(const LibraryRow& row, const LibraryColumn& column, const LibraryCell& cell) {
+TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
   const Look& look = look_of(cell);
-  if (cell.result == LibraryResult::absent) return "<td></td>";
-  const bool own = went_wrong(cell) && cell.answerable == Answerable::library;
-  std::string text =
-      fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
-                  name_of(look.severity), look.in_page, own ? "<sup>!</sup>" : "", look.words);
-  if (went_wrong(cell)) text = fmt::format("<a href=\"#{}\">{}</a>", escaped(row.name), text);
-  return fmt::format("<td title=\"{}\">{}</td>", escaped(hint_of(column, cell)), text);
+  return {{"tested", cell.result != LibraryResult::absent},
+          {"hint", fmt::format("{}: {}{}", column.heading, look.words, told_of(cell))},
+          {"failed", went_wrong(cell)},
+          {"library_bug", went_wrong(cell) && cell.answerable == Answerable::library},
+          {"severity", name_of(look.severity)},
+          {"symbol", look.in_page},
+          {"label", look.words}};
 }
 
 std::string title_of(const LibraryRow& row) {
   return row.version.empty() ? row.title : row.title + " " + row.version;
 }
 
-std::string rows_of(const LibraryTable& table, const Tier& tier) {
-  std::string html;
+std::vector<TemplateData> rows_of(const LibraryTable& table, const Tier& tier) {
+  std::vector<TemplateData> rows;
   for (const LibraryRow& row : table.rows) {
     if (!tier.has(row)) continue;
-    html += fmt::format("<tr><th scope=\"row\">{}</th>", escaped(title_of(row)));
+    std::vector<TemplateData> cells;
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      html += cell_of(row, table.columns[i], row.cells[i]);
+      cells.push_back(cell_of(table.columns[i], row.cells[i]));
     }
-    html += "</tr>\n";
+    rows.push_back({{"name", row.name}, {"title", title_of(row)}, {"cells", cells}});
   }
-  if (html.empty()) return "";
-  return fmt::format(
-      "<tbody>\n<tr class=\"tier\"><th scope=\"rowgroup\" colspan=\"{}\"><h2>{}</h2><p>{}</p></th>"
-      "</tr>\n{}</tbody>\n",
-      table.columns.size() + 1,
-      !table.all_tried && &tier == &tiers[0] ? "In what was tried" : tier.title, tier.text, html);
+  return rows;
+}
+
+std::vector<TemplateData> tiers_of(const LibraryTable& table) {
+  std::vector<TemplateData> shown;
+  for (const Tier& tier : tiers) {
+    const std::vector<TemplateData> rows = rows_of(table, tier);
+    if (rows.empty()) continue;
+    const bool provisional = !table.all_tried && &tier == &tiers[0];
+    shown.push_back({{"title", provisional ? "In what was tried" : tier.title},
+                     {"text", tier.text},
+                     {"rows", rows}});
+  }
+  return shown;
 }
 
 std::string lead_of(const LibraryTable& table) {
@@ -137,59 +140,40 @@ std::string lead_of(const LibraryTable& table) {
   return fmt::format("Of {}, {}.", library, listed(parts));
 }
 
-/// What went wrong in one cell, whose it was to prevent, and how to see it.
-std::string story_of(const LibraryColumn& column, const LibraryCell& cell) {
-  std::string html = fmt::format(
-      "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}{}.<br>{}: {}.", escaped(column.heading),
-      tag(look_of(cell).severity, look_of(cell).words), brief_html(cell.sentence, 600),
-      told_of(cell), name_of(cell.answerable), escaped(cell.remedy));
-  html += fmt::format("<br><code class=\"copy\">{}</code>", escaped(cell.again));
-  if (!cell.story.empty()) {
-    html += fmt::format(" <a href=\"{}\">its story</a>", escaped(cell.story));
-  }
-  if (!cell.report.empty()) {
-    html += fmt::format(", <a href=\"{}\">a report for its maintainers</a>", escaped(cell.report));
-  }
-  return html + "</td></tr>\n";
+/// Describes a failed cell: what happened, who could have prevented it, and how to reproduce it.
+TemplateData failure_finding(const LibraryColumn& column, const LibraryCell& cell) {
+  return {{"failed", true},
+          {"heading", column.heading},
+          {"badge_html", badge(look_of(cell).severity, look_of(cell).words)},
+          {"explanation", brief_text(cell.sentence, 600)},
+          {"notification", told_of(cell)},
+          {"responsible", name_of(cell.answerable)},
+          {"remedy", cell.remedy},
+          {"command", cell.again},
+          {"story", cell.story},
+          {"report", cell.report}};
 }
 
-std::string about(const LibraryRow& row) {
-  std::string html = fmt::format(
-      "<h3 id=\"{}\">{}</h3>\n<p>{}, on {}; a lock ends with its {}. <a "
-      "href=\"{}\">Source</a></p>\n",
-      escaped(row.name), escaped(title_of(row)), escaped(row.language),
-      row.service == "none" ? "files" : escaped(row.service), escaped(row.lifetime),
-      escaped(row.source));
-  if (!row.missing.empty()) {
-    html += fmt::format("<p>Not run: it needs {}.</p>\n", escaped(listed(row.missing)));
+TemplateData details_of(const LibraryTable& table, const LibraryRow& row) {
+  std::vector<TemplateData> findings;
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const LibraryCell& cell = row.cells[i];
+    if (went_wrong(cell)) findings.push_back(failure_finding(table.columns[i], cell));
+    if (cell.result != LibraryResult::undecided) continue;
+    findings.push_back({{"failed", false},
+                        {"heading", table.columns[i].heading},
+                        {"badge_html", inconclusive_badge("undecided")},
+                        {"explanation", brief_text(cell.sentence)}});
   }
-  return html;
-}
-
-std::string stories_of(const LibraryTable& table) {
-  std::string html;
-  for (const LibraryRow& row : table.rows) {
-    std::string stories;
-    for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      const LibraryCell& cell = row.cells[i];
-      if (went_wrong(cell)) stories += story_of(table.columns[i], cell);
-      if (cell.result != LibraryResult::undecided) continue;
-      stories += fmt::format("<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td></tr>\n",
-                             escaped(table.columns[i].heading), tag_undecided("undecided"),
-                             brief_html(cell.sentence));
-    }
-    html += about(row);
-    if (!stories.empty()) html += "<table class=\"words\">\n" + stories + "</table>\n";
-  }
-  return html;
-}
-
-std::string head_of(const LibraryTable& table) {
-  std::string html;
-  for (const LibraryColumn& column : table.columns) {
-    html += fmt::format("<th scope=\"col\"><span>{}</span></th>", escaped(column.heading));
-  }
-  return html;
+  return {{"name", row.name},
+          {"title", title_of(row)},
+          {"language", row.language},
+          {"service", row.service == "none" ? "files" : row.service},
+          {"lifetime", row.lifetime},
+          {"source", row.source},
+          {"missing", listed(row.missing)},
+          {"has_findings", !findings.empty()},
+          {"findings", findings}};
 }
 
 std::string summary_of(const LibraryTable& table) {
@@ -200,33 +184,6 @@ std::string summary_of(const LibraryTable& table) {
   return fmt::format("{} of published libraries, unmodified.{}", counted(runs, "run"),
                      table.interrupted ? " It was interrupted: the rest was not tried." : "");
 }
-
-constexpr std::string_view page = R"(@BEGIN@<style>
-@STYLE@</style>
-</head>
-<body>
-<main>
-<p class="origin"><b>Lockstep</b> <span>@SUMMARY@</span></p>
-<h1>Which lock library may I use where?</h1>
-<p class="lead">@LEAD@</p>
-<p class="key"><span><i class="cell fine">·</i> excludes</span>
-<span><i class="cell doubt"></i> two held it at once</span>
-<span><i class="cell harm">×</i> an update was lost</span>
-<span><i class="cell stuck">∞</i> nobody gets the lock again</span>
-<span><i class="cell fine">?</i> undecided</span>
-<span><b>!</b> the library could have prevented it</span></p>
-<div class="scroll" tabindex="0" role="region" aria-label="Libraries by faults">
-<table class="matrix">
-<thead><tr><th scope="col"><span>What happens when …</span></th>@HEAD@</tr></thead>
-@ROWS@</table>
-</div>
-<p class="small">Two clients add one to a number under the lock. Made by <code>@COMMAND@</code>;
-<code>libraries.json</code> has the numbers.</p>
-<h2>What happened</h2>
-@STORIES@</main>
-</body>
-</html>
-)";
 
 std::string markdown_of(const LibraryCell& cell) {
   std::string text(look_of(cell).in_markdown);
@@ -250,16 +207,20 @@ std::string_view name_of(Answerable answerable) {
 }
 
 std::string libraries_page(const LibraryTable& table) {
-  std::string rows;
-  for (const Tier& tier : tiers) rows += rows_of(table, tier);
-  return filled(page, {{"@BEGIN@", page_begin("Which lock library may I use where?")},
-                       {"@STYLE@", std::string(embedded::matrix_css)},
-                       {"@SUMMARY@", escaped(summary_of(table))},
-                       {"@LEAD@", escaped(lead_of(table))},
-                       {"@COMMAND@", escaped(table.command)},
-                       {"@HEAD@", head_of(table)},
-                       {"@ROWS@", rows},
-                       {"@STORIES@", stories_of(table)}});
+  std::vector<std::string> column_headings;
+  for (const LibraryColumn& column : table.columns) column_headings.push_back(column.heading);
+  std::vector<TemplateData> libraries;
+  for (const LibraryRow& row : table.rows) libraries.push_back(details_of(table, row));
+  return render_page(embedded::libraries_html, "Which lock library may I use where?",
+                     PageMay::nothing,
+                     {{"style", embedded::matrix_css},
+                      {"summary", summary_of(table)},
+                      {"lead", lead_of(table)},
+                      {"command", table.command},
+                      {"headings", column_headings},
+                      {"width", table.columns.size() + 1},
+                      {"tiers", tiers_of(table)},
+                      {"libraries", libraries}});
 }
 
 std::string libraries_markdown(const LibraryTable& table) {

@@ -2,10 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "reports/html/html.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -40,28 +39,28 @@ std::string faults_of(const Record& record) {
   return text.empty() ? text : text + "\n";
 }
 
-constexpr std::string_view form = R"(# @NAME@: @TITLE@
+constexpr std::string_view report_format = R"(# {name}: {title}
 
-It happens when @WHEN@. @CONSEQUENCE@
+It happens when {when}. {consequence}
 
-@REMEDY@.
-@KNOWN@
+{remedy}.
+{known}
 ## What happens
 
-@FAULTS@```text
-@STORY@```
+{faults}```text
+{story}```
 
 ## The program
 
-Two clients run it, with @SERVICE@. `change` adds one to a number, and `repeat` does it again and
+Two clients run it, with {service}. `change` adds one to a number, and `repeat` does it again and
 again.
 
-```@LANGUAGE@
-@PROGRAM@```
+```{language}
+{program}```
 
 ## Seeing it again
 
-    @AGAIN@
+    {again}
 
 Lockstep runs the unmodified program, the library and the server in simulated time: a seed is the
 same run on each machine.
@@ -75,18 +74,14 @@ std::string library_report(const LibraryRow& row, const LibraryColumn& column,
   const std::string name = row.version.empty() ? row.title : row.title + " " + row.version;
   const std::string service =
       row.service == "none" ? "files that both have" : "a real " + row.service;
-  return filled(form, {{"@NAME@", in_markdown(name)},
-                       {"@TITLE@", std::string(title_of(cell.result))},
-                       {"@WHEN@", column.heading},
-                       {"@CONSEQUENCE@", consequence_of(cell)},
-                       {"@REMEDY@", capitalised(cell.remedy)},
-                       {"@KNOWN@", links_of(program.known)},
-                       {"@FAULTS@", faults_of(outcome.record)},
-                       {"@STORY@", tell_story(outcome)},
-                       {"@SERVICE@", service},
-                       {"@LANGUAGE@", program.language},
-                       {"@PROGRAM@", program.text},
-                       {"@AGAIN@", cell.again}});
+  return fmt::format(
+      fmt::runtime(report_format), fmt::arg("name", in_markdown(name)),
+      fmt::arg("title", title_of(cell.result)), fmt::arg("when", column.heading),
+      fmt::arg("consequence", consequence_of(cell)), fmt::arg("remedy", capitalised(cell.remedy)),
+      fmt::arg("known", links_of(program.known)), fmt::arg("faults", faults_of(outcome.record)),
+      fmt::arg("story", tell_story(outcome)), fmt::arg("service", service),
+      fmt::arg("language", program.language), fmt::arg("program", program.text),
+      fmt::arg("again", cell.again));
 }
 
 }  // namespace lockstep::reports

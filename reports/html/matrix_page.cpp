@@ -7,6 +7,7 @@
 
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
@@ -60,8 +61,9 @@ Severity severity_of(const MatrixPageCell& cell) {
 /// What a cell shows, and what it says to those who do not see it.
 struct Sign {
   Severity severity;
-  std::string_view shown;
-  std::string_view said;
+  std::string_view symbol;
+  std::string_view label;
+  bool small = false;  // the symbol is a word, in small type
 };
 constexpr Sign signs[] = {{Severity::fine, "·", "holds"},
                           {Severity::doubt, "", "two believe, or one is late"},
@@ -83,8 +85,8 @@ Sign sign_of_tokens(const MatrixPageCell& cell) {
 
 /// To serve in no order is no failure.
 Sign sign_of_order(const MatrixPageCell& cell) {
-  if (cell.observed == "no") return {Severity::fine, "<small>any</small>", " order"};
-  return {Severity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
+  if (cell.observed == "no") return {Severity::fine, "any", " order", true};
+  return {Severity::fine, "1st", " come, first served, while nothing strikes", true};
 }
 
 bool is_about_tokens(const MatrixPageColumn& column) {
@@ -99,9 +101,9 @@ Sign sign_of(const MatrixPageColumn& column, const MatrixPageCell& cell) {
   return is_about_order(column) ? sign_of_order(cell) : sign_of(severity_of(cell));
 }
 
-std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
-                    const MatrixPageCell& cell) {
-  if (!is_measured(cell)) return "<td></td>";
+TemplateData cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
+                     const MatrixPageCell& cell) {
+  if (!is_measured(cell)) return {{"measured", false}};
   std::string mark;
   if (!cell.why.empty()) mark += "*";
   if (!cell.agrees) {
@@ -110,17 +112,18 @@ std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
     mark += "?";
   }
   const Sign sign = sign_of(column, cell);
-  std::string text = fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
-                                 name_of(sign.severity), sign.shown,
-                                 mark.empty() ? mark : "<sup>" + mark + "</sup>", sign.said);
-  if (!cell.timeline.empty()) {
-    text = fmt::format("<a href=\"{}\">{}</a>", escaped(cell.timeline), text);
-  }
   const std::string hint =
       fmt::format("{} under {}: expected {}, observed {}; {} runs, {} met by the fault", row.lock,
                   column.code, cell.expected, cell.observed, cell.runs, cell.overlapping_runs);
-  return fmt::format("<td{} title=\"{}\">{}</td>",
-                     cell.agrees && cell.enough ? "" : " class=\"differs\"", escaped(hint), text);
+  return {{"measured", true},
+          {"differs", !cell.agrees || !cell.enough},
+          {"hint", hint},
+          {"timeline", cell.timeline},
+          {"severity", name_of(sign.severity)},
+          {"symbol", sign.symbol},
+          {"small", sign.small},
+          {"marks", mark},
+          {"label", sign.label}};
 }
 
 /// What a lock is good for, by all that was measured of it.
@@ -187,28 +190,27 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
   return worst == Severity::fine ? Use::anything : Use::what_may_wait;
 }
 
-std::string rows_of(const MatrixPage& matrix, const Tier& tier) {
-  std::string html;
+std::vector<TemplateData> rows_of(const MatrixPage& matrix, const Tier& tier) {
+  std::vector<TemplateData> rows;
   for (const MatrixPageRow& row : matrix.rows) {
     if (use_of(row, matrix) != tier.use) continue;
-    html += fmt::format("<tr><th scope=\"row\" title=\"{1}\">{0}</th>", escaped(row.lock),
-                        escaped(row.summary));
+    std::vector<TemplateData> cells;
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      html += cell_of(row, matrix.columns[i], row.cells[i]);
+      cells.push_back(cell_of(row, matrix.columns[i], row.cells[i]));
     }
-    html += "</tr>\n";
+    rows.push_back({{"lock", row.lock}, {"summary", row.summary}, {"cells", cells}});
   }
-  if (html.empty()) return "";
-  return fmt::format(
-      "<tbody>\n<tr class=\"tier\"><th scope=\"rowgroup\" colspan=\"{}\"><h2>{}</h2><p>{}</p></th>"
-      "</tr>\n{}</tbody>\n",
-      matrix.columns.size() + 1, tier.title, tier.text, html);
+  return rows;
 }
 
-std::string rows_of(const MatrixPage& matrix) {
-  std::string html;
-  for (const Tier& tier : tiers) html += rows_of(matrix, tier);
-  return html;
+std::vector<TemplateData> tiers_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> shown;
+  for (const Tier& tier : tiers) {
+    const std::vector<TemplateData> rows = rows_of(matrix, tier);
+    if (!rows.empty())
+      shown.push_back({{"title", tier.title}, {"text", tier.text}, {"rows", rows}});
+  }
+  return shown;
 }
 
 /// How many locks are good for what.
@@ -222,24 +224,16 @@ std::string lead_of(const MatrixPage& matrix) {
   return fmt::format("Of {}, {}.", counted(matrix.rows.size(), "lock"), listed(parts));
 }
 
-std::string head_of(const MatrixPage& matrix) {
-  std::string html;
+std::vector<TemplateData> columns_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> shown;
   for (const MatrixPageColumn& column : matrix.columns) {
-    html += fmt::format("<th scope=\"col\" title=\"{}\"><span>{}</span></th>",
-                        escaped(column.summary), escaped(heading_of(column)));
+    shown.push_back(
+        {{"code", column.code}, {"summary", column.summary}, {"heading", heading_of(column)}});
   }
-  return html;
+  return shown;
 }
 
-std::string faults_of(const MatrixPage& matrix) {
-  std::string html;
-  for (const MatrixPageColumn& column : matrix.columns) {
-    html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", escaped(column.code), escaped(column.summary));
-  }
-  return html;
-}
-
-std::string reasons_of(const MatrixPage& matrix) {
+std::vector<TemplateData> reasons_of(const MatrixPage& matrix) {
   std::map<std::string, std::string> where;  // reason -> the cells it is given for
   for (const MatrixPageRow& row : matrix.rows) {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
@@ -247,22 +241,22 @@ std::string reasons_of(const MatrixPage& matrix) {
       where[row.cells[i].why] += fmt::format(" {}/{}", row.lock, matrix.columns[i].code);
     }
   }
-  std::string html;
+  std::vector<TemplateData> reasons;
   for (const auto& [why, cells] : where) {
-    html +=
-        fmt::format("<li><strong>{}</strong>: {}</li>\n", escaped(cells.substr(1)), escaped(why));
+    reasons.push_back({{"cells", cells.substr(1)}, {"reason", why}});
   }
-  return html.empty() ? "<li>nowhere</li>\n" : html;
+  return reasons;
 }
 
-std::string locks_of(const MatrixPage& matrix) {
-  std::string html;
+std::vector<TemplateData> locks_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> locks;
   for (const MatrixPageRow& row : matrix.rows) {
-    html += fmt::format("<li><strong>{0}</strong>: {1}. Claims: {2}. Sources: {3}.</li>\n",
-                        escaped(row.lock), escaped(row.summary), escaped(row.claims),
-                        escaped(row.source));
+    locks.push_back({{"lock", row.lock},
+                     {"summary", row.summary},
+                     {"claims", row.claims},
+                     {"source", row.source}});
   }
-  return html;
+  return locks;
 }
 
 std::string summary_of(const MatrixPage& matrix) {
@@ -285,16 +279,16 @@ std::string summary_of(const MatrixPage& matrix) {
 }  // namespace
 
 std::string matrix_page(const MatrixPage& matrix) {
-  return filled(embedded::matrix_html, {{"@BEGIN@", page_begin("Which lock may I use where?")},
-                                        {"@STYLE@", std::string(embedded::matrix_css)},
-                                        {"@SUMMARY@", escaped(summary_of(matrix))},
-                                        {"@LEAD@", escaped(lead_of(matrix))},
-                                        {"@COMMAND@", escaped(matrix.command)},
-                                        {"@HEAD@", head_of(matrix)},
-                                        {"@ROWS@", rows_of(matrix)},
-                                        {"@FAULTS@", faults_of(matrix)},
-                                        {"@WHY@", reasons_of(matrix)},
-                                        {"@LOCKS@", locks_of(matrix)}});
+  return render_page(embedded::matrix_html, "Which lock may I use where?", PageMay::nothing,
+                     {{"style", embedded::matrix_css},
+                      {"summary", summary_of(matrix)},
+                      {"lead", lead_of(matrix)},
+                      {"command", matrix.command},
+                      {"columns", columns_of(matrix)},
+                      {"width", matrix.columns.size() + 1},
+                      {"tiers", tiers_of(matrix)},
+                      {"reasons", reasons_of(matrix)},
+                      {"locks", locks_of(matrix)}});
 }
 
 }  // namespace lockstep::reports

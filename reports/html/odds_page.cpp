@@ -3,10 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "reports/html/html.hpp"
-#include "reports/wording/plain.hpp"
+#include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -26,21 +28,19 @@ std::string shown(const std::string& text) {
 /// Some of the points, drawn over the time from the first to the last of them.
 class Chart {
  public:
-  Chart(const OddsPage& odds, std::size_t first, std::size_t last, std::string title)
-      : odds_(odds), first_(first), last_(last), title_(std::move(title)) {}
+  Chart(const OddsPage& odds, std::size_t first, std::size_t last)
+      : odds_(odds), first_(first), last_(last) {}
 
   std::string draw() const {
-    std::string svg = fmt::format(
-        "<h2>{}</h2>\n<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"{}\">\n"
-        "<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n",
-        title_, title_, left + wide + right, top + high + 46, described());
+    std::string svg = fmt::format("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n",
+                                  left + wide + right, top + high + 46, escaped(described()));
     svg += grid() + band() + mark_of_jump() + "<path class=\"chance\" d=\"";
     for (std::size_t i = first_; i <= last_; ++i) {
       svg += fmt::format("{}{:.1f} {:.1f} ", i == first_ ? "M" : "L", x(i), y(share(i)));
     }
     svg += "\"/>\n";
     for (std::size_t i = first_; i <= last_; ++i) svg += point(i);
-    return svg + "</svg>\n</div>\n";
+    return svg + "</svg>\n";
   }
 
  private:
@@ -56,12 +56,12 @@ class Chart {
 
   /// What somebody who does not see it is told; the table below has each point.
   std::string described() const {
-    std::string text = fmt::format("Chance of {} from {} s to {} s.", escaped(odds_.property),
+    std::string text = fmt::format("Chance of {} from {} s to {} s.", odds_.property,
                                    to_text(at(first_)), to_text(at(last_)));
     if (!has_jump()) return text;
     return text + fmt::format(" It rises from {} to {} at {} s: {}.",
                               odds_.points[odds_.jump - 1].chance, odds_.points[odds_.jump].chance,
-                              to_text(at(odds_.jump)), shown(odds_.points[odds_.jump].event));
+                              to_text(at(odds_.jump)), printable(odds_.points[odds_.jump].event));
   }
 
   std::string grid() const {
@@ -119,7 +119,8 @@ class Chart {
     std::string svg = fmt::format(
         "<g><title>{0} s, {1}: {2}</title><path class=\"interval\" d=\"M{3:.1f} {4:.1f}V{5:.1f}"
         "m-4 0h8M{6:.1f} {4:.1f}h8\"/>",
-        to_text(one.at), shown(one.event), one.chance, across, y(one.low), y(one.high), across - 4);
+        to_text(one.at), shown(one.event), escaped(one.chance), across, y(one.low), y(one.high),
+        across - 4);
     if (i + 1 == odds_.points.size() && !odds_.interrupted) {
       svg += fmt::format("<path class=\"violated\" d=\"M{0:.1f} {1:.1f}l12 12m0 -12l-12 12\"/>",
                          across - 6, up - 6);
@@ -136,28 +137,35 @@ class Chart {
   const OddsPage& odds_;
   std::size_t first_;
   std::size_t last_;
-  std::string title_;
 };
 
-std::string lead_of(const OddsPage& odds) {
-  if (odds.points.empty()) return "It was interrupted before the first instant was measured.";
+/// The lead paragraph. If the chance jumps, the event is shown in bold between the two texts.
+struct OddsLead {
+  std::string before;
+  std::optional<std::string> event{};
+  std::string after{};
+};
+
+OddsLead lead_of(const OddsPage& odds) {
+  if (odds.points.empty()) return {"It was interrupted before the first instant was measured."};
   if (odds.jump == 0 && odds.interrupted) {
-    return "It was interrupted, and what was measured by then does not tell what made it likelier.";
+    return {
+        "It was interrupted, and what was measured by then does not tell what made it likelier."};
   }
   if (odds.jump == 0) {
-    return fmt::format("No event made it likelier: it was to be expected as the run began, at {}.",
-                       odds.points.front().chance);
+    return {fmt::format("No event made it likelier: it was to be expected as the run began, at {}.",
+                        odds.points.front().chance)};
   }
   const OddsPoint& before = odds.points[odds.jump - 1];
   const OddsPoint& after = odds.points[odds.jump];
   const bool sure = before.high < after.low;
-  return fmt::format(
-      "{} at {} s: <b>{}</b>. Before, it was {}; after, {}.{}",
-      odds.interrupted ? "So far it rose most"
-      : sure           ? "It became likely"
-                       : "It rose most",
-      to_text(after.at), shown(after.event), before.chance, after.chance,
-      sure ? "" : " The two intervals overlap: this may be chance, and more futures would tell.");
+  const char* change = odds.interrupted ? "So far it rose most"
+                       : sure           ? "It became likely"
+                                        : "It rose most";
+  const char* caveat =
+      sure ? "" : " The two intervals overlap: this may be chance, and more futures would tell.";
+  return {fmt::format("{} at {} s: ", change, to_text(after.at)), printable(after.event),
+          fmt::format(". Before, it was {}; after, {}.{}", before.chance, after.chance, caveat)};
 }
 
 std::string how_of(const OddsPage& odds) {
@@ -165,17 +173,17 @@ std::string how_of(const OddsPage& odds) {
       "Just after each of these events, {} of the same past {} run: what had been "
       "drawn by then stays, all that is drawn later is drawn anew, and no further fault strikes. "
       "The chart shows in how many of them {} is violated.",
-      counted(odds.futures, "other future"), odds.futures == 1 ? "was" : "were",
-      escaped(odds.property));
+      counted(odds.futures, "other future"), odds.futures == 1 ? "was" : "were", odds.property);
   if (odds.interrupted) text += " It was interrupted: this is what was complete.";
   return text;
 }
 
 /// All of it, and what lies around the jump, where the instants stand too close in the whole.
-std::string charts_of(const OddsPage& odds) {
+std::vector<TemplateData> charts_of(const OddsPage& odds) {
   if (odds.points.size() < 2) return {};
   const std::size_t last = odds.points.size() - 1;
-  std::string charts = Chart(odds, 0, last, "The whole run").draw();
+  std::vector<TemplateData> charts;
+  charts.push_back({{"title", "The whole run"}, {"svg", Chart(odds, 0, last).draw()}});
   if (odds.jump == 0) return charts;
   const auto length = [&](std::size_t a, std::size_t b) {
     return odds.points[b].at - odds.points[a].at;
@@ -185,58 +193,52 @@ std::string charts_of(const OddsPage& odds) {
     const std::size_t from = odds.jump > around ? odds.jump - around : 0;
     const std::size_t to = std::min(odds.jump + around, last);
     if (length(from, to) * 3 < length(0, last)) {
-      return charts + Chart(odds, from, to, "Around the jump").draw();
+      charts.push_back({{"title", "Around the jump"}, {"svg", Chart(odds, from, to).draw()}});
+      break;
     }
   }
   return charts;
 }
 
-std::string rows_of(const OddsPage& odds) {
-  std::string rows;
+std::vector<TemplateData> rows_of(const OddsPage& odds) {
+  std::vector<TemplateData> rows;
   for (std::size_t i = 0; i < odds.points.size(); ++i) {
     const OddsPoint& one = odds.points[i];
     const bool rise = i > 0 && i == odds.jump;
     const bool end = i + 1 == odds.points.size() && !odds.interrupted;
-    rows += fmt::format(
-        "<tr{}><td>{}</td><td class=\"n\">{}</td><th scope=\"row\">{}</th><td class=\"n\">{}</td>"
-        "<td class=\"n\">{}</td><td class=\"n\">{}</td></tr>\n",
-        rise ? " class=\"rise\"" : "",
-        rise  ? "\u25c6 jump"
-        : end ? "\u2715 violated"
-              : "",
-        to_text(one.at), shown(one.event), end ? "" : grouped(one.violated),
-        end ? "" : grouped(one.futures), end ? "it has happened" : one.chance);
+    rows.push_back({{"rise", rise},
+                    {"mark", rise  ? "\u25c6 jump"
+                             : end ? "\u2715 violated"
+                                   : ""},
+                    {"time", to_text(one.at)},
+                    {"event", printable(one.event)},
+                    {"violated", end ? "" : grouped(one.violated)},
+                    {"futures", end ? "" : grouped(one.futures)},
+                    {"chance", end ? "it has happened" : one.chance}});
   }
   return rows;
-}
-
-std::string links_of(const OddsPage& odds) {
-  std::string links;
-  if (!odds.timeline.empty()) {
-    links += fmt::format("<a href=\"{}\">The timeline of this run</a>. ", escaped(odds.timeline));
-  }
-  if (odds.scenario.empty()) return links;
-  return links +
-         fmt::format(
-             "<a href=\"{0}\">Its scenario</a>; in this folder, <code class=\"copy\">lockstep "
-             "odds {0} --futures 1000</code> measures it more sharply.",
-             escaped(odds.scenario));
 }
 
 }  // namespace
 
 std::string odds_page(const OddsPage& odds) {
   const std::string name =
-      "When it became inevitable that " + brief_html(violation_in_words(odds.property));
-  return filled(embedded::odds_html, {{"@BEGIN@", page_begin(name + ": " + brief_html(odds.lock))},
-                                      {"@LOCK@", brief_html(odds.lock)},
-                                      {"@SEED@", std::to_string(odds.seed)},
-                                      {"@NAME@", name},
-                                      {"@LEAD@", lead_of(odds)},
-                                      {"@HOW@", how_of(odds)},
-                                      {"@CHARTS@", charts_of(odds)},
-                                      {"@ROWS@", rows_of(odds)},
-                                      {"@LINKS@", links_of(odds)}});
+      "When it became inevitable that " + brief_text(violation_in_words(odds.property));
+  const std::string lock = brief_text(odds.lock);
+  const OddsLead lead = lead_of(odds);
+  return render_page(embedded::odds_html, name + ": " + lock, PageMay::nothing,
+                     {{"lock", lock},
+                      {"seed", odds.seed},
+                      {"name", name},
+                      {"lead", lead.before},
+                      {"has_jump", lead.event.has_value()},
+                      {"jump_event", lead.event.value_or("")},
+                      {"after_jump", lead.after},
+                      {"method", how_of(odds)},
+                      {"charts", charts_of(odds)},
+                      {"rows", rows_of(odds)},
+                      {"timeline", odds.timeline},
+                      {"scenario", odds.scenario}});
 }
 
 }  // namespace lockstep::reports

@@ -4,14 +4,16 @@
 
 #include <algorithm>
 #include <optional>
-#include <string_view>
+#include <vector>
 
 #include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/text/summary_without_overlap.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports_embedded.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -52,11 +54,22 @@ Remark came_of_fix(const Outcome& outcome, const Counterfactual& other) {
               violation_in_words(worst.empty() ? other.violated.front() : worst)};
 }
 
-/// What to change, and what came of the same run with it; `came` is empty where nobody tried.
-std::string item(const std::string& what, const std::string& came, const std::string& more) {
-  return fmt::format("<li>{}{}{}{}{}</li>\n", what, came.empty() ? "" : " ", came,
-                     more.empty() ? "" : " ", more);
-}
+/// One item in the list of fixes. Either `text` or `text_html` says what to change.
+struct FixItem {
+  std::string text{};
+  std::string text_html{};
+  std::string flag{};         // the command-line flag that applies the fix
+  std::string result_html{};  // the result of the same run with the fix; empty if it was not run
+  std::string details_html{};
+
+  TemplateData data() const {
+    return {{"text", text},
+            {"text_html", text_html},
+            {"flag", flag},
+            {"result_html", result_html},
+            {"details_html", details_html}};
+  }
+};
 
 bool is_of_faults(const Counterfactual& other) {
   return !other.left_out.empty() || other.calm;
@@ -68,77 +81,74 @@ class Prevention {
       : outcome_(outcome), picture_(picture), story_(story) {}
 
   std::string html() const {
-    const std::string list = fixes();
-    const std::string faults = without_faults();
-    if (list.empty() && faults.empty()) return "";
-    std::string html = "<section id=\"prevention\" aria-labelledby=\"prevented\">\n";
-    const std::string_view id = " id=\"prevented\"";
-    if (!list.empty()) {
-      html +=
-          fmt::format("<h2{}>How to prevent it</h2>\n<ul class=\"fixes\">\n{}</ul>\n", id, list);
-    }
-    if (!faults.empty()) {
-      html += fmt::format("<h3{}>Which faults it took</h3>\n{}", list.empty() ? id : "", faults);
-    }
-    return html + "</section>\n";
+    std::vector<TemplateData> fixes;
+    for (const FixItem& fix : fix_items()) fixes.push_back(fix.data());
+    const std::vector<TemplateData> faults = fault_rows();
+    if (fixes.empty() && faults.empty()) return "";
+    return render_template(embedded::prevention_html, {{"has_fixes", !fixes.empty()},
+                                                       {"fixes", fixes},
+                                                       {"has_faults", !faults.empty()},
+                                                       {"faults", faults}});
   }
 
  private:
-  /// The fix that is known of it comes first; where there is none, what mends such an assumption.
-  std::string fixes() const {
-    std::string list;
+  /// Starts with the scenario's known fix or, if it has none, with the general remedy.
+  std::vector<FixItem> fix_items() const {
+    std::vector<FixItem> items;
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (other.fix.empty()) continue;
-      const Remark came = came_of_fix(outcome_, other);
-      list += item(picture_.named(other.fix + "."), tag(came.severity, "then " + came.text),
-                   picture_.named(other.sentence));
+      const Remark result = came_of_fix(outcome_, other);
+      items.push_back({.text_html = picture_.named(other.fix + "."),
+                       .result_html = badge(result.severity, "then " + result.text),
+                       .details_html = picture_.named(other.sentence)});
     }
-    const bool known = !list.empty();
-    if (!known) list = general();
+    const bool has_known_fix = !items.empty();
+    if (!has_known_fix) {
+      if (const auto remedy = general_remedy()) items.push_back({.text = *remedy});
+    }
     const Advice* advice = story_.advice.empty() ? nullptr : &story_.advice.front();
-    const std::string flag = advice == nullptr || advice->flag.empty()
-                                 ? ""
-                                 : " To try it, add <code>" + brief_html(advice->flag) + "</code>.";
+    const std::string flag = advice == nullptr ? "" : brief_text(advice->flag);
     bool tried = false;
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (!other.fix.empty() || is_of_faults(other)) continue;
-      const Remark came = came_of_fix(outcome_, other);
-      if (came.severity >= Severity::stuck) continue;
+      const Remark result = came_of_fix(outcome_, other);
+      if (result.severity >= Severity::stuck) continue;
       tried = true;
-      list += item("Run it " + brief_html(other.change, longest) + "." + flag,
-                   tag(came.severity, "then " + came.text), picture_.named(other.sentence));
+      items.push_back({.text = "Run it " + brief_text(other.change, longest) + ".",
+                       .flag = flag,
+                       .result_html = badge(result.severity, "then " + result.text),
+                       .details_html = picture_.named(other.sentence)});
     }
-    if (known || tried || advice == nullptr) return list;
-    return list + item(brief_html(capitalised(advice->text), longest) + "." + flag, "", "");
+    if (has_known_fix || tried || advice == nullptr) return items;
+    items.push_back({.text = brief_text(capitalised(advice->text), longest) + ".", .flag = flag});
+    return items;
   }
 
-  std::string general() const {
-    const Estranged two = estranged_by_locks(outcome_.record);
-    if (!find_incident(outcome_.record, outcome_.verdicts[story_.verdict]) && !two.lock.empty()) {
-      return item(fmt::format("Take the same lock for the same data: whoever changes {} needs one "
-                              "lock that all others take for it, too.",
-                              brief_html(two.resource)),
-                  "", "");
+  std::optional<std::string> general_remedy() const {
+    const Estranged mismatch = estranged_by_locks(outcome_.record);
+    if (!find_incident(outcome_.record, outcome_.verdicts[story_.verdict]) &&
+        !mismatch.lock.empty()) {
+      return fmt::format(
+          "Take the same lock for the same data: whoever changes {} needs one "
+          "lock that all others take for it, too.",
+          brief_text(mismatch.resource));
     }
-    if (!story_.assumption) return "";
-    return item(std::string(remedy_for(*story_.assumption)), "", "");
+    if (!story_.assumption) return std::nullopt;
+    return std::string(remedy_for(*story_.assumption));
   }
 
-  /// The same run without one fault, or without any.
-  std::string without_faults() const {
-    std::string rows;
+  /// Returns one row for each repetition of the run without one fault, or without all faults.
+  std::vector<TemplateData> fault_rows() const {
+    std::vector<TemplateData> rows;
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (!is_of_faults(other)) continue;
-      const Remark came = came_of(other.violated);
-      const std::string what =
+      const Remark result = came_of(other.violated);
+      const std::string change =
           other.left_out.empty() ? other.change : "without this: " + other.left_out;
-      rows += fmt::format("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n",
-                          picture_.named(capitalised(what)), tag(came.severity, came.text));
+      rows.push_back({{"change_html", picture_.named(capitalised(change))},
+                      {"result_html", badge(result.severity, result.text)}});
     }
-    if (rows.empty()) return "";
-    return "<table class=\"words\">\n<thead><tr><th scope=\"col\">the same run</th><th "
-           "scope=\"col\">came of it</th></tr></thead>\n<tbody>\n" +
-           rows + "</tbody>\n</table>\n";
+    return rows;
   }
 
   const Outcome& outcome_;

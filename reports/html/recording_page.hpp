@@ -21,6 +21,6 @@ struct RecordingTold {
 };
 
 /// One self-contained file of HTML.
-std::string recording_page(const RecordingTold& told);
+std::string recording_page(const RecordingTold& recording);
 
 }  // namespace lockstep::reports

@@ -1,48 +1,39 @@
 #include "reports/html/run_summary.hpp"
 
-#include <fmt/core.h>
-
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
 
 RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& background)
-    : background_(background), was_{reports::upshot(outcome), Picture(outcome)} {
+    : background_(background), original_{upshot(outcome), Picture(outcome)} {
   if (!background.mended) return;
-  mended_.emplace(Shown{reports::upshot(*background.mended), Picture(*background.mended)});
-  if (was_.picture.empty() || mended_->picture.empty()) mended_.reset();
+  fixed_.emplace(Run{upshot(*background.mended), Picture(*background.mended)});
+  if (original_.picture.empty() || fixed_->picture.empty()) fixed_.reset();
 }
 
-std::string RunSummaryView::said(std::string_view element, std::string_view kind) const {
-  const auto one = [&](const Shown& shown, std::string_view which) {
-    return fmt::format("<{} class=\"{}\" data-run={}>{} {}</{}>\n", element, kind, which,
-                       tag_of(shown.upshot), shown.picture.named(shown.upshot.text), element);
+std::string RunSummaryView::summary_html(std::string_view element,
+                                         std::string_view css_class) const {
+  const auto sentence_html = [](const Run& run) {
+    return tag_of(run.summary) + " " + run.picture.named(run.summary.text);
   };
-  return one(was_, "\"was\"") + (mended_ ? one(*mended_, "\"mended\" hidden") : std::string());
+  return render_template(embedded::headline_html,
+                         {{"element", element},
+                          {"class", css_class},
+                          {"original_html", sentence_html(original_)},
+                          {"fixed_html", fixed_ ? sentence_html(*fixed_) : ""}});
 }
 
 std::string RunSummaryView::drawn() const {
-  if (was_.picture.empty()) return "";
-  const std::string choice =
-      mended_ ? filled(embedded::choice_html, {{"@REMEDY@", brief_html(background_.remedy)}}) : "";
-  const std::string cause = background_.cause.empty() ? ""
-                                                      : "<p class=\"cause\"><b>The bug:</b> " +
-                                                            escaped(background_.cause) + "</p>\n";
-  std::string html = "<section id=\"tale\" aria-label=\"What happened\">\n" + cause +
-                     filled(embedded::steps_html, {{"@CHOICE@", choice}}) +
-                     "<div data-run=\"was\">\n" + was_.picture.html() + "</div>\n";
-  if (mended_) {
-    html += "<div data-run=\"mended\" hidden>\n" + mended_->picture.html("mended-") + "</div>\n";
-  }
-  if (!background_.story.empty()) {
-    html += "<p class=\"question\"><b>In short:</b> " + escaped(background_.story) + "</p>\n";
-  }
-  if (!background_.question.empty()) {
-    html += "<p class=\"question\"><b>To think about:</b> " + brief_html(background_.question) +
-            "</p>\n";
-  }
-  return html + "</section>\n";
+  if (original_.picture.empty()) return "";
+  return render_template(embedded::run_summary_html,
+                         {{"cause", background_.cause},
+                          {"remedy", brief_text(background_.remedy)},
+                          {"picture_html", original_.picture.html()},
+                          {"fixed_picture_html", fixed_ ? fixed_->picture.html("mended-") : ""},
+                          {"story", background_.story},
+                          {"question", brief_text(background_.question)}});
 }
 
 std::string run_summary_style() {
@@ -50,7 +41,7 @@ std::string run_summary_style() {
 }
 
 std::string run_summary_script() {
-  return std::string(embedded::tell_js);
+  return std::string(embedded::step_through_js);
 }
 
 }  // namespace lockstep::reports

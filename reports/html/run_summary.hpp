@@ -32,27 +32,27 @@ class RunSummaryView {
   /// Both must outlive it.
   RunSummaryView(const Outcome& outcome, const Background& background);
 
-  const Summary& upshot() const { return was_.upshot; }
-  const Picture& picture() const { return was_.picture; }
+  const Summary& summary() const { return original_.summary; }
+  const Picture& picture() const { return original_.picture; }
 
   /// What came of it and why, in a sentence, as HTML: a paragraph, or the title of its page.
-  std::string lead() const { return said("p", "lead"); }
-  std::string headline() const { return said("h1", "headline"); }
+  std::string lead() const { return summary_html("p", "lead"); }
+  std::string headline() const { return summary_html("h1", "headline"); }
   /// The picture with its buttons and the question, as a section; empty when there is nothing to
   /// draw.
   std::string drawn() const;
 
  private:
-  struct Shown {
-    Summary upshot;
+  struct Run {
+    Summary summary;
     Picture picture;
   };
 
-  std::string said(std::string_view element, std::string_view kind) const;
+  std::string summary_html(std::string_view element, std::string_view css_class) const;
 
   const Background& background_;
-  Shown was_;
-  std::optional<Shown> mended_{};
+  Run original_;
+  std::optional<Run> fixed_{};
 };
 
 /// What a page with a tale has in its <style>, after the style of all pages, and in its <script>.

@@ -1,9 +1,8 @@
-// The report "timeline".
 #include "reports/html/timeline.hpp"
 
 #include <fmt/core.h>
 
-#include <utility>
+#include <vector>
 
 #include "formats/text/gzip.hpp"
 #include "reports/diagnosis/story.hpp"
@@ -11,6 +10,7 @@
 #include "reports/html/html.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/prevention.hpp"
+#include "reports/html/template.hpp"
 #include "reports/html/timeline_data.hpp"
 #include "reports/report.hpp"
 #include "reports/text/summary.hpp"
@@ -20,52 +20,48 @@
 namespace lockstep::reports {
 namespace {
 
-// Below this a page stays readable by people and by other programs.
+// Chart data up to this size stays uncompressed, so that people and programs can read it.
 constexpr std::size_t largest_plain_data = std::size_t{256} << 10;
 
-/// Which lock that was, and where its story comes from.
-std::string origin_line(const Outcome& outcome, const Background& background) {
-  const std::string title = background.title.empty() ? "Lockstep" : brief_html(background.title);
-  std::string line = "<b>" + title + (background.fixed ? ", with its fix" : "") + "</b>";
-  const auto add = [&line](const std::string& text) {
-    line += " <span>" + brief_html(text) + "</span>";
-  };
-  if (!background.bug.empty()) add("Bug " + background.bug);
-  if (!background.source.empty()) add("After " + background.source);
+/// Lists the bug and the source that the scenario is based on, and its lock.
+std::vector<std::string> origins_of(const Outcome& outcome, const Background& background) {
+  std::vector<std::string> origins;
+  if (!background.bug.empty()) origins.push_back(brief_text("Bug " + background.bug));
+  if (!background.source.empty()) origins.push_back(brief_text("After " + background.source));
   const Duration lease = lease_of(outcome);
-  add(outcome.scenario.lock +
-      (lease > Duration::zero() ? ", lease of " + spoken(lease) : std::string()));
-  if (background.title.empty()) add(fmt::format("seed {}", outcome.scenario.seed));
-  return "<p class=\"origin\">" + line + "</p>\n";
+  origins.push_back(brief_text(outcome.scenario.lock +
+                               (lease > Duration::zero() ? ", lease of " + spoken(lease) : "")));
+  if (background.title.empty()) origins.push_back(fmt::format("seed {}", outcome.scenario.seed));
+  return origins;
 }
 
-/// What came of the run, and why, and why that may say little.
-std::string head_of(const Outcome& outcome, const Background& background,
-                    const RunSummaryView& tale) {
-  std::string html = "<header>\n" + origin_line(outcome, background);
-  html += tale.headline();
-  // Where a whole run shows a violation, what else it did not test is beside the point.
-  const bool whole = outcome.failure.empty() && outcome.gave_up.empty() && outcome.diverged.empty();
-  const bool violated = !violated_by(outcome).empty();
-  for (const std::string& warning :
-       whole&& violated ? program_warnings(outcome) : warnings(outcome)) {
-    html += "<p class=\"small\">⚠ " + brief_html(warning, 1000) + "</p>\n";
-  }
-  return html + "</header>\n";
+std::string run_header(const Outcome& outcome, const Background& background,
+                       const RunSummaryView& view) {
+  // If a complete run shows a violation, warnings about what it did not test are irrelevant.
+  const bool complete =
+      outcome.failure.empty() && outcome.gave_up.empty() && outcome.diverged.empty();
+  const bool conclusive = complete && !violated_by(outcome).empty();
+  std::vector<std::string> shown = conclusive ? program_warnings(outcome) : warnings(outcome);
+  for (std::string& warning : shown) warning = brief_text(warning, 1000);
+  return render_template(
+      embedded::run_header_html,
+      {{"title", background.title.empty() ? "Lockstep" : brief_text(background.title)},
+       {"fixed", background.fixed},
+       {"origins", origins_of(outcome, background)},
+       {"headline_html", view.headline()},
+       {"warnings", shown}});
 }
 
-/// The table of what would have helped needs no trace, which may be vast.
+/// Renders the prevention section from a copy of the outcome without its trace, which may be huge.
 std::string prevention_of(const Outcome& outcome, const Picture& picture) {
-  Outcome told;
-  told.scenario = outcome.scenario;
-  told.record = outcome.record;
-  told.verdicts = outcome.verdicts;
-  told.kept_for = outcome.kept_for;
-  told.counterfactuals = outcome.counterfactuals;
-  return prevention(told, picture);
+  Outcome untraced;
+  untraced.scenario = outcome.scenario;
+  untraced.record = outcome.record;
+  untraced.verdicts = outcome.verdicts;
+  untraced.kept_for = outcome.kept_for;
+  untraced.counterfactuals = outcome.counterfactuals;
+  return prevention(untraced, picture);
 }
-
-}  // namespace
 
 std::string chart_script() {
   std::string script;
@@ -80,27 +76,34 @@ std::string chart_script() {
   return script;
 }
 
+}  // namespace
+
+std::string render_timeline(const TimelineContent& content) {
+  const bool packed = content.data.size() > largest_plain_data;
+  return render_page(embedded::page_html, brief_text(content.title), PageMay::run_scripts,
+                     {{"style", run_summary_style() + std::string(embedded::style_css)},
+                      {"header_html", content.header_html},
+                      {"picture_html", content.picture_html},
+                      {"prevention_html", content.prevention_html},
+                      {"open", content.is_recording || content.picture_html.empty()},
+                      {"recording", content.is_recording},
+                      {"text_report", content.text_report},
+                      {"packed", packed},
+                      {"data", packed ? base64(gzipped(content.data)) : content.data},
+                      {"step_through_script", run_summary_script()},
+                      {"chart_script", chart_script()},
+                      {"unfold_script", embedded::unfold_js}});
+}
+
 std::string timeline_page(const Outcome& outcome, const Background& background) {
-  std::string data = timeline_data(outcome);
-  const bool large = data.size() > largest_plain_data;
-  if (large) data = base64(gzipped(data));
-  const RunSummaryView tale(outcome, background);
-  const std::string drawn = tale.drawn();
+  const RunSummaryView view(outcome, background);
   const std::string& name = background.title.empty() ? outcome.scenario.lock : background.title;
-  return filled(
-      embedded::page_html,
-      {{"@BEGIN@", page_begin(brief_html(tale.upshot().title + ": " + name), PageMay::run_scripts)},
-       {"@STYLE@", run_summary_style() + std::string(embedded::style_css)},
-       {"@HEAD@", head_of(outcome, background, tale)},
-       {"@OPEN@", drawn.empty() ? " open" : ""},
-       {"@TALE@", drawn},
-       {"@PREVENTION@", prevention_of(outcome, tale.picture())},
-       {"@WORDS@", escaped(tell(outcome, {}))},
-       {"@PACKED@", large ? " data-packed=\"gzip\"" : ""},
-       {"@DATA@", std::move(data)},
-       {"@TELL@", run_summary_script()},
-       {"@SCRIPT@", chart_script()},
-       {"@UNFOLD@", std::string(embedded::unfold_js)}});
+  return render_timeline({.title = view.summary().title + ": " + name,
+                          .header_html = run_header(outcome, background, view),
+                          .picture_html = view.drawn(),
+                          .prevention_html = prevention_of(outcome, view.picture()),
+                          .text_report = tell(outcome, {}),
+                          .data = timeline_data(outcome)});
 }
 
 Report timeline() {

@@ -10,10 +10,11 @@
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/summary.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -150,30 +151,37 @@ void add_side(JsonWriter& json, const char* name, const VersusSide& side) {
   json.end().end();
 }
 
-/// Whether that went wrong in a run, as a cell of the page.
-std::string cell_of(const Verdict* verdict) {
-  if (verdict == nullptr) return "not asked";
-  if (is_a_figure(verdict)) return escaped(verdict->explanation);
+/// Whether a property was violated in one run, as a table cell.
+struct VerdictCell {
+  std::string text;
+  std::string_view severity{};  // empty unless the property was violated
+
+  bool operator==(const VerdictCell&) const = default;
+  TemplateData data() const { return {{"text", text}, {"severity", severity}}; }
+};
+
+VerdictCell cell_of(const Verdict* verdict) {
+  if (verdict == nullptr) return {"not asked"};
+  if (is_a_figure(verdict)) return {verdict->explanation};
   switch (verdict->status) {
-    case Status::holds: return "no";
-    case Status::unknown: return verdict->tested ? "not decided" : "not tested";
+    case Status::holds: return {"no"};
+    case Status::unknown: return {verdict->tested ? "not decided" : "not tested"};
     case Status::violated: break;
   }
-  return tag(severity_of(std::vector{verdict->property}), "yes");
+  return {"yes", name_of(severity_of(std::vector{verdict->property}))};
 }
 
-std::string rows_of(const Outcome& a, const Outcome& b) {
-  std::string rows;
+std::vector<TemplateData> rows_of(const Outcome& a, const Outcome& b) {
+  std::vector<TemplateData> rows;
   for (const std::string& name : properties_of(a, b)) {
-    const std::string left = cell_of(verdict_on(a, name));
-    const std::string right = cell_of(verdict_on(b, name));
+    const VerdictCell left = cell_of(verdict_on(a, name));
+    const VerdictCell right = cell_of(verdict_on(b, name));
     const bool alike =
         left == right || (is_a_figure(verdict_on(a, name)) && is_a_figure(verdict_on(b, name)));
-    rows += fmt::format(
-        "<tr{}><th scope=\"row\">{} <code "
-        "class=\"small\">{}</code></th><td>{}</td><td>{}</td></tr>\n",
-        alike ? "" : " class=\"differs\"", escaped(violation_in_words(name)), escaped(name), left,
-        right);
+    rows.push_back({{"differs", !alike},
+                    {"violation", violation_in_words(name)},
+                    {"property", name},
+                    {"cells", std::vector<TemplateData>{left.data(), right.data()}}});
   }
   return rows;
 }
@@ -183,7 +191,8 @@ std::string upshot_of(const Outcome& outcome) {
   return tag_of(told) + " " + brief_html(told.text);
 }
 
-/// What the page's script needs: what to show first, and where the runs part.
+/// What the page's script needs: what to show first, and where the runs part. The JSON holds only
+/// numbers and nulls, so it is safe inside a <script> element.
 std::string places_of(const std::optional<Parting>& parting, const Outcome& a, const Outcome& b) {
   JsonWriter json{0};
   json.object();
@@ -288,25 +297,24 @@ std::string versus_page(const VersusSide& a, const VersusSide& b) {
   const auto parting = parting_of(a.outcome, b.outcome);
   const auto timeline = find_report("timeline")->write;
   const auto part = [&](const std::optional<Happening>& one) {
-    return escaped(parting ? told(one) : std::string("alike"));
+    return parting ? told(one) : std::string("alike");
   };
-  return filled(embedded::versus_html,
-                {{"@BEGIN@", page_begin(escaped(a.name) + " against " + escaped(b.name),
-                                        PageMay::run_scripts_and_frame_pages)},
-                 {"@A@", escaped(a.name)},
-                 {"@B@", escaped(b.name)},
-                 {"@CIRCUMSTANCES@", escaped(circumstances(a.outcome.scenario))},
-                 {"@UPSHOTA@", upshot_of(a.outcome)},
-                 {"@UPSHOTB@", upshot_of(b.outcome)},
-                 {"@SENTENCE@", escaped(sentence(parting))},
-                 {"@PARTA@", part(parting ? parting->a : std::nullopt)},
-                 {"@PARTB@", part(parting ? parting->b : std::nullopt)},
-                 {"@WHYA@", escaped(account_of(a.outcome, b.outcome))},
-                 {"@WHYB@", escaped(account_of(b.outcome, a.outcome))},
-                 {"@ROWS@", rows_of(a.outcome, b.outcome)},
-                 {"@PAGEA@", escaped(timeline(a.outcome))},
-                 {"@PAGEB@", escaped(timeline(b.outcome))},
-                 {"@PLACES@", places_of(parting, a.outcome, b.outcome)}});
+  return render_page(embedded::versus_html, a.name + " against " + b.name,
+                     PageMay::run_scripts_and_frame_pages,
+                     {{"name_a", a.name},
+                      {"name_b", b.name},
+                      {"setup", circumstances(a.outcome.scenario)},
+                      {"summary_a_html", upshot_of(a.outcome)},
+                      {"summary_b_html", upshot_of(b.outcome)},
+                      {"divergence", sentence(parting)},
+                      {"event_a", part(parting ? parting->a : std::nullopt)},
+                      {"event_b", part(parting ? parting->b : std::nullopt)},
+                      {"explanation_a", account_of(a.outcome, b.outcome)},
+                      {"explanation_b", account_of(b.outcome, a.outcome)},
+                      {"rows", rows_of(a.outcome, b.outcome)},
+                      {"page_a", timeline(a.outcome)},
+                      {"page_b", timeline(b.outcome)},
+                      {"places_json", places_of(parting, a.outcome, b.outcome)}});
 }
 
 }  // namespace lockstep::reports

@@ -173,8 +173,8 @@ Summary upshot(const Outcome& outcome) {
 }
 
 std::string tag_of(const Summary& told) {
-  const std::string title = brief_html(told.title);
-  return told.undecided ? tag_undecided(title) : tag(told.severity, title);
+  const std::string title = brief_text(told.title);
+  return told.undecided ? inconclusive_badge(title) : badge(told.severity, title);
 }
 
 }  // namespace lockstep::reports

@@ -27,40 +27,40 @@ struct Cause {
   Assumption assumption;
   std::string_view text;
 };
-// @FIRST@ and @SECOND@ are the two holders, @WHO@ the one that was wrong, @ENDER@ whoever ended the
-// first's grant, @LEASE@ " of 10 s" where that is known, and @FAULT@ the fault that decided it, as
-// the beginning of a sentence.
+// Placeholders: {first} and {second} are the two holders, and {who} is the mistaken one. {ender}
+// ended the first grant. {lease} is " of 10 s" if the length is known. {fault} describes the
+// decisive fault as the start of a sentence.
 constexpr Cause causes_with_a_fault[] = {
-    {Assumption::server_clock_steady, "@FAULT@ and ended the lease of @FIRST@ too early"},
-    {Assumption::clocks_run_alike, "@FAULT@, and the lease of @FIRST@ was over before it knew"},
+    {Assumption::server_clock_steady, "{fault} and ended the lease of {first} too early"},
+    {Assumption::clocks_run_alike, "{fault}, and the lease of {first} was over before it knew"},
 };
 constexpr Cause causes_of_two_holders[] = {
-    {Assumption::awake_holder, "@FIRST@ was paused, and its lease@LEASE@ ran out meanwhile"},
-    {Assumption::work_fits_the_lease, "@FIRST@ worked for longer than its lease@LEASE@"},
-    {Assumption::delivered_in_time, "what @FIRST@ sent arrived after its lease@LEASE@ was over"},
-    {Assumption::holder_learns_in_time, "@FIRST@ did not hear that its lock was gone"},
-    {Assumption::stops_when_told, "@FIRST@ went on after it could know that its lock was gone"},
-    {Assumption::told_while_it_lives, "@WHO@ was told of a lock that it had lost already"},
-    {Assumption::server_clock_steady, "the server's clock jumped and ended the lease of @FIRST@"},
+    {Assumption::awake_holder, "{first} was paused, and its lease{lease} ran out meanwhile"},
+    {Assumption::work_fits_the_lease, "{first} worked for longer than its lease{lease}"},
+    {Assumption::delivered_in_time, "what {first} sent arrived after its lease{lease} was over"},
+    {Assumption::holder_learns_in_time, "{first} did not hear that its lock was gone"},
+    {Assumption::stops_when_told, "{first} went on after it could know that its lock was gone"},
+    {Assumption::told_while_it_lives, "{who} was told of a lock that it had lost already"},
+    {Assumption::server_clock_steady, "the server's clock jumped and ended the lease of {first}"},
     {Assumption::clients_clocks_agree,
-     "by the clock of another client the lease of @FIRST@ was over too early"},
+     "by the clock of another client the lease of {first} was over too early"},
     {Assumption::clocks_run_alike,
-     "two clocks ran at different speeds, and the lease of @FIRST@ was over too early"},
-    {Assumption::lease_as_asked, "another command cut the lease of @FIRST@ short"},
+     "two clocks ran at different speeds, and the lease of {first} was over too early"},
+    {Assumption::lease_as_asked, "another command cut the lease of {first} short"},
     {Assumption::found_and_taken_at_once,
      "between looking whether the lock is free and taking it, it was taken"},
-    {Assumption::release_of_its_own, "@ENDER@ released the lock of @FIRST@"},
+    {Assumption::release_of_its_own, "{ender} released the lock of {first}"},
     {Assumption::own_commands_spare_it,
-     "@WHO@ dropped its own lock at the service and went on as if it had it"},
-    {Assumption::survives_restart, "@ENDER@ restarted and forgot that @FIRST@ had the lock"},
+     "{who} dropped its own lock at the service and went on as if it had it"},
+    {Assumption::survives_restart, "{ender} restarted and forgot that {first} had the lock"},
     {Assumption::never_evicted,
-     "@ENDER@ was short of memory and dropped the lock of @FIRST@ to make room"},
-    {Assumption::renewed_or_lost, "@FIRST@ went on renewing a lock that it had lost"},
+     "{ender} was short of memory and dropped the lock of {first} to make room"},
+    {Assumption::renewed_or_lost, "{first} went on renewing a lock that it had lost"},
     {Assumption::no_more_than_there_is,
-     "the service granted the lock to @SECOND@ while @FIRST@ still had it"},
+     "the service granted the lock to {second} while {first} still had it"},
     {Assumption::one_for_all_servers,
-     "@FIRST@ and @SECOND@ each got the lock from a server of its own"},
-    {Assumption::holders_told_apart, "the service took @FIRST@ and @SECOND@ for one client"},
+     "{first} and {second} each got the lock from a server of its own"},
+    {Assumption::holders_told_apart, "the service took {first} and {second} for one client"},
 };
 
 class Explainer {
@@ -90,12 +90,10 @@ class Explainer {
     const auto* const cause = std::ranges::find_if(
         causes, [&](const Cause& one) { return story_.assumption == one.assumption; });
     if (cause == std::end(causes)) return "";
-    return filled(cause->text, {{"@WHO@", mistaken_client()},
-                                {"@FIRST@", first_},
-                                {"@SECOND@", second_},
-                                {"@ENDER@", ender()},
-                                {"@LEASE@", of_its_length()},
-                                {"@FAULT@", fault_in_words()}});
+    return fmt::format(fmt::runtime(cause->text), fmt::arg("who", mistaken_client()),
+                       fmt::arg("first", first_), fmt::arg("second", second_),
+                       fmt::arg("ender", ender()), fmt::arg("lease", of_its_length()),
+                       fmt::arg("fault", fault_in_words()));
   }
 
   /// Where the record tells more than which assumption broke.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "reports/diagnosis/severity.hpp"
+#include "reports/html/html.hpp"
 #include "reports/html/picture/lanes.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/remarks.hpp"
@@ -32,7 +33,7 @@ std::string Picture::say(std::size_t index) const {
   std::string html = fmt::format("<p><time>{} s</time> <b class=\"number\">{}</b> {}", at,
                                  index + 1, named(sentence(outcome_, scene_, moment)));
   for (const Remark& remark : remarks(outcome_, scene_, moment)) {
-    html += " " + tag(remark.severity, remark.text);
+    html += " " + badge(remark.severity, remark.text);
   }
   html += "</p>";
   if (index + 1 == moments.size()) return html;
