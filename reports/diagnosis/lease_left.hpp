@@ -1,5 +1,5 @@
 #pragma once
-// How much of a lease was left when somebody ended or changed it, and by what right.
+// Helpers for a lease that was ended or changed before it expired.
 
 #include <optional>
 
@@ -7,12 +7,13 @@
 
 namespace lockstep::reports {
 
-/// By the grant or renewal before that change, which is one of the record's; none: the lock has no
-/// leases, or this one was over, as nearly as clocks agree.
+/// Returns how much of the lease remained at `change`, which must be an element of the record.
+/// Returns nothing if the lock has no leases, or if at most 5% remained, which clock error can
+/// explain.
 std::optional<Duration> left_of_lease(const Outcome& outcome, const ServiceEvent& change);
 
-/// That end made room for its sender, which ranks before the holder: permits of a semaphore go to
-/// those who stand first in its line, whenever they came.
+/// True if `end` removed a semaphore's holder to make room for a client that ranks before it. Such
+/// a semaphore gives permits by rank, whenever the clients arrived.
 bool takes_by_rank(const Outcome& outcome, const ServiceEvent& end);
 
 }  // namespace lockstep::reports

@@ -1,5 +1,5 @@
 #pragma once
-// Which question a property answers, by its name.
+// Looks up the question that a property answers.
 
 #include <string_view>
 
@@ -12,7 +12,7 @@ using lockstep::name_of;
 using lockstep::Question;
 using lockstep::questions;
 
-/// `other` for names that no property has.
+/// Returns `Question::other` for an unknown property.
 Question question_of(std::string_view property);
 
 }  // namespace lockstep::reports

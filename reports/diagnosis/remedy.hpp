@@ -1,5 +1,5 @@
 #pragma once
-// What to change in code or settings so that a broken assumption breaks no more.
+// The recommended change to code or settings for each broken assumption.
 
 #include <string_view>
 
@@ -7,7 +7,7 @@
 
 namespace lockstep::reports {
 
-/// Sentences for whoever has to mend it; nobody has tried them on this very run.
+/// The advice is general. Lockstep has not verified it on the failing run.
 std::string_view remedy_for(Assumption assumption);
 
 }  // namespace lockstep::reports

@@ -8,7 +8,7 @@
 namespace lockstep::reports {
 namespace {
 
-/// "redis" of "redis-1".
+/// Returns "redis" for "redis-1".
 std::string_view kind_of_node(std::string_view name) {
   return name.substr(0, name.rfind('-'));
 }
@@ -26,7 +26,7 @@ std::vector<std::string> servers_of(const Record& record) {
   return servers;
 }
 
-std::string agreement_of(const Record& record) {
+std::string describe_quorum(const Record& record) {
   const std::size_t count = servers_of(record).size();
   if (count < 2) return "";
   if (record.quorum > 1) return fmt::format("{} of {} servers must agree", record.quorum, count);

@@ -1,5 +1,5 @@
 #pragma once
-// The servers of the lock service, and how many of them a grant takes.
+// Finds the servers of the lock service in a record.
 
 #include <string>
 #include <vector>
@@ -8,11 +8,11 @@
 
 namespace lockstep::reports {
 
-/// By name, in the order in which they began. Those that only watch the others, as Sentinels do,
-/// are none.
+/// Returns the server names in start order, without monitors such as Redis Sentinels.
 std::vector<std::string> servers_of(const Record& record);
 
-/// "3 of 5 servers must agree"; empty: there is one, or nobody told.
-std::string agreement_of(const Record& record);
+/// Example: "3 of 5 servers must agree". Returns an empty string if the record shows fewer than two
+/// servers.
+std::string describe_quorum(const Record& record);
 
 }  // namespace lockstep::reports

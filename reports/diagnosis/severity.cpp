@@ -5,11 +5,11 @@
 namespace lockstep::reports {
 namespace {
 
-// What says that the data was harmed, from the worst on. That a rightful holder was refused is
-// none.
-constexpr std::string_view harms[] = {"no-lost-update",  "money-conserved",   "no-overselling",
-                                      "job-once",        "permits-conserved", "no-torn-read",
-                                      "effect-exclusion"};
+// The properties whose violation means damaged data, worst first. fenced-safety is not among them,
+// because rejecting the current holder damages nothing.
+constexpr std::string_view data_damage_properties[] = {
+    "no-lost-update",    "money-conserved", "no-overselling",  "job-once",
+    "permits-conserved", "no-torn-read",    "effect-exclusion"};
 
 }  // namespace
 
@@ -24,7 +24,7 @@ std::string_view name_of(Severity severity) {
 }
 
 std::string worst_harm(const std::vector<std::string>& violated) {
-  for (const std::string_view harm : harms) {
+  for (const std::string_view harm : data_damage_properties) {
     if (std::ranges::find(violated, harm) != violated.end()) return std::string(harm);
   }
   return "";
@@ -35,12 +35,12 @@ Severity severity_of(const std::vector<std::string>& violated) {
   const auto any = [&](auto matters) { return std::ranges::any_of(violated, matters); };
   if (!worst_harm(violated).empty()) return Severity::harm;
   const bool stuck = any([](const std::string& property) {
-    return is_standstill(property) || property == "no-starved-writer";
+    return blocks_progress(property) || property == "no-starved-writer";
   });
   return stuck ? Severity::stuck : Severity::doubt;
 }
 
-bool is_standstill(std::string_view property) {
+bool blocks_progress(std::string_view property) {
   return property == "deadlock-freedom" || property == "no-wait-cycle" || property == "no-livelock";
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// How bad something is, in the four degrees that all pages tell apart. Only harm is ever red.
+// The four severities that all reports use. Only `harm` is shown in red.
 
 #include <cstdint>
 #include <string>
@@ -11,26 +11,26 @@
 namespace lockstep::reports {
 
 enum class Severity : std::uint8_t {
-  fine,   // what could have done harm did none
-  doubt,  // somebody is mistaken; nothing is lost by that alone
-  stuck,  // nobody gets on
-  harm    // something was lost, or done twice
+  fine,   // nothing was damaged
+  doubt,  // a client's view is wrong, which alone loses no data
+  stuck,  // no client makes progress
+  harm    // data was lost, or work was done twice
 };
 std::string_view name_of(Severity severity);
 
-/// "two holders", with how bad that is.
+/// A short label, such as "two holders", and its severity.
 struct Remark {
   Severity severity{};
   std::string text;
 };
 
-/// What a run that violates these properties, and no others, comes to. A rightful holder that was
-/// refused is no harm to the data.
+/// Returns the severity of a run that violates exactly these properties. Rejecting the current
+/// holder does not count as data damage.
 Severity severity_of(const std::vector<std::string>& violated);
-/// Whether who violates this property waits for ever.
-bool is_standstill(std::string_view property);
+/// True if a violation of `property` means that clients wait forever.
+bool blocks_progress(std::string_view property);
 
-/// Of those that say that the data was harmed, the worst; empty: none does.
+/// Returns the violated property that means the worst data damage, or an empty string if none does.
 std::string worst_harm(const std::vector<std::string>& violated);
 std::vector<std::string> violated_by(const Outcome& outcome);
 

@@ -415,10 +415,10 @@ StoryStep fault_step(const Record& record, const FaultSpan& fault) {
           {},         source_of(record.faults, fault)};
 }
 
-ToldHolds steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
-                   const Source& decisive) {
+IncidentSteps steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
+                       const Source& decisive) {
   Teller teller(outcome, incident, violated_at);
-  ToldHolds told;
+  IncidentSteps told;
   told.steps = teller.steps(decisive);
   told.to = teller.to();
   return told;

@@ -1,6 +1,6 @@
 #pragma once
-// The story of two holds that met: who held, what struck, who led, how the first's grant ended, and
-// which accesses came too late.
+// Builds the story of two overlapping holds: the acquisitions, faults and leader changes, the end
+// of the first grant, and the stale accesses.
 
 #include <vector>
 
@@ -8,13 +8,13 @@
 
 namespace lockstep::reports {
 
-/// The steps of two holds that met, in the order of time, and the last instant that they need.
-struct ToldHolds {
+/// The steps, sorted by time, and the end of the time range that they cover.
+struct IncidentSteps {
   std::vector<StoryStep> steps;
   WorldTime to{};
 };
-ToldHolds steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
-                   const Source& decisive);
+IncidentSteps steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
+                       const Source& decisive);
 StoryStep fault_step(const Record& record, const FaultSpan& fault);
 
 }  // namespace lockstep::reports

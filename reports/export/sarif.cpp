@@ -40,14 +40,14 @@ bool is_finding(const CheckCase& one) {
 }
 
 /// Result::kind and Result::level, which belong together.
-struct Judged {
+struct SarifResult {
   std::string_view kind;
   std::string_view level;
 };
 
-Judged judged(const CheckCase& one) {
+SarifResult sarif_result(const CheckCase& one) {
   if (!one.failure.empty()) return {"fail", "error"};
-  return one.undecided ? Judged{"open", "none"} : Judged{"fail", "note"};
+  return one.undecided ? SarifResult{"open", "none"} : SarifResult{"fail", "note"};
 }
 
 std::string message_of(const CheckCase& one) {
@@ -111,7 +111,7 @@ void write_steps(JsonWriter& json, const CheckCase& one) {
 
 void write_result(JsonWriter& json, const CheckSuite& suite, std::size_t rule) {
   const CheckCase& one = suite.cases[rule];
-  const auto [kind, level] = judged(one);
+  const auto [kind, level] = sarif_result(one);
   json.object().field("ruleId", one.name).field("ruleIndex", rule);
   json.field("kind", kind).field("level", level);
   write_text(json, "message", message_of(one));

@@ -44,13 +44,13 @@ std::string statistics_of(const SweepSummary& sweep) {
   return text;
 }
 
-/// How bad what was violated is; nothing was: how it stands.
+/// Returns the property's severity, or `fine` if no run violated it.
 Severity severity_in_sweep(const SweepProperty& one) {
   return one.violated == 0 ? Severity::fine : severity_of(std::vector{one.property});
 }
 
-/// Of two harms the worse one, of anything else what was seen more often.
-bool tells_more(const SweepProperty& one, const SweepProperty& other) {
+/// Prefers the worse kind of data damage, and otherwise the more frequent violation.
+bool is_more_important(const SweepProperty& one, const SweepProperty& other) {
   const std::string worst = worst_harm({one.property, other.property});
   return worst.empty() ? one.violated > other.violated : worst == one.property;
 }
@@ -62,7 +62,7 @@ std::vector<TemplateData> worst_violations(const SweepSummary& sweep) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
       if (severity_in_sweep(one) != severity) continue;
-      if (most == nullptr || tells_more(one, *most)) most = &one;
+      if (most == nullptr || is_more_important(one, *most)) most = &one;
     }
     if (most == nullptr) continue;
     worst.push_back(

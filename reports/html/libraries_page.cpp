@@ -13,15 +13,15 @@
 namespace lockstep::reports {
 namespace {
 
-/// How a result looks: in a cell of the page, in one of Markdown, and in words.
-struct Look {
+/// A result's symbols in HTML and in Markdown, and its label.
+struct ResultStyle {
   LibraryResult result;
   Severity severity;
   std::string_view in_page;
   std::string_view in_markdown;
   std::string_view words;
 };
-constexpr Look looks[] = {
+constexpr ResultStyle result_styles[] = {
     {LibraryResult::absent, Severity::fine, "", "", "not run"},
     {LibraryResult::undecided, Severity::fine, "?", "?", "undecided"},
     {LibraryResult::excludes, Severity::fine, "·", "✓", "excludes"},
@@ -29,15 +29,15 @@ constexpr Look looks[] = {
     {LibraryResult::two_held, Severity::doubt, "", "2", "two held"},
     {LibraryResult::update_lost, Severity::harm, "×", "×", "an update was lost"}};
 
-const Look& look_of(const LibraryCell& cell) {
-  return *std::ranges::find(looks, cell.result, &Look::result);
+const ResultStyle& style_of(const LibraryCell& cell) {
+  return *std::ranges::find(result_styles, cell.result, &ResultStyle::result);
 }
 
-bool went_wrong(const LibraryCell& cell) {
+bool failed(const LibraryCell& cell) {
   return cell.result > LibraryResult::excludes;
 }
 
-/// What a library is good for, by all that was tried with it.
+/// A group of libraries that are safe for the same uses, according to all their results.
 struct Tier {
   std::string_view title;
   std::string_view text;
@@ -50,50 +50,52 @@ bool was_run(const LibraryRow& row) {
       row.cells, [](const LibraryCell& cell) { return cell.result >= LibraryResult::excludes; });
 }
 
-bool errs(const LibraryRow& row, Answerable answerable) {
+bool has_failure(const LibraryRow& row, Answerable answerable) {
   return std::ranges::any_of(row.cells, [answerable](const LibraryCell& cell) {
-    return went_wrong(cell) && cell.answerable == answerable;
+    return failed(cell) && cell.answerable == answerable;
   });
 }
 
-bool errs_itself(const LibraryRow& row) {
-  return was_run(row) && errs(row, Answerable::library);
+bool has_library_bug(const LibraryRow& row) {
+  return was_run(row) && has_failure(row, Answerable::library);
 }
 
 bool needs_care(const LibraryRow& row) {
-  return was_run(row) && !errs_itself(row) &&
-         (errs(row, Answerable::service) || errs(row, Answerable::user));
+  return was_run(row) && !has_library_bug(row) &&
+         (has_failure(row, Answerable::service) || has_failure(row, Answerable::user));
 }
 
 constexpr Tier tiers[] = {
     {"Whatever happens to the server and the network",
      "Only who stands still while the lock goes on may be mistaken: no lock can help that.",
      "may be used whatever happens to the server and the network",
-     [](const LibraryRow& row) { return was_run(row) && !errs_itself(row) && !needs_care(row); }},
+     [](const LibraryRow& row) {
+       return was_run(row) && !has_library_bug(row) && !needs_care(row);
+     }},
     {"Where the server keeps its time and its data, and work is shorter than the lease",
      "What went wrong was not the library's to prevent. A holder that stands still may be mistaken "
      "here, too.",
      "may be used where the server keeps its time and its data", needs_care},
     {"Where the work may be done twice",
      "It let two in, or nobody, where another library does not.",
-     "may be used only where the work may be done twice", errs_itself},
+     "may be used only where the work may be done twice", has_library_bug},
     {"Not run", "", "could not be run", [](const LibraryRow& row) { return !was_run(row); }}};
 
-std::string told_of(const LibraryCell& cell) {
+std::string loss_notification(const LibraryCell& cell) {
   if (cell.told.empty()) return {};
   if (cell.told == "never") return ". Who lost the lock was never told";
   return ". Who lost the lock was told " + cell.told;
 }
 
 TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
-  const Look& look = look_of(cell);
+  const ResultStyle& style = style_of(cell);
   return {{"tested", cell.result != LibraryResult::absent},
-          {"hint", fmt::format("{}: {}{}", column.heading, look.words, told_of(cell))},
-          {"failed", went_wrong(cell)},
-          {"library_bug", went_wrong(cell) && cell.answerable == Answerable::library},
-          {"severity", name_of(look.severity)},
-          {"symbol", look.in_page},
-          {"label", look.words}};
+          {"hint", fmt::format("{}: {}{}", column.heading, style.words, loss_notification(cell))},
+          {"failed", failed(cell)},
+          {"library_bug", failed(cell) && cell.answerable == Answerable::library},
+          {"severity", name_of(style.severity)},
+          {"symbol", style.in_page},
+          {"label", style.words}};
 }
 
 std::string title_of(const LibraryRow& row) {
@@ -131,9 +133,9 @@ std::string lead_of(const LibraryTable& table) {
   for (const Tier& tier : tiers) {
     const auto count = static_cast<std::uint64_t>(std::ranges::count_if(table.rows, tier.has));
     const bool best = !table.all_tried && &tier == &tiers[0];
-    const std::string_view told =
+    const std::string_view claim =
         best ? "excluded in what was tried, which is not all" : tier.count;
-    if (count > 0) parts.push_back(fmt::format("{} {}", grouped(count), told));
+    if (count > 0) parts.push_back(fmt::format("{} {}", grouped(count), claim));
   }
   std::string library = table.rows.size() == 1 ? "1 library" : grouped(table.rows.size());
   if (table.rows.size() != 1) library += " libraries";
@@ -144,9 +146,9 @@ std::string lead_of(const LibraryTable& table) {
 TemplateData failure_finding(const LibraryColumn& column, const LibraryCell& cell) {
   return {{"failed", true},
           {"heading", column.heading},
-          {"badge_html", badge(look_of(cell).severity, look_of(cell).words)},
+          {"badge_html", badge(style_of(cell).severity, style_of(cell).words)},
           {"explanation", brief_text(cell.sentence, 600)},
-          {"notification", told_of(cell)},
+          {"notification", loss_notification(cell)},
           {"responsible", name_of(cell.answerable)},
           {"remedy", cell.remedy},
           {"command", cell.again},
@@ -158,7 +160,7 @@ TemplateData details_of(const LibraryTable& table, const LibraryRow& row) {
   std::vector<TemplateData> findings;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const LibraryCell& cell = row.cells[i];
-    if (went_wrong(cell)) findings.push_back(failure_finding(table.columns[i], cell));
+    if (failed(cell)) findings.push_back(failure_finding(table.columns[i], cell));
     if (cell.result != LibraryResult::undecided) continue;
     findings.push_back({{"failed", false},
                         {"heading", table.columns[i].heading},
@@ -186,8 +188,8 @@ std::string summary_of(const LibraryTable& table) {
 }
 
 std::string markdown_of(const LibraryCell& cell) {
-  std::string text(look_of(cell).in_markdown);
-  if (!went_wrong(cell)) return text;
+  std::string text(style_of(cell).in_markdown);
+  if (!failed(cell)) return text;
   if (!cell.told.empty()) text += " " + cell.told;
   return cell.answerable == Answerable::library ? "**" + text + "**" : text;
 }

@@ -1,6 +1,5 @@
 #pragma once
-// What became of published lock libraries under each fault: a page, and the same as Markdown. The
-// question first: which library may I use where?
+// The results of published lock libraries under each fault, as an HTML page or a Markdown table.
 
 #include <cstdint>
 #include <string>
@@ -10,38 +9,38 @@
 namespace lockstep::reports {
 
 enum class LibraryResult : std::uint8_t {
-  absent,        // its packages are not here, or the time was over: nothing was tried
-  undecided,     // it was tried, and nothing can be said
+  absent,        // not run: its packages are missing, or the time limit was reached
+  undecided,     // the runs were inconclusive
   excludes,      // one client at a time
-  stands_still,  // nobody got the lock any more
-  two_held,      // two believed at once
-  update_lost    // and one wiped out what the other wrote
+  stands_still,  // no client could acquire the lock any more
+  two_held,      // two clients thought they held the lock
+  update_lost    // two holders, and one overwrote the other's update
 };
-/// As JSON has it: "excludes", "two held".
+/// Returns the name used in JSON: "excludes", "two held".
 std::string_view name_of(LibraryResult result);
 
-/// In whose hands it is that this does not happen.
+/// The party that could prevent a failure.
 enum class Answerable : std::uint8_t { nobody, service, user, library };
 std::string_view name_of(Answerable answerable);
 
 struct LibraryCell {
   std::string fault;  // the column's code
   LibraryResult result{};
-  std::string told{};  // when who lost the lock heard of it: "in time", "late", "never"
+  std::string told{};  // when the client learned of the loss: "in time", "late", "never"
   Answerable answerable{};
-  std::string remedy{};    // what would help
-  std::string sentence{};  // what happened, or why nothing can be said
+  std::string remedy{};    // the recommended fix
+  std::string sentence{};  // what happened, or why the result is inconclusive
   std::uint64_t runs = 0;
-  std::uint64_t seed = 0;  // that shows it
-  std::string again{};     // the command that shows it
-  std::string story{};     // the file that tells it; empty: none was kept
-  std::string report{};    // the file for its maintainers; empty: it is not theirs to mend
+  std::uint64_t seed = 0;  // the seed that reproduces the result
+  std::string again{};     // the command that reproduces it
+  std::string story{};     // the file with the event trace; empty if none was saved
+  std::string report{};    // the bug report; empty if the library is not at fault
 };
 
 struct LibraryRow {
   std::string name;
   std::string title;
-  std::string version;  // empty: it is not installed
+  std::string version;  // empty if the library is not installed
   std::string language;
   std::string service;  // "redis"
   std::string lifetime;
@@ -56,14 +55,14 @@ struct LibraryColumn {
 };
 
 struct LibraryTable {
-  std::string command;  // that makes it again
+  std::string command;  // the command that reproduces the table
   std::vector<LibraryColumn> columns;
   std::vector<LibraryRow> rows;
   bool interrupted = false;
-  bool all_tried = true;  // every kind of trouble there is has its column
+  bool all_tried = true;  // every kind of fault has a column
 };
 
-/// One self-contained file of HTML.
+/// Returns a self-contained HTML file.
 std::string libraries_page(const LibraryTable& table);
 std::string libraries_markdown(const LibraryTable& table);
 

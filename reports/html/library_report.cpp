@@ -30,7 +30,7 @@ std::string links_of(const std::vector<std::string>& known) {
   return text;
 }
 
-/// What was done to them: it may be over long before two hold the lock.
+/// Lists the faults separately, because they may end long before two clients hold the lock.
 std::string faults_of(const Record& record) {
   std::string text;
   for (const FaultSpan& fault : record.faults) {

@@ -1,5 +1,5 @@
 #pragma once
-// What goes wrong in a published lock library, told to those who can mend it.
+// A bug report for the maintainers of a published lock library.
 
 #include <string>
 #include <vector>
@@ -9,15 +9,15 @@
 
 namespace lockstep::reports {
 
-/// The program that showed it, and what is known of it already.
+/// The test program that showed the bug, and earlier reports of it.
 struct ReportedProgram {
   std::string text;
-  std::string language;            // as Markdown marks code: "python"
-  std::vector<std::string> known;  // addresses of reports
+  std::string language;            // for the Markdown code fence: "python"
+  std::vector<std::string> known;  // URLs of earlier reports
 };
 
-/// Markdown: when it happens, what comes of it, what would end it, the story, the program, and the
-/// command that shows it again.
+/// Returns Markdown with the trigger, the effect, the fix, the event trace, the program, and the
+/// command that reproduces the bug.
 std::string library_report(const LibraryRow& row, const LibraryColumn& column,
                            const LibraryCell& cell, const ReportedProgram& program,
                            const Outcome& outcome);

@@ -18,7 +18,7 @@ struct Heading {
   std::string_view code;
   std::string_view words;
 };
-// What happens, in words that fit above a column.
+// Fault descriptions that are short enough for a column heading.
 constexpr Heading headings[] = {
     {"0", "nothing strikes"},
     {"W", "work outlasts the lease"},
@@ -58,7 +58,7 @@ Severity severity_of(const MatrixPageCell& cell) {
   return cell.observed == "." || !is_measured(cell) ? Severity::fine : Severity::doubt;
 }
 
-/// What a cell shows, and what it says to those who do not see it.
+/// A cell's symbol, and its label for screen readers.
 struct Sign {
   Severity severity;
   std::string_view symbol;
@@ -74,7 +74,7 @@ Sign sign_of(Severity severity) {
   return *std::ranges::find(signs, severity, &Sign::severity);
 }
 
-/// The columns of tokens have codes of their own, and may have two: "ok, Rn Fo: F".
+/// The fencing-token columns have their own codes, and a cell may have two: "ok, Rn Fo: F".
 Sign sign_of_tokens(const MatrixPageCell& cell) {
   const std::string_view codes = cell.observed;
   const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
@@ -83,7 +83,7 @@ Sign sign_of_tokens(const MatrixPageCell& cell) {
   return sign_of(Severity::fine);
 }
 
-/// To serve in no order is no failure.
+/// A lock that is not FIFO does not fail.
 Sign sign_of_order(const MatrixPageCell& cell) {
   if (cell.observed == "no") return {Severity::fine, "any", " order", true};
   return {Severity::fine, "1st", " come, first served, while nothing strikes", true};
@@ -126,14 +126,14 @@ TemplateData cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
           {"label", sign.label}};
 }
 
-/// What a lock is good for, by all that was measured of it.
+/// The uses for which a lock is safe, according to all its results.
 enum class Use : std::uint8_t {
   anything,
-  what_may_wait,
-  what_its_store_guards,
-  what_checks_tokens,
-  what_may_be_done_twice,
-  not_known
+  work_that_may_block,
+  data_in_same_store,
+  fenced_data,
+  idempotent_work,
+  unknown
 };
 struct Tier {
   Use use;
@@ -143,27 +143,27 @@ struct Tier {
 };
 constexpr Tier tiers[] = {
     {Use::anything, "For anything", "Nothing went wrong in any test.", "held in every test"},
-    {Use::what_may_wait, "For work that may wait for ever",
+    {Use::work_that_may_block, "For work that may wait for ever",
      "It excludes, but after some faults nobody gets the lock again.", "may stay locked for ever"},
-    {Use::what_its_store_guards, "For data in the lock's own store",
+    {Use::data_in_same_store, "For data in the lock's own store",
      "The store checks the lock as it writes, and so takes no write of a client that has lost it.",
      "guarded only data in the lock's own store"},
-    {Use::what_checks_tokens, "For data that refuses old tokens",
+    {Use::fenced_data, "For data that refuses old tokens",
      "Two clients may overlap; data that checks the tokens takes no late write.",
      "let two in and left it to tokens to stop the late one"},
-    {Use::what_may_be_done_twice, "For work that may be done twice",
+    {Use::idempotent_work, "For work that may be done twice",
      "Two clients may overlap, and no test showed that the late one is always stopped.",
      "let two in with nothing shown to stop the late one"},
-    {Use::not_known, "Not tested enough to say",
+    {Use::unknown, "Not tested enough to say",
      "Tests were left out, or their faults met too few holds.", "had too few tests to say"},
 };
 
-bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
-  const auto tells = [](const MatrixPageCell& cell) {
+bool is_fully_tested(const MatrixPageRow& row, const MatrixPage& matrix) {
+  const auto is_conclusive = [](const MatrixPageCell& cell) {
     return !cell.observed.empty() && cell.enough;
   };
   return !matrix.lacks_columns && row.cells.size() == matrix.columns.size() &&
-         std::ranges::all_of(row.cells, tells);
+         std::ranges::all_of(row.cells, is_conclusive);
 }
 
 Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
@@ -174,7 +174,7 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     const MatrixPageCell& cell = row.cells[i];
     const MatrixPageColumn& column = matrix.columns[i];
     if (column.code == "RP2") {
-      // Where the sources say otherwise, runs that found nothing are no reason to recommend it.
+      // If the lock's sources disagree, passing runs are not enough to recommend it.
       checked = is_measured(cell) && cell.enough && cell.why.empty() &&
                 sign_of_tokens(cell).severity == Severity::fine;
     }
@@ -182,12 +182,11 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     worst = std::max(worst, severity_of(cell));
     two = two || cell.observed.find_first_of("Vv") != std::string::npos;
   }
-  if (two || worst == Severity::harm)
-    return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
-  // One run can show that a lock lets two in; that it does not takes all tests.
-  if (!is_tested_whole(row, matrix)) return Use::not_known;
-  if (row.guards_its_data) return Use::what_its_store_guards;
-  return worst == Severity::fine ? Use::anything : Use::what_may_wait;
+  if (two || worst == Severity::harm) return checked ? Use::fenced_data : Use::idempotent_work;
+  // One run can disprove mutual exclusion, but a recommendation needs all tests.
+  if (!is_fully_tested(row, matrix)) return Use::unknown;
+  if (row.guards_its_data) return Use::data_in_same_store;
+  return worst == Severity::fine ? Use::anything : Use::work_that_may_block;
 }
 
 std::vector<TemplateData> rows_of(const MatrixPage& matrix, const Tier& tier) {
@@ -213,7 +212,7 @@ std::vector<TemplateData> tiers_of(const MatrixPage& matrix) {
   return shown;
 }
 
-/// How many locks are good for what.
+/// Says how many locks are in each tier.
 std::string lead_of(const MatrixPage& matrix) {
   std::vector<std::string> parts;
   for (const Tier& tier : tiers) {
@@ -234,7 +233,7 @@ std::vector<TemplateData> columns_of(const MatrixPage& matrix) {
 }
 
 std::vector<TemplateData> reasons_of(const MatrixPage& matrix) {
-  std::map<std::string, std::string> where;  // reason -> the cells it is given for
+  std::map<std::string, std::string> where;  // reason -> the cells that cite it
   for (const MatrixPageRow& row : matrix.rows) {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       if (row.cells[i].why.empty()) continue;

@@ -20,11 +20,11 @@ namespace {
 
 constexpr std::size_t longest = 600;
 
-/// What became of a run that violates these.
-Remark came_of(const std::vector<std::string>& violated) {
+/// Describes the result of a run that violates these properties.
+Remark describe_result(const std::vector<std::string>& violated) {
   const Severity severity = severity_of(violated);
-  const bool for_good = std::ranges::find(violated, "deadlock-freedom") != violated.end();
-  if (severity == Severity::stuck && !for_good) {
+  const bool permanent = std::ranges::find(violated, "deadlock-freedom") != violated.end();
+  if (severity == Severity::stuck && !permanent) {
     return {Severity::doubt, "they wait for each other, for a while"};
   }
   switch (severity) {
@@ -37,17 +37,18 @@ Remark came_of(const std::vector<std::string>& violated) {
   return {severity, believe ? "two believe, no harm" : "still wrong, no harm"};
 }
 
-/// What a fix is for is gone, though the run may have another trouble that was never its own. Where
-/// something was lost, all that counts is whether it still is.
-Remark came_of_fix(const Outcome& outcome, const Counterfactual& other) {
+/// Describes the result of a run with a fix. The fix may remove its bug and leave an unrelated
+/// violation. If the original run damaged data, only data damage counts.
+Remark describe_fix_result(const Outcome& outcome, const Counterfactual& other) {
   const bool harmed = severity_of(violated_by(outcome)) == Severity::harm;
-  const bool mends = !other.violated.empty() && severity_of(other.violated) == Severity::doubt;
-  if (harmed && mends) return {Severity::fine, "no harm is done"};
+  const bool harmless = !other.violated.empty() && severity_of(other.violated) == Severity::doubt;
+  if (harmed && harmless) return {Severity::fine, "no harm is done"};
   const bool prevented =
       !outcome.kept_for.empty() &&
       std::ranges::find(other.prevented, outcome.kept_for.front()) != other.prevented.end();
-  if (!prevented || other.violated.empty()) return came_of(other.violated);
-  if (other.violated == std::vector<std::string>{"no-wait-cycle"}) return came_of(other.violated);
+  if (!prevented || other.violated.empty()) return describe_result(other.violated);
+  if (other.violated == std::vector<std::string>{"no-wait-cycle"})
+    return describe_result(other.violated);
   const std::string worst = worst_harm(other.violated);
   return {severity_of(other.violated),
           "it does not happen, but " +
@@ -71,7 +72,7 @@ struct FixItem {
   }
 };
 
-bool is_of_faults(const Counterfactual& other) {
+bool removes_faults(const Counterfactual& other) {
   return !other.left_out.empty() || other.calm;
 }
 
@@ -97,7 +98,7 @@ class Prevention {
     std::vector<FixItem> items;
     for (const Counterfactual& other : outcome_.counterfactuals) {
       if (other.fix.empty()) continue;
-      const Remark result = came_of_fix(outcome_, other);
+      const Remark result = describe_fix_result(outcome_, other);
       items.push_back({.text_html = picture_.named(other.fix + "."),
                        .result_html = badge(result.severity, "then " + result.text),
                        .details_html = picture_.named(other.sentence)});
@@ -110,8 +111,8 @@ class Prevention {
     const std::string flag = advice == nullptr ? "" : brief_text(advice->flag);
     bool tried = false;
     for (const Counterfactual& other : outcome_.counterfactuals) {
-      if (!other.fix.empty() || is_of_faults(other)) continue;
-      const Remark result = came_of_fix(outcome_, other);
+      if (!other.fix.empty() || removes_faults(other)) continue;
+      const Remark result = describe_fix_result(outcome_, other);
       if (result.severity >= Severity::stuck) continue;
       tried = true;
       items.push_back({.text = "Run it " + brief_text(other.change, longest) + ".",
@@ -125,7 +126,7 @@ class Prevention {
   }
 
   std::optional<std::string> general_remedy() const {
-    const Estranged mismatch = estranged_by_locks(outcome_.record);
+    const LockMismatch mismatch = find_lock_mismatch(outcome_.record);
     if (!find_incident(outcome_.record, outcome_.verdicts[story_.verdict]) &&
         !mismatch.lock.empty()) {
       return fmt::format(
@@ -141,8 +142,8 @@ class Prevention {
   std::vector<TemplateData> fault_rows() const {
     std::vector<TemplateData> rows;
     for (const Counterfactual& other : outcome_.counterfactuals) {
-      if (!is_of_faults(other)) continue;
-      const Remark result = came_of(other.violated);
+      if (!removes_faults(other)) continue;
+      const Remark result = describe_result(other.violated);
       const std::string change =
           other.left_out.empty() ? other.change : "without this: " + other.left_out;
       rows.push_back({{"change_html", picture_.named(capitalised(change))},

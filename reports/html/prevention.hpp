@@ -1,5 +1,5 @@
 #pragma once
-// How to prevent a violation, as a part of a page: what to change, and which faults it took.
+// The section of a run's page that lists fixes and the faults that the violation needs.
 
 #include <string>
 
@@ -8,7 +8,8 @@
 
 namespace lockstep::reports {
 
-/// HTML, with names as in the picture of that outcome; empty when nothing was violated.
+/// Returns HTML with client names colored as in `picture`, or an empty string if nothing was
+/// violated.
 std::string prevention(const Outcome& outcome, const Picture& picture);
 
 }  // namespace lockstep::reports

@@ -1,6 +1,5 @@
 #pragma once
-// The page of what others recorded: the answer in words, and the picture and the chart that runs
-// have.
+// The HTML page for an imported log or history: the result, the picture and the chart.
 
 #include <string>
 #include <vector>
@@ -10,17 +9,17 @@
 namespace lockstep::reports {
 
 struct RecordingTold {
-  /// Who held what and when, as beliefs; its times count from `begins`.
+  /// The holds, as beliefs. Times are relative to `begins`.
   Outcome outcome{};
-  std::string names{};               // of the files
+  std::string names{};               // the names of the input files
   std::string answer{};              // "api-1 and api-2 both held orders from ..."
-  std::vector<std::string> notes{};  // what was taken for what
-  std::string begins{};   // what 0 s is, in the files' own words; empty: their times count so
-  std::string words{};    // all that the command said
-  std::string command{};  // and how it was called
+  std::vector<std::string> notes{};  // how the input was interpreted
+  std::string begins{};   // the timestamp of 0 s as the files write it; empty if they start at 0
+  std::string words{};    // the command's complete text output
+  std::string command{};  // the command line
 };
 
-/// One self-contained file of HTML.
+/// Returns a self-contained HTML file.
 std::string recording_page(const RecordingTold& recording);
 
 }  // namespace lockstep::reports

@@ -1,6 +1,5 @@
 #pragma once
-// A run as a page tells it to whoever has ten seconds: a sentence, and the picture, step by step.
-// What mends it can be looked at in the same place.
+// The top of a run's page: a summary sentence and the picture, with a switch to the fixed run.
 
 #include <memory>
 #include <optional>
@@ -13,33 +12,33 @@
 
 namespace lockstep::reports {
 
-/// What a page may say of a run that the run itself does not know.
+/// Facts about a run that come from its saved scenario or lesson, not from the outcome.
 struct Background {
-  std::string title{};     // "The write after the pause"; empty: it is of no saved scenario
+  std::string title{};     // "The write after the pause"; empty without a saved scenario
   std::string bug{};       // "H01"
-  std::string source{};    // the report, paper or issue that the scenario is after
-  std::string story{};     // what happens in it, and why, as its author tells it
-  std::string question{};  // what a teacher would ask about it
-  bool fixed = false;      // it is the sibling of that scenario, with what prevents the bug
-  /// The same run with what prevents the violation, to be shown in its place; null: there is none.
+  std::string source{};    // the report, paper or issue that the scenario is based on
+  std::string story{};     // the author's explanation of the scenario
+  std::string question{};  // a question for the reader of a lesson
+  bool fixed = false;      // the run is the fixed version of the scenario
+  /// The same run with the fix, which the reader can switch to. May be null.
   std::shared_ptr<const Outcome> mended{};
-  std::string remedy = "With the fix";  // what it has that the run has not
-  std::string cause{};                  // the mistake, in one line
+  std::string remedy = "With the fix";  // the label of that switch
+  std::string cause{};                  // the bug, in one line
 };
 
 class RunSummaryView {
  public:
-  /// Both must outlive it.
+  /// `outcome` and `background` must outlive the view.
   RunSummaryView(const Outcome& outcome, const Background& background);
 
   const Summary& summary() const { return original_.summary; }
   const Picture& picture() const { return original_.picture; }
 
-  /// What came of it and why, in a sentence, as HTML: a paragraph, or the title of its page.
+  /// These return the summary sentence as HTML: as a paragraph, or as the page's main heading.
   std::string lead() const { return summary_html("p", "lead"); }
   std::string headline() const { return summary_html("h1", "headline"); }
-  /// The picture with its buttons and the question, as a section; empty when there is nothing to
-  /// draw.
+  /// Returns an HTML section with the picture, its buttons and the question. Returns an empty
+  /// string if there is nothing to draw.
   std::string drawn() const;
 
  private:
@@ -55,7 +54,7 @@ class RunSummaryView {
   std::optional<Run> fixed_{};
 };
 
-/// What a page with a tale has in its <style>, after the style of all pages, and in its <script>.
+/// The CSS (to follow page.css) and the script that a page with a RunSummaryView needs.
 std::string run_summary_style();
 std::string run_summary_script();
 

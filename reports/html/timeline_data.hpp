@@ -1,5 +1,5 @@
 #pragma once
-// What the timeline page is given: the run as JSON, with what belongs together put together.
+// Serializes a run as JSON for the script of the timeline page, with related events linked.
 
 #include <string>
 #include <vector>
@@ -8,10 +8,10 @@
 
 namespace lockstep::reports {
 
-/// One JSON document on one line, safe inside a <script> element: it holds no '<', '>' or '&'.
+/// Returns one line of JSON. It has no '<', '>' or '&', so it is safe inside a <script> element.
 std::string timeline_data(const Outcome& outcome);
 
-/// What stands above the chart, and the command that leads to it.
+/// The text above the chart, and the command that produced the page.
 struct TimelineHeading {
   std::string name{};
   std::string headline{};
@@ -19,8 +19,8 @@ struct TimelineHeading {
   std::string command{};
 };
 
-/// The same of what others recorded. It has no scenario, and its story neither a cause nor advice:
-/// those are known of runs alone.
+/// The overload for an imported log or history. Its JSON has no scenario, cause or advice, because
+/// only simulated runs have those.
 std::string timeline_data(const Outcome& recorded, const TimelineHeading& heading);
 
 }  // namespace lockstep::reports

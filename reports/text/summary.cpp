@@ -10,10 +10,10 @@
 #include "core/violation.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/html/html.hpp"
-#include "reports/html/picture/blockade.hpp"
-#include "reports/html/picture/fault_words.hpp"
-#include "reports/html/picture/money.hpp"
+#include "reports/html/picture/deadlock_cause.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/html/picture/sentence.hpp"
+#include "reports/html/picture/transfer_values.hpp"
 #include "reports/text/summary_cause.hpp"
 #include "reports/text/summary_effect.hpp"
 #include "reports/text/summary_without_overlap.hpp"
@@ -23,37 +23,38 @@
 namespace lockstep::reports {
 namespace {
 
-/// "X, so Y."
+/// Returns "CAUSE, so EFFECT." Either part may be empty.
 std::string joined(const std::string& cause, const std::string& effect) {
   if (cause.empty()) return (effect.starts_with("client") ? effect : capitalised(effect)) + ".";
-  return begun(cause) + (effect.empty() ? "." : ", so " + effect + ".");
+  return sentence_case(cause) + (effect.empty() ? "." : ", so " + effect + ".");
 }
 
-class Judge {
+class SummaryBuilder {
  public:
-  explicit Judge(const Outcome& outcome) : outcome_(outcome), record_(outcome.record) {}
+  explicit SummaryBuilder(const Outcome& outcome) : outcome_(outcome), record_(outcome.record) {}
 
-  Summary judge() const {
+  Summary build() const {
     const auto story = first_violation(outcome_);
-    if (!story) return unharmed();
+    if (!story) return without_violation();
     const Verdict& verdict = outcome_.verdicts[story->verdict];
     const std::string worst = worst_harm(violated_by(outcome_));
-    if (is_standstill(verdict.property)) return stuck(*story, worst);
+    if (blocks_progress(verdict.property)) return stuck(*story, worst);
     const auto incident = find_incident(record_, verdict);
-    Explained why;
+    CauseAndEffect why;
     if (incident) {
-      why.cause = cause_in_words(outcome_, *story, *incident);
+      why.cause = describe_cause(outcome_, *story, *incident);
     } else {
-      why = explain_alone(outcome_, *story);
+      why = explain_without_overlap(outcome_, *story);
     }
     if (why.effect.empty()) {
-      why.effect = effect_in_words(outcome_, incident ? &*incident : nullptr, why.cause);
+      why.effect = describe_effect(outcome_, incident ? &*incident : nullptr, why.cause);
     }
-    if (!worst.empty() && !incident && was_lost_anyway(*story)) {
-      return {Severity::harm, false, harm(worst),
+    if (!worst.empty() && !incident && was_lost_earlier(*story)) {
+      return {Severity::harm, false, damage_title(worst),
               joined(why.cause, "") + " Both were inside by then, and " + why.effect + "."};
     }
-    if (!worst.empty()) return {Severity::harm, false, harm(worst), joined(why.cause, why.effect)};
+    if (!worst.empty())
+      return {Severity::harm, false, damage_title(worst), joined(why.cause, why.effect)};
     if (!incident) {
       return {Severity::doubt, false, capitalised(violation_in_words(verdict.property)),
               joined(why.cause, why.effect)};
@@ -77,8 +78,8 @@ class Judge {
   }
 
  private:
-  /// The update that is lost had been made when the story's own violation came.
-  bool was_lost_anyway(const Story& story) const {
+  /// True if the lost update was written before the story's decisive event.
+  bool was_lost_earlier(const Story& story) const {
     const auto late = std::ranges::find_if(record_.resource, loses_update);
     if (late == record_.resource.end() || !story.decisive) return false;
     const StoryStep& step = story.steps[*story.decisive];
@@ -92,12 +93,12 @@ class Judge {
                });
   }
 
-  /// Somebody cleared an entry that another had made.
+  /// True if a client cleared a journal entry that another client wrote.
   bool is_finished_from_the_journal() const {
     const ResourceEvent* entry = nullptr;
     for (const ResourceEvent& event : record_.resource) {
       const ResourceAccess& access = event.access;
-      if (!access.write || !access.accepted || !is_of_the_journal(outcome_, access)) continue;
+      if (!access.write || !access.accepted || !is_journal_access(outcome_, access)) continue;
       if (access.value == 0 && entry != nullptr && entry->process != event.process) return true;
       entry = access.value == 0 ? nullptr : &event;
     }
@@ -108,23 +109,23 @@ class Judge {
     const Verdict& verdict = outcome_.verdicts[story.verdict];
     const std::string besides =
         worst.empty() ? worst : " Besides, " + violation_in_words(worst) + ".";
-    std::string why = blockade_of(outcome_, verdict).cause;
+    std::string why = deadlock_cause_of(outcome_, verdict).cause;
     if (why.empty()) why = first_sentence(story.why);
     const std::string text = violation_in_words(verdict.property);
-    const bool circle = verdict.breach.kind == BreachKind::wait_cycle;
-    const bool for_good = verdict.property == "deadlock-freedom";
-    if (circle && !for_good && !violation_of(outcome_, "deadlock-freedom")) {
+    const bool cycle = verdict.breach.kind == BreachKind::wait_cycle;
+    const bool permanent = verdict.property == "deadlock-freedom";
+    if (cycle && !permanent && !violation_of(outcome_, "deadlock-freedom")) {
       return {Severity::stuck, false, "Clients wait for each other, for a while",
               joined(why, "") + besides};
     }
     return {Severity::stuck, false, capitalised(text),
-            joined(why, circle     ? "they are in a deadlock"
-                        : for_good ? "nobody gets the lock until the run ends"
-                                   : text) +
+            joined(why, cycle       ? "they are in a deadlock"
+                        : permanent ? "nobody gets the lock until the run ends"
+                                    : text) +
                 besides};
   }
 
-  std::string harm(const std::string& worst) const {
+  std::string damage_title(const std::string& worst) const {
     const auto write = std::ranges::find_if(record_.resource, loses_update);
     const bool lost = worst == "no-lost-update" && write != record_.resource.end();
     const std::uint64_t count = lost ? updates_lost_by(*write) : 0;
@@ -132,10 +133,10 @@ class Judge {
     return capitalised(violation_in_words(worst));
   }
 
-  Summary unharmed() const {
+  Summary without_violation() const {
     const auto open = std::ranges::find_if(outcome_.verdicts, is_inconclusive);
-    const bool cut = !outcome_.failure.empty() || !outcome_.gave_up.empty();
-    if (cut || outcome_.verdicts.empty() || open != outcome_.verdicts.end()) {
+    const bool ended_early = !outcome_.failure.empty() || !outcome_.gave_up.empty();
+    if (ended_early || outcome_.verdicts.empty() || open != outcome_.verdicts.end()) {
       const std::string why = !outcome_.failure.empty()   ? outcome_.failure
                               : !outcome_.gave_up.empty() ? outcome_.gave_up
                               : outcome_.verdicts.empty() ? "Nothing was judged."
@@ -169,12 +170,12 @@ class Judge {
 }  // namespace
 
 Summary upshot(const Outcome& outcome) {
-  return Judge(outcome).judge();
+  return SummaryBuilder(outcome).build();
 }
 
-std::string tag_of(const Summary& told) {
-  const std::string title = brief_text(told.title);
-  return told.undecided ? inconclusive_badge(title) : badge(told.severity, title);
+std::string tag_of(const Summary& summary) {
+  const std::string title = brief_text(summary.title);
+  return summary.undecided ? inconclusive_badge(title) : badge(summary.severity, title);
 }
 
 }  // namespace lockstep::reports

@@ -1,6 +1,5 @@
 #pragma once
-// What came of a run, for whoever has ten seconds: how bad it is, in a few words and in a sentence
-// that names who did what.
+// Summarizes a run in a severity, a short title and one sentence.
 
 #include <string>
 
@@ -11,15 +10,15 @@ namespace lockstep::reports {
 
 struct Summary {
   Severity severity{};
-  bool undecided = false;  // nothing is known to be wrong, and not all could be judged
+  bool undecided = false;  // no violation was found, but some checks were inconclusive
   std::string title;       // "An update is lost"
-  std::string text;        // "client-1 slept through the end of its lease. Its late write ..."
+  std::string text;        // "client-1 was paused for 12 s and its lease of 10 s ran out, so ..."
 };
 
-/// Tells the worst that happened, which is not always what happened first.
+/// Describes the worst violation, which is not always the first one.
 Summary upshot(const Outcome& outcome);
 
-/// Its title as HTML, in a frame that says how bad it is.
-std::string tag_of(const Summary& told);
+/// Returns the title as an HTML badge that shows the severity.
+std::string tag_of(const Summary& summary);
 
 }  // namespace lockstep::reports

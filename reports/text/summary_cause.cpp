@@ -10,7 +10,7 @@
 #include "reports/diagnosis/reason_missed_renewal.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
@@ -20,8 +20,8 @@
 namespace lockstep::reports {
 namespace {
 
-/// Whoever acts on what it saw before a pause does so within this time.
-constexpr Duration at_once = 50ms;
+/// A client that acts on what it saw before a pause does so within this time after it resumes.
+constexpr Duration reaction_time = 50ms;
 
 struct Cause {
   Assumption assumption;
@@ -63,9 +63,9 @@ constexpr Cause causes_of_two_holders[] = {
     {Assumption::holders_told_apart, "the service took {first} and {second} for one client"},
 };
 
-class Explainer {
+class CauseExplainer {
  public:
-  Explainer(const Outcome& outcome, const Story& story, const Incident& incident)
+  CauseExplainer(const Outcome& outcome, const Story& story, const Incident& incident)
       : outcome_(outcome),
         record_(outcome.record),
         story_(story),
@@ -76,7 +76,7 @@ class Explainer {
         second_(client_name(record_, incident.second->process)) {}
 
   std::string explain() const {
-    if (std::string text = particular(); !text.empty()) return text;
+    if (std::string text = detailed_cause(); !text.empty()) return text;
     if (decisive_.of == Source::Of::fault) {
       if (std::string text = from(causes_with_a_fault); !text.empty()) return text;
     }
@@ -92,83 +92,83 @@ class Explainer {
     if (cause == std::end(causes)) return "";
     return fmt::format(fmt::runtime(cause->text), fmt::arg("who", mistaken_client()),
                        fmt::arg("first", first_), fmt::arg("second", second_),
-                       fmt::arg("ender", ender()), fmt::arg("lease", of_its_length()),
-                       fmt::arg("fault", fault_in_words()));
+                       fmt::arg("ender", ender()), fmt::arg("lease", lease_length_text()),
+                       fmt::arg("fault", decisive_fault_text()));
   }
 
-  /// Where the record tells more than which assumption broke.
-  std::string particular() const {
+  /// Returns a cause with details from the record, or an empty string if there are none.
+  std::string detailed_cause() const {
     if (!story_.assumption) return "";
     switch (*story_.assumption) {
       case Assumption::awake_holder: return paused();
       case Assumption::work_fits_the_lease: return waited_too_long();
-      case Assumption::delivered_in_time: return on_its_way();
+      case Assumption::delivered_in_time: return delayed_access();
       case Assumption::holder_learns_in_time: return did_not_hear();
       case Assumption::told_while_it_lives: return heard_too_late();
       case Assumption::clients_clocks_agree: return by_another_clock();
-      case Assumption::survives_failover: return taken_over();
+      case Assumption::survives_failover: return failover();
       case Assumption::lease_as_asked: return cut_short();
       case Assumption::found_and_taken_at_once: return taken_too_early();
       case Assumption::no_more_than_there_is: return granted_twice();
       case Assumption::granted_first: return never_granted();
       case Assumption::release_of_its_own: return released_by_another();
-      case Assumption::own_commands_spare_it: return given_up_before();
+      case Assumption::own_commands_spare_it: return released_by_itself();
       default: return "";
     }
   }
 
-  /// " of 10 s"; empty: nobody knows.
-  std::string of_its_length() const {
+  /// Returns " of 10 s", or an empty string if the lease length is unknown.
+  std::string lease_length_text() const {
     const Duration lease = std::max(lease_of(outcome_), session_of(outcome_.scenario));
     return lease > Duration::zero() ? " of " + spoken(lease) : "";
   }
-  /// "lease of 10 s", or "session of 10 s" where grants live by that.
-  std::string its_lease() const {
+  /// Returns "lease of 10 s", or "session of 10 s" if grants end with a session.
+  std::string lease_text() const {
     const bool session = session_of(outcome_.scenario) > Duration::zero();
-    return (session ? "session" : "lease") + of_its_length();
+    return (session ? "session" : "lease") + lease_length_text();
   }
 
-  std::string fault_in_words() const {
+  std::string decisive_fault_text() const {
     if (decisive_.of != Source::Of::fault) return "";
-    return begun(in_plain_words(outcome_, record_.faults[decisive_.index]));
+    return sentence_case(describe_fault(outcome_, record_.faults[decisive_.index]));
   }
 
-  static std::string for_how_long(const FaultSpan& fault) {
+  static std::string duration_text(const FaultSpan& fault) {
     return fault.to == never ? "" : " for " + spoken(fault.to - fault.from);
   }
 
   std::string paused() const {
     if (decisive_.of != Source::Of::fault) return "";
     const std::string pause =
-        first_ + " was paused" + for_how_long(record_.faults[decisive_.index]);
+        first_ + " was paused" + duration_text(record_.faults[decisive_.index]);
     const ServiceEvent* again = facts_.granted_again();
     if (again != nullptr && again->at < incident_.first->to) {
       return fmt::format("{}, its {} ran out, and then its renewal made the lock anew", pause,
-                         its_lease());
+                         lease_text());
     }
-    return fmt::format("{} and its {} ran out", pause, its_lease());
+    return fmt::format("{} and its {} ran out", pause, lease_text());
   }
 
   std::string waited_too_long() const {
     const std::string awaited = awaited_at_the_end(record_, incident_);
     if (awaited.empty()) return "";
-    return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, its_lease(),
+    return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, lease_text(),
                        incident_.first->lock);
   }
 
-  std::string on_its_way() const {
+  std::string delayed_access() const {
     const ResourceEvent* late = facts_.late_access();
     const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
     if (sent == nullptr) return "";
     return fmt::format("a {} of {} was on its way for {}, and {} meanwhile",
                        late->access.write ? "write" : "read", first_, spoken(late->at - sent->time),
-                       how_its_grant_ended());
+                       grant_end_text());
   }
 
-  std::string how_its_grant_ended() const {
+  std::string grant_end_text() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->change == GrantChange::expired)
-      return "its " + its_lease() + " ended";
+      return "its " + lease_text() + " ended";
     const bool own = end->change == GrantChange::released && end->by == incident_.first->process;
     return own ? first_ + " gave the lock back" : first_ + " lost the lock";
   }
@@ -176,7 +176,7 @@ class Explainer {
   std::string did_not_hear() const {
     if (decisive_.of != Source::Of::fault) return "";
     const FaultSpan& fault = record_.faults[decisive_.index];
-    if (const std::string left = left_with(fault); !left.empty()) {
+    if (const std::string left = reachable_servers(fault); !left.empty()) {
       std::vector<std::string> leaders;
       for (const LedSpan& span : record_.leaders) {
         const WorldTime then = incident_.second->from;
@@ -192,14 +192,15 @@ class Explainer {
           "that its lock was gone",
           first_, left);
     }
-    const std::string struck = fault_in_words();
-    if (struck.starts_with(first_ + " "))
-      return struck + " and did not hear that its lock was gone";
-    return fmt::format("{}, and {} did not hear that its lock was gone", struck, first_);
+    const std::string affected = decisive_fault_text();
+    if (affected.starts_with(first_ + " "))
+      return affected + " and did not hear that its lock was gone";
+    return fmt::format("{}, and {} did not hear that its lock was gone", affected, first_);
   }
 
-  /// The servers of a group that a partition left its holder, if none of them led; else empty.
-  std::string left_with(const FaultSpan& fault) const {
+  /// Lists the servers that the first holder could still reach during a partition from the leader.
+  /// Returns an empty string for any other fault.
+  std::string reachable_servers(const FaultSpan& fault) const {
     if (fault.kind != "partition" || incident_.ended == nullptr) return "";
     const auto names = [](const FaultSpan& one, const std::string& node) {
       return std::ranges::find(one.targets, node) != one.targets.end();
@@ -209,8 +210,8 @@ class Explainer {
       if (span.from <= incident_.ended->at) leader = &span;
     }
     if (leader == nullptr || !names(fault, first_) || !names(fault, leader->server)) return "";
-    // Other partitions may have cut it from the rest at the same time.
-    const auto struck = [&](const std::string& server) {
+    // Other partitions may have separated the holder from more servers at the same time.
+    const auto affected = [&](const std::string& server) {
       return std::ranges::any_of(record_.faults, [&](const FaultSpan& other) {
         const bool meanwhile = other.from <= fault.to && fault.from <= other.to;
         return other.kind == "partition" && meanwhile && names(other, first_) &&
@@ -218,7 +219,7 @@ class Explainer {
       });
     };
     std::vector<std::string> left = servers_of(record_);
-    std::erase_if(left, struck);
+    std::erase_if(left, affected);
     return listed(left);
   }
 
@@ -230,13 +231,13 @@ class Explainer {
     const Belief& hold = mistaken_hold();
     if (is_renewed(record_, hold)) {
       return fmt::format("{} heard that its {} is renewed only when that was over",
-                         client_name(record_, hold.process), its_lease());
+                         client_name(record_, hold.process), lease_text());
     }
     const ServiceEvent* grant = facts_.grant_of(hold);
-    if (grant == nullptr || hold.from - grant->at < at_once) return "";
+    if (grant == nullptr || hold.from - grant->at < reaction_time) return "";
     return fmt::format("{} heard of its lock only after {}, when its {} was over",
                        client_name(record_, hold.process), spoken(hold.from - grant->at),
-                       its_lease());
+                       lease_text());
   }
 
   std::string by_another_clock() const {
@@ -244,17 +245,17 @@ class Explainer {
     const FaultSpan& fault = record_.faults[decisive_.index];
     const ServiceEvent* end = incident_.ended;
     if (end != nullptr && takes_by_rank(outcome_, *end)) {
-      return fmt::format("{}, which ranked {} before {}", fault_in_words(),
+      return fmt::format("{}, which ranked {} before {}", decisive_fault_text(),
                          client_name(record_, end->by), first_);
     }
     const bool own = std::ranges::find(fault.targets, first_) != fault.targets.end();
     return own ? fmt::format("{}, and the clocks did not agree on when its lease ends",
-                             fault_in_words())
-               : fmt::format("{}, and by that clock the lease of {} was over", fault_in_words(),
-                             first_);
+                             decisive_fault_text())
+               : fmt::format("{}, and by that clock the lease of {} was over",
+                             decisive_fault_text(), first_);
   }
 
-  std::string taken_over() const {
+  std::string failover() const {
     const ServiceEvent* lost = incident_.ended;
     if (lost == nullptr) lost = facts_.grant_of(*incident_.first);
     const bool known = lost != nullptr && incident_.granted != nullptr;
@@ -297,12 +298,12 @@ class Explainer {
                        spoken(lease_of(outcome_) - *left), spoken(lease_of(outcome_)));
   }
 
-  /// The pause from which that client had just woken up; null: there was none.
-  const FaultSpan* woken_from(std::int64_t process, WorldTime at) const {
+  /// Returns the pause from which the client resumed just before `at`, or null.
+  const FaultSpan* pause_just_ended(std::int64_t process, WorldTime at) const {
     const std::string name = client_name(record_, process);
     for (const FaultSpan& fault : record_.faults) {
-      const bool its = std::ranges::find(fault.targets, name) != fault.targets.end();
-      if (fault.kind == "gc-pause" && its && fault.to <= at && at - fault.to < at_once)
+      const bool targeted = std::ranges::find(fault.targets, name) != fault.targets.end();
+      if (fault.kind == "gc-pause" && targeted && fault.to <= at && at - fault.to < reaction_time)
         return &fault;
     }
     return nullptr;
@@ -314,21 +315,21 @@ class Explainer {
     const auto left = left_of_lease(outcome_, *end);
     if (!left) return "";
     const std::string taker = client_name(record_, end->by);
-    const FaultSpan* pause = woken_from(end->by, end->at);
+    const FaultSpan* pause = pause_just_ended(end->by, end->at);
     if (takes_by_rank(outcome_, *end)) {
       return pause == nullptr
                  ? fmt::format("{} ranked before {}, which had the permit", taker, first_)
                  : fmt::format(
                        "{} was paused{} while it asked, joined the line with its old rank, and "
                        "pushed out {}, which had the permit",
-                       taker, for_how_long(*pause), first_);
+                       taker, duration_text(*pause), first_);
     }
     if (pause != nullptr) {
       return fmt::format(
           "{} looked at the lock, was paused{}, and then took it from {} without looking again",
-          taker, for_how_long(*pause), first_);
+          taker, duration_text(*pause), first_);
     }
-    if (lease_of(outcome_) - *left < at_once) {
+    if (lease_of(outcome_) - *left < reaction_time) {
       return fmt::format("{} and {} both found the lock free before either had taken it", first_,
                          taker);
     }
@@ -336,8 +337,8 @@ class Explainer {
                        spoken(*left));
   }
 
-  /// Of a semaphore one command may end what many had; of a lock its sender had one itself, and had
-  /// lost it.
+  /// With a semaphore, one command may end several grants. With a lock, the releasing client
+  /// usually lost its own lock first.
   std::string released_by_another() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->by < 0) return "";
@@ -354,19 +355,20 @@ class Explainer {
       if (event.lock == end->lock && event.holder == end->by) own = &event;
     }
     const bool lost = own != nullptr && own->change == GrantChange::expired;
-    if (const FaultSpan* pause = woken_from(end->by, end->at); pause != nullptr && lost) {
+    if (const FaultSpan* pause = pause_just_ended(end->by, end->at); pause != nullptr && lost) {
       return fmt::format(
           "{} was paused{} as it gave its lock back, lost it, and then released "
           "that of {}",
-          ender(), for_how_long(*pause), first_);
+          ender(), duration_text(*pause), first_);
     }
     if (!lost) return "";
     return fmt::format("{} gave back a lock that it had lost, and so released that of {}", ender(),
                        first_);
   }
 
-  /// Its own command ended the grant: one of an earlier hold, or one before it was told of this.
-  std::string given_up_before() const {
+  /// The holder's own command ended the grant: either a delayed release of an earlier hold, or a
+  /// command that ran before the client learned of this grant.
+  std::string released_by_itself() const {
     if (incident_.ended != nullptr && late_release(outcome_, *incident_.ended) != nullptr) {
       return fmt::format("an old unlock of {} arrived late and released its new lock", first_);
     }
@@ -379,7 +381,7 @@ class Explainer {
                        command.empty() ? "" : " by “" + command + "”");
   }
 
-  /// What it waited for may have gone while it did not look.
+  /// The client entered without a grant. What it waited for may have disappeared during a pause.
   std::string never_granted() const {
     const Belief& hold = mistaken_hold();
     const std::string name = client_name(record_, hold.process);
@@ -392,15 +394,15 @@ class Explainer {
     if (!over) {
       return fmt::format(
           "{} was paused{} while it waited, and then took a lock that it had not got", name,
-          for_how_long(*pause));
+          duration_text(*pause));
     }
     return fmt::format(
         "{} was paused{} while it waited, its {} ran out, and it took the lock all "
         "the same",
-        name, for_how_long(*pause), its_lease());
+        name, duration_text(*pause), lease_text());
   }
 
-  /// By two keys, by a new leader, or by a server that had been down.
+  /// Explains a double grant by a leader change, a server crash or two different keys.
   std::string granted_twice() const {
     const ServiceEvent* own = facts_.grant_of(*incident_.first);
     const ServiceEvent* next = incident_.granted;
@@ -418,7 +420,7 @@ class Explainer {
       const bool down = fault.kind == "crash" || fault.kind == "power-loss";
       if (down && fault.from >= own->at && fault.from <= next->at && fault.targets.size() == 1 &&
           fault.targets[0] == next->server) {
-        return fmt::format("{} and then {}", begun(in_plain_words(outcome_, fault)), twice);
+        return fmt::format("{} and then {}", sentence_case(describe_fault(outcome_, fault)), twice);
       }
     }
     const std::string first = key_in(traced.command_of(*own));
@@ -430,14 +432,14 @@ class Explainer {
         first_, first, second_, second);
   }
 
-  /// The second word of a command, as Redis and our SQL have it.
+  /// Returns the second word of a command, which is the key in Redis and in the simulated SQL.
   static std::string key_in(const std::string& command) {
     const std::size_t begin = command.find(' ');
     if (begin == std::string::npos) return "";
     return command.substr(begin + 1, command.find(' ', begin + 1) - begin - 1);
   }
 
-  /// Whose grant or belief decided it: either of the two may be wrong from the beginning.
+  /// Returns the process of the decisive grant or belief. Either holder can be the mistaken one.
   std::int64_t mistaken() const {
     if (decisive_.of == Source::Of::service) return record_.service[decisive_.index].holder;
     if (decisive_.of == Source::Of::belief) return record_.beliefs[decisive_.index].process;
@@ -463,8 +465,8 @@ class Explainer {
 
 }  // namespace
 
-std::string cause_in_words(const Outcome& outcome, const Story& story, const Incident& incident) {
-  return Explainer(outcome, story, incident).explain();
+std::string describe_cause(const Outcome& outcome, const Story& story, const Incident& incident) {
+  return CauseExplainer(outcome, story, incident).explain();
 }
 
 }  // namespace lockstep::reports

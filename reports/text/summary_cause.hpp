@@ -1,6 +1,6 @@
 #pragma once
-// Why two had a lock at once, in a clause for readers who never heard of the assumption that broke.
-// It names what is particular to this run: who was paused or cut off, whose clock, which two keys.
+// Explains in one clause why two clients held a lock at once. The clause names the facts of this
+// run, such as the paused client or the wrong clock, instead of the broken assumption.
 
 #include <string>
 
@@ -9,7 +9,7 @@
 
 namespace lockstep::reports {
 
-/// "client-1 was paused for 12 s and its lease of 10 s ran out": more follows, after ", so".
-std::string cause_in_words(const Outcome& outcome, const Story& story, const Incident& incident);
+/// Returns a clause without a period: "client-1 was paused for 12 s and its lease of 10 s ran out".
+std::string describe_cause(const Outcome& outcome, const Story& story, const Incident& incident);
 
 }  // namespace lockstep::reports

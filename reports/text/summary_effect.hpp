@@ -1,5 +1,5 @@
 #pragma once
-// What came of two holders at once, as the second half of a sentence.
+// Describes the effect of a violation, as the second half of the summary sentence.
 
 #include <string>
 #include <string_view>
@@ -9,9 +9,9 @@
 
 namespace lockstep::reports {
 
-/// "its late write wiped out 2 updates of client-2". What `cause` has said already, the clause
-/// before it, is not said again. `incident` may be null.
-std::string effect_in_words(const Outcome& outcome, const Incident* incident,
+/// Example: "its late write wiped out 2 updates of client-2". `cause` is the first half of the
+/// sentence, and decides which clients must be named again. `incident` may be null.
+std::string describe_effect(const Outcome& outcome, const Incident* incident,
                             std::string_view cause);
 
 }  // namespace lockstep::reports

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/text/violation_words.hpp"
 
 namespace lockstep::reports {
@@ -13,18 +13,18 @@ namespace {
 
 /// Describes the first clock fault on `client` up to `at` as a capitalized clause. Returns an empty
 /// string if there was none.
-std::string clock_of(const Outcome& outcome, const std::string& client, WorldTime at) {
+std::string clock_fault_text(const Outcome& outcome, const std::string& client, WorldTime at) {
   for (const FaultSpan& fault : outcome.record.faults) {
-    const bool its = std::ranges::find(fault.targets, client) != fault.targets.end();
-    if (its && fault.kind.starts_with("clock") && fault.from <= at) {
-      return begun(in_plain_words(outcome, fault));
+    const bool targeted = std::ranges::find(fault.targets, client) != fault.targets.end();
+    if (targeted && fault.kind.starts_with("clock") && fault.from <= at) {
+      return sentence_case(describe_fault(outcome, fault));
     }
   }
   return "";
 }
 
-/// Who asked first, and who got the lock before.
-Explained overtaken(const Outcome& outcome, const Verdict& verdict) {
+/// Names the client that asked first and the client that overtook it.
+CauseAndEffect overtaken(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   for (const Evidence& evidence : verdict.witness) {
     if (evidence.source.of != Source::Of::op) continue;
@@ -35,24 +35,24 @@ Explained overtaken(const Outcome& outcome, const Verdict& verdict) {
                                    ? client_name(record, record.service[last.source.index].holder)
                                    : last.who;
     if (asked.f != "acquire" || asked.type != OpType::invoke || winner == first) continue;
-    return {clock_of(outcome, winner, last.at),
+    return {clock_fault_text(outcome, winner, last.at),
             fmt::format("{} got the lock before {}, which had asked first", winner, first)};
   }
   return {};
 }
 
-/// Who did a job, and who did it again.
-Explained done_again(const Outcome& outcome, const Verdict& verdict) {
+/// Names the client that did a job and the client that repeated it.
+CauseAndEffect done_again(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const ResourceEvent* first = nullptr;
   for (const ResourceEvent& event : record.resource) {
     if (!event.access.write || !event.access.accepted) continue;
-    const bool told =
+    const bool in_witness =
         std::ranges::find(verdict.witness, event.at, &Evidence::at) != verdict.witness.end();
-    if (!told) continue;
+    if (!in_witness) continue;
     if (first != nullptr && event.access.resource == first->access.resource) {
       const std::string again = client_name(record, event.process);
-      const std::string clock = clock_of(outcome, again, event.at);
+      const std::string clock = clock_fault_text(outcome, again, event.at);
       return {fmt::format("{}{} came when {} had done {} and given the lock back",
                           clock.empty() ? "" : clock + ", and ", again,
                           client_name(record, first->process), event.access.resource),
@@ -63,20 +63,20 @@ Explained done_again(const Outcome& outcome, const Verdict& verdict) {
   return {};
 }
 
-/// Half of what belongs together was refused.
-Explained cut_in_two(const Outcome& outcome, const Verdict& verdict) {
+/// Explains a critical section whose second write was rejected.
+CauseAndEffect partly_rejected(const Outcome& outcome, const Verdict& verdict) {
   if (verdict.breach.kind != BreachKind::cut_section) return {};
   const Record& record = outcome.record;
   for (const ResourceEvent& event : record.resource) {
     const std::string client = client_name(record, event.process);
-    const Evidence& last = verdict.witness.back();  // the refusal, or that its client hears of it
-    const bool told = event.at == last.at ||
-                      (client == last.who && event.at < last.at && last.at - event.at < 1s);
-    if (event.access.accepted || !event.access.write || !told) continue;
+    const Evidence& last = verdict.witness.back();  // the rejection, or the reply that reports it
+    const bool in_witness = event.at == last.at ||
+                            (client == last.who && event.at < last.at && last.at - event.at < 1s);
+    if (event.access.accepted || !event.access.write || !in_witness) continue;
     std::string why;
     for (const FaultSpan& fault : record.faults) {
-      const bool its = std::ranges::find(fault.targets, client) != fault.targets.end();
-      if (its && fault.from <= event.at) why = begun(in_plain_words(outcome, fault));
+      const bool targeted = std::ranges::find(fault.targets, client) != fault.targets.end();
+      if (targeted && fault.from <= event.at) why = sentence_case(describe_fault(outcome, fault));
     }
     return {fmt::format("{} between its two writes, and the data refused the second one",
                         why.empty() ? client + " lost the lock" : why)};
@@ -84,8 +84,8 @@ Explained cut_in_two(const Outcome& outcome, const Verdict& verdict) {
   return {};
 }
 
-/// Who ended whose.
-Explained released(const Outcome& outcome, const Story& story) {
+/// Explains a release that ended the wrong grant.
+CauseAndEffect released(const Outcome& outcome, const Story& story) {
   const Source decisive = story.decisive ? story.steps[*story.decisive].source : Source();
   if (decisive.of != Source::Of::service) return {};
   const Record& record = outcome.record;
@@ -102,7 +102,7 @@ Explained released(const Outcome& outcome, const Story& story) {
 
 }  // namespace
 
-Estranged estranged_by_locks(const Record& record) {
+LockMismatch find_lock_mismatch(const Record& record) {
   const auto late = std::ranges::find_if(record.resource, loses_update);
   const auto hold_of = [&](std::uint64_t section) {
     return std::ranges::find(record.beliefs, section, &Belief::section);
@@ -112,33 +112,33 @@ Estranged estranged_by_locks(const Record& record) {
   }
   const Belief& writer = *hold_of(late->access.section);
   for (const ResourceEvent& event : record.resource) {
-    const bool wiped = event.access.write && event.access.accepted &&
-                       event.access.resource == late->access.resource &&
-                       event.access.version > late->access.based_on &&
-                       event.access.version < late->access.version;
+    const bool overwritten = event.access.write && event.access.accepted &&
+                             event.access.resource == late->access.resource &&
+                             event.access.version > late->access.based_on &&
+                             event.access.version < late->access.version;
     const auto other = hold_of(event.access.section);
-    if (!wiped || other == record.beliefs.end() || other->lock == writer.lock) continue;
+    if (!overwritten || other == record.beliefs.end() || other->lock == writer.lock) continue;
     return {late->access.resource, client_name(record, other->process), other->lock,
             client_name(record, writer.process), writer.lock};
   }
   return {};
 }
 
-Explained explain_alone(const Outcome& outcome, const Story& story) {
+CauseAndEffect explain_without_overlap(const Outcome& outcome, const Story& story) {
   const Verdict& verdict = outcome.verdicts[story.verdict];
-  Explained told;
-  if (verdict.property == "bounded-wait") told = overtaken(outcome, verdict);
-  if (!told.effect.empty()) return told;
-  if (verdict.property == "job-once") told = done_again(outcome, verdict);
-  if (told.cause.empty()) told = cut_in_two(outcome, verdict);
-  if (told.cause.empty()) told = released(outcome, story);
-  if (!told.cause.empty()) return told;
-  const Estranged two = estranged_by_locks(outcome.record);
-  if (!two.lock.empty()) {
+  CauseAndEffect result;
+  if (verdict.property == "bounded-wait") result = overtaken(outcome, verdict);
+  if (!result.effect.empty()) return result;
+  if (verdict.property == "job-once") result = done_again(outcome, verdict);
+  if (result.cause.empty()) result = partly_rejected(outcome, verdict);
+  if (result.cause.empty()) result = released(outcome, story);
+  if (!result.cause.empty()) return result;
+  const LockMismatch mismatch = find_lock_mismatch(outcome.record);
+  if (!mismatch.lock.empty()) {
     return {
         fmt::format("{} took {} and {} took {} for the same data, and different locks do not "
                     "exclude each other",
-                    two.client, two.lock, two.other_client, two.other_lock)};
+                    mismatch.client, mismatch.lock, mismatch.other_client, mismatch.other_lock)};
   }
   return {first_sentence(story.why)};
 }

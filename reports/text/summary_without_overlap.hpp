@@ -1,6 +1,6 @@
 #pragma once
-// Why a run went wrong in which no two held one lock at once: somebody was overtaken, did a job
-// that was done, released what was not his, or took another lock than the others.
+// Explains violations in which no two clients held one lock at once. A client was overtaken,
+// repeated a job, released another client's lock, or used a different lock for the same data.
 
 #include <string>
 
@@ -9,21 +9,21 @@
 
 namespace lockstep::reports {
 
-/// The two halves of a sentence, between which stands ", so".
-struct Explained {
+/// The two parts of the sentence "CAUSE, so EFFECT."
+struct CauseAndEffect {
   std::string cause{};
-  std::string effect{};  // empty: what the violated property says
+  std::string effect{};  // if empty, the caller describes the violated property
 };
-Explained explain_alone(const Outcome& outcome, const Story& story);
+CauseAndEffect explain_without_overlap(const Outcome& outcome, const Story& story);
 
-/// Two clients that took different locks for the same data; without locks: nobody did.
-struct Estranged {
+/// Two clients that used different locks for the same resource. All fields are empty if none did.
+struct LockMismatch {
   std::string resource{};
   std::string client{};
   std::string lock{};
   std::string other_client{};
   std::string other_lock{};
 };
-Estranged estranged_by_locks(const Record& record);
+LockMismatch find_lock_mismatch(const Record& record);
 
 }  // namespace lockstep::reports

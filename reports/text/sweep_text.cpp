@@ -8,7 +8,7 @@
 
 #include "reports/diagnosis/question.hpp"
 #include "reports/diagnosis/warnings.hpp"
-#include "reports/text/ink.hpp"
+#include "reports/text/ansi_style.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -43,7 +43,7 @@ std::string outcome_of(const SweepProperty& property, const SweepSummary& sweep)
 }
 
 void add_properties(std::string& out, const SweepSummary& sweep, bool colour) {
-  const Ink ink(colour);
+  const AnsiStyle style(colour);
   std::size_t width = 0;
   for (const SweepProperty& property : sweep.properties) {
     width = std::max(width, columns(printable(property.property)));
@@ -55,7 +55,7 @@ void add_properties(std::string& out, const SweepSummary& sweep, bool colour) {
       if (only_measures(property.property, property.claimed) && property.violated == 0) continue;
       if (question_of(property.property) != question) continue;
       if (first) {
-        out += fmt::format("\n{}  {}\n", ink.bold(name_of(question)), meaning_of(question));
+        out += fmt::format("\n{}  {}\n", style.bold(name_of(question)), meaning_of(question));
       }
       first = false;
       out += fmt::format("  {}  {}  {}\n", row_label(result_of(property, sweep), colour),
@@ -95,15 +95,15 @@ std::string not_tested_text(const SweepProperty& property) {
 }
 
 std::string row_label(CheckResult result, bool colour) {
-  const Ink ink(colour);
+  const AnsiStyle style(colour);
   switch (result) {
-    case CheckResult::fail: return ink.red("FAIL   ");
-    case CheckResult::unknown: return ink.yellow("UNKNOWN");
+    case CheckResult::fail: return style.red("FAIL   ");
+    case CheckResult::unknown: return style.yellow("UNKNOWN");
     case CheckResult::not_tested: return "-      ";  // the rest of the row says "not tested"
     case CheckResult::metric: return "figure ";
     case CheckResult::pass: break;
   }
-  return ink.green("PASS   ");
+  return style.green("PASS   ");
 }
 
 std::vector<std::string> doubts(const SweepSummary& sweep) {
@@ -154,8 +154,8 @@ std::uint64_t runs_per_second(const SweepSummary& sweep) {
 }
 
 std::string tell(const SweepSummary& sweep, bool colour, const std::string& see) {
-  const Ink ink(colour);
-  std::string out = ink.bold(printable(sweep.what)) + "\n";
+  const AnsiStyle style(colour);
+  std::string out = style.bold(printable(sweep.what)) + "\n";
   out += extent_of(sweep);
   if (sweep.with_faults) {
     out += fmt::format("a fault met a hold in {} of them\n", grouped(sweep.overlapping_runs));
@@ -167,9 +167,9 @@ std::string tell(const SweepSummary& sweep, bool colour, const std::string& see)
   const std::vector<std::string> all = doubts(sweep);
   if (!all.empty() || !sweep.gaps.empty()) out += '\n';
   for (const std::string& gap : sweep.gaps) {
-    out += ink.yellow("untested") + "  " + wrapped(gap, 10) + "\n";
+    out += style.yellow("untested") + "  " + wrapped(gap, 10) + "\n";
   }
-  for (const std::string& doubt : all) out += ink.yellow("warning") + "  " + doubt + "\n";
+  for (const std::string& doubt : all) out += style.yellow("warning") + "  " + doubt + "\n";
   if (!see.empty()) out += fmt::format("\n  see one   {}\n", printable(see));
   return out;
 }

@@ -1,16 +1,16 @@
 #pragma once
-// What it means that a property is violated, for readers who know no names of properties.
+// Describes violations for readers who do not know the property names.
 
 #include <string>
 #include <string_view>
 
 namespace lockstep::reports {
 
-/// "two clients believe that they have the lock"; of a property that this table does not know,
-/// "NAME is violated".
+/// Example: "two clients believe that they have the lock". Returns "NAME is violated" for an
+/// unknown property.
 std::string violation_in_words(std::string_view property);
 
-/// The text with its first letter in upper case.
+/// Converts the first letter to upper case if it is ASCII.
 std::string capitalised(std::string text);
 
 /// Returns the first sentence without its period, so that the caller can continue it.

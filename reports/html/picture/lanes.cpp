@@ -8,9 +8,9 @@
 #include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/html.hpp"
-#include "reports/html/picture/money.hpp"
 #include "reports/html/picture/names.hpp"
 #include "reports/html/picture/sentence.hpp"
+#include "reports/html/picture/transfer_values.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t longest_name = 24;
 
-std::string name_in_lane(std::string_view name) {
+std::string lane_label(std::string_view name) {
   return brief_html(name, longest_name);
 }
 
@@ -27,24 +27,25 @@ std::string arrow(std::size_t from, std::size_t to, std::string_view kind) {
                      to < from ? " left" : "", std::min(from, to), std::max(from, to) + 1);
 }
 
-/// Two moments may share an instant: the later begins with what the earlier left.
+/// Two moments may have the same time. The later one then starts from the state that the earlier
+/// left.
 WorldTime just_before(const Scene& scene, std::size_t index) {
   const WorldTime before = scene.moments[index].from - 1ns;
   return index == 0 ? before : std::max(before, just_after(scene, scene.moments[index - 1]));
 }
 
-/// A hold that begins and is given back within one moment: it has its ribbon all the same.
+/// Finds a hold that starts and is released within one moment. Such a hold still gets a ribbon.
 const Belief* hold_within(const Moment& moment, const Record& record) {
   for (const StoryStep& step : moment.steps) {
-    const Belief* hold = told_by(step, record.beliefs);
+    const Belief* hold = event_of(step, record.beliefs);
     const bool within = hold != nullptr && hold->from >= moment.from && hold->to <= moment.to;
     if (within && hold->end == BeliefEnd::released) return hold;
   }
   return nullptr;
 }
 
-/// A fault in a word that fits a lane.
-std::string_view word_of_fault(std::string_view kind) {
+/// Returns a name for the kind of fault that is short enough for a lane.
+std::string_view fault_label(std::string_view kind) {
   if (kind.starts_with("clock")) return "clock";
   if (kind == "partition") return "cut";
   if (kind == "gc-pause") return "pause";
@@ -58,43 +59,43 @@ Lanes::Lanes(const Outcome& outcome, const Scene& scene)
     : outcome_(outcome),
       record_(outcome.record),
       scene_(scene),
-      witnesses_(scene.witnesses),
-      locks_from_(witnesses_.clients().empty() ? 1 : 2),
-      data_at_(1 + witnesses_.clients().size() + witnesses_.locks().size()),
-      count_(data_at_ - (witnesses_.data().empty() ? 1 : 0)),
-      waits_matter_(std::ranges::any_of(scene.moments, [&](const Moment& moment) {
-        return asks(moment.steps.front(), outcome.record);
+      participants_(scene.participants),
+      first_lock_lane_(participants_.clients().empty() ? 1 : 2),
+      data_lane_(1 + participants_.clients().size() + participants_.locks().size()),
+      count_(data_lane_ - (participants_.data().empty() ? 1 : 0)),
+      shows_waits_(std::ranges::any_of(scene.moments, [&](const Moment& moment) {
+        return is_acquire_call(moment.steps.front(), outcome.record);
       })) {}
 
 std::size_t Lanes::lane_of(std::int64_t process) const {
-  const auto& clients = witnesses_.clients();
+  const auto& clients = participants_.clients();
   const auto place =
       static_cast<std::size_t>(std::ranges::find(clients, process) - clients.begin());
-  return place == 0 ? 1 : place + 1 + witnesses_.locks().size();
+  return place == 0 ? 1 : place + 1 + participants_.locks().size();
 }
 
-std::string Lanes::heads() const {
+std::string Lanes::header_html() const {
   std::string cells;
   const auto cell = [&](std::size_t lane, const std::string& name, std::string_view verb) {
     cells += fmt::format("<div style=\"grid-column:{}\"><b>{}</b>{}</div>", lane, name, verb);
   };
-  for (const std::int64_t client : witnesses_.clients()) {
-    cell(lane_of(client), name_in_lane(client_name(record_, client)), "believes");
+  for (const std::int64_t client : participants_.clients()) {
+    cell(lane_of(client), lane_label(client_name(record_, client)), "believes");
   }
-  const auto& locks = witnesses_.locks();
+  const auto& locks = participants_.locks();
   for (std::size_t i = 0; i < locks.size(); ++i) {
     const bool one = locks.size() == 1;
-    const std::string agree = agreement_of(record_);
-    cell(locks_from_ + i, one ? "lock service" : name_in_lane(locks[i]),
-         !one            ? "belongs to"
-         : agree.empty() ? "knows"
-                         : agree);
+    const std::string quorum = describe_quorum(record_);
+    cell(first_lock_lane_ + i, one ? "lock service" : lane_label(locks[i]),
+         !one             ? "belongs to"
+         : quorum.empty() ? "knows"
+                          : quorum);
   }
-  if (!witnesses_.data().empty()) cell(data_at_, name_in_lane(witnesses_.data()), "holds");
+  if (!participants_.data().empty()) cell(data_lane_, lane_label(participants_.data()), "holds");
   return cells;
 }
 
-std::string Lanes::beside(std::size_t index) const {
+std::string Lanes::row_html(std::size_t index) const {
   const Moment& moment = scene_.moments[index];
   const bool first = index == 0;
   const bool last = index + 1 == scene_.moments.size();
@@ -103,113 +104,115 @@ std::string Lanes::beside(std::size_t index) const {
   const Belief* brief_hold = hold_within(moment, record_);
   const Instant after = brief_hold != nullptr ? Instant(brief_hold->from, index) : over;
   const Instant next = last ? over : Instant(just_before(scene_, index + 1), index);
-  // What the row above shows last: nothing, above the first, so that there all have their names.
+  // The last state that the previous row shows. It is empty for the first row, so that all ribbons
+  // in that row get a label.
   const Instant shown = first ? Instant(WorldTime() - 1ns)
                               : Instant(just_after(scene_, scene_.moments[index - 1]), index - 1);
-  // What has begun since then begins in this row.
+  // A ribbon that began after `shown` starts in this row, so the upper half omits it.
   const auto known = [&](Half half) {
     if (!first) std::erase_if(half, [&](const Ribbon& one) { return one.since > shown.at; });
     return half;
   };
-  const Blow struck = blow(moment);
-  const auto unless_struck = [&](std::size_t column, Half half) {  // a blow covers the word
-    if (column == struck.lane && !half.empty()) half.front().label.clear();
+  const FaultMarker marker = fault_marker(moment);
+  const auto unless_marked = [&](std::size_t column,
+                                 Half half) {  // the marker would cover the label
+    if (column == marker.lane && !half.empty()) half.front().label.clear();
     return half;
   };
   std::string html;
-  for (const std::int64_t client : witnesses_.clients()) {
-    const bool only_asks = first && witnesses_.client_at(client, before).held.empty();
-    html += lane(lane_of(client), only_asks ? Half() : known(of_client(client, before)),
-                 unless_struck(lane_of(client), of_client(client, shown, after)),
-                 of_client(client, next));
+  for (const std::int64_t client : participants_.clients()) {
+    const bool holds_nothing = first && participants_.client_at(client, before).held.empty();
+    html += lane(lane_of(client), holds_nothing ? Half() : known(client_ribbons(client, before)),
+                 unless_marked(lane_of(client), client_ribbons(client, shown, after)),
+                 client_ribbons(client, next));
   }
-  for (std::size_t i = 0; i < witnesses_.locks().size(); ++i) {
-    const std::string& lock = witnesses_.locks()[i];
-    html += lane(locks_from_ + i, known(of_lock(lock, before)),
-                 unless_struck(locks_from_ + i, of_lock(moment, lock, shown, after)),
-                 of_lock(lock, next));
+  for (std::size_t i = 0; i < participants_.locks().size(); ++i) {
+    const std::string& lock = participants_.locks()[i];
+    html += lane(first_lock_lane_ + i, known(lock_ribbons(lock, before)),
+                 unless_marked(first_lock_lane_ + i, lock_ribbons(moment, lock, shown, after)),
+                 lock_ribbons(lock, next));
   }
-  if (!witnesses_.data().empty()) {
-    html += lane(data_at_, {}, {}, {});
+  if (!participants_.data().empty()) {
+    html += lane(data_lane_, {}, {}, {});
     const ResourceEvent* write = write_of(moment);
-    const bool changed = witnesses_.value_at(over.at) != witnesses_.value_at(shown.at);
+    const bool changed = participants_.value_at(over.at) != participants_.value_at(shown.at);
     if (write != nullptr || first || changed || reads(moment)) html += value(moment, write);
   }
   html += arrows(index);
-  if (struck.lane == 0) return html;
-  return html + fmt::format("<b class=\"value blow\" style=\"grid-column:{}\">{}</b>", struck.lane,
-                            struck.word);
+  if (marker.lane == 0) return html;
+  return html + fmt::format("<b class=\"value blow\" style=\"grid-column:{}\">{}</b>", marker.lane,
+                            marker.word);
 }
 
-Lanes::Half Lanes::of_client(std::int64_t client, Instant when) const {
-  const ClientView view = witnesses_.client_at(client, when);
-  const bool holds = !view.held.empty() || view.overslept;
-  const std::string colour = holds ? colour_of(witnesses_, client) : "";
-  std::string kind = holds ? "on " + colour : "";
+Lanes::Half Lanes::client_ribbons(std::int64_t client, Instant when) const {
+  const ClientView view = participants_.client_at(client, when);
+  const bool holds = !view.held.empty() || view.expired_in_pause;
+  const std::string color = holds ? color_of(participants_, client) : "";
+  std::string kind = holds ? "on " + color : "";
   if (view.mistaken) kind += " mistaken";
-  if (!holds && view.awaited && waits_matter_) kind = "waits";
-  if (view.state == ClientState::sleeps) kind += " asleep";
-  if (view.state == ClientState::is_down) kind += " down";
+  if (!holds && view.awaited && shows_waits_) kind = "waits";
+  if (view.state == ClientState::paused) kind += " asleep";
+  if (view.state == ClientState::down) kind += " down";
   if (kind.empty()) return {};
-  return {{.kind = std::move(kind), .colour = colour, .since = holds ? view.since : WorldTime()}};
+  return {{.kind = std::move(kind), .color = color, .since = holds ? view.since : WorldTime()}};
 }
 
-/// The lower half of a client's row, with a word where something is new, and for as long as it
-/// stands still.
-Lanes::Half Lanes::of_client(std::int64_t client, Instant before, Instant after) const {
-  const ClientView was = witnesses_.client_at(client, before);
-  const ClientView is = witnesses_.client_at(client, after);
-  Half half = of_client(client, after);
+/// Returns the lower half of a client's row. It has a label if the client's state changed, and in
+/// every row in which the client is paused.
+Lanes::Half Lanes::client_ribbons(std::int64_t client, Instant before, Instant after) const {
+  const ClientView was = participants_.client_at(client, before);
+  const ClientView is = participants_.client_at(client, after);
+  Half half = client_ribbons(client, after);
   if (half.empty()) return half;
   std::string& label = half.front().label;
   if (!is.held.empty() && (is.held != was.held || is.since != was.since)) {
-    label = witnesses_.locks().size() < 2 ? "“mine”" : name_in_lane(listed(is.held));
+    label = participants_.locks().size() < 2 ? "“mine”" : lane_label(listed(is.held));
   }
   const bool begins_to_wait = is.awaited != was.awaited && is.awaited && is.held.empty();
-  if (begins_to_wait && waits_matter_) label = "waits";
+  if (begins_to_wait && shows_waits_) label = "waits";
   const bool wants_more = is.awaited && is.awaited != was.awaited && !is.held.empty();
-  if (wants_more && waits_matter_)
-    label += (label.empty() ? "wants " : ", wants ") + name_in_lane(*is.awaited);
-  if (is.state == ClientState::sleeps) label = "paused";
-  if (is.state != was.state && is.state == ClientState::is_down) label = "down";
-  if (label.empty() && is.mistaken && another_begins(client, before, after)) label = "“mine”";
+  if (wants_more && shows_waits_)
+    label += (label.empty() ? "wants " : ", wants ") + lane_label(*is.awaited);
+  if (is.state == ClientState::paused) label = "paused";
+  if (is.state != was.state && is.state == ClientState::down) label = "down";
+  if (label.empty() && is.mistaken && another_acquires(client, before, after)) label = "“mine”";
   return half;
 }
 
-bool Lanes::another_begins(std::int64_t client, Instant before, Instant after) const {
-  return std::ranges::any_of(witnesses_.clients(), [&](std::int64_t other) {
-    return other != client && witnesses_.client_at(other, before).held.empty() &&
-           !witnesses_.client_at(other, after).held.empty();
+bool Lanes::another_acquires(std::int64_t client, Instant before, Instant after) const {
+  return std::ranges::any_of(participants_.clients(), [&](std::int64_t other) {
+    return other != client && participants_.client_at(other, before).held.empty() &&
+           !participants_.client_at(other, after).held.empty();
   });
 }
 
-Lanes::Half Lanes::of_lock(const std::string& lock, Instant when) const {
+Lanes::Half Lanes::lock_ribbons(const std::string& lock, Instant when) const {
   Half half;
-  for (const Granted& grant : witnesses_.grants_at(lock, when)) {
-    const std::string colour = colour_of(witnesses_, grant.client);
-    half.push_back({.kind = "on " + colour, .colour = colour, .since = grant.since});
+  for (const LiveGrant& grant : participants_.grants_at(lock, when)) {
+    const std::string color = color_of(participants_, grant.client);
+    half.push_back({.kind = "on " + color, .color = color, .since = grant.since});
   }
   return half;
 }
 
-Lanes::Half Lanes::of_lock(const Moment& moment, const std::string& lock, Instant before,
-                           Instant after) const {
-  const std::vector<Granted> grants = witnesses_.grants_at(lock, after);
-  Half half = of_lock(lock, after);
+Lanes::Half Lanes::lock_ribbons(const Moment& moment, const std::string& lock, Instant before,
+                                Instant after) const {
+  const std::vector<LiveGrant> grants = participants_.grants_at(lock, after);
+  Half half = lock_ribbons(lock, after);
   if (half.size() == 1 && moment.steps.front().flag == StepFlag::overdue) half[0].label = "overdue";
-  if (grants == witnesses_.grants_at(lock, before)) return half;
-  // Of several, each has its colour, and no room for a name.
-  if (grants.size() == 1) half[0].label = name_in_lane(client_name(record_, grants[0].client));
+  if (grants == participants_.grants_at(lock, before)) return half;
+  // With several grants there is no room for names, so only the colors identify the holders.
+  if (grants.size() == 1) half[0].label = lane_label(client_name(record_, grants[0].client));
   if (!half.empty()) return half;
-  const std::string_view end = how_it_ended(moment);
+  const std::string_view end = end_label(moment);
   if (!end.empty()) half.push_back({.kind = "free", .label = std::string(end)});
   return half;
 }
 
-/// Unless its holder gave it back, which needs no word.
-std::string_view Lanes::how_it_ended(const Moment& moment) const {
+/// Returns a label for the end of a grant. A release needs no label.
+std::string_view Lanes::end_label(const Moment& moment) const {
   for (const StoryStep& step : moment.steps) {
-    const ServiceEvent* change = told_by(step, record_.service);
+    const ServiceEvent* change = event_of(step, record_.service);
     if (change == nullptr) continue;
     switch (change->change) {
       case GrantChange::expired: {
@@ -230,17 +233,17 @@ std::string_view Lanes::how_it_ended(const Moment& moment) const {
   return "";
 }
 
-/// The two halves of a lane: until the moment, and from then until the next one.
+/// Renders the two halves of a lane: before the moment, and from the moment until the next one.
 std::string Lanes::lane(std::size_t column, const Half& was, const Half& is, const Half& next) {
   const auto has = [](const Half& half, const Ribbon& ribbon) {
     return std::ranges::any_of(half, [&](const Ribbon& one) {
-      return one.since == ribbon.since && one.colour == ribbon.colour;
+      return one.since == ribbon.since && one.color == ribbon.color;
     });
   };
   const auto half = [&](const Half& ribbons, const Half& above, const Half& below) {
     std::string html;
     for (const Ribbon& ribbon : ribbons) {
-      const bool line = !ribbon.colour.empty();
+      const bool line = !ribbon.color.empty();
       html += fmt::format("<i class=\"{}{}{}\">", ribbon.kind,
                           line && !has(above, ribbon) ? " begins" : "",
                           line && !has(below, ribbon) ? " ends" : "");
@@ -252,12 +255,12 @@ std::string Lanes::lane(std::size_t column, const Half& was, const Half& is, con
                      half(was, was, is), half(is, was, next));
 }
 
-/// The moment's write, or what the data refused; null: neither.
+/// Returns the moment's last write or rejected access, or null if it has neither.
 const ResourceEvent* Lanes::write_of(const Moment& moment) const {
   const ResourceEvent* write = nullptr;
   for (const StoryStep& step : moment.steps) {
-    const ResourceEvent* event = told_by(step, record_.resource);
-    const bool counts = event != nullptr && event->access.resource == witnesses_.data() &&
+    const ResourceEvent* event = event_of(step, record_.resource);
+    const bool counts = event != nullptr && event->access.resource == participants_.data() &&
                         (event->access.write || !event->access.accepted);
     if (counts) write = event;
   }
@@ -266,78 +269,81 @@ const ResourceEvent* Lanes::write_of(const Moment& moment) const {
 
 bool Lanes::reads(const Moment& moment) const {
   return std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
-    const ResourceEvent* event = told_by(step, record_.resource);
-    return event != nullptr && event->access.resource == witnesses_.data() && !event->access.write;
+    const ResourceEvent* event = event_of(step, record_.resource);
+    return event != nullptr && event->access.resource == participants_.data() &&
+           !event->access.write;
   });
 }
 
-bool Lanes::does_harm(const ResourceEvent& write) const {
+bool Lanes::damages_data(const ResourceEvent& write) const {
   return updates_lost_by(write) > 0 && severity_of(violated_by(outcome_)) == Severity::harm;
 }
 
-/// The service has granted the client of that moment what it believes in from then on.
+/// True if the service granted the lock to the client that the moment is about.
 bool Lanes::is_granted(std::size_t index) const {
   const Moment& moment = scene_.moments[index];
-  const std::vector<Granted> grants =
-      witnesses_.grants_at(witnesses_.locks().front(), Instant(just_after(scene_, moment), index));
-  const bool has = std::ranges::find(grants, moment.who, &Granted::client) != grants.end();
+  const std::vector<LiveGrant> grants = participants_.grants_at(
+      participants_.locks().front(), Instant(just_after(scene_, moment), index));
+  const bool has = std::ranges::find(grants, moment.who, &LiveGrant::client) != grants.end();
   return has || std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
-           const ServiceEvent* change = told_by(step, record_.service);
+           const ServiceEvent* change = event_of(step, record_.service);
            return change != nullptr && change->change == GrantChange::granted;
          });
 }
 
 std::string Lanes::arrows(std::size_t index) const {
   const Moment& moment = scene_.moments[index];
-  const auto& clients = witnesses_.clients();
+  const auto& clients = participants_.clients();
   if (std::ranges::find(clients, moment.who) == clients.end()) return "";
   const std::size_t client = lane_of(moment.who);
   const bool believes = std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
-    return told_by(step, record_.beliefs) != nullptr;
+    return event_of(step, record_.beliefs) != nullptr;
   });
   std::string html;
-  if (believes && witnesses_.locks().size() == 1 && is_granted(index))
-    html += arrow(locks_from_, client, "");
-  const ResourceEvent* write = witnesses_.data().empty() ? nullptr : write_of(moment);
-  if (write == nullptr) return reads(moment) ? html + arrow(data_at_, client, " read") : html;
+  if (believes && participants_.locks().size() == 1 && is_granted(index))
+    html += arrow(first_lock_lane_, client, "");
+  const ResourceEvent* write = participants_.data().empty() ? nullptr : write_of(moment);
+  if (write == nullptr) return reads(moment) ? html + arrow(data_lane_, client, " read") : html;
   const char* kind = write->access.accepted ? "" : " late refused";
-  return html + arrow(client, data_at_, does_harm(*write) ? " late harm" : kind);
+  return html + arrow(client, data_lane_, damages_data(*write) ? " late harm" : kind);
 }
 
-/// A fault, on the lane of the client that it strikes, else on that of the service. Who sleeps
-/// shows that by itself.
-Lanes::Blow Lanes::blow(const Moment& moment) const {
-  const FaultSpan* fault = told_by(moment.steps.front(), record_.faults);
+/// Places a fault on the lane of the affected client, or else on the lane of the service. A pause
+/// needs no marker, because the client's ribbon shows it.
+Lanes::FaultMarker Lanes::fault_marker(const Moment& moment) const {
+  const FaultSpan* fault = event_of(moment.steps.front(), record_.faults);
   if (fault == nullptr || fault->targets.empty()) return {};
-  const std::string& target = fault->targets.front();  // of a cut, who is cut off
-  const auto& clients = witnesses_.clients();
-  const auto struck = std::ranges::find_if(
+  const std::string& target = fault->targets.front();  // for a partition, the isolated node
+  const auto& clients = participants_.clients();
+  const auto victim = std::ranges::find_if(
       clients, [&](std::int64_t client) { return client_name(record_, client) == target; });
-  const bool of_a_client =
+  const bool is_client_or_resource =
       std::ranges::count(record_.processes, target) > 0 || target == "resource";
-  const bool drawn = struck != clients.end();
-  if (drawn ? witnesses_.client_at(*struck, just_after(scene_, moment)).state == ClientState::sleeps
-            : of_a_client || witnesses_.locks().empty()) {
+  const bool drawn = victim != clients.end();
+  if (drawn ? participants_.client_at(*victim, just_after(scene_, moment)).state ==
+                  ClientState::paused
+            : is_client_or_resource || participants_.locks().empty()) {
     return {};
   }
-  return {drawn ? lane_of(*struck) : locks_from_, word_of_fault(fault->kind)};
+  return {drawn ? lane_of(*victim) : first_lock_lane_, fault_label(fault->kind)};
 }
 
-/// What the data holds after the moment.
+/// Renders the value of the resource after the moment.
 std::string Lanes::value(const Moment& moment, const ResourceEvent* write) const {
-  const auto now = witnesses_.value_at(just_after(scene_, moment));
+  const auto now = participants_.value_at(just_after(scene_, moment));
   if (!now) return "";
-  const bool harm = write != nullptr && does_harm(*write);
-  std::string text = std::to_string(value_meant(outcome_, *now));
-  const auto before = witnesses_.value_at(moment.from - 1ns);
+  const bool harm = write != nullptr && damages_data(*write);
+  std::string text = std::to_string(logical_value(outcome_, *now));
+  const auto before = participants_.value_at(moment.from - 1ns);
   if (harm && before && outcome_.scenario.workload == "counter") {
     text += fmt::format("<span>, not {}</span>", *before + 1);
   }
   const bool accepted = write != nullptr && write->access.accepted;
   const std::string kind = harm       ? " harm"
-                           : accepted ? " " + colour_of(witnesses_, write->process)
+                           : accepted ? " " + color_of(participants_, write->process)
                                       : "";
-  return fmt::format("<b class=\"value{}\" style=\"grid-column:{}\">{}</b>", kind, data_at_, text);
+  return fmt::format("<b class=\"value{}\" style=\"grid-column:{}\">{}</b>", kind, data_lane_,
+                     text);
 }
 
 }  // namespace lockstep::reports

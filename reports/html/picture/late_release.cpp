@@ -7,9 +7,9 @@
 namespace lockstep::reports {
 namespace {
 
-/// A fault can have delayed its message until that end.
-bool is_held_up(const Outcome& outcome, const Op& release, const ServiceEvent& end) {
-  constexpr Duration slack = 100ms;  // from a call to its message, and from there to its effect
+/// True if a delay fault can have held back the release message until `end`.
+bool can_be_delayed(const Outcome& outcome, const Op& release, const ServiceEvent& end) {
+  constexpr Duration slack = 100ms;  // from call to send, and from delivery to effect
   return std::ranges::any_of(outcome.record.faults, [&](const FaultSpan& span) {
     if (span.kind != "delay" || span.fault >= outcome.scenario.faults.size()) return false;
     const Duration longest(outcome.scenario.faults[span.fault].amount);
@@ -28,7 +28,7 @@ const Op* late_release(const Outcome& outcome, const ServiceEvent& end) {
   for (const Op& op : outcome.record.history) {
     if (op.time > end.at) break;
     if (op.process != end.holder || op.key != end.lock || op.type != OpType::invoke) continue;
-    if (op.f == "release" && is_held_up(outcome, op, end)) release = &op;
+    if (op.f == "release" && can_be_delayed(outcome, op, end)) release = &op;
     again = op.f != "release";
   }
   return again ? release : nullptr;

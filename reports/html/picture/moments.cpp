@@ -4,33 +4,33 @@
 #include <map>
 #include <utility>
 
-#include "reports/html/picture/money.hpp"
+#include "reports/html/picture/transfer_values.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t most_moments = 9;  // that fit on a screen
+constexpr std::size_t most_moments = 9;  // as many as fit on a screen
 constexpr std::size_t most_clients = 4;
 constexpr std::size_t most_locks = 2;
 
-/// Turns steps into moments.
-class Director {
+/// Groups steps into moments.
+class SceneBuilder {
  public:
-  explicit Director(const Outcome& outcome)
+  explicit SceneBuilder(const Outcome& outcome)
       : outcome_(outcome), record_(outcome.record), client_of_(outcome.record) {}
 
   Scene scene() {
-    ToldSteps told = told_steps(outcome_);
-    for (StoryStep& step : told.steps) add(std::move(step));
-    cut(told.decisive);
-    Witnesses who = witnesses();
-    std::map<std::size_t, std::size_t> told_in;
+    PictureSteps selected = picture_steps(outcome_);
+    for (StoryStep& step : selected.steps) add(std::move(step));
+    trim(selected.decisive);
+    Participants who = participants();
+    std::map<std::size_t, std::size_t> moment_of_event;
     for (std::size_t i = 0; i < moments_.size(); ++i) {
       for (const StoryStep& step : moments_[i].steps) {
-        if (step.source.of == Source::Of::service) told_in.emplace(step.source.index, i);
+        if (step.source.of == Source::Of::service) moment_of_event.emplace(step.source.index, i);
       }
     }
-    who.set_moments(std::move(told_in));
+    who.set_moments(std::move(moment_of_event));
     return {std::move(moments_), std::move(who)};
   }
 
@@ -41,12 +41,12 @@ class Director {
   }
 
   std::int64_t process_of(const StoryStep& step) const {
-    if (const auto* belief = told_by(step, record_.beliefs)) return belief->process;
-    if (const auto* change = told_by(step, record_.service)) return change->holder;
-    if (const auto* access = told_by(step, record_.resource)) return access->process;
-    if (const auto* op = told_by(step, record_.history)) return op->process;
-    if (const auto* node = told_by(step, record_.nodes)) return client_named(node->node);
-    if (const auto* fault = told_by(step, record_.faults)) {
+    if (const auto* belief = event_of(step, record_.beliefs)) return belief->process;
+    if (const auto* change = event_of(step, record_.service)) return change->holder;
+    if (const auto* access = event_of(step, record_.resource)) return access->process;
+    if (const auto* op = event_of(step, record_.history)) return op->process;
+    if (const auto* node = event_of(step, record_.nodes)) return client_named(node->node);
+    if (const auto* fault = event_of(step, record_.faults)) {
       return fault->targets.size() == 1 ? client_named(fault->targets[0]) : -1;
     }
     return client_named(step.who);
@@ -54,37 +54,37 @@ class Director {
 
   std::int64_t who(const StoryStep& step) const { return client_of_(process_of(step)); }
 
-  /// What is a moment of its own, whatever the same client did just before.
+  /// True if the step is a separate moment, whatever the same client did just before.
   bool stands_alone(const StoryStep& step) const {
-    if (told_by(step, record_.faults) != nullptr) return true;
-    const ServiceEvent* change = told_by(step, record_.service);
-    if (change == nullptr) return has_own_words(step) || asks(step, record_);
-    if (makes_anew(record_, *change)) return true;
+    if (event_of(step, record_.faults) != nullptr) return true;
+    const ServiceEvent* change = event_of(step, record_.service);
+    if (change == nullptr) return is_free_text(step) || is_acquire_call(step, record_);
+    if (recreates_lock(record_, *change)) return true;
     return change->change != GrantChange::granted &&
            (change->change != GrantChange::released || change->by != change->holder);
   }
 
   bool begins_hold(const StoryStep& step) const {
-    const ServiceEvent* change = told_by(step, record_.service);
-    return told_by(step, record_.beliefs) != nullptr ||
+    const ServiceEvent* change = event_of(step, record_.service);
+    return event_of(step, record_.beliefs) != nullptr ||
            (change != nullptr && change->change == GrantChange::granted);
   }
 
-  /// Whoever has the lock looks at the data, and writes what follows from it.
-  bool goes_on(const StoryStep& before, const StoryStep& step) const {
+  /// True if `step` continues the critical section: a read after the acquisition, or another write.
+  bool continues_section(const StoryStep& before, const StoryStep& step) const {
     constexpr Duration soon = 1s;
-    const ResourceEvent* last = told_by(before, record_.resource);
-    const ResourceEvent* access = told_by(step, record_.resource);
+    const ResourceEvent* last = event_of(before, record_.resource);
+    const ResourceEvent* access = event_of(step, record_.resource);
     if (access == nullptr || !access->access.accepted || step.at - before.at > soon) return false;
     if (loses_update(*access)) return false;
     const bool reads = !access->access.write && begins_hold(before);
     return reads || (last != nullptr && last->access.write && access->access.write);
   }
 
-  /// One client ended the grants of several others.
-  bool ends_too(const StoryStep& before, const StoryStep& step) const {
-    const ServiceEvent* last = told_by(before, record_.service);
-    const ServiceEvent* change = told_by(step, record_.service);
+  /// True if both steps show the same client ending the grants of other clients.
+  bool is_same_revocation(const StoryStep& before, const StoryStep& step) const {
+    const ServiceEvent* last = event_of(before, record_.service);
+    const ServiceEvent* change = event_of(step, record_.service);
     return last != nullptr && change != nullptr && change->change == last->change &&
            change->change != GrantChange::granted && change->change != GrantChange::renewed &&
            change->by >= 0 && change->by == last->by && change->by != change->holder &&
@@ -93,34 +93,35 @@ class Director {
 
   bool joins(const Moment& last, const StoryStep& step, std::int64_t client) const {
     const StoryStep& before = last.steps.back();
-    const bool at_once = step.at - last.to < blink;
-    if (asks(step, record_) && asks(before, record_)) {
+    const bool at_once = step.at - last.to < moment_window;
+    if (is_acquire_call(step, record_) && is_acquire_call(before, record_)) {
       return record_.history[step.source.index].key == record_.history[before.source.index].key;
     }
-    const bool faults = told_by(step, record_.faults) && told_by(before, record_.faults);
+    const bool faults = event_of(step, record_.faults) && event_of(before, record_.faults);
     if (faults) return client < 0 && last.who < 0;
-    if (at_once && ends_too(before, step)) return true;
+    if (at_once && is_same_revocation(before, step)) return true;
     const bool alone = stands_alone(step) || stands_alone(before);
     if (client < 0 || client != last.who || alone) return false;
     if (begins_hold(step) && !begins_hold(before)) return false;
-    return at_once || goes_on(before, step) || (last.again && !begins_hold(step));
+    return at_once || continues_section(before, step) || (last.again && !begins_hold(step));
   }
 
-  /// The lock with which that step begins a hold. Not who was granted it and had not heard.
+  /// True if an earlier moment shows `client` holding the lock that `next` acquires. A grant that
+  /// the client never learned of does not count.
   bool has_held(std::int64_t client, const StoryStep& next) const {
-    const Belief* hold = told_by(next, record_.beliefs);
-    const std::string& lock = hold != nullptr ? hold->lock : told_by(next, record_.service)->lock;
+    const Belief* hold = event_of(next, record_.beliefs);
+    const std::string& lock = hold != nullptr ? hold->lock : event_of(next, record_.service)->lock;
     return std::ranges::any_of(moments_, [&](const Moment& earlier) {
       return earlier.who == client &&
              std::ranges::any_of(earlier.steps, [&](const StoryStep& step) {
-               const Belief* before = told_by(step, record_.beliefs);
+               const Belief* before = event_of(step, record_.beliefs);
                return before != nullptr && before->lock == lock;
              });
     });
   }
 
-  bool is_by_a_renewal(const StoryStep& step) const {
-    const Belief* hold = told_by(step, record_.beliefs);
+  bool is_renewal(const StoryStep& step) const {
+    const Belief* hold = event_of(step, record_.beliefs);
     return hold != nullptr && is_renewed(record_, *hold);
   }
 
@@ -135,16 +136,16 @@ class Director {
       return;
     }
     const bool again =
-        client >= 0 && begins_hold(step) && has_held(client, step) && !is_by_a_renewal(step);
+        client >= 0 && begins_hold(step) && has_held(client, step) && !is_renewal(step);
     moments_.push_back({.from = at, .to = at, .who = client, .again = again});
     moments_.back().steps.push_back(std::move(step));
   }
 
-  /// A write that is told has overwritten it without having seen it.
-  bool is_wiped_out(const ResourceEvent& write) const {
+  /// True if a write in the picture overwrote `write` without having read it.
+  bool is_overwritten(const ResourceEvent& write) const {
     return write.access.write && std::ranges::any_of(moments_, [&](const Moment& later) {
              return std::ranges::any_of(later.steps, [&](const StoryStep& step) {
-               const ResourceEvent* late = told_by(step, record_.resource);
+               const ResourceEvent* late = event_of(step, record_.resource);
                return late != nullptr && loses_update(*late) &&
                       late->access.resource == write.access.resource &&
                       late->access.based_on < write.access.version &&
@@ -153,39 +154,39 @@ class Director {
            });
   }
 
-  /// How little is lost when a moment is left out; 0: it has to stay.
-  int dispensable(const Moment& moment, const Source& decisive) const {
+  /// Ranks a moment for removal. The highest rank is removed first, and rank 0 is never removed.
+  int removal_rank(const Moment& moment, const Source& decisive) const {
     const StoryStep& first = moment.steps.front();
     if (std::ranges::find(moment.steps, decisive, &StoryStep::source) != moment.steps.end())
       return 0;
     const bool matters = std::ranges::any_of(moment.steps, [&](const StoryStep& step) {
-      const ResourceEvent* access = told_by(step, record_.resource);
+      const ResourceEvent* access = event_of(step, record_.resource);
       return !step.mark.empty() || step.flag != StepFlag::none ||
              (access != nullptr &&
-              (loses_update(*access) || is_wiped_out(*access) || !access->access.accepted));
+              (loses_update(*access) || is_overwritten(*access) || !access->access.accepted));
     });
     if (matters) return 0;
     if (first.kind == StepKind::elected) return 3;
-    const ServiceEvent* change = told_by(first, record_.service);
+    const ServiceEvent* change = event_of(first, record_.service);
     if (change != nullptr && change->change == GrantChange::renewed) return 2;
-    if (told_by(first, record_.faults) != nullptr && moment.who < 0) return 2;
+    if (event_of(first, record_.faults) != nullptr && moment.who < 0) return 2;
     const bool only_reads = std::ranges::all_of(moment.steps, [&](const StoryStep& step) {
-      const ResourceEvent* access = told_by(step, record_.resource);
+      const ResourceEvent* access = event_of(step, record_.resource);
       return access != nullptr && !access->access.write && access->access.accepted;
     });
     const bool idle = moment.again && std::ranges::all_of(moment.steps, [&](const StoryStep& step) {
-                        return told_by(step, record_.resource) == nullptr;
+                        return event_of(step, record_.resource) == nullptr;
                       });
     if (idle) return 2;
     return only_reads ? 2 : first.kind == StepKind::accepted ? 1 : 0;
   }
 
-  /// The details below have every step; here fit the few that matter most.
-  void cut(const Source& decisive) {
+  /// Removes the least important moments. The details section of the page still has every step.
+  void trim(const Source& decisive) {
     while (moments_.size() > most_moments) {
       const auto least = std::ranges::max_element(
-          moments_, {}, [&](const Moment& moment) { return dispensable(moment, decisive); });
-      if (dispensable(*least, decisive) == 0) return;
+          moments_, {}, [&](const Moment& moment) { return removal_rank(moment, decisive); });
+      if (removal_rank(*least, decisive) == 0) return;
       moments_.erase(least);
     }
   }
@@ -195,24 +196,24 @@ class Director {
     if (list.size() < most && std::ranges::find(list, one) == list.end()) list.push_back(one);
   }
 
-  Witnesses witnesses() const {
+  Participants participants() const {
     std::vector<std::int64_t> clients;
     std::vector<std::string> locks;
     std::string data;
     for (const Moment& moment : moments_) {
       for (const StoryStep& step : moment.steps) {
         if (const std::int64_t one = who(step); one >= 0) add_once(clients, one, most_clients);
-        if (const auto* belief = told_by(step, record_.beliefs)) {
+        if (const auto* belief = event_of(step, record_.beliefs)) {
           add_once(locks, belief->lock, most_locks);
         }
-        if (const auto* change = told_by(step, record_.service)) {
+        if (const auto* change = event_of(step, record_.service)) {
           add_once(locks, change->lock, most_locks);
         }
-        if (asks(step, record_)) {
+        if (is_acquire_call(step, record_)) {
           add_once(locks, record_.history[step.source.index].key, most_locks);
         }
-        const ResourceEvent* access = told_by(step, record_.resource);
-        if (access == nullptr || is_of_the_journal(outcome_, access->access)) continue;
+        const ResourceEvent* access = event_of(step, record_.resource);
+        if (access == nullptr || is_journal_access(outcome_, access->access)) continue;
         if (data.empty() || loses_update(*access)) {
           data = access->access.resource;
         }
@@ -230,13 +231,13 @@ class Director {
 
 }  // namespace
 
-bool asks(const StoryStep& step, const Record& record) {
-  const Op* op = told_by(step, record.history);
+bool is_acquire_call(const StoryStep& step, const Record& record) {
+  const Op* op = event_of(step, record.history);
   return op != nullptr && op->type == OpType::invoke && op->f == "acquire";
 }
 
 Scene scene_of(const Outcome& outcome) {
-  return Director(outcome).scene();
+  return SceneBuilder(outcome).scene();
 }
 
 }  // namespace lockstep::reports

@@ -1,36 +1,36 @@
 #pragma once
-// A run as the few moments that a person needs to see: what one client does within a blink is one,
-// and so is a later hold that it uses at once.
+// Groups the steps of a run into the few moments that a picture shows. A moment is a quick series
+// of actions by one client, or a repeated acquisition together with its accesses.
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "core/outcome.hpp"
+#include "reports/html/picture/participants.hpp"
 #include "reports/html/picture/steps.hpp"
-#include "reports/html/picture/witnesses.hpp"
 
 namespace lockstep::reports {
 
 struct Moment {
   WorldTime from{};
   WorldTime to{};
-  std::int64_t who = -1;  // the client that it is about; -1: several, or none
-  bool again = false;     // that client has had the lock before, in this picture
+  std::int64_t who = -1;  // the client that acts; -1 for several or none
+  bool again = false;     // an earlier moment shows this client holding the lock
   std::vector<StoryStep> steps{};
 };
 
-/// Moments in the order of time, and those who have a lane beside them.
+/// The moments, sorted by time, and the participants that have a lane.
 struct Scene {
   std::vector<Moment> moments;
-  Witnesses witnesses;
+  Participants participants;
 };
 
-/// The story of the first violation; where there is none, what the first fault met. Without
-/// moments when nobody ever held or waited.
+/// Shows the first violation or, without one, the effect of the first fault. The scene has no
+/// moments if no client held a lock or waited for one.
 Scene scene_of(const Outcome& outcome);
 
-/// A client calls for a lock.
-bool asks(const StoryStep& step, const Record& record);
+/// True if the step is the start of an acquire call.
+bool is_acquire_call(const StoryStep& step, const Record& record);
 
 }  // namespace lockstep::reports

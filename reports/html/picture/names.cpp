@@ -13,20 +13,21 @@ namespace {
 
 constexpr std::size_t longest_name = 24;
 constexpr std::size_t longest_text = 400;
-constexpr std::size_t looked_at = std::size_t{4} << 10;  // bytes of a text that may have megabytes
+constexpr std::size_t longest_input = std::size_t{4} << 10;  // bytes; a text may have megabytes
 
-/// Where in a text a client is named.
-struct Named {
+/// The position of a client's name in a text.
+struct NameMatch {
   std::size_t at = std::string_view::npos;
   std::size_t length = 0;
   std::int64_t client = -1;
 };
 
-/// The first name in it; of two that begin there, the longer one, for "client-1" begins
-/// "client-12".
-Named first_name(const Record& record, const Witnesses& witnesses, std::string_view text) {
-  Named first;
-  for (const std::int64_t client : witnesses.clients()) {
+/// Finds the first client name in `text`. If two names start at the same position, the longer one
+/// wins, because "client-1" is a prefix of "client-12".
+NameMatch first_name(const Record& record, const Participants& participants,
+                     std::string_view text) {
+  NameMatch first;
+  for (const std::int64_t client : participants.clients()) {
     const std::string name = client_name(record, client);
     const std::size_t at = name.empty() ? std::string_view::npos : text.find(name);
     if (at < first.at ||
@@ -39,26 +40,27 @@ Named first_name(const Record& record, const Witnesses& witnesses, std::string_v
 
 }  // namespace
 
-std::string colour_of(const Witnesses& witnesses, std::int64_t process) {
-  constexpr std::int64_t colours = 4;
+std::string color_of(const Participants& participants, std::int64_t process) {
+  constexpr std::int64_t colors = 4;
   std::vector<std::int64_t> taken;
-  for (const std::int64_t client : witnesses.clients()) {
-    std::int64_t colour = client % colours;
-    while (std::ranges::find(taken, colour) != taken.end()) colour = (colour + 1) % colours;
-    if (client == process) return fmt::format("c{}", colour);
-    taken.push_back(colour);
+  for (const std::int64_t client : participants.clients()) {
+    std::int64_t color = client % colors;
+    while (std::ranges::find(taken, color) != taken.end()) color = (color + 1) % colors;
+    if (client == process) return fmt::format("c{}", color);
+    taken.push_back(color);
   }
   return "c9";
 }
 
-std::string with_names(const Record& record, const Witnesses& witnesses, std::string_view text) {
-  text = text.substr(0, looked_at);
+std::string color_names(const Record& record, const Participants& participants,
+                        std::string_view text) {
+  text = text.substr(0, longest_input);
   std::string html;
   while (!text.empty()) {
-    const Named name = first_name(record, witnesses, text);
+    const NameMatch name = first_name(record, participants, text);
     html += brief_html(text.substr(0, name.at), longest_text);
     if (name.client < 0) break;
-    html += fmt::format("<span class=\"who {}\">{}</span>", colour_of(witnesses, name.client),
+    html += fmt::format("<span class=\"who {}\">{}</span>", color_of(participants, name.client),
                         brief_html(text.substr(name.at, name.length), longest_name));
     text.remove_prefix(name.at + name.length);
   }

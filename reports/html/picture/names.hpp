@@ -1,18 +1,19 @@
 #pragma once
-// The colour of each client in a picture, and its name in that colour.
+// Assigns a color to each client in a picture.
 
 #include <string>
 #include <string_view>
 
-#include "reports/html/picture/witnesses.hpp"
+#include "reports/html/picture/participants.hpp"
 
 namespace lockstep::reports {
 
-/// "c0" to "c3" by the client's number, so that each has its colour in every picture, and "c9" for
-/// all who have no lane: classes of picture.css.
-std::string colour_of(const Witnesses& witnesses, std::int64_t process);
+/// Returns a class of picture.css. "c0" to "c3" follow the client's number, so that a client has
+/// the same color in every picture. Processes without a lane get "c9".
+std::string color_of(const Participants& participants, std::int64_t process);
 
-/// Text as HTML, with the names of those clients in their colours.
-std::string with_names(const Record& record, const Witnesses& witnesses, std::string_view text);
+/// Escapes `text` and colors the names of the clients that have a lane.
+std::string color_names(const Record& record, const Participants& participants,
+                        std::string_view text);
 
 }  // namespace lockstep::reports

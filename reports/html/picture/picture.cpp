@@ -16,19 +16,19 @@ namespace lockstep::reports {
 Picture::Picture(const Outcome& outcome) : outcome_(outcome), scene_(scene_of(outcome)) {}
 
 bool Picture::empty() const {
-  return scene_.moments.empty() || scene_.witnesses.clients().empty();
+  return scene_.moments.empty() || scene_.participants.clients().empty();
 }
 
 std::string Picture::named(std::string_view text) const {
-  return with_names(outcome_.record, scene_.witnesses, text);
+  return color_names(outcome_.record, scene_.participants, text);
 }
 
-/// When, what, how bad that is, and how long nothing happens after it.
-std::string Picture::say(std::size_t index) const {
+/// Renders the text of one row: its time, sentence and remarks, and the idle time that follows.
+std::string Picture::row_text(std::size_t index) const {
   const std::vector<Moment>& moments = scene_.moments;
   const Moment& moment = moments[index];
   const bool close = moments.back().to - moments.front().from < 2s;
-  std::string at = to_text(moment.from + (close ? 0ms : 50ms));  // with three decimals
+  std::string at = to_text(moment.from + (close ? 0ms : 50ms));  // has three decimals
   if (!close) at.resize(at.size() - 2);
   std::string html = fmt::format("<p><time>{} s</time> <b class=\"number\">{}</b> {}", at,
                                  index + 1, named(sentence(outcome_, scene_, moment)));
@@ -46,14 +46,14 @@ std::string Picture::html(std::string_view prefix) const {
   std::string html = fmt::format(
       "<ol class=\"picture\" style=\"--lanes:{}\">\n<li class=\"row head\" aria-hidden=\"true\">{}"
       "</li>\n",
-      lanes.count(), lanes.heads());
+      lanes.count(), lanes.header_html());
   for (std::size_t i = 0; i < scene_.moments.size(); ++i) {
     const std::vector<Remark> all = remarks(outcome_, scene_, scene_.moments[i]);
     const bool harm = std::ranges::find(all, Severity::harm, &Remark::severity) != all.end();
     html += fmt::format(
         "<li class=\"row{}\" id=\"{}{}\"><div class=\"lanes\" aria-hidden=\"true\">{}</div>"
         "<div class=\"say\">{}</div></li>\n",
-        harm ? " harmful" : "", prefix, i + 1, lanes.beside(i), say(i));
+        harm ? " harmful" : "", prefix, i + 1, lanes.row_html(i), row_text(i));
   }
   return html + "</ol>\n";
 }

@@ -1,7 +1,8 @@
 #pragma once
-// A run as a picture that needs no script: time runs down, each moment is a row, and beside its
-// sentence stand those who witnessed it: clients, the lock service, the data. `picture_css` of
-// reports_embedded.hpp is its style.
+// Draws a run as an HTML sequence diagram that needs no script. Time runs down, with one row for
+// each moment and one lane for each client, lock and resource. The styles are in picture.css. Like
+// an SVG chart, the diagram is built in C++ and inserted into templates as raw markup, so the code
+// in this directory must escape all text itself.
 
 #include <string>
 #include <string_view>
@@ -13,18 +14,18 @@ namespace lockstep::reports {
 
 class Picture {
  public:
-  /// The outcome must outlive it.
+  /// `outcome` must outlive the picture.
   explicit Picture(const Outcome& outcome);
 
-  /// Nobody ever held a lock or waited for one: there is nothing to draw.
+  /// True if there is nothing to draw, because no client held a lock or waited for one.
   bool empty() const;
-  /// An ordered list, whose rows have the ids PREFIX1, PREFIX2 and so on.
+  /// Returns an ordered list whose rows have the ids PREFIX1, PREFIX2 and so on.
   std::string html(std::string_view prefix = "moment-") const;
-  /// Text as HTML, with the names of the clients in the colours of their lanes.
+  /// Escapes `text` and shows each client name in the color of its lane.
   std::string named(std::string_view text) const;
 
  private:
-  std::string say(std::size_t index) const;
+  std::string row_text(std::size_t index) const;
 
   const Outcome& outcome_;
   Scene scene_;

@@ -10,9 +10,9 @@ namespace lockstep::reports {
 namespace {
 
 std::size_t believers(const Scene& scene, WorldTime at) {
-  const auto& clients = scene.witnesses.clients();
+  const auto& clients = scene.participants.clients();
   return static_cast<std::size_t>(std::ranges::count_if(clients, [&](std::int64_t client) {
-    return !scene.witnesses.client_at(client, at).held.empty();
+    return !scene.participants.client_at(client, at).held.empty();
   }));
 }
 
@@ -24,16 +24,16 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
   for (const StoryStep& step : moment.steps) {
     if (step.flag == StepFlag::no_progress) list.push_back({Severity::stuck, "stuck"});
     if (step.flag == StepFlag::overtaking) list.push_back({Severity::doubt, "overtakes"});
-    const ResourceEvent* access = told_by(step, record.resource);
+    const ResourceEvent* access = event_of(step, record.resource);
     const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
     if (step.flag == StepFlag::data_damage && lost == 0) {
       list.push_back({Severity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
       continue;
     }
-    const Belief* hold = told_by(step, record.beliefs);
+    const Belief* hold = event_of(step, record.beliefs);
     const auto permits =
         static_cast<std::size_t>(std::max<std::int64_t>(permits_of(outcome.scenario), 1));
-    const bool one_lock = scene.witnesses.locks().size() < 2;
+    const bool one_lock = scene.participants.locks().size() < 2;
     if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
         believers(scene, hold->from) > permits) {
       const bool one_more = believers(scene, hold->from) == permits + 1;

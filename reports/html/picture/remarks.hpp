@@ -1,5 +1,5 @@
 #pragma once
-// What is wrong with a moment of a run, in two words, and how grave that is.
+// Short labels, such as "two holders", that say what is wrong in a moment and how severe it is.
 
 #include <vector>
 

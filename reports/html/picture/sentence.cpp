@@ -9,9 +9,9 @@
 #include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/html/picture/money.hpp"
+#include "reports/html/picture/transfer_values.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -22,20 +22,20 @@ std::string as_sentence(std::string text) {
   return text + ".";
 }
 
-/// The last step of a moment that tells an event of `all` which fits.
-template <class Event, class Fits>
-const Event* last_of(const Moment& moment, const std::vector<Event>& all, Fits fits) {
+/// Returns the moment's last event from `all` that satisfies `matches`, or null.
+template <class Event, class Predicate>
+const Event* last_of(const Moment& moment, const std::vector<Event>& all, Predicate matches) {
   const Event* last = nullptr;
   for (const StoryStep& step : moment.steps) {
-    const Event* event = told_by(step, all);
-    if (event != nullptr && fits(*event)) last = event;
+    const Event* event = event_of(step, all);
+    if (event != nullptr && matches(*event)) last = event;
   }
   return last;
 }
 
-class Speaker {
+class SentenceBuilder {
  public:
-  Speaker(const Outcome& outcome, const Scene& scene, const Moment& moment)
+  SentenceBuilder(const Outcome& outcome, const Scene& scene, const Moment& moment)
       : outcome_(outcome),
         record_(outcome.record),
         scene_(scene),
@@ -43,37 +43,38 @@ class Speaker {
         name_(client_name(record_, moment.who)),
         lease_(session_of(outcome.scenario) > Duration::zero() ? "session" : "lease") {}
 
-  std::string speak() const {
+  std::string build() const {
     const StoryStep& first = moment_.steps.front();
-    if (asks(first, record_)) return waiting(record_.history[first.source.index].key);
-    if (const Op* op = told_by(first, record_.history); op != nullptr && op->f == "release") {
-      return fmt::format("{} begins to give {} back.", name_, called(op->key));
+    if (is_acquire_call(first, record_))
+      return describe_wait(record_.history[first.source.index].key);
+    if (const Op* op = event_of(first, record_.history); op != nullptr && op->f == "release") {
+      return fmt::format("{} begins to give {} back.", name_, lock_name(op->key));
     }
-    if (const FaultSpan* fault = told_by(first, record_.faults)) return struck(*fault);
-    const ServiceEvent* change = told_by(first, record_.service);
-    if (change != nullptr && change->change != GrantChange::granted && !given_back(*change)) {
-      return taken(*change);
+    if (const FaultSpan* fault = event_of(first, record_.faults)) return describe_faults(*fault);
+    const ServiceEvent* change = event_of(first, record_.service);
+    if (change != nullptr && change->change != GrantChange::granted && !is_own_release(*change)) {
+      return describe_grant_change(*change);
     }
-    const std::string text = acts();
+    const std::string text = describe_actions();
     if (text.empty()) {
       return as_sentence(first.who.empty() ? first.text : first.who + " " + first.text);
     }
-    return text + who_else_believes();
+    return text + describe_other_holders();
   }
 
  private:
-  static bool given_back(const ServiceEvent& change) {
+  static bool is_own_release(const ServiceEvent& change) {
     return change.change == GrantChange::released && change.by == change.holder;
   }
 
-  /// "the lock", as long as there is only one to speak of.
-  std::string called(const std::string& lock) const {
+  /// Returns "the lock", unless the picture has several locks or the lock is a semaphore.
+  std::string lock_name(const std::string& lock) const {
     if (permits_of(outcome_.scenario) > 1) return "a permit";
     if (is_semaphore(outcome_.scenario)) return "the permit";
-    return scene_.witnesses.locks().size() > 1 ? lock : "the lock";
+    return scene_.participants.locks().size() > 1 ? lock : "the lock";
   }
 
-  std::string waiting(const std::string& lock) const {
+  std::string describe_wait(const std::string& lock) const {
     std::vector<std::string> names;
     for (const StoryStep& step : moment_.steps) {
       const std::string name = client_name(record_, record_.history[step.source.index].process);
@@ -81,33 +82,37 @@ class Speaker {
     }
     std::ranges::sort(names);
     return fmt::format("{} {} for {}.", listed(names), names.size() == 1 ? "asks" : "ask",
-                       called(lock));
+                       lock_name(lock));
   }
 
-  std::string struck(const FaultSpan& fault) const {
+  std::string describe_faults(const FaultSpan& fault) const {
     const bool pause = fault.kind == "gc-pause" && moment_.who >= 0;
-    if (!pause) return all_faults();
+    if (!pause) return list_faults();
     std::string text = name_ + " is paused";
     if (fault.to != never) text += " for " + spoken(fault.to - fault.from);
-    const ClientView view = scene_.witnesses.client_at(moment_.who, fault.from);
-    if (view.held.empty() && view.awaited) text += " while it waits for " + called(*view.awaited);
+    const ClientView view = scene_.participants.client_at(moment_.who, fault.from);
+    if (view.held.empty() && view.awaited)
+      text += " while it waits for " + lock_name(*view.awaited);
     const auto& faults = outcome_.scenario.faults;
     const bool checked = fault.fault < faults.size() && faults[fault.fault].when.step == "checked";
     if (checked) text += ", right after it checked that the lock is still its own";
     return text + ".";
   }
 
-  /// Faults that strike together are often one trouble: a network that falls in two.
-  std::string all_faults() const {
+  /// Describes the moment's faults together, because they often have one cause, such as a
+  /// partition.
+  std::string list_faults() const {
     constexpr std::size_t most = 2;
     std::string text;
-    std::size_t told = 0;
+    std::size_t fault_count = 0;
     for (const StoryStep& step : moment_.steps) {
-      const FaultSpan* fault = told_by(step, record_.faults);
-      if (fault == nullptr || told++ >= most) continue;
-      text += (text.empty() ? "" : " ") + as_sentence(begun(in_plain_words(outcome_, *fault)));
+      const FaultSpan* fault = event_of(step, record_.faults);
+      if (fault == nullptr || fault_count++ >= most) continue;
+      text +=
+          (text.empty() ? "" : " ") + as_sentence(sentence_case(describe_fault(outcome_, *fault)));
     }
-    if (told > most) text += fmt::format(" Then {}.", counted_more(told - most, "fault"));
+    if (fault_count > most)
+      text += fmt::format(" Then {}.", counted_more(fault_count - most, "fault"));
     return text;
   }
 
@@ -115,18 +120,18 @@ class Speaker {
     return fmt::format("{} more {}{}", count, noun, count == 1 ? "" : "s");
   }
 
-  /// A grant that ends otherwise than by its holder's own word.
-  std::string taken(const ServiceEvent& change) const {
+  /// Describes a change to a grant other than a release by its holder.
+  std::string describe_grant_change(const ServiceEvent& change) const {
     const bool foreign = change.by >= 0 && change.by != change.holder;
-    if (moment_.steps.size() > 1 && foreign) return all_taken(change);
+    if (moment_.steps.size() > 1 && foreign) return describe_mass_revocation(change);
     const std::string other = foreign ? client_name(record_, change.by) : change.server;
     std::string text;
     switch (change.change) {
       case GrantChange::expired:
-        text = foreign
-                   ? taken_by(change, other)
-                   : fmt::format("The {} of {}{} ends.", lease_, name_,
-                                 scene_.witnesses.locks().size() > 1 ? " on " + change.lock : "");
+        text = foreign ? describe_takeover(change, other)
+                       : fmt::format(
+                             "The {} of {}{} ends.", lease_, name_,
+                             scene_.participants.locks().size() > 1 ? " on " + change.lock : "");
         break;
       case GrantChange::evicted:
         text = fmt::format("{} drops the lock of {}, to make room.", other, name_);
@@ -135,7 +140,7 @@ class Speaker {
         text = fmt::format("An operator ends the grant of {} by hand.", name_);
         break;
       case GrantChange::forgotten:
-        text = fmt::format("{} forgets that {} has the lock{}.", other, name_, who_still_knows());
+        text = fmt::format("{} forgets that {} has the lock{}.", other, name_, remaining_quorum());
         break;
       case GrantChange::renewed:
         text = foreign ? fmt::format("{} sets a new end for the lease of {}{}.", other, name_,
@@ -148,18 +153,18 @@ class Speaker {
                            is_semaphore(outcome_.scenario) ? "the permit" : "the lock", name_);
         break;
     }
-    const ClientView view = scene_.witnesses.client_at(moment_.who, moment_.to);
+    const ClientView view = scene_.participants.client_at(moment_.who, moment_.to);
     if (view.held.empty()) return text;
-    if (view.state == ClientState::sleeps) return text + " Paused, it cannot know.";
+    if (view.state == ClientState::paused) return text + " Paused, it cannot know.";
     const bool expired_by_itself = !foreign && change.change == GrantChange::expired;
     return text + fmt::format(" {} has not noticed.", expired_by_itself ? "It" : name_);
   }
 
-  /// One command may end many grants.
-  std::string all_taken(const ServiceEvent& first) const {
+  /// Describes one command that ended several grants.
+  std::string describe_mass_revocation(const ServiceEvent& first) const {
     std::vector<std::string> names;
     for (const StoryStep& step : moment_.steps) {
-      const ServiceEvent* change = told_by(step, record_.service);
+      const ServiceEvent* change = event_of(step, record_.service);
       if (change != nullptr) names.push_back(client_name(record_, change->holder));
     }
     return fmt::format("{} ends what {} had been granted.", client_name(record_, first.by),
@@ -171,11 +176,11 @@ class Speaker {
     return left ? fmt::format(", which had {} left", spoken(*left)) : "";
   }
 
-  /// Another client ended it to get in.
-  std::string taken_by(const ServiceEvent& change, const std::string& other) const {
+  /// Describes a grant that another client ended to acquire the lock.
+  std::string describe_takeover(const ServiceEvent& change, const std::string& other) const {
     if (takes_by_rank(outcome_, change)) {
       return fmt::format("The service ranks {} before {}, and gives it {} that {} has.", other,
-                         name_, called(change.lock), name_);
+                         name_, lock_name(change.lock), name_);
     }
     const auto left = left_of_lease(outcome_, change);
     if (!left) return fmt::format("{} counts the lease of {} as over.", other, name_);
@@ -183,38 +188,38 @@ class Speaker {
                        spoken(*left));
   }
 
-  /// Of the servers that had granted it together.
-  std::string who_still_knows() const {
+  /// Says how many servers of the quorum still have the grant.
+  std::string remaining_quorum() const {
     const std::int64_t needed = record_.quorum;
     if (needed < 2) return "";
     return fmt::format(": {} still know{} it, and it takes {}", needed - 1, needed == 2 ? "s" : "",
                        needed);
   }
 
-  /// What the client does in this moment, as one sentence, and what came of it; empty: nothing
-  /// that has words here.
-  std::string acts() const {
-    std::vector<std::string> does;
+  /// Describes the client's actions in this moment and their result. Returns an empty string if the
+  /// moment has no such actions.
+  std::string describe_actions() const {
+    std::vector<std::string> actions;
     const auto any = [](const auto&) { return true; };
     if (const NodeSpan* node = last_of(moment_, record_.nodes, any)) {
-      const bool slept =
-          scene_.witnesses.client_at(moment_.who, node->from - 1ns).state == ClientState::sleeps;
-      does.emplace_back(slept ? "goes on as if no time had passed" : "runs again");
+      const bool was_paused =
+          scene_.participants.client_at(moment_.who, node->from - 1ns).state == ClientState::paused;
+      actions.emplace_back(was_paused ? "goes on as if no time had passed" : "runs again");
     }
     std::string after;
-    add_hold(does, after);
-    add_accesses(does, after);
-    const ServiceEvent* back = last_of(moment_, record_.service, given_back);
+    add_hold(actions, after);
+    add_accesses(actions, after);
+    const ServiceEvent* back = last_of(moment_, record_.service, is_own_release);
     if (back != nullptr) {
-      does.push_back(gave_back(*back));
+      actions.push_back(describe_own_release(*back));
     }
-    if (does.empty()) return "";
-    return name_ + " " + listed(does) + "." + after;
+    if (actions.empty()) return "";
+    return name_ + " " + listed(actions) + "." + after;
   }
 
-  /// Its own command ended it: a release, or something that was not meant to.
-  std::string gave_back(const ServiceEvent& end) const {
-    constexpr Duration soon = 1s;  // it hears of it
+  /// Describes a grant that its holder's own command ended, on purpose or by accident.
+  std::string describe_own_release(const ServiceEvent& end) const {
+    constexpr Duration soon = 1s;  // a holder normally learns of the end within this time
     WorldTime granted{};
     for (const ServiceEvent& event : record_.service) {
       if (&event == &end) break;
@@ -238,28 +243,29 @@ class Speaker {
           spoken(end.at - old->time));
     }
     if (believes) return "drops its own lock at the service, and goes on as if it had it";
-    if (record_.history.empty() || releases(granted)) return "gives " + called(end.lock) + " back";
+    if (record_.history.empty() || releases(granted))
+      return "gives " + lock_name(end.lock) + " back";
     const std::string command = Traced(outcome_).command_of(end);
     return command.empty() ? "drops its own lock" : "drops its own lock by “" + command + "”";
   }
 
-  void add_hold(std::vector<std::string>& does, std::string& after) const {
+  void add_hold(std::vector<std::string>& actions, std::string& after) const {
     const Belief* hold = last_of(moment_, record_.beliefs, [](const Belief&) { return true; });
     const ServiceEvent* grant = last_of(moment_, record_.service, [](const ServiceEvent& event) {
       return event.change == GrantChange::granted;
     });
     if (hold == nullptr && grant == nullptr) return;
-    if (hold == nullptr && makes_anew(record_, *grant)) {
-      does.push_back("renews its lease, which is over, and so makes the lock anew");
+    if (hold == nullptr && recreates_lock(record_, *grant)) {
+      actions.push_back("renews its lease, which is over, and so makes the lock anew");
       return;
     }
     if (hold != nullptr && !is_granted(*hold)) {
-      does.push_back(fmt::format("believes that it has {}", called(hold->lock)));
+      actions.push_back(fmt::format("believes that it has {}", lock_name(hold->lock)));
       after = why_mistaken(*hold);
       return;
     }
     std::string text =
-        hold != nullptr ? "gets " + locks_got() : "is granted " + called(grant->lock);
+        hold != nullptr ? "gets " + acquired_locks() : "is granted " + lock_name(grant->lock);
     if (moment_.again) text += " again";
     const bool first = &moment_ == &scene_.moments.front();
     const Duration lease = hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_);
@@ -268,29 +274,28 @@ class Speaker {
           lasts_as_asked(lease) ? " for " + spoken(lease) : " (asked for: " + spoken(lease) + ")";
     }
     if (hold != nullptr && shows_token(*hold)) text += fmt::format(" with token {}", hold->token);
-    does.push_back(std::move(text));
+    actions.push_back(std::move(text));
     if (hold != nullptr) return;
-    if (last_of(moment_, record_.service, given_back) != nullptr) return;
-    if (hears_late_of(*grant)) {
-      does.emplace_back("has not heard of it yet");
-    } else if (!hears_of(*grant)) {
-      does.emplace_back("does not notice");
+    if (last_of(moment_, record_.service, is_own_release) != nullptr) return;
+    if (learns_late_of(*grant)) {
+      actions.emplace_back("has not heard of it yet");
+    } else if (!learns_of(*grant)) {
+      actions.emplace_back("does not notice");
     }
   }
 
-  /// Of the first grant of the picture: it neither outlives its lease nor ends, by itself, long
-  /// before.
+  /// True if the picture's first grant neither outlives its lease nor expires much too early.
   bool lasts_as_asked(Duration lease) const {
     return std::ranges::none_of(scene_.moments, [&](const Moment& later) {
       const StoryStep& step = later.steps.front();
-      const ServiceEvent* end = told_by(step, record_.service);
+      const ServiceEvent* end = event_of(step, record_.service);
       const bool early = &later == &moment_ + 1 && end != nullptr && end->by < 0 &&
                          end->change == GrantChange::expired && end->at - moment_.from < lease / 2;
       return early || step.flag == StepFlag::overdue;
     });
   }
 
-  /// Ten digits, as ZooKeeper's have, are in the way where nothing depends on them.
+  /// Hides long tokens, such as ZooKeeper's ten digits, unless the run depends on them.
   bool shows_token(const Belief& hold) const {
     constexpr std::uint64_t readable = 1'000'000;
     return hold.token != 0 &&
@@ -298,7 +303,7 @@ class Speaker {
             violation_of(outcome_, "token-order") != nullptr);
   }
 
-  /// The last that the service did with that hold's grant before it began; null: nothing.
+  /// Returns the last service event for the hold's grant before the hold began, or null.
   const ServiceEvent* last_change(const Belief& hold) const {
     const ServiceEvent* last = nullptr;
     for (const ServiceEvent& event : record_.service) {
@@ -309,22 +314,22 @@ class Speaker {
     return last;
   }
 
-  static bool lives(const ServiceEvent& last) {
+  static bool is_live(const ServiceEvent& last) {
     return last.change == GrantChange::granted || last.change == GrantChange::renewed;
   }
 
-  /// Where nobody told what the service did, the client's word is taken, as where permits are alike
-  /// and change hands.
+  /// Trusts the client if the record has no service events, or if permits are interchangeable.
   bool is_granted(const Belief& hold) const {
     const ServiceEvent* last = last_change(hold);
     return record_.service.empty() || permits_of(outcome_.scenario) > 1 ||
-           (last != nullptr && lives(*last) && (last->holder < 0 || last->holder == hold.process));
+           (last != nullptr && is_live(*last) &&
+            (last->holder < 0 || last->holder == hold.process));
   }
 
   std::string why_mistaken(const Belief& hold) const {
     const ServiceEvent* last = last_change(hold);
     if (last == nullptr) return " The service has not granted it.";
-    if (!lives(*last)) {
+    if (!is_live(*last)) {
       return is_renewed(record_, hold)
                  ? " Its renewal is answered only now, and its grant is over already."
                  : " Its grant is over already.";
@@ -332,17 +337,18 @@ class Speaker {
     return fmt::format(" The service has granted it to {}.", client_name(record_, last->holder));
   }
 
-  bool hears_late_of(const ServiceEvent& grant) const {
+  bool learns_late_of(const ServiceEvent& grant) const {
     return std::ranges::any_of(record_.beliefs, [&](const Belief& one) {
       return one.process == grant.holder && one.owner == grant.owner && one.lock == grant.lock &&
              one.from > grant.at && !is_granted(one);
     });
   }
 
-  /// Or dies before it could.
-  bool hears_of(const ServiceEvent& grant) const {
+  /// True if the client learns of the grant, or crashes before it could.
+  bool learns_of(const ServiceEvent& grant) const {
     constexpr Duration slowest = 5s;
-    if (scene_.witnesses.client_at(moment_.who, grant.at + blink).state == ClientState::is_down)
+    if (scene_.participants.client_at(moment_.who, grant.at + moment_window).state ==
+        ClientState::down)
       return true;
     return std::ranges::any_of(record_.beliefs, [&](const Belief& one) {
       return one.process == grant.holder && one.lock == grant.lock && one.to >= grant.at &&
@@ -350,31 +356,32 @@ class Speaker {
     });
   }
 
-  void add_accesses(std::vector<std::string>& does, std::string& after) const {
+  void add_accesses(std::vector<std::string>& actions, std::string& after) const {
     const ResourceEvent* write = last_of(
         moment_, record_.resource, [](const ResourceEvent& event) { return event.access.write; });
-    // What it reads behind its write belongs to its next one.
+    // A read after the write belongs to the next update.
     const ResourceEvent* read = last_of(moment_, record_.resource, [&](const ResourceEvent& event) {
       return !event.access.write && (write == nullptr || &event < write);
     });
     if (read != nullptr && read->access.accepted) {
-      does.push_back(moves_money(outcome_) ? "reads the books"
-                                           : fmt::format("reads {}", read->access.value));
+      actions.push_back(is_transfer_workload(outcome_)
+                            ? "reads the books"
+                            : fmt::format("reads {}", read->access.value));
     } else if (read != nullptr) {
-      does.push_back("tries to read");
+      actions.push_back("tries to read");
       after += refusal(*read);
     }
     if (write == nullptr) return;
     const std::uint64_t lost = updates_lost_by(*write);
     const bool old = read == nullptr && (lost > 0 || !write->access.accepted);
-    if (moves_money(outcome_)) {
-      add_bookings(does);
-    } else if (was_sent_before(*write)) {
-      does.push_back(fmt::format("is heard by the data at last, with its old result, {}",
-                                 write->access.value));
+    if (is_transfer_workload(outcome_)) {
+      add_bookings(actions);
+    } else if (was_delayed(*write)) {
+      actions.push_back(fmt::format("is heard by the data at last, with its old result, {}",
+                                    write->access.value));
     } else {
-      does.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
-                         : "writes " + listed(written()));
+      actions.push_back(old ? fmt::format("writes its old result, {}", write->access.value)
+                            : "writes " + listed(written()));
     }
     if (!write->access.accepted) after += refusal(*write);
     if (lost > 0) {
@@ -383,8 +390,8 @@ class Speaker {
     }
   }
 
-  /// It was long on its way.
-  bool was_sent_before(const ResourceEvent& write) const {
+  /// True if the write took more than a second to arrive.
+  bool was_delayed(const ResourceEvent& write) const {
     const auto sent =
         std::find_if(record_.history.rbegin(), record_.history.rend(), [&](const Op& op) {
           return op.process == write.process && op.f == "write" && op.type == OpType::invoke &&
@@ -393,32 +400,32 @@ class Speaker {
     return sent != record_.history.rend() && write.at - sent->time > 1s;
   }
 
-  /// Up to the end of the first transfer of this moment.
-  void add_bookings(std::vector<std::string>& does) const {
+  /// Describes the moment's writes up to the end of its first transfer.
+  void add_bookings(std::vector<std::string>& actions) const {
     for (const StoryStep& step : moment_.steps) {
-      const ResourceEvent* event = told_by(step, record_.resource);
+      const ResourceEvent* event = event_of(step, record_.resource);
       if (event == nullptr || !event->access.write) continue;
-      does.push_back(booking_in_words(outcome_, event->access));
-      if (is_of_the_journal(outcome_, event->access) && event->access.value == 0) return;
+      actions.push_back(describe_booking(outcome_, event->access));
+      if (is_journal_access(outcome_, event->access) && event->access.value == 0) return;
     }
   }
 
-  /// "lock-1 and lock-2", where it gets several in this moment.
-  std::string locks_got() const {
+  /// Lists the locks that the client acquires in this moment: "lock-1 and lock-2".
+  std::string acquired_locks() const {
     std::vector<std::string> locks;
     for (const StoryStep& step : moment_.steps) {
-      const Belief* hold = told_by(step, record_.beliefs);
-      if (hold != nullptr && std::ranges::count(locks, called(hold->lock)) == 0)
-        locks.push_back(called(hold->lock));
+      const Belief* hold = event_of(step, record_.beliefs);
+      if (hold != nullptr && std::ranges::count(locks, lock_name(hold->lock)) == 0)
+        locks.push_back(lock_name(hold->lock));
     }
     return listed(locks);
   }
 
-  /// All that it writes in this moment.
+  /// Returns all values that the client writes in this moment.
   std::vector<std::string> written() const {
     std::vector<std::string> values;
     for (const StoryStep& step : moment_.steps) {
-      const ResourceEvent* event = told_by(step, record_.resource);
+      const ResourceEvent* event = event_of(step, record_.resource);
       if (event != nullptr && event->access.write)
         values.push_back(std::to_string(event->access.value));
     }
@@ -429,7 +436,7 @@ class Speaker {
     return " " + as_sentence(fmt::format("The data refuses it: {}", event.access.refusal));
   }
 
-  std::string who_else_believes() const {
+  std::string describe_other_holders() const {
     const Belief* hold = last_of(moment_, record_.beliefs, [](const Belief&) { return true; });
     if (hold == nullptr || moment_.again) return "";
     const std::int64_t permits = permits_of(outcome_.scenario);
@@ -441,9 +448,9 @@ class Speaker {
       return fmt::format(" Now {} believe that they have one, and there are {}.", all, permits);
     }
     std::vector<std::string> others;
-    for (const std::int64_t client : scene_.witnesses.clients()) {
+    for (const std::int64_t client : scene_.participants.clients()) {
       if (client == moment_.who) continue;
-      const std::vector<std::string> held = scene_.witnesses.client_at(client, hold->from).held;
+      const std::vector<std::string> held = scene_.participants.client_at(client, hold->from).held;
       if (std::ranges::find(held, hold->lock) != held.end()) {
         others.push_back(client_name(record_, client));
       }
@@ -462,7 +469,7 @@ class Speaker {
   const Scene& scene_;
   const Moment& moment_;
   std::string name_;
-  std::string_view lease_;  // what its grants live by
+  std::string_view lease_;  // "lease" or "session"
 };
 
 }  // namespace
@@ -485,7 +492,7 @@ WorldTime just_after(const Scene& scene, const Moment& moment) {
 }
 
 std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment) {
-  return Speaker(outcome, scene, moment).speak();
+  return SentenceBuilder(outcome, scene, moment).build();
 }
 
 }  // namespace lockstep::reports

@@ -1,5 +1,5 @@
 #pragma once
-// A moment of a run in one or two plain sentences.
+// Describes a moment of a run in one or two sentences.
 
 #include <string>
 #include <vector>
@@ -9,17 +9,17 @@
 
 namespace lockstep::reports {
 
-/// "client-2 gets the lock and reads 0. client-1 still believes that it has it." Names are as in
-/// the record: escape them for where they go.
+/// Example: "client-2 gets the lock and reads 0. client-1 still believes that it has it." The
+/// result is not escaped.
 std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment);
 
-/// "12.4 s", "30 ms": a length as people say it.
+/// Formats a rounded duration: "12.4 s", "30 ms".
 std::string spoken(Duration length);
 
-/// How many updates an accepted write overwrote unseen.
+/// Returns how many updates an accepted write overwrote without having read them.
 std::uint64_t updates_lost_by(const ResourceEvent& write);
 
-/// After the moment, before anything else happens.
+/// Returns a time after `moment` and before the next one.
 WorldTime just_after(const Scene& scene, const Moment& moment);
 
 }  // namespace lockstep::reports

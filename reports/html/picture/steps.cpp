@@ -11,67 +11,67 @@
 #include "core/violation.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/html/picture/blockade.hpp"
+#include "reports/html/picture/deadlock_cause.hpp"
+#include "reports/html/picture/failover.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/html/picture/quiet.hpp"
+#include "reports/html/picture/participants.hpp"
+#include "reports/html/picture/passing_run.hpp"
 #include "reports/html/picture/sentence.hpp"
-#include "reports/html/picture/takeover.hpp"
 #include "reports/html/picture/waits.hpp"
-#include "reports/html/picture/witnesses.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t most_unseen = 3;  // updates that one write overwrote; more are one step
+constexpr std::size_t most_separate_writes = 3;  // overwritten updates shown as separate steps
 
-class Steps {
+class StepSelector {
  public:
-  explicit Steps(const Outcome& outcome)
+  explicit StepSelector(const Outcome& outcome)
       : outcome_(outcome), record_(outcome.record), client_of_(outcome.record) {}
 
-  ToldSteps tell() {
+  PictureSteps select() {
     const auto story = first_violation(outcome_);
     if (story) steps_ = story->steps;
-    if (steps_.empty()) steps_ = quiet_steps(record_);
+    if (steps_.empty()) steps_ = passing_run_steps(record_);
     const Source decisive =
         story && story->decisive ? story->steps[*story->decisive].source : Source();
     if (steps_.empty()) return {};
-    drop_doubled_faults();
+    drop_duplicate_faults();
     find_sources();
-    const std::string of = story ? outcome_.verdicts[story->verdict].property : std::string();
-    is_standstill(of) ? add_lost_update() : add_harm();
-    add_unseen_writes();
+    const std::string property = story ? outcome_.verdicts[story->verdict].property : std::string();
+    blocks_progress(property) ? add_lost_update() : add_damage();
+    add_overwritten_writes();
     add_other_waits();
     add_own_losses();
     add_holds();
     add_grants();
-    add_what_was_missed();
-    add_holds();  // of the grants that were missed
+    add_missed_grant_changes();
+    add_holds();  // for the grants that the previous call added
     drop_old_grants();
     drop_timely_releases();
-    add_takeovers();
+    add_failovers();
     drop_idle_renewals(decisive);
-    if (of == "bounded-wait") add_overtaking(record_, steps_);
-    if (story && is_standstill(of)) add_standstill(outcome_.verdicts[story->verdict]);
-    drop_what_comes_after();
+    if (property == "bounded-wait") add_overtaking(record_, steps_);
+    if (story && blocks_progress(property)) add_deadlock(outcome_.verdicts[story->verdict]);
+    drop_steps_after_damage();
     sort_stably_by(steps_, &StoryStep::at);
     return {std::move(steps_), decisive};
   }
 
  private:
-  bool is_told(const Source& source) const {
+  bool has_step(const Source& source) const {
     return std::ranges::find(steps_, source, &StoryStep::source) != steps_.end();
   }
 
   template <class Event>
-  void tell_once(const std::vector<Event>& all, const Event& event, WorldTime at, StepKind kind) {
-    if (!is_told(source_of(all, event))) steps_.push_back(step_of(all, event, at, kind));
+  void add_once(const std::vector<Event>& all, const Event& event, WorldTime at, StepKind kind) {
+    if (!has_step(source_of(all, event))) steps_.push_back(step_of(all, event, at, kind));
   }
 
-  /// A verdict's witness may name a fault that is told by itself.
-  void drop_doubled_faults() {
+  /// A verdict's witness may repeat a fault that already has a step.
+  void drop_duplicate_faults() {
     const std::vector<StoryStep> all = steps_;
     std::erase_if(steps_, [&](const StoryStep& step) {
       return step.who == "nemesis" && step.source.of != Source::Of::fault &&
@@ -81,13 +81,13 @@ class Steps {
     });
   }
 
-  /// A verdict's witness has words of its own; what it tells of the record is told as that.
+  /// Links witness steps to the record events that they describe, and removes duplicates.
   void find_sources() {
     std::erase_if(steps_, [&](StoryStep& step) {
-      const Op* op = told_by(step, record_.history);
+      const Op* op = event_of(step, record_.history);
       if (op != nullptr && op->f == "release" && op->type != OpType::invoke) return true;
-      const bool own_words = op != nullptr ? op->type != OpType::invoke : has_own_words(step);
-      if (!own_words || step.kind != StepKind::witness) return false;
+      const bool free_text = op != nullptr ? op->type != OpType::invoke : is_free_text(step);
+      if (!free_text || step.kind != StepKind::witness) return false;
       for (const ResourceEvent& event : record_.resource) {
         if (event.at == step.at) step.source = source_of(record_.resource, event);
       }
@@ -97,7 +97,7 @@ class Steps {
         if (belief.from == step.at) step.source = source_of(record_.beliefs, belief);
         ends = ends || belief.to == step.at;
       }
-      return ends && has_own_words(step);  // the lanes show it
+      return ends && is_free_text(step);  // the lanes already show the end of a hold
     });
     for (std::size_t i = 0; i < steps_.size(); ++i) {
       const Source source = steps_[i].source;
@@ -109,40 +109,41 @@ class Steps {
     }
   }
 
-  /// What was lost before nobody got on.
+  /// Adds the first lost update of a run whose story is about a deadlock.
   void add_lost_update() {
     const auto write = std::ranges::find_if(record_.resource, loses_update);
     if (violation_of(outcome_, "no-lost-update") != nullptr && write != record_.resource.end()) {
-      tell_once(record_.resource, *write, write->at, StepKind::accepted);
+      add_once(record_.resource, *write, write->at, StepKind::accepted);
     }
   }
 
-  /// The story may end before the worst of it; and nothing that comes after that matters.
-  void add_harm() {
+  /// Adds the data damage, which may come after the end of the story, and ends the picture there.
+  void add_damage() {
     if (severity_of(violated_by(outcome_)) != Severity::harm) return;
     const auto write = std::ranges::find_if(record_.resource, loses_update);
     WorldTime at = record_.ended_at;
     if (violation_of(outcome_, "no-lost-update") != nullptr && write != record_.resource.end()) {
-      tell_once(record_.resource, *write, write->at, StepKind::accepted);
+      add_once(record_.resource, *write, write->at, StepKind::accepted);
       at = write->at;
     } else {
       for (const Verdict& verdict : outcome_.verdicts) {
         const bool harm = verdict.status == Status::violated && !verdict.witness.empty() &&
                           severity_of(std::vector{verdict.property}) == Severity::harm;
-        if (harm) at = std::min(at, tell_harm(verdict));
+        if (harm) at = std::min(at, add_damage_step(verdict));
       }
     }
-    over_ = at;
+    damaged_at_ = at;
   }
 
-  void drop_what_comes_after() {
+  void drop_steps_after_damage() {
     const bool before =
-        std::ranges::any_of(steps_, [&](const StoryStep& step) { return step.at < over_; });
-    if (before) std::erase_if(steps_, [&](const StoryStep& step) { return step.at > over_; });
+        std::ranges::any_of(steps_, [&](const StoryStep& step) { return step.at < damaged_at_; });
+    if (before) std::erase_if(steps_, [&](const StoryStep& step) { return step.at > damaged_at_; });
   }
 
-  /// By the last piece of its witness but those that only end a hold.
-  WorldTime tell_harm(const Verdict& verdict) {
+  /// Adds a step for the last piece of evidence that is not just the end of a hold. Returns its
+  /// time.
+  WorldTime add_damage_step(const Verdict& verdict) {
     const auto ends_hold = [&](const Evidence& evidence) {
       return std::ranges::find(record_.beliefs, evidence.at, &Belief::to) != record_.beliefs.end();
     };
@@ -168,32 +169,36 @@ class Steps {
     return last->at;
   }
 
-  /// The updates that a late write wiped out are the point of the story.
-  void add_unseen_writes() {
-    const std::vector<StoryStep> told = steps_;
-    for (const StoryStep& step : told) {
-      const ResourceEvent* late = told_by(step, record_.resource);
-      if (late == nullptr || !loses_update(*late) || late->at > over_) continue;
-      std::vector<const ResourceEvent*> unseen;
+  /// Adds the updates that a stale write overwrote, because they are the damage.
+  void add_overwritten_writes() {
+    const std::vector<StoryStep> selected = steps_;
+    for (const StoryStep& step : selected) {
+      const ResourceEvent* late = event_of(step, record_.resource);
+      if (late == nullptr || !loses_update(*late) || late->at > damaged_at_) continue;
+      std::vector<const ResourceEvent*> overwritten;
       for (std::size_t i = step.source.index; i-- > 0;) {
         const ResourceEvent& event = record_.resource[i];
-        const bool wiped = event.access.write && event.access.accepted &&
-                           event.access.resource == late->access.resource &&
-                           event.access.version > late->access.based_on;
-        if (wiped && !is_told(source_of(record_.resource, event))) unseen.push_back(&event);
+        const bool was_overwritten = event.access.write && event.access.accepted &&
+                                     event.access.resource == late->access.resource &&
+                                     event.access.version > late->access.based_on;
+        if (was_overwritten && !has_step(source_of(record_.resource, event)))
+          overwritten.push_back(&event);
       }
-      const std::size_t apart = unseen.size() <= most_unseen ? unseen.size() : most_unseen - 1;
-      for (std::size_t i = 0; i < apart; ++i) {
-        tell_once(record_.resource, *unseen[i], unseen[i]->at, StepKind::accepted);
+      const std::size_t separate = overwritten.size() <= most_separate_writes
+                                       ? overwritten.size()
+                                       : most_separate_writes - 1;
+      for (std::size_t i = 0; i < separate; ++i) {
+        add_once(record_.resource, *overwritten[i], overwritten[i]->at, StepKind::accepted);
       }
-      if (apart == unseen.size()) continue;
-      unseen.erase(unseen.begin(), unseen.begin() + static_cast<std::ptrdiff_t>(apart));
-      tell_together(unseen);
+      if (separate == overwritten.size()) continue;
+      overwritten.erase(overwritten.begin(),
+                        overwritten.begin() + static_cast<std::ptrdiff_t>(separate));
+      add_combined_writes(overwritten);
     }
   }
 
-  /// Of many updates, those before the last few; the latest comes first.
-  void tell_together(const std::vector<const ResourceEvent*>& writes) {
+  /// Adds one step that summarizes `writes`, which are sorted from newest to oldest.
+  void add_combined_writes(const std::vector<const ResourceEvent*>& writes) {
     std::vector<std::string> names;
     for (const ResourceEvent* write : writes) {
       const std::string name = client_name(record_, write->process);
@@ -212,15 +217,16 @@ class Steps {
              spoken(writes.front()->at - writes.back()->at))});
   }
 
-  /// A holder's last renewal counts as the beginning of the time after which its lease ends.
+  /// Keeps a holder's own renewal only if it is decisive or if a later step is about the same
+  /// grant. The last renewal shows when the lease that expires began.
   void drop_idle_renewals(const Source& decisive) {
-    const std::vector<StoryStep> told = steps_;
+    const std::vector<StoryStep> selected = steps_;
     std::erase_if(steps_, [&](const StoryStep& step) {
-      const ServiceEvent* renewal = told_by(step, record_.service);
+      const ServiceEvent* renewal = event_of(step, record_.service);
       const bool own = renewal != nullptr && renewal->change == GrantChange::renewed &&
                        renewal->by == renewal->holder && step.source != decisive;
-      return own && std::ranges::none_of(told, [&](const StoryStep& other) {
-               const ServiceEvent* end = told_by(other, record_.service);
+      return own && std::ranges::none_of(selected, [&](const StoryStep& other) {
+               const ServiceEvent* end = event_of(other, record_.service);
                return end != nullptr && end->at > renewal->at && end->owner == renewal->owner;
              });
     });
@@ -229,21 +235,21 @@ class Steps {
   void add_other_waits() {
     const std::vector<const Op*> calls = waits_at_expiries(record_, steps_);
     for (const Op* call : calls) {
-      tell_once(record_.history, *call, call->time, StepKind::witness);
+      add_once(record_.history, *call, call->time, StepKind::witness);
       const auto end = std::ranges::find_if(record_.service, [&](const ServiceEvent& event) {
         return event.holder == call->process && event.at > call->time && ends(event);
       });
       if (end != record_.service.end() && end->change == GrantChange::expired) {
-        tell_once(record_.service, *end, end->at, StepKind::grant_end);
+        add_once(record_.service, *end, end->at, StepKind::grant_end);
       }
     }
   }
 
-  /// Who releases another's lock has often lost its own just before.
+  /// A client that releases another client's lock has often just lost its own. Adds that expiry.
   void add_own_losses() {
-    const std::vector<StoryStep> told = steps_;
-    for (const StoryStep& step : told) {
-      const ServiceEvent* end = told_by(step, record_.service);
+    const std::vector<StoryStep> selected = steps_;
+    for (const StoryStep& step : selected) {
+      const ServiceEvent* end = event_of(step, record_.service);
       if (end == nullptr || end->change != GrantChange::released || end->by == end->holder)
         continue;
       const ServiceEvent* own = nullptr;
@@ -251,36 +257,37 @@ class Steps {
         if (event.lock == end->lock && event.holder == end->by) own = &event;
       }
       if (own != nullptr && own->change == GrantChange::expired) {
-        tell_once(record_.service, *own, own->at, StepKind::grant_end);
+        add_once(record_.service, *own, own->at, StepKind::grant_end);
       }
     }
   }
 
-  /// Where it is known which release came late, the others of its sender say nothing.
+  /// If the delayed release is known, the other releases of the same client are irrelevant.
   void drop_timely_releases() {
     const Op* late = nullptr;
     for (const StoryStep& step : steps_) {
-      const ServiceEvent* end = told_by(step, record_.service);
+      const ServiceEvent* end = event_of(step, record_.service);
       if (late == nullptr && end != nullptr) late = late_release(outcome_, *end);
     }
     std::erase_if(steps_, [&](const StoryStep& step) {
-      const Op* op = told_by(step, record_.history);
+      const Op* op = event_of(step, record_.history);
       return late != nullptr && op != nullptr && op != late && op->f == "release" &&
              op->process == late->process;
     });
   }
 
-  void add_takeovers() {
-    const std::vector<StoryStep> told = steps_;
-    for (const StoryStep& step : told) {
-      const ServiceEvent* grant = told_by(step, record_.service);
+  void add_failovers() {
+    const std::vector<StoryStep> selected = steps_;
+    for (const StoryStep& step : selected) {
+      const ServiceEvent* grant = event_of(step, record_.service);
       if (grant == nullptr) continue;
-      if (auto takeover = takeover_before(outcome_, *grant)) steps_.push_back(std::move(*takeover));
+      if (auto failover = failover_before(outcome_, *grant)) steps_.push_back(std::move(*failover));
     }
   }
 
-  /// The hold that a client began when it heard of that grant; null: it never did, or died at once.
-  const Belief* heard_of(const ServiceEvent& grant) const {
+  /// Returns the hold that began when the client learned of `grant`. Returns null if it never did,
+  /// or if it crashed immediately.
+  const Belief* hold_from(const ServiceEvent& grant) const {
     constexpr Duration slowest = 5s;
     const Belief* next = nullptr;
     if (grant.change != GrantChange::granted) return next;
@@ -293,47 +300,48 @@ class Steps {
     return next;
   }
 
-  /// Whoever is told to have been granted a lock, or writes, waits or is struck while it holds,
-  /// once got it.
+  /// Adds the acquisition for each grant, and for each hold during which a step shows an access, a
+  /// wait or a fault.
   void add_holds() {
-    const std::vector<StoryStep> told = steps_;
-    for (const StoryStep& step : told) {
-      const ServiceEvent* grant = told_by(step, record_.service);
-      const Belief* hold = grant != nullptr ? heard_of(*grant) : nullptr;
-      if (hold != nullptr) tell_once(record_.beliefs, *hold, hold->from, StepKind::acquired);
+    const std::vector<StoryStep> selected = steps_;
+    for (const StoryStep& step : selected) {
+      const ServiceEvent* grant = event_of(step, record_.service);
+      const Belief* hold = grant != nullptr ? hold_from(*grant) : nullptr;
+      if (hold != nullptr) add_once(record_.beliefs, *hold, hold->from, StepKind::acquired);
     }
     for (const Belief& belief : record_.beliefs) {
-      const bool counts =
-          std::ranges::any_of(told, [&](const StoryStep& step) { return is_within(step, belief); });
-      if (counts) tell_once(record_.beliefs, belief, belief.from, StepKind::acquired);
+      const bool counts = std::ranges::any_of(
+          selected, [&](const StoryStep& step) { return is_within(step, belief); });
+      if (counts) add_once(record_.beliefs, belief, belief.from, StepKind::acquired);
     }
   }
 
   bool is_within(const StoryStep& step, const Belief& belief) const {
-    const ResourceEvent* access = told_by(step, record_.resource);
+    const ResourceEvent* access = event_of(step, record_.resource);
     if (access != nullptr) return access->access.section == belief.section;
     if (step.at < belief.from || step.at >= belief.to) return false;
-    const Op* op = told_by(step, record_.history);
+    const Op* op = event_of(step, record_.history);
     if (op != nullptr) return client_of_(op->process) == client_of_(belief.process);
-    const FaultSpan* fault = told_by(step, record_.faults);
+    const FaultSpan* fault = event_of(step, record_.faults);
     return fault != nullptr && fault->targets.size() == 1 &&
            fault->targets[0] == client_name(record_, belief.process);
   }
 
-  /// Who begins to believe was granted the lock just before: that is one moment, and begins there.
+  /// Adds the grant just before each acquisition, so that their common moment starts with the
+  /// grant.
   void add_grants() {
-    const std::vector<StoryStep> told = steps_;
-    for (const StoryStep& step : told) {
-      const Belief* belief = told_by(step, record_.beliefs);
+    const std::vector<StoryStep> selected = steps_;
+    for (const StoryStep& step : selected) {
+      const Belief* belief = event_of(step, record_.beliefs);
       if (belief == nullptr) continue;
       const ServiceEvent* last = nullptr;
       for (const ServiceEvent& event : record_.service) {
         if (event.at > belief->from) break;
         const bool its_own = event.change == GrantChange::granted &&
                              event.holder == belief->process && event.lock == belief->lock;
-        if (its_own && belief->from - event.at < blink) last = &event;
+        if (its_own && belief->from - event.at < moment_window) last = &event;
       }
-      if (last != nullptr) tell_once(record_.service, *last, last->at, StepKind::granted);
+      if (last != nullptr) add_once(record_.service, *last, last->at, StepKind::granted);
     }
   }
 
@@ -341,7 +349,7 @@ class Steps {
     return event.change != GrantChange::granted && event.change != GrantChange::renewed;
   }
 
-  /// The end of a hold's grant by that time; null: it lives, or was never made.
+  /// Returns the event that ended the hold's grant by `at`, or null if it is live or never existed.
   const ServiceEvent* end_by(const Belief& hold, WorldTime at) const {
     const ServiceEvent* last = nullptr;
     for (const ServiceEvent& event : record_.service) {
@@ -351,27 +359,28 @@ class Steps {
     return last != nullptr && ends(*last) ? last : nullptr;
   }
 
-  /// Where one begins to believe while another does, how the grant of either had ended; and of who
-  /// is late to hear of a grant, when that was made.
-  void add_what_was_missed() {
-    constexpr std::ptrdiff_t crowd = 4;  // holds, of which a few are enough
-    const std::vector<StoryStep> told = steps_;
-    const auto holds = std::ranges::count_if(
-        told, [&](const StoryStep& step) { return told_by(step, record_.beliefs) != nullptr; });
-    if (holds > crowd) return;
-    for (const StoryStep& step : told) {
-      const Belief* hold = told_by(step, record_.beliefs);
+  /// If a hold begins during another one, adds the end of either grant. If a client learned of a
+  /// grant only after its end, adds that grant.
+  void add_missed_grant_changes() {
+    constexpr std::ptrdiff_t most_holds = 4;  // with more holds, the picture is full already
+    const std::vector<StoryStep> selected = steps_;
+    const auto holds = std::ranges::count_if(selected, [&](const StoryStep& step) {
+      return event_of(step, record_.beliefs) != nullptr;
+    });
+    if (holds > most_holds) return;
+    for (const StoryStep& step : selected) {
+      const Belief* hold = event_of(step, record_.beliefs);
       if (hold == nullptr || permits_of(outcome_.scenario) > 1) continue;
-      for (const StoryStep& other : told) {
-        const Belief* before = told_by(other, record_.beliefs);
+      for (const StoryStep& other : selected) {
+        const Belief* before = event_of(other, record_.beliefs);
         const bool there = before != nullptr && before->lock == hold->lock &&
                            before->from <= hold->from && before->to > hold->from;
         const ServiceEvent* end = there ? end_by(*before, hold->from) : nullptr;
-        if (end != nullptr) tell_once(record_.service, *end, end->at, StepKind::grant_end);
+        if (end != nullptr) add_once(record_.service, *end, end->at, StepKind::grant_end);
       }
       const ServiceEvent* end = end_by(*hold, hold->from - 1ns);
       const ServiceEvent* grant = end != nullptr ? grant_before(*end) : nullptr;
-      if (grant != nullptr) tell_once(record_.service, *grant, grant->at, StepKind::granted);
+      if (grant != nullptr) add_once(record_.service, *grant, grant->at, StepKind::granted);
     }
   }
 
@@ -386,21 +395,21 @@ class Steps {
     return grant;
   }
 
-  /// A client that is granted a lock, and hears of it after something else has happened, has got it
-  /// once, not twice.
+  /// Removes a grant that does not form one moment with its acquisition, because the picture would
+  /// seem to show two acquisitions.
   void drop_old_grants() {
     sort_stably_by(steps_, &StoryStep::at);
     for (std::size_t i = 0; i < steps_.size();) {
-      const ServiceEvent* grant = told_by(steps_[i], record_.service);
-      const Belief* hold = grant != nullptr ? heard_of(*grant) : nullptr;
+      const ServiceEvent* grant = event_of(steps_[i], record_.service);
+      const Belief* hold = grant != nullptr ? hold_from(*grant) : nullptr;
       const auto heard = std::ranges::find_if(steps_, [&](const StoryStep& step) {
-        return hold != nullptr && told_by(step, record_.beliefs) == hold;
+        return hold != nullptr && event_of(step, record_.beliefs) == hold;
       });
       const auto next = steps_.begin() + static_cast<std::ptrdiff_t>(i) + 1;
-      const bool in_vain = hold != nullptr && end_by(*hold, hold->from - 1ns) != nullptr;
-      const bool doubled =
-          !in_vain && heard != steps_.end() && (heard != next || heard->at - grant->at >= blink);
-      if (doubled) {
+      const bool already_ended = hold != nullptr && end_by(*hold, hold->from - 1ns) != nullptr;
+      const bool duplicate = !already_ended && heard != steps_.end() &&
+                             (heard != next || heard->at - grant->at >= moment_window);
+      if (duplicate) {
         steps_.erase(next - 1);
       } else {
         ++i;
@@ -408,15 +417,15 @@ class Steps {
     }
   }
 
-  void add_standstill(const Verdict& verdict) {
-    constexpr Duration before_the_end = 3ms;  // when all beliefs end
-    for (StoryStep& step : blockade_of(outcome_, verdict).steps) {
-      if (has_own_words(step) || !is_told(step.source)) steps_.push_back(std::move(step));
+  void add_deadlock(const Verdict& verdict) {
+    constexpr Duration before_the_end = 3ms;  // all beliefs end when the run ends
+    for (StoryStep& step : deadlock_cause_of(outcome_, verdict).steps) {
+      if (is_free_text(step) || !has_step(step.source)) steps_.push_back(std::move(step));
     }
     std::string text = capitalised(violation_in_words(verdict.property));
-    const auto still =
-        std::chrono::floor<std::chrono::seconds>(stood_still_for(record_) - before_the_end);
-    if (still > 10s) text += ". It has been so for " + spoken(still) + " when the run ends";
+    const auto stuck_for =
+        std::chrono::floor<std::chrono::seconds>(time_without_progress(record_) - before_the_end);
+    if (stuck_for > 10s) text += ". It has been so for " + spoken(stuck_for) + " when the run ends";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},
@@ -428,16 +437,16 @@ class Steps {
   const Record& record_;
   FirstProcess client_of_;
   std::vector<StoryStep> steps_;
-  WorldTime over_ = never;  // when the worst has happened
+  WorldTime damaged_at_ = never;  // the time of the damage; later steps are dropped
 };
 
 }  // namespace
 
-bool has_own_words(const StoryStep& step) {
+bool is_free_text(const StoryStep& step) {
   return step.source.of == Source::Of::none || step.source.of == Source::Of::evidence;
 }
 
-bool makes_anew(const Record& record, const ServiceEvent& grant) {
+bool recreates_lock(const Record& record, const ServiceEvent& grant) {
   return grant.change == GrantChange::granted && grant.by == grant.holder &&
          std::ranges::any_of(record.beliefs, [&](const Belief& belief) {
            return belief.process == grant.holder && belief.owner == grant.owner &&
@@ -453,8 +462,8 @@ bool is_renewed(const Record& record, const Belief& hold) {
   });
 }
 
-ToldSteps told_steps(const Outcome& outcome) {
-  return Steps(outcome).tell();
+PictureSteps picture_steps(const Outcome& outcome) {
+  return StepSelector(outcome).select();
 }
 
 }  // namespace lockstep::reports

@@ -1,6 +1,6 @@
 #pragma once
-// What the picture of a run tells: the steps of its story, and what a person needs beside them to
-// understand it by looking.
+// Selects the steps that a picture shows: those of the run's story, plus the context that a reader
+// needs to understand them.
 
 #include <string>
 #include <string_view>
@@ -11,35 +11,37 @@
 
 namespace lockstep::reports {
 
-struct ToldSteps {
-  /// In the order of time. What has a source has no words, or words of its story, which say it less
-  /// plainly than sentence() does.
+struct PictureSteps {
+  /// Sorted by time. A step with a source has either no text or the story's technical text, so use
+  /// sentence() to describe it.
   std::vector<StoryStep> steps{};
-  Source decisive{};  // with what it tells the assumption broke
+  Source decisive{};  // the event that broke the lock's assumption
 };
-/// Of a run in which nothing was violated: what the first fault met.
-ToldSteps told_steps(const Outcome& outcome);
+/// If nothing was violated, the steps show the critical section that the first fault affected.
+PictureSteps picture_steps(const Outcome& outcome);
 
-/// It tells no event of the record, but what follows from several.
-bool has_own_words(const StoryStep& step);
+/// True if the step summarizes several events instead of referring to one event in the record.
+bool is_free_text(const StoryStep& step);
 
-/// A renewal granted a lock that was gone, to a holder that has believed in it all the time.
-bool makes_anew(const Record& record, const ServiceEvent& grant);
+/// True if `grant` is a renewal that recreated a lost lock while its holder still thought that it
+/// held the lock.
+bool recreates_lock(const Record& record, const ServiceEvent& grant);
 
-/// It goes on with the grant of an earlier hold, whose own time was up when a renewal was answered.
+/// True if `hold` continues an earlier hold whose local deadline passed before a renewal was
+/// answered.
 bool is_renewed(const Record& record, const Belief& hold);
 
-/// What one client does within this time is one moment.
-constexpr Duration blink = 20ms;
+/// Actions of one client that are less than this far apart form one moment.
+constexpr Duration moment_window = 20ms;
 
-/// The event of `all` that a step tells; null: it tells something else.
+/// Returns the event in `all` that the step refers to, or null if it refers to something else.
 template <class Event>
-const Event* told_by(const StoryStep& step, const std::vector<Event>& all) {
+const Event* event_of(const StoryStep& step, const std::vector<Event>& all) {
   const bool there = step.source.of == kind_of<Event>() && step.source.index < all.size();
   return there ? &all[step.source.index] : nullptr;
 }
 
-/// A step that tells an event of `all`, to be put into words by whoever shows it.
+/// Returns a step without text that refers to `event`, which must be an element of `all`.
 template <class Event>
 StoryStep step_of(const std::vector<Event>& all, const Event& event, WorldTime at, StepKind kind) {
   return {.at = at, .kind = kind, .who = {}, .text = {}, .source = source_of(all, event)};

@@ -7,7 +7,7 @@
 namespace lockstep::reports {
 namespace {
 
-/// The call in which that process waits for a lock; null: it does not.
+/// Returns the acquire call of `process` that is pending at `at`, or null.
 const Op* open_acquire(const Record& record, std::int64_t process, WorldTime at) {
   const auto last = std::find_if(record.history.rbegin(), record.history.rend(), [&](const Op& op) {
     return op.process == process && op.time <= at;
@@ -23,7 +23,7 @@ std::vector<const Op*> waits_at_expiries(const Record& record,
                                          const std::vector<StoryStep>& steps) {
   std::vector<const Op*> calls;
   for (const StoryStep& step : steps) {
-    const ServiceEvent* end = told_by(step, record.service);
+    const ServiceEvent* end = event_of(step, record.service);
     if (end == nullptr || end->change != GrantChange::expired) continue;
     const Op* call = open_acquire(record, end->holder, end->at);
     if (call == nullptr || call->key == end->lock) continue;
@@ -38,10 +38,10 @@ std::vector<const Op*> waits_at_expiries(const Record& record,
 
 void add_overtaking(const Record& record, std::vector<StoryStep>& steps) {
   const auto grant = std::ranges::find_if(
-      steps, [&](const StoryStep& step) { return told_by(step, record.service) != nullptr; });
+      steps, [&](const StoryStep& step) { return event_of(step, record.service) != nullptr; });
   if (grant == steps.end()) return;
   grant->flag = StepFlag::overtaking;
-  const ServiceEvent& event = *told_by(*grant, record.service);
+  const ServiceEvent& event = *event_of(*grant, record.service);
   const Op* asked = open_acquire(record, event.holder, event.at);
   if (asked == nullptr) return;
   steps.push_back({.at = asked->time,

@@ -1,5 +1,5 @@
 #pragma once
-// Waits that a story leaves out, and without which its picture can't be understood.
+// Finds waits that a story omits but that a reader needs to understand the picture.
 
 #include <vector>
 
@@ -8,11 +8,11 @@
 
 namespace lockstep::reports {
 
-/// Where a lease of these steps ran out while its holder waited for a second lock: that call, and
-/// the one in which the second lock's holder waited in turn.
+/// For each lease in `steps` that expired while its holder waited for a second lock, returns that
+/// acquire call, and the pending acquire call of the second lock's holder.
 std::vector<const Op*> waits_at_expiries(const Record& record, const std::vector<StoryStep>& steps);
 
-/// Marks the grant that came out of turn, and adds when its holder asked for it.
+/// Flags the grant that was out of turn, and adds a step for its acquire call.
 void add_overtaking(const Record& record, std::vector<StoryStep>& steps);
 
 }  // namespace lockstep::reports

@@ -1,13 +1,13 @@
-// Tells a picture step by step: what is still to come is pale. With buttons, or the arrow keys.
+// Steps through a picture with buttons or the arrow keys. Later rows are dimmed.
 
 /** @param {string} id */
 const part = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
-function tellStepByStep() {
+function setUpStepThrough() {
   const [play, back, next] = ["tell", "earlier", "later"].map(
     (id) => /** @type {HTMLButtonElement} */ (part(id)));
   const seconds = 3.2;
-  let now = -1;  // -1: the whole picture
+  let now = -1;  // the current row; -1 shows the whole picture
   let timer = 0;
 
   const rows = () => [...document.querySelectorAll("[data-run]:not([hidden]) .row:not(.head)")];
@@ -67,4 +67,4 @@ function tellStepByStep() {
   }
   part("steps").hidden = false;
 }
-if (document.getElementById("tale")) tellStepByStep();
+if (document.getElementById("tale")) setUpStepThrough();

@@ -1,7 +1,7 @@
-// The chart and its tables take time to make, so that they wait until somebody asks for them: by
-// opening the details, by a link into them, or by a page that shows two of them.
+// Building the chart and its tables is slow, so it waits until they are needed: when the reader
+// opens the details, a link points into them, or the page is a frame of the versus page.
 
-function unfoldWhenAsked() {
+function buildChartOnDemand() {
   const details = /** @type {HTMLDetailsElement} */ (document.getElementById("everything"));
   let made = false;
   const make = () => {
@@ -18,4 +18,4 @@ function unfoldWhenAsked() {
   window.addEventListener("hashchange", follow);
   follow();
 }
-unfoldWhenAsked();
+buildChartOnDemand();

@@ -1,25 +1,25 @@
-#include "reports/html/picture/money.hpp"
+#include "reports/html/picture/transfer_values.hpp"
 
 #include <fmt/core.h>
 
 namespace lockstep::reports {
 
-bool moves_money(const Outcome& outcome) {
+bool is_transfer_workload(const Outcome& outcome) {
   const Scenario& scenario = outcome.scenario;
   return scenario.workload == "transfer" && scenario.workload_settings.contains("balance");
 }
 
-bool is_of_the_journal(const Outcome& outcome, const ResourceAccess& access) {
-  return moves_money(outcome) && access.resource == "journal";
+bool is_journal_access(const Outcome& outcome, const ResourceAccess& access) {
+  return is_transfer_workload(outcome) && access.resource == "journal";
 }
 
-std::int64_t value_meant(const Outcome& outcome, std::int64_t stored) {
-  const bool unwritten = stored == 0 && moves_money(outcome);
+std::int64_t logical_value(const Outcome& outcome, std::int64_t stored) {
+  const bool unwritten = stored == 0 && is_transfer_workload(outcome);
   return unwritten ? outcome.scenario.workload_settings.number("balance") : stored;
 }
 
-std::string booking_in_words(const Outcome& outcome, const ResourceAccess& write) {
-  if (is_of_the_journal(outcome, write)) {
+std::string describe_booking(const Outcome& outcome, const ResourceAccess& write) {
+  if (is_journal_access(outcome, write)) {
     return write.value == 0 ? "clears the journal" : "notes a transfer in the journal";
   }
   std::int64_t seen = 0;
@@ -29,7 +29,7 @@ std::string booking_in_words(const Outcome& outcome, const ResourceAccess& write
       seen = one.value;
     }
   }
-  const std::int64_t more = write.value - value_meant(outcome, seen);
+  const std::int64_t more = write.value - logical_value(outcome, seen);
   if (more == 0) return fmt::format("leaves {} in {}", write.value, write.resource);
   return more < 0 ? fmt::format("takes {} out of {}", -more, write.resource)
                   : fmt::format("puts {} into {}", more, write.resource);

@@ -7,9 +7,9 @@
 namespace lockstep::reports {
 
 /// Wraps text in ANSI colours when there are any. Colour never carries meaning alone.
-class Ink {
+class AnsiStyle {
  public:
-  explicit Ink(bool colour) : colour_(colour) {}
+  explicit AnsiStyle(bool colour) : colour_(colour) {}
 
   std::string red(std::string_view text) const { return paint("1;31", text); }
   std::string green(std::string_view text) const { return paint("32", text); }

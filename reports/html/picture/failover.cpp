@@ -1,4 +1,4 @@
-#include "reports/html/picture/takeover.hpp"
+#include "reports/html/picture/failover.hpp"
 
 #include <fmt/core.h>
 
@@ -8,11 +8,11 @@
 namespace lockstep::reports {
 namespace {
 
-/// With which a replica of Redis becomes a master
+/// The command that promotes a Redis replica to master
 /// (https://redis.io/docs/latest/commands/replicaof).
 constexpr std::string_view promotion = "REPLICAOF NO ONE";
 
-/// Where no message tells when that was, just before its first grant.
+/// Returns the time of the promotion. If the trace lacks it, assumes a time just before `grant`.
 WorldTime promoted_at(const Outcome& outcome, const ServiceEvent& grant, WorldTime since) {
   for (const TraceEntry& entry : outcome.trace.entries) {
     if (entry.at > grant.at) break;
@@ -26,12 +26,12 @@ WorldTime promoted_at(const Outcome& outcome, const ServiceEvent& grant, WorldTi
 
 }  // namespace
 
-std::optional<StoryStep> takeover_before(const Outcome& outcome, const ServiceEvent& grant) {
+std::optional<StoryStep> failover_before(const Outcome& outcome, const ServiceEvent& grant) {
   const Record& record = outcome.record;
   const bool alone = record.quorum <= 1 && record.leaders.empty();
   if (!alone || grant.change != GrantChange::granted) return std::nullopt;
   const ServiceEvent* before = nullptr;
-  bool given_up = true;  // by its holder, or by its clock: nothing that had to be known
+  bool given_up = true;  // the previous grant was released or expired
   for (const ServiceEvent& event : record.service) {
     if (&event == &grant) break;
     if (event.lock != grant.lock) continue;

@@ -1,4 +1,4 @@
-#include "reports/html/picture/blockade.hpp"
+#include "reports/html/picture/deadlock_cause.hpp"
 
 #include <fmt/core.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
 #include "reports/wording/plain.hpp"
@@ -18,10 +18,10 @@
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t most_in_a_circle = 3;  // that a sentence may name
+constexpr std::size_t longest_cycle = 3;  // the longest cycle that one sentence describes
 
-/// "lock-1 and lock-2" of several, and each of them once.
-std::string named_once(const std::vector<std::string>& names) {
+/// Joins the names without duplicates: "lock-1 and lock-2".
+std::string list_unique(const std::vector<std::string>& names) {
   std::vector<std::string> once;
   for (const std::string& name : names) {
     if (std::ranges::find(once, name) == once.end()) once.push_back(name);
@@ -29,13 +29,13 @@ std::string named_once(const std::vector<std::string>& names) {
   return listed(once);
 }
 
-StoryStep in_words(WorldTime at, std::string who, std::string text) {
+StoryStep text_step(WorldTime at, std::string who, std::string text) {
   return {.at = at, .kind = StepKind::witness, .who = std::move(who), .text = std::move(text)};
 }
 
-class Investigation {
+class DeadlockAnalysis {
  public:
-  Investigation(const Outcome& outcome, const Verdict& verdict)
+  DeadlockAnalysis(const Outcome& outcome, const Verdict& verdict)
       : outcome_(outcome), record_(outcome.record), verdict_(verdict) {
     for (const Evidence& evidence : verdict.witness) {
       const bool grants = evidence.source.of == Source::Of::service &&
@@ -45,19 +45,19 @@ class Investigation {
     if (grant_ != nullptr) holder_ = client_name(record_, grant_->holder);
   }
 
-  Blockade find() {
+  DeadlockCause find() {
     switch (verdict_.breach.kind) {
-      case BreachKind::wait_cycle: found_.cause = circle(); break;
+      case BreachKind::wait_cycle: result_.cause = describe_cycle(); break;
       case BreachKind::shut_out: shut_out(); break;
       case BreachKind::self_wait:
-        if (grant_ != nullptr) found_.cause = never_heard();
+        if (grant_ != nullptr) result_.cause = describe_missed_grant();
         break;
       case BreachKind::orphan_grant:
-        if (grant_ != nullptr) orphan();
+        if (grant_ != nullptr) explain_orphan();
         break;
       default: break;
     }
-    return std::move(found_);
+    return std::move(result_);
   }
 
  private:
@@ -68,45 +68,46 @@ class Investigation {
     return found == record_.history.end() ? nullptr : &*found;
   }
 
-  /// Each has what another waits for.
-  std::string circle() const {
+  /// Describes a wait cycle, in which each client holds a lock that another one waits for.
+  std::string describe_cycle() const {
     std::vector<std::string> all;
     for (const Evidence& evidence : verdict_.witness) {
       if (evidence.source.of != Source::Of::op) continue;
-      const Op& asks = record_.history[evidence.source.index];
+      const Op& call = record_.history[evidence.source.index];
       std::vector<std::string> held;
       for (const Evidence& other : verdict_.witness) {
         if (other.source.of != Source::Of::service) continue;
         const ServiceEvent& grant = record_.service[other.source.index];
-        if (grant.holder == asks.process) held.push_back(grant.lock);
+        if (grant.holder == call.process) held.push_back(grant.lock);
       }
-      if (held.empty() || asks.f != "acquire") return "";
-      all.push_back(fmt::format("{} has {} and waits for {}", client_name(record_, asks.process),
-                                named_once(held), asks.key));
+      if (held.empty() || call.f != "acquire") return "";
+      all.push_back(fmt::format("{} has {} and waits for {}", client_name(record_, call.process),
+                                list_unique(held), call.key));
     }
-    if (all.size() < 2 || all.size() > most_in_a_circle) return "";
+    if (all.size() < 2 || all.size() > longest_cycle) return "";
     return fmt::format("{}", fmt::join(all, all.size() == 2 ? ", while " : ", "));
   }
 
-  /// The service has the lock free: something on the way to it keeps them out.
+  /// Handles the case in which the lock is free at the service, but acquire calls still fail.
   void shut_out() {
     std::set<std::string> errors;
     std::vector<std::string> who;
     const Op* first = nullptr;
     for (const Op& op : record_.history) {
-      if (op.f == "release" && op.type == OpType::fail) tell_vain_release(op);
-      const bool in_vain = op.f == "acquire" && op.type == OpType::fail && is_late(op.time);
-      if (!in_vain || op.error.empty()) continue;
+      if (op.f == "release" && op.type == OpType::fail) add_failed_release(op);
+      const bool failed =
+          op.f == "acquire" && op.type == OpType::fail && is_after_last_change(op.time);
+      if (!failed || op.error.empty()) continue;
       if (first == nullptr) first = &op;
       errors.insert(op.error);
       who.push_back(client_name(record_, op.process));
     }
     if (errors.size() != 1) return;
     const bool one = std::ranges::count(who, who.front()) == std::ssize(who);
-    const std::string others = fmt::format("{} {}", named_once(who), one ? "does" : "do");
+    const std::string others = fmt::format("{} {}", list_unique(who), one ? "does" : "do");
     std::string text = fmt::format("does not get it, though it is free there: “{}”", first->error);
-    if (asks_nobody(*first)) {
-      found_.cause = fmt::format(
+    if (sent_nothing(*first)) {
+      result_.cause = fmt::format(
           "{} not even ask the service, where the lock is free: {} own process keeps {} out "
           "(“{}”)",
           others, one ? "its" : "their", one ? "it" : "them", first->error);
@@ -115,15 +116,16 @@ class Investigation {
           "is free",
           first->error);
     } else {
-      found_.cause = fmt::format("the lock is free at the service, but {} not get it (“{}”)",
-                                 others, first->error);
+      result_.cause = fmt::format("the lock is free at the service, but {} not get it (“{}”)",
+                                  others, first->error);
     }
-    found_.steps.push_back(
-        in_words(first->time, client_name(record_, first->process), std::move(text)));
+    result_.steps.push_back(
+        text_step(first->time, client_name(record_, first->process), std::move(text)));
   }
 
-  /// From that call to its end its client sent nothing to anybody; false where no trace tells.
-  bool asks_nobody(const Op& end) const {
+  /// True if the client sent no message during the call that `end` completes. False without a
+  /// trace.
+  bool sent_nothing(const Op& end) const {
     WorldTime since{};
     for (const Op& op : record_.history) {
       if (&op == &end) break;
@@ -137,26 +139,27 @@ class Investigation {
            });
   }
 
-  /// After the last change at the service.
-  bool is_late(WorldTime at) const {
+  /// True if `at` is after the last change at the service.
+  bool is_after_last_change(WorldTime at) const {
     return record_.service.empty() || at > record_.service.back().at;
   }
 
-  /// With how the grant had ended, where it was over.
-  void tell_vain_release(const Op& end) {
+  /// Adds a step for a failed release, and one for the expiry of the grant if that came first.
+  void add_failed_release(const Op& end) {
     const ServiceEvent* over = nullptr;
     for (const ServiceEvent& event : record_.service) {
       if (event.at > end.time) break;
       if (event.lock == end.key && event.holder == end.process) over = &event;
     }
     if (over != nullptr && over->change == GrantChange::expired) {
-      found_.steps.push_back(step_of(record_.service, *over, over->at, StepKind::grant_end));
+      result_.steps.push_back(step_of(record_.service, *over, over->at, StepKind::grant_end));
     }
-    found_.steps.push_back(in_words(end.time, client_name(record_, end.process),
-                                    fmt::format("fails to give the lock back: “{}”", end.error)));
+    result_.steps.push_back(text_step(end.time, client_name(record_, end.process),
+                                      fmt::format("fails to give the lock back: “{}”", end.error)));
   }
 
-  /// The call that was open when the lock was granted ended without it. Tells that as a step.
+  /// True if the acquire call that was pending at the time of the grant failed. Adds a step for
+  /// that.
   bool gave_up() {
     const auto end = std::ranges::find_if(record_.history, [&](const Op& op) {
       return op.process == grant_->holder && op.f == "acquire" && op.key == grant_->lock &&
@@ -164,16 +167,16 @@ class Investigation {
     });
     if (end == record_.history.end() || end->type == OpType::invoke || end->type == OpType::ok)
       return false;
-    found_.steps.push_back(in_words(end->time, holder_,
-                                    "gives up waiting. What it was granted stays at the service, "
-                                    "and it will never give that back"));
+    result_.steps.push_back(text_step(end->time, holder_,
+                                      "gives up waiting. What it was granted stays at the service, "
+                                      "and it will never give that back"));
     return true;
   }
 
-  /// What may have kept the news of its grant from the holder.
-  std::string_view hindrance() const {
-    const NodeSpan* away = out_of_action(record_, holder_, grant_->at);
-    if (away != nullptr && away->state == "paused") return " while it was paused";
+  /// Names the fault that may have kept the holder from learning of its grant.
+  std::string_view obstacle() const {
+    const NodeSpan* outage = out_of_action(record_, holder_, grant_->at);
+    if (outage != nullptr && outage->state == "paused") return " while it was paused";
     const auto under = [&](std::string_view kind) {
       return std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
         return fault.kind == kind && fault.from <= grant_->at && fault.to >= grant_->at &&
@@ -185,8 +188,8 @@ class Investigation {
     return under("delay") ? " while its messages were slow" : "";
   }
 
-  std::string never_heard() {
-    const std::string_view why = hindrance();
+  std::string describe_missed_grant() {
+    const std::string_view why = obstacle();
     if (gave_up()) {
       return fmt::format(
           "{} was granted the lock{}, gave up waiting without hearing of it, and never gives it "
@@ -194,25 +197,25 @@ class Investigation {
           holder_, why);
     }
     if (record_.quorum > 1 && record_.faults.empty()) {
-      found_.steps.push_back(in_words(grant_->at + 1ns, holder_,
-                                      "has that majority only with the keys of its failed "
-                                      "attempts, and counts those against itself"));
+      result_.steps.push_back(text_step(grant_->at + 1ns, holder_,
+                                        "has that majority only with the keys of its failed "
+                                        "attempts, and counts those against itself"));
       return "failed attempts leave their keys behind, and no new one wins a majority of the "
              "servers";
     }
     return fmt::format("the turn of {} came{}, and it goes on waiting", holder_, why);
   }
 
-  /// Its holder gave it back, or died, or never knew of it.
-  void orphan() {
+  /// Handles a grant that nobody uses: its holder released it, crashed, or never learned of it.
+  void explain_orphan() {
     const Op* release = first_op(grant_->holder, "release", grant_->at);
     const NodeSpan* down = crashed(holder_, grant_->at);
     if (release != nullptr && (down == nullptr || release->time <= down->from)) {
-      given_back(*release);
+      explain_release(*release);
     } else if (down != nullptr) {
-      found_.cause = died_with_it() + outlived();
+      result_.cause = describe_crash() + describe_missed_expiry();
     } else if (const std::size_t renewals = renewals_by_holder(); renewals > 0) {
-      found_.cause =
+      result_.cause =
           fmt::format("{} {}, and yet renews its lease again and again", holder_,
                       gave_up() ? "gave up waiting for a lock that it had just been granted"
                                 : "does not know that it has the lock");
@@ -227,8 +230,9 @@ class Investigation {
     return down == record_.nodes.end() ? nullptr : &*down;
   }
 
-  /// Of a semaphore it takes as many as there are permits. Tells their grants as steps.
-  std::string died_with_it() {
+  /// Describes the holder's crash. A semaphore is stuck only after one crash for each permit, so
+  /// this also adds a step for each of those grants.
+  std::string describe_crash() {
     std::vector<std::string> dead;
     if (permits_of(outcome_.scenario) > 1) {
       for (const ServiceEvent& grant : record_.service) {
@@ -237,18 +241,18 @@ class Investigation {
                            first_op(grant.holder, "release", grant.at) == nullptr;
         if (!stays || crashed(name, grant.at) == nullptr) continue;
         dead.push_back(name);
-        found_.steps.push_back(step_of(record_.service, grant, grant.at, StepKind::granted));
+        result_.steps.push_back(step_of(record_.service, grant, grant.at, StepKind::granted));
       }
     }
-    if (dead.size() > 1) return named_once(dead) + " crashed, each with a permit";
+    if (dead.size() > 1) return list_unique(dead) + " crashed, each with a permit";
     const bool knew = std::ranges::any_of(record_.beliefs, [&](const Belief& belief) {
       return belief.process == grant_->holder && belief.from >= grant_->at;
     });
     return holder_ + (knew ? " crashed while it had the lock" : " crashed just as it got the lock");
   }
 
-  /// Somebody else whose acquire a crash cut short before that; empty: nobody.
-  std::string died_asking(WorldTime until) const {
+  /// Returns another client that crashed during an acquire call by `until`, or an empty string.
+  std::string crashed_while_acquiring(WorldTime until) const {
     for (const WaitSpan& wait : wait_spans(record_)) {
       const std::string name = client_name(record_, wait.process);
       const NodeSpan* down = crashed(name, wait.from);
@@ -257,7 +261,7 @@ class Investigation {
     return "";
   }
 
-  bool is_of_grant(const ServiceEvent& event) const {
+  bool belongs_to_grant(const ServiceEvent& event) const {
     return event.lock == grant_->lock && event.owner == grant_->owner && event.at >= grant_->at;
   }
 
@@ -265,12 +269,12 @@ class Investigation {
     const ServiceEvent* first = nullptr;
     std::size_t count = 0;
     for (const ServiceEvent& event : record_.service) {
-      if (!is_of_grant(event) || event.change != GrantChange::renewed) continue;
+      if (!belongs_to_grant(event) || event.change != GrantChange::renewed) continue;
       if (first == nullptr) first = &event;
       ++count;
     }
     if (count > 1) {
-      found_.steps.push_back(in_words(
+      result_.steps.push_back(text_step(
           first->at, holder_,
           fmt::format("renews its lease, and does so {} more times, though it does not believe "
                       "that it has the lock",
@@ -279,20 +283,20 @@ class Investigation {
     return count;
   }
 
-  void given_back(const Op& release) {
+  void explain_release(const Op& release) {
     const auto end = std::ranges::find_if(record_.history, [&](const Op& op) {
       return op.process == release.process && op.f == "release" && op.type != OpType::invoke &&
              op.time >= release.time;
     });
     const bool failed = end != record_.history.end() && end->type != OpType::ok;
     if (failed) {
-      found_.cause = fmt::format("{} could not give the lock back (“{}”) and does not try again",
-                                 holder_, end->error);
-      tell_vain_release(*end);
+      result_.cause = fmt::format("{} could not give the lock back (“{}”) and does not try again",
+                                  holder_, end->error);
+      add_failed_release(*end);
       return;
     }
-    const std::string dead = died_asking(release.time);
-    found_.cause =
+    const std::string dead = crashed_while_acquiring(release.time);
+    result_.cause =
         dead.empty()
             ? fmt::format("{} gave the lock back, and yet the service counts none as free", holder_)
             : fmt::format(
@@ -301,8 +305,8 @@ class Investigation {
                   dead, holder_);
   }
 
-  /// That it should have ended without its holder, and what was in the way.
-  std::string outlived() {
+  /// Says that the grant should have expired without its holder, and what prevented that.
+  std::string describe_missed_expiry() {
     const Duration lease = lease_of(outcome_);
     const Duration lasts = lease > Duration::zero() ? lease : session_of(outcome_.scenario);
     if (lasts == Duration::zero()) {
@@ -310,29 +314,29 @@ class Investigation {
     }
     const ServiceEvent* last = grant_;
     for (const ServiceEvent& event : record_.service) {
-      if (is_of_grant(event) && event.at > last->at) last = &event;
+      if (belongs_to_grant(event) && event.at > last->at) last = &event;
     }
     const WorldTime due = last->at + lasts;
     if (due >= record_.ended_at) return "";
-    const std::string why = in_the_way(last->at, lasts);
+    const std::string why = expiry_obstacle(last->at, lasts);
     const std::string command = Traced(outcome_).command_of(*last);
-    std::string more = why.empty() ? "" : " " + begun(why) + ".";
+    std::string more = why.empty() ? "" : " " + sentence_case(why) + ".";
     if (why.empty() && !command.empty()) {
       more = fmt::format(" The last that {} had heard of it was “{}”.", last->server, command);
     }
-    found_.steps.push_back(
-        in_words(due, {},
-                 fmt::format("The lock of {} should end now, after {}, and does not.{}", holder_,
-                             spoken(lasts), more)));
-    found_.steps.back().flag = StepFlag::overdue;
+    result_.steps.push_back(
+        text_step(due, {},
+                  fmt::format("The lock of {} should end now, after {}, and does not.{}", holder_,
+                              spoken(lasts), more)));
+    result_.steps.back().flag = StepFlag::overdue;
     if (!why.empty()) return ", and " + why;
     const std::string by =
         command.empty() ? "" : fmt::format(" (its last command was “{}”)", command);
     return fmt::format(", which does not end after {} as it should{}", spoken(lasts), by);
   }
 
-  /// A leader that is new, or a clock that was set.
-  std::string in_the_way(WorldTime since, Duration lasts) const {
+  /// Names what delayed the expiry: repeated leader changes, or a clock fault on a server.
+  std::string expiry_obstacle(WorldTime since, Duration lasts) const {
     std::size_t leaders = 0;
     bool brief = true;
     for (const LedSpan& span : record_.leaders) {
@@ -350,7 +354,7 @@ class Investigation {
           fault.kind.starts_with("clock") && fault.targets.size() == 1 && fault.to >= grant_->at;
       const auto& clients = record_.processes;
       if (clock && std::ranges::find(clients, fault.targets[0]) == clients.end()) {
-        return in_plain_words(outcome_, fault) + ", which puts off the end of the lease";
+        return describe_fault(outcome_, fault) + ", which puts off the end of the lease";
       }
     }
     return "";
@@ -359,14 +363,14 @@ class Investigation {
   const Outcome& outcome_;
   const Record& record_;
   const Verdict& verdict_;
-  const ServiceEvent* grant_ = nullptr;  // that stays
+  const ServiceEvent* grant_ = nullptr;  // the grant that never ends
   std::string holder_;
-  Blockade found_;
+  DeadlockCause result_;
 };
 
 }  // namespace
 
-Duration stood_still_for(const Record& record) {
+Duration time_without_progress(const Record& record) {
   WorldTime since{};
   for (const Belief& belief : record.beliefs) {
     since = std::max(since, belief.to < record.ended_at ? belief.to : belief.from);
@@ -374,8 +378,8 @@ Duration stood_still_for(const Record& record) {
   return record.ended_at - since;
 }
 
-Blockade blockade_of(const Outcome& outcome, const Verdict& verdict) {
-  return Investigation(outcome, verdict).find();
+DeadlockCause deadlock_cause_of(const Outcome& outcome, const Verdict& verdict) {
+  return DeadlockAnalysis(outcome, verdict).find();
 }
 
 }  // namespace lockstep::reports

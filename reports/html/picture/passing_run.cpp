@@ -1,4 +1,4 @@
-#include "reports/html/picture/quiet.hpp"
+#include "reports/html/picture/passing_run.hpp"
 
 #include <algorithm>
 
@@ -8,24 +8,24 @@
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t most_accesses = 3;  // of each hold
+constexpr std::size_t most_accesses = 3;  // per hold
 
-class QuietStory {
+class PassingRunSteps {
  public:
-  explicit QuietStory(const Record& record) : record_(record) {}
+  explicit PassingRunSteps(const Record& record) : record_(record) {}
 
   std::vector<StoryStep> steps() {
     const Belief* hold = nullptr;
     for (const Belief& belief : record_.beliefs) {
-      const bool met = std::ranges::any_of(
-          record_.faults, [&](const FaultSpan& fault) { return meets(fault, belief); });
-      if (met && (hold == nullptr || belief.from < hold->from)) hold = &belief;
+      const bool affected = std::ranges::any_of(
+          record_.faults, [&](const FaultSpan& fault) { return affects(fault, belief); });
+      if (affected && (hold == nullptr || belief.from < hold->from)) hold = &belief;
     }
     if (hold == nullptr && !record_.beliefs.empty()) hold = &record_.beliefs.front();
     if (hold == nullptr) return {};
     add_hold(*hold);
     if (const Belief* next = successor(*hold)) {
-      // Else the next would read what nobody was seen to write.
+      // Without this hold, the next holder would read a value that no step wrote.
       if (const Belief* again = last_between(*hold, *next)) add_hold(*again);
       add_hold(*next);
     }
@@ -35,8 +35,8 @@ class QuietStory {
   }
 
  private:
-  /// In force while the client held, and against it or against no client.
-  bool meets(const FaultSpan& fault, const Belief& belief) const {
+  /// True if the fault was active during the hold and targets no other client.
+  bool affects(const FaultSpan& fault, const Belief& belief) const {
     if (fault.from >= belief.to || fault.to <= belief.from) return false;
     const std::string who = client_name(record_, belief.process);
     return std::ranges::none_of(fault.targets, [&](const std::string& target) {
@@ -67,7 +67,7 @@ class QuietStory {
   void add_hold(const Belief& hold) {
     steps_.push_back(step_of(record_.beliefs, hold, hold.from, StepKind::acquired));
     for (const FaultSpan& fault : record_.faults) {
-      if (meets(fault, hold)) {
+      if (affects(fault, hold)) {
         steps_.push_back(step_of(record_.faults, fault, fault.from, StepKind::fault));
       }
     }
@@ -83,7 +83,8 @@ class QuietStory {
     add_resumption(hold);
   }
 
-  /// One that met no holder, where no other is told: else nothing shows what was withstood.
+  /// If no step shows a fault, adds the first one, so that the picture shows what the lock
+  /// tolerated.
   void add_first_fault() {
     if (record_.faults.empty() || std::ranges::count(steps_, StepKind::fault, &StoryStep::kind) > 0)
       return;
@@ -93,10 +94,10 @@ class QuietStory {
   }
 
   void add_accesses(const Belief& hold) {
-    std::size_t told = 0;
+    std::size_t count = 0;
     for (const ResourceEvent& event : record_.resource) {
       const bool own = hold.section != 0 && event.access.section == hold.section;
-      if (!own || told++ >= most_accesses) continue;
+      if (!own || count++ >= most_accesses) continue;
       const StepKind kind = event.access.accepted ? StepKind::accepted : StepKind::refused;
       steps_.push_back(step_of(record_.resource, event, event.at, kind));
     }
@@ -122,8 +123,8 @@ class QuietStory {
 
 }  // namespace
 
-std::vector<StoryStep> quiet_steps(const Record& record) {
-  return QuietStory(record).steps();
+std::vector<StoryStep> passing_run_steps(const Record& record) {
+  return PassingRunSteps(record).steps();
 }
 
 }  // namespace lockstep::reports
