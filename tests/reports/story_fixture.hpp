@@ -208,24 +208,29 @@ inline Outcome fenced_outcome() {
   return outcome;
 }
 
+/// The same story with `name` as the name of the first client, the lock, the server and the
+/// resource.
+inline Outcome outcome_with_names(const std::string& name) {
+  Outcome outcome = story_outcome();
+  outcome.scenario.lock = name;
+  outcome.record.processes[0] = name;
+  outcome.trace.nodes[2] = name;
+  for (Belief& belief : outcome.record.beliefs) belief.lock = name;
+  for (ServiceEvent& event : outcome.record.service) event.lock = event.server = name;
+  for (ResourceEvent& event : outcome.record.resource) event.access.resource = name;
+  for (NodeSpan& span : outcome.record.nodes) {
+    if (span.node == "client-1") span.node = name;
+  }
+  outcome.record.faults[0].targets = {name};
+  outcome.record.faults[0].text = name + " paused";
+  for (TraceEntry& entry : outcome.trace.entries) entry.text = name;
+  for (Verdict& verdict : outcome.verdicts) verdict.explanation = name;
+  return outcome;
+}
+
 /// Names that would steer a terminal, break out of JSON, or run in a browser.
 inline Outcome hostile_outcome() {
-  Outcome outcome = story_outcome();
-  const std::string evil = "</script><img src=x onerror=alert(1)>\x1b[2J\"\\\n\xff&<!--";
-  outcome.scenario.lock = evil;
-  outcome.record.processes[0] = evil;
-  outcome.trace.nodes[2] = evil;
-  for (Belief& belief : outcome.record.beliefs) belief.lock = evil;
-  for (ServiceEvent& event : outcome.record.service) event.lock = event.server = evil;
-  for (ResourceEvent& event : outcome.record.resource) event.access.resource = evil;
-  for (NodeSpan& span : outcome.record.nodes) {
-    if (span.node == "client-1") span.node = evil;
-  }
-  outcome.record.faults[0].targets = {evil};
-  outcome.record.faults[0].text = evil + " paused";
-  for (TraceEntry& entry : outcome.trace.entries) entry.text = evil;
-  for (Verdict& verdict : outcome.verdicts) verdict.explanation = evil;
-  return outcome;
+  return outcome_with_names("</script><img src=x onerror=alert(1)>\x1b[2J\"\\\n\xff&<!--");
 }
 
 }  // namespace lockstep

@@ -1,6 +1,6 @@
 #pragma once
-// Whether a story is true: each sentence, name, token and time of it stands in the record of the
-// run and in its trace.
+// Checks a story against its run: every step, name, token and time must be in the record or the
+// trace.
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
@@ -21,8 +21,8 @@ using reports::Source;
 using reports::Story;
 using reports::StoryStep;
 
-/// All that stands in `text` in the form of `expression`'s first group.
-inline std::set<std::string> named_in(const std::string& text, const char* expression) {
+/// Returns the first capture group of each match of `expression` in `text`.
+inline std::set<std::string> captures_in(const std::string& text, const char* expression) {
   std::set<std::string> found;
   const std::regex form(expression);
   for (std::sregex_iterator at(text.begin(), text.end(), form), end; at != end; ++at) {
@@ -31,8 +31,8 @@ inline std::set<std::string> named_in(const std::string& text, const char* expre
   return found;
 }
 
-/// An event of the record, and all that a sentence about it may name.
-struct Told {
+/// The time of a recorded event, and the nodes and tokens that a step about it may name.
+struct SourceEvent {
   WorldTime at{};
   std::set<std::string> nodes{};
   std::set<std::string> tokens{};
@@ -50,10 +50,10 @@ class StoryOf {
     ASSERT_FALSE(story_.steps.empty());
     for (const StoryStep& step : story_.steps) {
       SCOPED_TRACE(step.who + ": " + step.text);
-      step_is_true(step);
+      expect_step_matches(step);
     }
-    names_only_who_was_there(story_.why + " " + story_.headline);
-    tells_only_times_of_the_record(story_.why);
+    expect_known_clients(story_.why + " " + story_.headline);
+    expect_recorded_times(story_.why);
   }
 
  private:
@@ -61,8 +61,8 @@ class StoryOf {
 
   const std::string& node(std::uint32_t index) const { return outcome_.trace.nodes.at(index); }
 
-  /// The last that another than the latest had the word as leader.
-  std::string led_before(WorldTime at) const {
+  /// Returns the leader before the latest one at `at`, or an empty string.
+  std::string previous_leader(WorldTime at) const {
     const reports::LeadSpan* latest = nullptr;
     const reports::LeadSpan* before = nullptr;
     for (const reports::LeadSpan& span : leaders_) {
@@ -73,7 +73,7 @@ class StoryOf {
     return before == nullptr ? "" : node(before->node);
   }
 
-  Told told(const Source& source) const {
+  SourceEvent source_event(const Source& source) const {
     switch (source.of) {
       case Source::Of::belief: {
         const Belief& belief = record_.beliefs.at(source.index);
@@ -81,7 +81,7 @@ class StoryOf {
       }
       case Source::Of::service: {
         const ServiceEvent& event = record_.service.at(source.index);
-        // Of a replicated service all members do it: "etcd".
+        // A step may name a replicated service as a whole: "etcd".
         const std::string service = event.server.substr(0, event.server.rfind('-'));
         return {event.at, {event.server, service, client(event.holder), client(event.by)}, {}};
       }
@@ -109,7 +109,7 @@ class StoryOf {
       }
       case Source::Of::trace: {
         const TraceEntry& entry = outcome_.trace.entries.at(source.index);
-        return {entry.at, {node(entry.node), node(entry.peer), led_before(entry.at)}, {}};
+        return {entry.at, {node(entry.node), node(entry.peer), previous_leader(entry.at)}, {}};
       }
       case Source::Of::none: break;
     }
@@ -117,17 +117,17 @@ class StoryOf {
     return {};
   }
 
-  void step_is_true(const StoryStep& step) const {
-    const Told event = told(step.source);
+  void expect_step_matches(const StoryStep& step) const {
+    const SourceEvent event = source_event(step.source);
     EXPECT_EQ(step.at, event.at);
     const bool others = step.text.find("still believes") != std::string::npos ||
                         step.text.find("never saw") != std::string::npos ||
                         step.source.of == Source::Of::evidence;
     EXPECT_TRUE(event.nodes.contains(step.who)) << step.who;
-    for (const std::string& node : named_in(step.text, "(client-[0-9]+)")) {
+    for (const std::string& node : captures_in(step.text, "(client-[0-9]+)")) {
       EXPECT_TRUE(others || event.nodes.contains(node)) << node;
     }
-    for (const std::string& token : named_in(step.text, "with token ([0-9]+)")) {
+    for (const std::string& token : captures_in(step.text, "with token ([0-9]+)")) {
       EXPECT_TRUE(event.tokens.contains(token)) << token;
     }
     EXPECT_TRUE(is_in_trace(step, event)) << "nothing in the trace is like this";
@@ -139,8 +139,8 @@ class StoryOf {
     });
   }
 
-  /// A member of a replicated log carries a command out once it has heard that most have it: a
-  /// client had sent something, and a server had been sent something just before.
+  /// A member of a replicated log applies a command once a majority has it. So the client must have
+  /// sent a message earlier, and a server must have received one just before.
   bool command_before(WorldTime at, std::int64_t process) const {
     const auto& entries = outcome_.trace.entries;
     const std::vector<std::string>& nodes = outcome_.trace.nodes;
@@ -155,15 +155,15 @@ class StoryOf {
     return sent && heard;
   }
 
-  /// Something happened at that very instant at a node of which this is told. Not for what is in no
-  /// trace: a lease that a server's clock ends, and what is done to links and clocks.
-  bool is_in_trace(const StoryStep& step, const Told& event) const {
+  /// True if the trace has an entry at the step's time on one of the event's nodes. Lease expiry
+  /// and faults of links and clocks are exempt, because traces do not record them.
+  bool is_in_trace(const StoryStep& step, const SourceEvent& event) const {
     switch (step.source.of) {
-      case Source::Of::op: return true;  // a call need not send anything: it may wait here
+      case Source::Of::op: return true;  // a call may wait without sending anything
       case Source::Of::belief:
       case Source::Of::node: return in_trace_at(step.at, event.nodes);
       case Source::Of::resource: {
-        // Where the lock's own store is the resource, or a write goes through it, it is a server.
+        // The node is a lock server if the data is in the lock's store or is written through it.
         const std::set<std::string> all(outcome_.trace.nodes.begin(), outcome_.trace.nodes.end());
         const std::int64_t process = record_.resource.at(step.source.index).process;
         return in_trace_at(step.at, all) || command_before(step.at, process);
@@ -178,15 +178,16 @@ class StoryOf {
         const bool stops = kind == "gc-pause" || kind == "crash" || kind == "power-loss";
         return !stops || in_trace_at(step.at, event.nodes);
       }
-      case Source::Of::trace: return says_so(step, outcome_.trace.entries.at(step.source.index));
+      case Source::Of::trace:
+        return matches_entry(step, outcome_.trace.entries.at(step.source.index));
       case Source::Of::evidence:
       case Source::Of::none: break;
     }
-    return true;  // the checkers' tests look witnesses up
+    return true;  // the checkers' tests verify witnesses
   }
 
-  /// A leader's first word in its term, or a server's answer about a lease.
-  bool says_so(const StoryStep& step, const TraceEntry& entry) const {
+  /// Checks a step about a leader's first message in its term, or a server's reply about a lease.
+  bool matches_entry(const StoryStep& step, const TraceEntry& entry) const {
     if (step.kind == reports::StepKind::elected) {
       return node(entry.node) == step.who && entry.text.starts_with("term ") &&
              std::ranges::any_of(leaders_, [&](const reports::LeadSpan& span) {
@@ -198,13 +199,13 @@ class StoryOf {
            entry.text.find(" lease ") != std::string::npos;
   }
 
-  void names_only_who_was_there(const std::string& text) const {
-    for (const std::string& node : named_in(text, "(client-[0-9]+)")) {
+  void expect_known_clients(const std::string& text) const {
+    for (const std::string& node : captures_in(text, "(client-[0-9]+)")) {
       EXPECT_THAT(record_.processes, ::testing::Contains(node)) << text;
     }
   }
 
-  void tells_only_times_of_the_record(const std::string& text) const {
+  void expect_recorded_times(const std::string& text) const {
     std::set<std::string> times;
     for (const Belief& one : record_.beliefs) {
       times.insert(to_text(one.from));
@@ -218,7 +219,7 @@ class StoryOf {
       if (one.text.find(" lease ") != std::string::npos) times.insert(to_text(one.at));
     }
     for (const Op& one : record_.history) times.insert(to_text(one.time));
-    for (const std::string& time : named_in(text, "(?:at|from|until) ([0-9]+\\.[0-9]{3}) s")) {
+    for (const std::string& time : captures_in(text, "(?:at|from|until) ([0-9]+\\.[0-9]{3}) s")) {
       EXPECT_TRUE(times.contains(time)) << time << " in: " << text;
     }
   }

@@ -1,4 +1,4 @@
-// Which violations are told as two holds that met, and which in the words of their verdict.
+// Tests which violations are explained as two overlapping holds, and the cause and advice for them.
 #include <gtest/gtest.h>
 
 #include "reports/diagnosis/story.hpp"
@@ -45,27 +45,27 @@ Verdict violation(std::string property, BreachKind kind = BreachKind::unsorted) 
   return verdict;
 }
 
-TEST(Incident, IsTwoHoldsOfOneLockThatMet) {
-  const Record met = two_holds("lock-1", "lock-1", 300);
-  const auto incident = find_incident(met, violation("no-lost-update"));
+TEST(Incident, IsTwoOverlappingHoldsOfOneLock) {
+  const Record overlap = two_holds("lock-1", "lock-1", 300);
+  const auto incident = find_incident(overlap, violation("no-lost-update"));
   ASSERT_TRUE(incident);
   EXPECT_EQ(incident->first->process, 0);
   EXPECT_EQ(incident->second->process, 1);
 }
 
-TEST(Incident, IsNoneWhereHoldsFollowedEachOtherOrWereOfTwoLocks) {
+TEST(Incident, IsNotFoundForSequentialHoldsOrDifferentLocks) {
   EXPECT_FALSE(find_incident(two_holds("lock-1", "lock-1", 180), violation("job-once")));
   EXPECT_FALSE(find_incident(two_holds("lock-1", "lock-2", 300), violation("no-overselling")));
 }
 
-TEST(Incident, IsNoneWhereASectionWasCutOrClientsWaitedForEachOther) {
-  const Record met = two_holds("lock-1", "lock-1", 300);
-  EXPECT_FALSE(find_incident(met, violation("money-conserved", BreachKind::cut_section)));
-  EXPECT_TRUE(find_incident(met, violation("money-conserved")));
-  EXPECT_FALSE(find_incident(met, violation("no-wait-cycle", BreachKind::wait_cycle)));
+TEST(Incident, IsNotFoundForAnInterruptedSectionOrAWaitCycle) {
+  const Record overlap = two_holds("lock-1", "lock-1", 300);
+  EXPECT_FALSE(find_incident(overlap, violation("money-conserved", BreachKind::cut_section)));
+  EXPECT_TRUE(find_incident(overlap, violation("money-conserved")));
+  EXPECT_FALSE(find_incident(overlap, violation("no-wait-cycle", BreachKind::wait_cycle)));
 }
 
-TEST(Advice, IsToCheckTokensWhereTheyTellOldFromNewWhoeverBelievedFirst) {
+TEST(Advice, RecommendsFencingIfTokensOrderTheHolders) {
   Outcome outcome;
   outcome.record = two_holds("lock-1", "lock-1", 300);
   outcome.verdicts = {violation("no-lost-update")};
@@ -76,14 +76,14 @@ TEST(Advice, IsToCheckTokensWhereTheyTellOldFromNewWhoeverBelievedFirst) {
     return incident && advice(outcome, *incident).at(0).flag == "--resource RP2";
   };
   EXPECT_TRUE(advised(1, 2));
-  EXPECT_TRUE(advised(39, 20)) << "the older one was told late";
+  EXPECT_TRUE(advised(39, 20)) << "the older holder learned of its grant late";
   EXPECT_FALSE(advised(7, 7));
   EXPECT_FALSE(advised(0, 1));
   outcome.verdicts.push_back(violation("token-order"));
   EXPECT_FALSE(advised(39, 20));
 }
 
-TEST(Advice, IsNoCommandWhereTwoBelievedAndNothingWasHarmed) {
+TEST(Advice, HasNoFlagIfNoDataWasDamaged) {
   Outcome outcome;
   outcome.record = two_holds("lock-1", "lock-1", 300);
   outcome.record.beliefs[0].token = 1;
@@ -94,8 +94,8 @@ TEST(Advice, IsNoCommandWhereTwoBelievedAndNothingWasHarmed) {
   for (const auto& one : advice(outcome, *incident)) EXPECT_EQ(one.flag, "") << one.text;
 }
 
-/// The classic, where client-1 believes for 3.2 s longer than its lease of 10 s lasts; and what a
-/// fault of a clock that strikes it too makes of the reason.
+/// The pause scenario, in which client-1 overruns its 10 s lease by 3.2 s. Tests add a clock fault
+/// and check which assumption is reported as broken.
 class ClockStory {
  public:
   ClockStory() { outcome.scenario.faults.emplace_back(); }
@@ -110,9 +110,9 @@ class ClockStory {
                              .targets = {node},
                              .text = "the clock of " + node + " was wrong",
                              .from = ms(from)});
-    return told();
+    return assumption();
   }
-  std::optional<Assumption> told() const {
+  std::optional<Assumption> assumption() const {
     const auto incident = find_incident(outcome.record, outcome.verdicts.front());
     return reason(outcome, *incident).assumption;
   }
@@ -120,25 +120,25 @@ class ClockStory {
   Outcome outcome = StoryFixture().outcome();
 };
 
-/// What sort of thing the reason names.
-Source::Of reason_decides(const Outcome& outcome) {
+/// Returns the kind of event that the explanation names as decisive.
+Source::Of decisive_kind(const Outcome& outcome) {
   const auto incident = find_incident(outcome.record, outcome.verdicts.front());
   return reason(outcome, *incident).decisive.of;
 }
 
-constexpr std::int64_t percent = 10'000'000;       // of a clock's rate
-constexpr std::int64_t backward = -1'000'000'000;  // of a wall clock: a second
+constexpr std::int64_t percent = 10'000'000;       // of clock drift
+constexpr std::int64_t backward = -1'000'000'000;  // a wall-clock jump of -1 s
 
-TEST(Reason, IsTheClockAndNotThePauseWhereTheHoldersOwnDeadlineEndedItsBelief) {
+TEST(Reason, BlamesTheClockAndNotThePauseIfTheHolderStoppedAtItsDeadline) {
   ClockStory story;
   EXPECT_EQ(story.with("clock-drift", "client-1", -25 * percent, 9300), Assumption::awake_holder);
   story.outcome.record.beliefs.front().end = BeliefEnd::deadline;
-  EXPECT_EQ(story.told(), Assumption::clocks_run_alike);
+  EXPECT_EQ(story.assumption(), Assumption::clocks_run_alike);
   story.outcome.record.faults.pop_back();
-  EXPECT_EQ(story.told(), Assumption::awake_holder);
+  EXPECT_EQ(story.assumption(), Assumption::awake_holder);
 }
 
-TEST(Reason, IsNoClockThatComesToLessThanTheHolderOverran) {
+TEST(Reason, IgnoresAClockErrorSmallerThanTheOverrun) {
   ClockStory story;
   story.outcome.record.beliefs.front().end = BeliefEnd::deadline;
   EXPECT_EQ(story.with("clock-drift", "client-1", -2 * percent, 9300), Assumption::awake_holder);
@@ -147,7 +147,7 @@ TEST(Reason, IsNoClockThatComesToLessThanTheHolderOverran) {
             Assumption::clients_clocks_agree);
 }
 
-TEST(Reason, IsNoClockThatWasWrongAllTheTimeOrRanTheOtherWay) {
+TEST(Reason, IgnoresAConstantClockOffsetAndAnErrorInTheSafeDirection) {
   ClockStory story;
   story.outcome.record.beliefs.front().end = BeliefEnd::deadline;
   EXPECT_EQ(story.with("clock-jump", "client-1", 4 * backward, 0), Assumption::awake_holder);
@@ -155,13 +155,13 @@ TEST(Reason, IsNoClockThatWasWrongAllTheTimeOrRanTheOtherWay) {
   EXPECT_EQ(story.with("clock-drift", "client-1", 25 * percent, 9300), Assumption::awake_holder);
 }
 
-TEST(Reason, IsNoClockOfAHolderWhereHoldersDoNotStopByTheirClocks) {
+TEST(Reason, IgnoresTheHoldersClockIfHoldersHaveNoDeadline) {
   ClockStory story;
   Record& record = story.outcome.record;
   record.faults.front().to = record.faults.front().from;  // hardly a pause
   EXPECT_EQ(story.with("clock-jump", "client-1", 4 * backward, 9400),
             Assumption::clients_clocks_agree);
-  // client-2 goes on for longer than its lease, too, and nobody has set its clock.
+  // client-2 also overruns its lease, although its clock is correct.
   record.beliefs.back().to = ms(35'000);
   record.service.push_back({.at = ms(29'395),
                             .server = "redis-1",
@@ -169,27 +169,28 @@ TEST(Reason, IsNoClockOfAHolderWhereHoldersDoNotStopByTheirClocks) {
                             .change = GrantChange::expired,
                             .owner = "b2",
                             .holder = 1});
-  EXPECT_EQ(story.told(), Assumption::work_fits_the_lease);
+  EXPECT_EQ(story.assumption(), Assumption::work_fits_the_lease);
 }
 
-TEST(Reason, IsNoLinkThatTheLockDoesNotNeed) {
+TEST(Reason, IgnoresFaultsOnLinksThatTheLockDoesNotUse) {
   ClockStory story;
   Record& record = story.outcome.record;
   FaultSpan& fault = record.faults.front();
   fault.kind = "loss";
   fault.targets = {"client-1", "redis-1"};
-  EXPECT_EQ(story.told(), Assumption::work_fits_the_lease) << "nobody renews, and nobody is told";
+  EXPECT_EQ(story.assumption(), Assumption::work_fits_the_lease)
+      << "the lock has no renewals or notifications";
   record.beliefs.front().end = BeliefEnd::told;
-  EXPECT_EQ(story.told(), Assumption::holder_learns_in_time);
+  EXPECT_EQ(story.assumption(), Assumption::holder_learns_in_time);
   fault.targets = {"client-1", "resource"};
-  EXPECT_EQ(reason_decides(story.outcome), Source::Of::service);
+  EXPECT_EQ(decisive_kind(story.outcome), Source::Of::service);
   fault.targets = {"client-1", "redis-1"};
-  EXPECT_EQ(reason_decides(story.outcome), Source::Of::fault);
+  EXPECT_EQ(decisive_kind(story.outcome), Source::Of::fault);
 }
 
-// client-1 sends a write in time and gives the lock back; the write arrives 20 s later, after
-// another hold of client-1 with a write of its own.
-TEST(Reason, OfALateWriteIsTheWriteThatWasLateAndNoneThatFollowedIt) {
+// client-1 sends a write in time and releases the lock. The write arrives 20 s later, after
+// client-1 has held the lock again and sent another write.
+TEST(Reason, BlamesTheDelayedWriteAndNotALaterOne) {
   ClockStory story;
   Record& record = story.outcome.record;
   record.faults.clear();
@@ -206,7 +207,7 @@ TEST(Reason, OfALateWriteIsTheWriteThatWasLateAndNoneThatFollowedIt) {
   record.history.back().time = ms(26'000);
   record.resource.back().at = ms(30'000);
   story.outcome.verdicts.front().at = ms(30'000);
-  EXPECT_EQ(story.told(), Assumption::delivered_in_time);
+  EXPECT_EQ(story.assumption(), Assumption::delivered_in_time);
 }
 
 }  // namespace

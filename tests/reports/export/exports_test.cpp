@@ -12,6 +12,7 @@
 #include "formats/history/edn.hpp"
 #include "reports/export/graphviz.hpp"
 #include "reports/report.hpp"
+#include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
@@ -176,7 +177,7 @@ TEST(Graphviz, ALockPointsAtAllWhoBelieveInIt) {
   const std::string text = told("graphviz", story_outcome());
   EXPECT_THAT(text, HasSubstr("label=\"held since 9.310 s (token 7)\""));
   EXPECT_THAT(text, HasSubstr("label=\"held since 19.400 s (token 8)\""));
-  EXPECT_THAT(text, testing::Not(HasSubstr("penwidth")));
+  EXPECT_EQ(count_of(text, "penwidth"), 0u) << "only the edges of a cycle are thick";
 }
 
 TEST(Graphviz, OnlyWhatLiesOnACircleIsDrawnThick) {
@@ -207,7 +208,8 @@ TEST(Graphviz, HostileNamesStayInTheirQuotes) {
 TEST(Markdown, HostileNamesMeanNothing) {
   const std::string text = told("markdown", hostile_outcome());
   const std::string before_code = text.substr(0, text.find("<details>"));
-  EXPECT_THAT(before_code, testing::Not(testing::ContainsRegex("[^\\]<")));
+  EXPECT_THAT(before_code, HasSubstr("\\</script\\>"));
+  EXPECT_EQ(count_of(before_code, "\\<"), count_of(before_code, "<"));
   EXPECT_THAT(told("markdown", story_outcome()), HasSubstr("| FAIL | belief-exclusion |"));
 }
 

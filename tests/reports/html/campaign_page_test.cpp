@@ -1,13 +1,16 @@
-// A search as a page: the worst that was seen comes first, in words, and no link leads nowhere.
+// Tests the campaign page: the worst violation comes first, and every link has a target.
 #include "reports/html/campaign_page.hpp"
 
 #include <gmock/gmock.h>
 
+#include "tests/reports/extract.hpp"
+#include "tests/support/golden.hpp"
+
 namespace lockstep::reports {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 
 CampaignPage campaign() {
   CampaignPage page;
@@ -31,47 +34,56 @@ CampaignPage campaign() {
   return page;
 }
 
-TEST(CampaignPage, SaysTheWorstFirst) {
-  const std::string page = campaign_page(campaign());
-  EXPECT_THAT(
-      page, HasSubstr("<p class=\"lead\">In 10 of 200 runs, <em class=\"tag harm\">an update is "
-                      "lost</em>. In 31 of 200 runs, <em class=\"tag doubt\">two clients believe"));
+std::vector<std::string> badge_classes(const CampaignPage& page) {
+  return all_between(campaign_page(page), "<em class=\"tag ", "\"");
+}
+
+std::string lead_paragraph(const CampaignPage& page) {
+  return all_between(campaign_page(page), "<p class=\"lead\">", "</p>").at(0) + "\n";
+}
+
+TEST(CampaignPage, ListsTheWorstViolationFirst) {
+  EXPECT_THAT(badge_classes(campaign()), ElementsAre("harm", "doubt"));
+  expect_golden("reports/campaign/lead", lead_paragraph(campaign()));
 }
 
 TEST(CampaignPage, ALostUpdateComesBeforeTheOverlapThatLedToIt) {
   CampaignPage page = campaign();
   page.sweep.properties.insert(page.sweep.properties.begin(),
                                {.property = "effect-exclusion", .holds = 180, .violated = 20});
-  EXPECT_THAT(campaign_page(page),
-              HasSubstr("In 10 of 200 runs, <em class=\"tag harm\">an update"));
+  EXPECT_EQ(lead_paragraph(page), lead_paragraph(campaign()));
 }
 
-TEST(CampaignPage, SpeaksOfRunsThatNoFaultMetOnlyWhereThereAreSome) {
+TEST(CampaignPage, MentionsRunsWithoutAnEffectiveFaultOnlyIfThereAreAny) {
   CampaignPage page = campaign();
-  EXPECT_THAT(campaign_page(page), Not(HasSubstr("the others")));
+  const auto statistics = [&] {
+    return all_between(campaign_page(page), "<p class=\"small\">", "</p>").at(0) + "\n";
+  };
+  expect_golden("reports/campaign/all_runs_overlap", statistics());
   page.sweep.overlapping_runs = 150;
-  EXPECT_THAT(campaign_page(page), HasSubstr("the others say little"));
+  expect_golden("reports/campaign/some_runs_overlap", statistics());
 }
 
-TEST(CampaignPage, WhatWasNotTestedIsNoPass) {
+TEST(CampaignPage, AnUntestedSweepIsNotAPass) {
   CampaignPage page = campaign();
   page.sweep.properties = {{.property = "service-exclusion", .holds = 200}};
-  EXPECT_THAT(campaign_page(page), HasSubstr("nothing went wrong</em> in 200 runs."));
+  EXPECT_THAT(badge_classes(page), ElementsAre("fine"));
+  const std::string passed = lead_paragraph(page);
   page.sweep.untested = "no fault ever met a hold: nothing was tested";
-  EXPECT_THAT(campaign_page(page), HasSubstr("not tested</em> No fault ever met a hold"));
-  EXPECT_THAT(campaign_page(page), Not(HasSubstr("nothing went wrong")));
+  EXPECT_THAT(badge_classes(page), ElementsAre("open"));
+  expect_golden("reports/campaign/passed_and_untested", passed + lead_paragraph(page));
 }
 
-TEST(CampaignPage, TellsWhatLedToAFailure) {
+TEST(CampaignPage, ShowsTheEventsThatLedToAFailure) {
   const std::string page = campaign_page(campaign());
   EXPECT_THAT(page, HasSubstr("pause → expiry → grant → belief"));
   EXPECT_THAT(page, HasSubstr("<a href=\"failure.1.html\">"));
 }
 
-TEST(CampaignPage, LinksToNoPageThatIsNotMadeYet) {
+TEST(CampaignPage, LinksOnlyToPagesThatExist) {
   const std::string page = campaign_page(campaign());
-  EXPECT_THAT(page, HasSubstr("makes <code>failure.1.odds/odds.html</code>"));
-  EXPECT_THAT(page, Not(HasSubstr("href=\"failure.1.odds")));
+  EXPECT_THAT(page, HasSubstr("<code>failure.1.odds/odds.html</code>"));
+  EXPECT_THAT(all_between(page, "href=\"", "\""), ElementsAre("failure.1.html"));
 }
 
 }  // namespace

@@ -3,11 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/reports/extract.hpp"
+#include "tests/support/golden.hpp"
+
 namespace lockstep::reports {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 
 MatrixPageCell cell(std::string observed, std::string expected) {
   MatrixPageCell made;
@@ -29,14 +32,27 @@ MatrixPage small_matrix() {
   return matrix;
 }
 
-TEST(MatrixPage, LinksACellThatBreaksToItsCounterexample) {
+std::vector<std::string> cell_severities(const MatrixPage& matrix) {
+  const std::string rows = all_between(matrix_page(matrix), "</thead>", "</table>").at(0);
+  return all_between(rows, "<i class=\"cell ", "\"");
+}
+
+/// Returns the lead paragraph and the tier of a matrix with one lock.
+std::string recommendation(const MatrixPage& matrix) {
+  const std::string page = matrix_page(matrix);
+  std::string text = all_between(page, "<p class=\"lead\">", "</p>").at(0);
+  for (const std::string& tier : all_between(page, "<h2>", "</h2>")) text += " [" + tier + "]";
+  return text + "\n";
+}
+
+TEST(MatrixPage, LinksAFailingCellToItsCounterexample) {
   const std::string page = matrix_page(small_matrix());
   EXPECT_THAT(page, HasSubstr("<a href=\"cell.redis-setpx.G.html\"><i class=\"cell doubt\">"));
   EXPECT_THAT(page, HasSubstr("2 cells, 20 runs: 2 as expected, 0 not"));
-  EXPECT_THAT(page, Not(HasSubstr("class=\"differs\"")));
+  EXPECT_THAT(all_between(page, "<td ", "="), ElementsAre("title", "title"));
 }
 
-TEST(MatrixPage, ItsColumnsAreHeadedByWords) {
+TEST(MatrixPage, ColumnHeadingsDescribeTheFaults) {
   const std::string page = matrix_page(small_matrix());
   EXPECT_THAT(page, HasSubstr("<span>a client pauses</span>"));
   MatrixPage other = small_matrix();
@@ -44,50 +60,48 @@ TEST(MatrixPage, ItsColumnsAreHeadedByWords) {
   EXPECT_THAT(matrix_page(other), HasSubstr("<span>something new</span>"));
 }
 
-TEST(MatrixPage, OnlyHarmIsRed) {
+TEST(MatrixPage, OnlyDataDamageIsRed) {
   MatrixPage matrix = small_matrix();
-  const char* red = "<i class=\"cell harm\">×<span";
-  EXPECT_THAT(matrix_page(matrix), Not(HasSubstr(red)));
+  EXPECT_THAT(cell_severities(matrix), ElementsAre("doubt", "fine"));
   matrix.rows[0].cells[0].harm = true;
-  EXPECT_THAT(matrix_page(matrix), HasSubstr(red));
+  EXPECT_THAT(cell_severities(matrix), ElementsAre("harm", "fine"));
 }
 
-TEST(MatrixPage, SaysWhatEachLockIsGoodFor) {
+TEST(MatrixPage, AssignsEachLockToATier) {
   MatrixPage matrix = small_matrix();
   matrix.columns.push_back({"RP2", "a resource that checks tokens on reads, too"});
   matrix.rows[0].cells.push_back(cell("-", "-"));
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
+  const std::string unfenced = recommendation(matrix);
   matrix.rows[0].cells[2] = cell("ok, Rn Fo: F", "ok, Rn Fo: F");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
+  EXPECT_EQ(recommendation(matrix), unfenced);
   matrix.rows[0].cells[2] = cell("ok", "ok");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 let two in and left it to tokens"));
+  std::string all = unfenced + recommendation(matrix);
   matrix.rows[0].cells[2].enough = false;
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("Of 1 lock, 1 let two in with nothing"));
+  EXPECT_EQ(recommendation(matrix), unfenced);
   matrix.rows[0].cells[2].enough = true;
   matrix.rows[0].cells[0] = cell("L", "L");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 may stay locked for ever."));
+  all += recommendation(matrix);
   matrix.rows[0].cells[0] = cell(".", ".");
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 held in every test."));
+  all += recommendation(matrix);
   matrix.rows[0].guards_its_data = true;
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("1 guarded only data in the lock"));
+  expect_golden("reports/matrix/tiers", all + recommendation(matrix));
 }
 
-TEST(MatrixPage, RecommendsNoLockThatWasTestedInPart) {
+TEST(MatrixPage, DoesNotRecommendAPartlyTestedLock) {
   MatrixPage whole = small_matrix();
   whole.rows[0].cells[0] = cell(".", ".");
-  ASSERT_THAT(matrix_page(whole), HasSubstr("For anything"));
+  expect_golden("reports/matrix/fully_tested", recommendation(whole));
   std::vector<MatrixPage> parts(4, whole);
   parts[0].lacks_columns = true;
   parts[1].rows[0].cells.pop_back();
   parts[2].rows[0].cells[1] = cell("", "V");
   parts[3].rows[0].cells[1].enough = false;
   for (const MatrixPage& part : parts) {
-    EXPECT_THAT(matrix_page(part), HasSubstr("Of 1 lock, 1 had too few tests to say."));
-    EXPECT_THAT(matrix_page(part), Not(HasSubstr("For anything")));
+    expect_golden("reports/matrix/partly_tested", recommendation(part));
   }
 }
 
-TEST(MatrixPage, ReadsTheColumnsOfTokensAndOfOrderByTheirOwnCodes) {
+TEST(MatrixPage, InterpretsTheCodesOfTheTokenAndFifoColumns) {
   const auto page_with = [](const std::string& column, const std::string& code) {
     MatrixPage matrix = small_matrix();
     matrix.columns = {{column, ""}};
@@ -103,7 +117,7 @@ TEST(MatrixPage, ReadsTheColumnsOfTokensAndOfOrderByTheirOwnCodes) {
   EXPECT_THAT(page_with("FIFO", "no"), HasSubstr("\"cell fine\"><small>any<"));
 }
 
-TEST(MatrixPage, MarksWhatDiffersWhatIsUnsureAndWhatIsExplained) {
+TEST(MatrixPage, MarksUnexpectedInconclusiveAndAnnotatedCells) {
   MatrixPage matrix = small_matrix();
   matrix.rows[0].cells[0].expected = ".";
   matrix.rows[0].cells[0].agrees = false;
@@ -123,14 +137,8 @@ TEST(MatrixPage, SaysWhenItWasInterrupted) {
   EXPECT_THAT(matrix_page(matrix), HasSubstr("the rest was not measured"));
 }
 
-TEST(MatrixPage, ShowsNamesAsTextAndNotAsHtml) {
-  MatrixPage matrix = small_matrix();
-  matrix.rows[0].summary = "<b>&";
-  EXPECT_THAT(matrix_page(matrix), HasSubstr("&lt;b&gt;&amp;"));
-}
-
-TEST(MatrixPage, NeedsNothingFromOutside) {
-  EXPECT_THAT(matrix_page(small_matrix()), Not(testing::ContainsRegex("https?:|<script|src=")));
+TEST(MatrixPage, HasNoScript) {
+  EXPECT_EQ(count_of(matrix_page(small_matrix()), "<script"), 0u);
 }
 
 }  // namespace

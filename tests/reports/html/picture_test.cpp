@@ -1,43 +1,69 @@
-// The picture of a run: a row for each moment, a lane for each witness, and a sentence that says
-// what came of it.
+// Tests the picture of a run and its summary sentence.
 #include "reports/html/picture/picture.hpp"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <set>
 
 #include "reports/html/picture/remarks.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/text/summary.hpp"
+#include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 
-std::vector<std::string> sentences(const Outcome& outcome) {
+/// Returns the summary, and each moment's sentence with its remarks, for a golden file.
+std::string narration(const Outcome& outcome) {
+  const Summary summary = upshot(outcome);
+  std::string text = summary.title + "\n" + summary.text + "\n\n";
   const Scene scene = scene_of(outcome);
-  std::vector<std::string> all;
-  for (const Moment& moment : scene.moments) all.push_back(sentence(outcome, scene, moment));
-  return all;
+  for (const Moment& moment : scene.moments) {
+    text += sentence(outcome, scene, moment);
+    for (const Remark& remark : remarks(outcome, scene, moment)) text += " [" + remark.text + "]";
+    text += "\n";
+  }
+  return text;
 }
 
-std::vector<std::string> remarks_of(const Outcome& outcome) {
+void expect_narration(const std::string& name, const Outcome& outcome) {
+  expect_golden("reports/picture/" + name, narration(outcome));
+}
+
+std::vector<Severity> remark_severities(const Outcome& outcome) {
   const Scene scene = scene_of(outcome);
-  std::vector<std::string> all;
+  std::vector<Severity> all;
   for (const Moment& moment : scene.moments) {
-    for (const Remark& remark : remarks(outcome, scene, moment)) {
-      all.push_back(std::string(name_of(remark.severity)) + ": " + remark.text);
-    }
+    for (const Remark& remark : remarks(outcome, scene, moment)) all.push_back(remark.severity);
   }
   return all;
 }
 
-/// Nobody was struck by anything, and all held in turn.
-Outcome quiet_outcome() {
+/// Returns the CSS classes of the picture's ribbons and arrows, one entry for each class.
+std::set<std::string> shape_classes(const Outcome& outcome) {
+  std::set<std::string> classes;
+  for (const std::string& list : all_between(Picture(outcome).html(), "<i class=\"", "\"")) {
+    for (const std::string& name : all_between(" " + list, " ", " ")) classes.insert(name);
+  }
+  return classes;
+}
+
+std::size_t failover_count(const Outcome& outcome) {
+  std::size_t count = 0;
+  for (const Moment& moment : scene_of(outcome).moments) {
+    count += moment.steps.front().kind == StepKind::elected;
+  }
+  return count;
+}
+
+/// A run without faults in which the clients hold the lock in turn.
+Outcome passing_outcome() {
   Outcome outcome = story_outcome();
   outcome.record.faults.clear();
   outcome.record.beliefs[0].to = ms(9450);
@@ -45,60 +71,63 @@ Outcome quiet_outcome() {
   return outcome;
 }
 
-TEST(Picture, TellsThePauseTheExpiryAndTheLateWriteInTheirOrder) {
-  EXPECT_THAT(
-      sentences(story_outcome()),
-      ElementsAre(
-          "client-1 gets the lock for 10 s with token 7 and reads 41.",
-          "client-1 is paused for 12.4 s, right after it checked that the lock is still its own.",
-          "The lease of client-1 ends. Paused, it cannot know.",
-          "client-2 gets the lock with token 8 and reads 41. client-1 still believes that it has "
-          "it.",
-          "client-2 writes 42.",
-          "client-1 goes on as if no time had passed and writes its old result, 42. It never saw "
-          "the "
-          "update in between."));
+TEST(Picture, ShowsThePauseTheExpiryAndTheStaleWriteInOrder) {
+  expect_narration("pause", story_outcome());
 }
 
-TEST(Picture, OnlyHarmIsCalledHarm) {
-  EXPECT_THAT(remarks_of(story_outcome()), ElementsAre("doubt: two holders", "harm: update lost"));
-  EXPECT_THAT(remarks_of(fenced_outcome()), ElementsAre("doubt: two holders", "fine: refused"));
-  EXPECT_THAT(remarks_of(quiet_outcome()), testing::IsEmpty());
+TEST(Picture, OnlyDataDamageHasTheHighestSeverity) {
+  EXPECT_THAT(remark_severities(story_outcome()), ElementsAre(Severity::doubt, Severity::harm));
+  EXPECT_THAT(remark_severities(fenced_outcome()), ElementsAre(Severity::doubt, Severity::fine));
+  EXPECT_THAT(remark_severities(passing_outcome()), testing::IsEmpty());
+}
+
+TEST(Picture, RemarksOnAStaleWriteByItsFlagAndNotByItsText) {
+  Outcome outcome = story_outcome();
+  outcome.record.resource.back().access.based_on = 42;  // stale, but it loses no update
+  outcome.verdicts[2].status = Status::holds;
+  const Scene scene = scene_of(outcome);
+  Moment last = scene.moments.back();
+  ASSERT_EQ(last.steps.back().flag, StepFlag::stale_write);
+  last.steps.back().mark = "reworded";
+  EXPECT_EQ(remarks(outcome, scene, last).size(), 1u);
+  last.steps.back().flag = StepFlag::none;
+  EXPECT_EQ(remarks(outcome, scene, last).size(), 0u);
 }
 
 TEST(Picture, ARefusedWriteStopsAtABarAndChangesNothing) {
   const Outcome fenced = fenced_outcome();
   const std::string page = Picture(fenced).html();
   EXPECT_THAT(page, HasSubstr("arrow late refused"));
-  EXPECT_THAT(page, Not(HasSubstr("harm")));
+  EXPECT_THAT(all_between(page, "<li class=\"row", "\""),
+              testing::Each(testing::AnyOf("", " head")));
+  EXPECT_THAT(all_between(page, "class=\"tag ", "\""), ElementsAre("doubt", "fine"));
+  EXPECT_THAT(all_between(page, "class=\"value", "\""),
+              testing::Each(testing::AnyOf("", " c1", " blow")));
   const Outcome broken = story_outcome();
   EXPECT_THAT(Picture(broken).html(), HasSubstr("arrow late harm"));
 }
 
-TEST(Picture, WhoBelievesWhatIsNoLongerSoIsStriped) {
+TEST(Picture, AStaleHolderIsStriped) {
   const Outcome outcome = story_outcome();
   EXPECT_THAT(Picture(outcome).html(), HasSubstr("on c0 mistaken asleep"));
-  const Outcome quiet = quiet_outcome();
-  EXPECT_THAT(Picture(quiet).html(), Not(HasSubstr("mistaken")));
+  EXPECT_THAT(shape_classes(passing_outcome()),
+              testing::IsSubsetOf({"", "arrow", "asleep", "begins", "c0", "c1", "ends", "free",
+                                   "left", "on", "read"}));
 }
 
-TEST(Picture, NamesAreInTheColourOfTheirLanesAndNeverMarkup) {
+TEST(Picture, ColorsClientNamesAndEscapesOtherText) {
   const Outcome outcome = story_outcome();
   EXPECT_EQ(Picture(outcome).named("client-2 <b>"),
             "<span class=\"who c1\">client-2</span> &lt;b&gt;");
-  const Outcome hostile = hostile_outcome();
-  const std::string page = Picture(hostile).html();
-  EXPECT_THAT(page, Not(HasSubstr("<img")));
-  EXPECT_THAT(page, Not(HasSubstr("<!--")));
 }
 
-TEST(Picture, ANameThatBeginsAnotherOneIsNotTakenForIt) {
+TEST(Picture, PrefersTheLongestMatchingName) {
   Outcome outcome = story_outcome();
   outcome.record.processes[1] = "client-12";
   EXPECT_EQ(Picture(outcome).named("client-12"), "<span class=\"who c1\">client-12</span>");
 }
 
-/// client-2 is paused, and client-1 comes after it.
+/// client-2 is paused, and client-1 acquires the lock after it.
 Outcome with_roles_exchanged() {
   Outcome outcome = story_outcome();
   Record& record = outcome.record;
@@ -113,7 +142,7 @@ Outcome with_roles_exchanged() {
   return outcome;
 }
 
-TEST(Picture, EachClientHasItsColourAndItsSideWhoeverComesFirst) {
+TEST(Picture, ColorsAndLanesDoNotDependOnAcquisitionOrder) {
   for (const Outcome& outcome : {story_outcome(), with_roles_exchanged()}) {
     const Picture picture(outcome);
     EXPECT_EQ(picture.named("client-1"), "<span class=\"who c0\">client-1</span>");
@@ -123,8 +152,8 @@ TEST(Picture, EachClientHasItsColourAndItsSideWhoeverComesFirst) {
 
 TEST(Picture, NoArrowComesFromAServiceThatGrantedNothing) {
   Outcome outcome = story_outcome();
-  const auto grants = [](const Outcome& told) {
-    const std::string page = Picture(told).html();
+  const auto grants = [](const Outcome& result) {
+    const std::string page = Picture(result).html();
     std::size_t count = 0;
     for (std::size_t at = 0;
          (at = page.find("class=\"arrow\" style=\"grid-column:2/4\"", at)) != std::string::npos;
@@ -134,18 +163,18 @@ TEST(Picture, NoArrowComesFromAServiceThatGrantedNothing) {
     return count;
   };
   EXPECT_EQ(grants(outcome), 1u);
-  outcome.record.service.pop_back();  // the grant of client-2, which believes all the same
+  outcome.record.service.pop_back();  // client-2's grant; its belief remains
   EXPECT_EQ(grants(outcome), 0u);
 }
 
-TEST(Picture, WhoIsPausedWhenItsTimeIsUpKeepsItsBoxUntilItGoesOn) {
+TEST(Picture, AClientPausedPastItsDeadlineKeepsItsRibbonUntilItResumes) {
   Outcome outcome = story_outcome();
   outcome.record.beliefs[0].to = ms(19200);
   outcome.record.beliefs[0].end = BeliefEnd::deadline;
   const Scene scene = scene_of(outcome);
-  EXPECT_TRUE(scene.witnesses.client_at(0, ms(19400)).held.empty());
-  EXPECT_TRUE(scene.witnesses.client_at(0, ms(19400)).overslept);
-  EXPECT_FALSE(scene.witnesses.client_at(0, ms(23000)).overslept);
+  EXPECT_TRUE(scene.participants.client_at(0, ms(19400)).held.empty());
+  EXPECT_TRUE(scene.participants.client_at(0, ms(19400)).expired_in_pause);
+  EXPECT_FALSE(scene.participants.client_at(0, ms(23000)).expired_in_pause);
   EXPECT_THAT(Picture(outcome).html(), HasSubstr("on c0 mistaken asleep"));
 }
 
@@ -159,29 +188,28 @@ TEST(Picture, SaysHowManyServersMustAgree) {
   EXPECT_THAT(Picture(outcome).html(), HasSubstr("lock service</b>3 of 5 servers must agree"));
 }
 
-TEST(Picture, IsEmptyWhereNobodyEverHeldOrWaited) {
+TEST(Picture, IsEmptyIfNoClientHeldOrWaited) {
   const Outcome nothing;
   EXPECT_TRUE(Picture(nothing).empty());
 }
 
-TEST(Picture, WhoCrashedAndCameBackHasOneLane) {
+TEST(Picture, ARestartedClientHasOneLane) {
   Outcome outcome = story_outcome();
   outcome.record.processes.push_back("client-1");  // as another process
   outcome.record.resource.back().process = 2;
   const Scene scene = scene_of(outcome);
-  EXPECT_THAT(scene.witnesses.clients(), ElementsAre(0, 1));
+  EXPECT_THAT(scene.participants.clients(), ElementsAre(0, 1));
 }
 
-TEST(Picture, NobodyGettingOnIsToldInTheEnd) {
+TEST(Picture, ADeadlockIsTheLastStep) {
   Outcome outcome = story_outcome();
   for (Verdict& verdict : outcome.verdicts) {
     const bool stuck = verdict.property == "deadlock-freedom";
     verdict.status = stuck ? Status::violated : Status::holds;
     if (stuck) verdict.at = ms(50000);
   }
-  EXPECT_THAT(remarks_of(outcome), testing::Contains("stuck: stuck"));
-  EXPECT_THAT(sentences(outcome).back(),
-              "Nobody gets the lock any more. It has been so for 35 s when the run ends.");
+  EXPECT_THAT(remark_severities(outcome), testing::Contains(Severity::stuck));
+  expect_narration("deadlock", outcome);
 }
 
 TEST(Picture, AReadIsADashedArrowFromTheData) {
@@ -189,13 +217,13 @@ TEST(Picture, AReadIsADashedArrowFromTheData) {
   EXPECT_THAT(Picture(outcome).html(), HasSubstr("arrow read left"));
 }
 
-TEST(Picture, AVastNameIsCut) {
+TEST(Picture, TruncatesAHugeName) {
   Outcome outcome = story_outcome();
   outcome.record.processes[0] = std::string(std::size_t{1} << 20, 'x');
   EXPECT_LT(Picture(outcome).html().size(), std::size_t{1} << 16);
 }
 
-/// The master dies and a replica takes over that had never heard of client-1's grant.
+/// The master crashes, and a replica without client-1's grant is promoted.
 Outcome failover_outcome() {
   Outcome outcome = story_outcome();
   outcome.record.service[1].change = GrantChange::forgotten;
@@ -204,17 +232,13 @@ Outcome failover_outcome() {
   return outcome;
 }
 
-TEST(Picture, AServerThatTakesOverWithoutTheLockIsAStep) {
-  EXPECT_THAT(
-      sentences(failover_outcome()),
-      testing::Contains(
-          "redis-2 takes over from redis-1, and does not know that client-1 has the lock."));
-  EXPECT_THAT(sentences(story_outcome()), Not(testing::Contains(HasSubstr("takes over"))));
-  EXPECT_THAT(upshot(failover_outcome()).text,
-              HasSubstr("redis-2 took over from redis-1 and did not know that client-1"));
+TEST(Picture, AFailoverThatLosesTheLockIsAStep) {
+  EXPECT_EQ(failover_count(failover_outcome()), 1u);
+  EXPECT_EQ(failover_count(story_outcome()), 0u);
+  expect_narration("failover", failover_outcome());
 }
 
-TEST(Picture, ATakeoverStandsWhereTheReplicaWasPromoted) {
+TEST(Picture, AFailoverHasTheTimeOfThePromotion) {
   Outcome outcome = failover_outcome();
   outcome.trace.nodes.emplace_back("redis-2");
   outcome.trace.entries.insert(
@@ -229,7 +253,7 @@ TEST(Picture, ATakeoverStandsWhereTheReplicaWasPromoted) {
   EXPECT_EQ(takeover->from, ms(19350));
 }
 
-TEST(Picture, ARenewalThatMakesALostLockAnewIsAStep) {
+TEST(Picture, ARenewalThatRecreatesALostLockIsAStep) {
   Outcome outcome = story_outcome();
   outcome.record.service.push_back({.at = ms(19700),
                                     .server = "redis-1",
@@ -246,29 +270,19 @@ TEST(Picture, ARenewalThatMakesALostLockAnewIsAStep) {
                                     .holder = 0,
                                     .by = 0});
   outcome.record.beliefs[1].to = ms(19700);
-  EXPECT_THAT(sentences(outcome),
-              testing::Contains(HasSubstr("renews its lease, which is over, and so makes the lock "
-                                          "anew")));
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("its renewal made the lock anew"));
+  expect_narration("renewal_recreates_lock", outcome);
 }
 
-TEST(Picture, WhoTakesALockForItsOwnThatItNeverGotIsNotSaidToGetIt) {
+TEST(Picture, ABeliefWithoutAGrantIsNotShownAsAnAcquisition) {
   Outcome outcome = story_outcome();
   outcome.record.service.erase(outcome.record.service.begin() + 1, outcome.record.service.end());
-  EXPECT_THAT(
-      sentences(outcome),
-      testing::Contains(HasSubstr(
-          "client-2 believes that it has the lock and reads 41. The service has not granted "
-          "it.")));
+  expect_narration("never_granted", outcome);
 }
 
-TEST(Picture, WhoHearsOfItsGrantTooLateWasGrantedItBefore) {
+TEST(Picture, ShowsAGrantWhoseReplyArrivedAfterTheExpiry) {
   Outcome outcome = story_outcome();
   outcome.record.beliefs[0].from = ms(19500);  // its lease had ended at 19.305 s
-  const std::vector<std::string> all = sentences(outcome);
-  EXPECT_THAT(all, testing::Contains(HasSubstr(
-                       "client-1 is granted the lock for 10 s and has not heard of it yet.")));
-  EXPECT_THAT(all, testing::Contains(HasSubstr("Its grant is over already.")));
+  expect_narration("late_grant_reply", outcome);
 }
 
 TEST(Picture, OneCommandThatEndsManyGrantsIsOneStep) {
@@ -284,11 +298,10 @@ TEST(Picture, OneCommandThatEndsManyGrantsIsOneStep) {
     end.by = 2;
     record.service.push_back(end);
   }
-  EXPECT_THAT(sentences(outcome),
-              testing::Contains("client-3 ends what client-1 and client-2 had been granted."));
+  expect_narration("mass_revocation", outcome);
 }
 
-TEST(Picture, ADelayIsToldByWhatCameLate) {
+TEST(Picture, DescribesADelayByTheDelayedMessages) {
   Outcome outcome = story_outcome();
   outcome.scenario.faults[0] = {.kind = "delay",
                                 .targets = {"client-1", "redis-1"},
@@ -302,11 +315,10 @@ TEST(Picture, ADelayIsToldByWhatCameLate) {
                               .text = "the link from client-1 to redis-1 delayed messages",
                               .from = ms(10102),
                               .to = ms(10202)};
-  EXPECT_THAT(sentences(outcome),
-              testing::Contains("Messages from client-1 to redis-1 came up to 11 s late."));
+  expect_narration("delay", outcome);
 }
 
-/// client-1 died with a lock that stays at the service, and client-2 waits to the end.
+/// client-1 crashes, its grant never expires, and client-2 waits until the run ends.
 Outcome orphan_outcome() {
   Outcome outcome = story_outcome();
   Record& record = outcome.record;
@@ -342,23 +354,22 @@ TEST(Picture, ALeaseThatShouldHaveEndedIsAStepAtItsTime) {
   const Scene scene = scene_of(outcome);
   const auto due = std::ranges::find(scene.moments, ms(19305), &Moment::from);
   ASSERT_NE(due, scene.moments.end());
-  EXPECT_THAT(sentence(outcome, scene, *due),
-              HasSubstr("The lock of client-1 should end now, after 10 s, and does not."));
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("client-1 crashed while it had the lock"));
+  EXPECT_EQ(due->steps.front().flag, StepFlag::overdue);
+  expect_narration("overdue_lease", outcome);
 }
 
-TEST(Picture, LeadersThatAreReplacedTooSoonAreWhyALeaseNeverEnds) {
+TEST(Picture, FrequentLeaderChangesExplainALeaseThatNeverExpires) {
   Outcome outcome = orphan_outcome();
   for (std::int64_t at = 10000; at < 60000; at += 5000) {
     outcome.record.leaders.push_back(
         {.server = "etcd-1", .term = 2, .from = ms(at), .to = ms(at + 5000)});
   }
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("none of the service's 10 leaders in a row stays"));
+  expect_narration("leader_changes", outcome);
   outcome.record.leaders.back().from = ms(30000);
-  EXPECT_THAT(upshot(outcome).text, Not(HasSubstr("leaders")));
+  EXPECT_EQ(narration(outcome), narration(orphan_outcome()));
 }
 
-TEST(Picture, WhoIsKeptOutByItsOwnProcessIsNotSaidToWaitForTheService) {
+TEST(Picture, DistinguishesALocalRejectionFromOneByTheService) {
   Outcome outcome = orphan_outcome();
   outcome.verdicts.back().breach.kind = BreachKind::shut_out;
   Op failed = outcome.record.history[2];
@@ -366,12 +377,12 @@ TEST(Picture, WhoIsKeptOutByItsOwnProcessIsNotSaidToWaitForTheService) {
   failed.type = OpType::fail;
   failed.error = "in this process";
   outcome.record.history.push_back(failed);
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("client-2 does not get it"));
+  expect_narration("shut_out", outcome);
   std::erase_if(outcome.trace.entries, [](const TraceEntry& entry) { return entry.node == 3; });
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("its own process keeps it out"));
+  expect_narration("shut_out_by_own_process", outcome);
 }
 
-TEST(Picture, EveryUpdateThatIsLostIsTold) {
+TEST(Picture, ShowsEveryLostUpdate) {
   Outcome outcome = story_outcome();
   Record& record = outcome.record;
   ResourceEvent late = record.resource.back();
@@ -379,7 +390,7 @@ TEST(Picture, EveryUpdateThatIsLostIsTold) {
   for (std::int64_t i = 1; i <= 4; ++i) {
     ResourceEvent more = record.resource[2];
     more.at += i * 100ms;
-    more.access.section = 3;  // of a hold that the story leaves out
+    more.access.section = 3;  // a hold that the story omits
     more.access.value += i;
     more.access.version += static_cast<std::uint64_t>(i);
     more.access.based_on += static_cast<std::uint64_t>(i);
@@ -387,62 +398,51 @@ TEST(Picture, EveryUpdateThatIsLostIsTold) {
   }
   late.access.version = 47;
   record.resource.push_back(late);
-  const std::vector<std::string> all = sentences(outcome);
-  EXPECT_THAT(all, testing::Contains("client-2 makes 2 updates within 100 ms."));
-  EXPECT_THAT(all, testing::Contains(HasSubstr("writes 45 and 46")));
+  expect_narration("many_lost_updates", outcome);
 }
 
-TEST(Summary, NamesTheWorstThatHappened) {
-  const Summary told = upshot(story_outcome());
-  EXPECT_EQ(told.severity, Severity::harm);
-  EXPECT_EQ(told.title, "Two work on the data at once");
-  EXPECT_EQ(told.text,
-            "client-1 was paused for 12.4 s and its lease of 10 s ran out, so two work on the data "
-            "at once.");
+TEST(Summary, HasTheSeverityOfTheWorstViolation) {
+  EXPECT_EQ(upshot(story_outcome()).severity, Severity::harm);
 }
 
-TEST(Summary, WhoWasPausedWhileItWaitedAndTookTheLockAllTheSameIsTheCause) {
+TEST(Summary, NamesAPauseDuringTheWaitAsTheCause) {
   Outcome outcome = story_outcome();
   Record& record = outcome.record;
   record.service.erase(record.service.begin(), record.service.begin() + 2);  // client-1 got nothing
   record.history[0].time = ms(1000);
   record.faults[0].from = ms(2000);
   record.faults[0].to = ms(9000);
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("client-1 was paused for 7 s while it waited"));
-  EXPECT_THAT(sentences(outcome).front(), HasSubstr("client-1 is paused for 7 s"));
+  expect_narration("pause_while_waiting", outcome);
 }
 
-TEST(Summary, OfASemaphoreItSaysThatTheServiceRanksAndNotThatALeaseIsOver) {
+TEST(Summary, ExplainsASemaphoreEvictionByRankAndNotByExpiry) {
   Outcome outcome = story_outcome();
   outcome.scenario.lock_settings.put("permits", SettingValue(std::int64_t{1}));
   ServiceEvent& end = outcome.record.service[1];
   end.at = outcome.record.service[2].at = ms(12000);
   end.by = outcome.record.service[2].by;
   outcome.record.beliefs[1].from = ms(12001);
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("client-2 ranked before client-1"));
-  EXPECT_THAT(sentences(outcome),
-              testing::Contains(HasSubstr("The service ranks client-2 before client-1, and gives "
-                                          "it the permit that client-1 has.")));
+  expect_narration("semaphore_rank", outcome);
 }
 
 TEST(Summary, CountsTheUpdatesThatAreLost) {
   Outcome outcome = story_outcome();
   outcome.verdicts[2].property = "no-lost-update";
-  const Summary told = upshot(outcome);
-  EXPECT_EQ(told.title, "An update is lost");
-  EXPECT_THAT(told.text, HasSubstr("ran out, so its late write wiped out the update of client-2."));
+  expect_narration("lost_update", outcome);
 }
 
-TEST(Summary, ARunThatItsTokensSavedLooksSaved) {
-  const Summary told = upshot(fenced_outcome());
-  EXPECT_EQ(told.severity, Severity::fine);
-  EXPECT_EQ(told.title, "Saved by the token");
-  EXPECT_THAT(tag_of(told), HasSubstr("tag fine"));
+TEST(Summary, ARunProtectedByFencingTokensIsFine) {
+  const Summary result = upshot(fenced_outcome());
+  EXPECT_EQ(result.severity, Severity::fine);
+  expect_narration("fenced", fenced_outcome());
+  EXPECT_THAT(tag_of(result), HasSubstr("tag fine"));
 }
 
-TEST(Summary, WhatIsNotDecidedIsNoPass) {
-  Outcome outcome = quiet_outcome();
-  EXPECT_EQ(upshot(outcome).title, "Nothing went wrong");
+TEST(Summary, AnInconclusiveRunIsNotAPass) {
+  Outcome outcome = passing_outcome();
+  EXPECT_EQ(upshot(outcome).severity, Severity::fine);
+  EXPECT_FALSE(upshot(outcome).undecided);
+  expect_narration("passing", outcome);
   outcome.verdicts[3].status = Status::unknown;
   EXPECT_TRUE(upshot(outcome).undecided);
   EXPECT_THAT(tag_of(upshot(outcome)), HasSubstr("tag open"));

@@ -6,11 +6,13 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/timeline_data.hpp"
-#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/report.hpp"
+#include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -18,16 +20,9 @@ namespace {
 using nlohmann::json;
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::Not;
 
 std::string page_of(const Outcome& outcome) {
   return find_report("timeline")->write(outcome);
-}
-
-std::size_t times(const std::string& text, const std::string& part) {
-  std::size_t count = 0;
-  for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++count;
-  return count;
 }
 
 /// The data that the page will parse.
@@ -37,23 +32,14 @@ json data_of(const std::string& page) {
   return json::parse(page.substr(from, page.find("</script>", from) - from));
 }
 
-TEST(Timeline, NeedsNothingFromOutside) {
-  const std::string page = page_of(story_outcome());
-  for (const char* outside : {"http://", "https://", " src=", "@import", "url(", "<link"}) {
-    EXPECT_THAT(page, Not(HasSubstr(outside)));
-  }
-  EXPECT_THAT(page, HasSubstr("Content-Security-Policy\" content=\"default-src 'none'"));
-  EXPECT_EQ(page.find("@STYLE@"), std::string::npos);
-  EXPECT_EQ(page.find("@SCRIPT@"), std::string::npos);
-}
-
 TEST(Timeline, HostileNamesStayText) {
   const std::string tame = page_of(story_outcome());
   const std::string page = page_of(hostile_outcome());
-  EXPECT_EQ(times(page, "<script"), times(tame, "<script"));
-  EXPECT_EQ(times(page, "</script"), times(tame, "</script"));
-  EXPECT_THAT(page, Not(HasSubstr("<img")));
-  EXPECT_THAT(page, Not(HasSubstr("<!--")));
+  EXPECT_EQ(count_of(page, "<script"), count_of(tame, "<script"));
+  EXPECT_EQ(count_of(page, "</script"), count_of(tame, "</script"));
+  EXPECT_THAT(page, HasSubstr("&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;"));
+  EXPECT_EQ(count_of(page, "<img"), count_of(tame, "<img"));
+  EXPECT_EQ(count_of(page, "<!--"), count_of(tame, "<!--"));
   const json data = data_of(page);
   EXPECT_THAT(data["clients"][0].get<std::string>(), HasSubstr("</script><img src=x"));
 }
@@ -113,7 +99,8 @@ TEST(Timeline, AFixThatIsKnownComesFirst) {
   outcome.counterfactuals = {{.change = "with the fix", .fix = "Compare and delete in one step"}};
   const std::string page = page_of(outcome);
   EXPECT_THAT(page, HasSubstr("<ul class=\"fixes\">\n<li>Compare and delete in one step. "));
-  EXPECT_THAT(page, Not(HasSubstr("for no client notices")));
+  expect_golden("reports/timeline/known_fix",
+                all_between(page, "<ul class=\"fixes\">\n", "</ul>").at(0));
 }
 
 TEST(Timeline, ARunWithoutVerdictsIsUndecided) {

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep {
@@ -44,10 +45,8 @@ TEST(Versus, ThePageHoldsBothTimelinesAndNoMarkupOfNames) {
   const Outcome a = story_outcome();
   const Outcome b = hostile_outcome();
   const std::string page = reports::versus_page({"<b>one", a}, {"two", b});
-  EXPECT_EQ(page.find("<b>one"), std::string::npos);
-  EXPECT_THAT(page, HasSubstr("&lt;b&gt;one"));
-  EXPECT_EQ(page.find("</iframe>", page.find("</iframe>") + 1) != std::string::npos, true);
-  EXPECT_THAT(page, testing::Not(HasSubstr("<img src=x onerror")));
+  EXPECT_THAT(page, HasSubstr("<h1>&lt;b&gt;one <small>"));
+  EXPECT_THAT(all_between(page, "<iframe id=\"", "\""), testing::ElementsAre("a", "b"));
 }
 
 }  // namespace

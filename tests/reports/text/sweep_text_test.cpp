@@ -4,12 +4,13 @@
 #include <gmock/gmock.h>
 
 #include "reports/html/odds_page.hpp"
+#include "tests/reports/extract.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 SweepSummary summary() {
   return {.what = "redis-setpx counter, RP0, 3 clients",
@@ -26,11 +27,8 @@ SweepSummary summary() {
 }
 
 TEST(SweepText, CountsEachPropertyAndNamesTheFirstSeed) {
-  const std::string text = tell(summary(), false, "lockstep run redis-setpx --seed 7");
-  EXPECT_THAT(text, HasSubstr("FAIL     belief-exclusion   11 of 2,000 runs, first at seed 7"));
-  EXPECT_THAT(text, HasSubstr("PASS     service-exclusion  2,000 of 2,000 runs"));
-  EXPECT_THAT(text, HasSubstr("1,000 runs/s"));
-  EXPECT_THAT(text, HasSubstr("see one   lockstep run redis-setpx --seed 7"));
+  expect_golden("reports/sweep/failing",
+                tell(summary(), false, "lockstep run redis-setpx --seed 7"));
 }
 
 TEST(SweepText, OneUndecidedRunIsNoPass) {
@@ -43,17 +41,15 @@ TEST(SweepText, RunsWhoseFaultsMetNoHoldTestedNothing) {
   SweepSummary sweep = summary();
   EXPECT_THAT(tell(sweep, false), HasSubstr("in 500 of 2,000 runs no fault met a hold"));
   sweep.overlapping_runs = 2000;
-  EXPECT_THAT(tell(sweep, false), Not(HasSubstr("tested nothing")));
+  expect_golden("reports/sweep/all_runs_overlap", tell(sweep, false));
 }
 
 TEST(SweepText, WhatWasNotTestedIsNoPass) {
   SweepSummary sweep = summary();
   sweep.untested = "no fault ever met a hold: nothing was tested";
-  const std::string text = tell(sweep, false);
-  EXPECT_THAT(text, HasSubstr("UNKNOWN  service-exclusion"));
-  EXPECT_THAT(text, HasSubstr("FAIL     belief-exclusion"));
-  EXPECT_THAT(text, Not(HasSubstr("PASS")));
-  EXPECT_THAT(text, HasSubstr("warning  no fault ever met a hold: nothing was tested"));
+  EXPECT_EQ(result_of(sweep.properties[0], sweep), CheckResult::fail);
+  EXPECT_EQ(result_of(sweep.properties[1], sweep), CheckResult::unknown);
+  expect_golden("reports/sweep/untested", tell(sweep, false));
 }
 
 TEST(SweepText, NoTimeAtAllIsNoDivisionByZero) {
@@ -81,7 +77,7 @@ TEST(OddsPage, NamesTheJumpInWordsAndInThePicture) {
   EXPECT_THAT(page,
               HasSubstr("role=\"img\" aria-label=\"Chance of belief-exclusion from 0.000 s to "
                         "9.000 s. It rises from 5 % (0.6 to 17 %) to 98 % (87 to 100 %)"));
-  EXPECT_THAT(page, Not(HasSubstr("<b>paused")));
+  EXPECT_EQ(count_of(page, "client-1 &lt;b&gt;paused"), count_of(page, "client-1 "));
 }
 
 TEST(OddsPage, ARiseWithinTheIntervalsIsNotCalledOne) {
@@ -96,10 +92,11 @@ TEST(OddsPage, ARiseWithinTheIntervalsIsNotCalledOne) {
 TEST(OddsPage, TellsWhatThereIsOfAnInterruptedMeasurement) {
   OddsPage page = odds();
   page.interrupted = true;
-  EXPECT_THAT(odds_page(page), Not(HasSubstr("\u2715 violated</td>")));
+  EXPECT_THAT(all_between(odds_page(page), "<tr><td>", "</td>"), testing::ElementsAre("", ""));
   EXPECT_THAT(odds_page(page), HasSubstr("So far it rose most at 3.000 s"));
   page.jump = 0;
-  EXPECT_THAT(odds_page(page), Not(HasSubstr("No event made it likelier")));
+  expect_golden("reports/odds/interrupted_without_jump",
+                all_between(odds_page(page), "<p class=\"lead\">", "</p>").at(0) + "\n");
   page.points.clear();
   EXPECT_THAT(odds_page(page), HasSubstr("interrupted before the first instant"));
 }

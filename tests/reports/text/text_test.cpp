@@ -4,16 +4,18 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
+#include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
+#include "tests/reports/extract.hpp"
 #include "tests/reports/story_fixture.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 using testing::ContainsRegex;
 using testing::HasSubstr;
-using testing::Not;
 
 /// Fails unless `parts` stand in `text` in that order.
 void expect_in_order(const std::string& text, const std::vector<std::string>& parts) {
@@ -27,32 +29,12 @@ void expect_in_order(const std::string& text, const std::vector<std::string>& pa
 }
 
 TEST(Text, TheStoryNamesPauseExpirySecondGrantAndStaleWriteInThatOrder) {
-  const std::string text = tell(story_outcome(), {});
-  expect_in_order(
-      text, {"9.310  client-1  acquires lock-1 with token 7, for a lease of 10 s",
-             "10.102  client-1  paused for 12.4 s",
-             "19.305  redis-1   the lease of client-1 expires; it cannot know",
-             "19.395  redis-1   grants lock-1 to client-2", "second grant", "19.400  client-2",
-             "two holders", "19.600  resource  accepts counter = 42 from client-2 with token 8",
-             "22.502  client-1  runs on",
-             "22.503  resource  accepts counter = 42 from client-1 with token 7",
-             "stale write, lost update"});
-}
-
-TEST(Text, SaysWhichAssumptionBrokeAndWhatToTry) {
-  const std::string text = tell(story_outcome(), {.again = "lockstep run redis-setpx --seed 42"});
-  EXPECT_THAT(
-      text,
-      HasSubstr("why  client-1 stood still from 10.102 s on, while its grant ran out at 19.305 s"));
-  EXPECT_THAT(text, HasSubstr("lockstep run redis-setpx --seed 42 --resource RP2"));
+  expect_golden("reports/text/pause",
+                tell(story_outcome(), {.again = "lockstep run redis-setpx --seed 42"}));
 }
 
 TEST(Text, ARefusedWriteIsNoLostUpdate) {
-  const std::string text = tell(fenced_outcome(), {});
-  EXPECT_THAT(text, HasSubstr("refuses the write of client-1 with token 7: token 7 is older"));
-  EXPECT_THAT(text, HasSubstr("but  The resource refused what came too late"));
-  EXPECT_THAT(text, Not(HasSubstr("lost update")));
-  EXPECT_THAT(text, Not(HasSubstr("--resource RP2")));
+  expect_golden("reports/text/fenced", tell(fenced_outcome(), {}));
 }
 
 TEST(Text, BeliefServiceAndEffectAreToldApart) {
@@ -77,16 +59,15 @@ TEST(Text, AFigureIsNoPassEither) {
 TEST(Text, UnknownIsNeverAPass) {
   Outcome outcome = story_outcome();
   for (Verdict& verdict : outcome.verdicts) verdict.status = Status::unknown;
-  const std::string text = tell(outcome, {});
-  EXPECT_THAT(text, Not(HasSubstr("PASS")));
-  EXPECT_THAT(text, HasSubstr("warning  4 properties are undecided: UNKNOWN is never a pass"));
+  expect_golden("reports/text/all_unknown", tell(outcome, {}));
 }
 
 TEST(Text, AFaultThatMetNoHoldTestedNothing) {
   Outcome outcome = story_outcome();
-  EXPECT_THAT(tell(outcome, {}), Not(HasSubstr("tested nothing")));
+  const std::size_t warnings_before = warnings(outcome).size();
   outcome.record.faults[0].from = ms(30000);
   outcome.record.faults[0].to = ms(31000);
+  EXPECT_EQ(warnings(outcome).size(), warnings_before + 1);
   EXPECT_THAT(tell(outcome, {}), HasSubstr("at 30.000 s met no hold and no wait"));
 }
 
@@ -166,7 +147,7 @@ TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
 
 TEST(Text, NothingInARunCanSteerTheTerminal) {
   const std::string text = tell(hostile_outcome(), {});
-  EXPECT_EQ(text.find('\x1b'), std::string::npos);
+  EXPECT_EQ(count_of(text, "\x1b"), 0u);
   EXPECT_THAT(text, HasSubstr("\\x1b[2J"));
   EXPECT_THAT(text, HasSubstr("\xEF\xBF\xBD"));
 }
