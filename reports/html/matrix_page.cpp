@@ -7,6 +7,7 @@
 
 #include "reports/diagnosis/severity.hpp"
 #include "reports/html/html.hpp"
+#include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
 
@@ -17,7 +18,7 @@ struct Heading {
   std::string_view code;
   std::string_view words;
 };
-// What happens, in words that fit above a column.
+// Fault descriptions that are short enough for a column heading.
 constexpr Heading headings[] = {
     {"0", "nothing strikes"},
     {"W", "work outlasts the lease"},
@@ -57,11 +58,12 @@ Severity severity_of(const MatrixPageCell& cell) {
   return cell.observed == "." || !is_measured(cell) ? Severity::fine : Severity::doubt;
 }
 
-/// What a cell shows, and what it says to those who do not see it.
+/// A cell's symbol, and its label for screen readers.
 struct Sign {
   Severity severity;
-  std::string_view shown;
-  std::string_view said;
+  std::string_view symbol;
+  std::string_view label;
+  bool small = false;  // the symbol is a word, in small type
 };
 constexpr Sign signs[] = {{Severity::fine, "·", "holds"},
                           {Severity::doubt, "", "two believe, or one is late"},
@@ -72,7 +74,7 @@ Sign sign_of(Severity severity) {
   return *std::ranges::find(signs, severity, &Sign::severity);
 }
 
-/// The columns of tokens have codes of their own, and may have two: "ok, Rn Fo: F".
+/// The fencing-token columns have their own codes, and a cell may have two: "ok, Rn Fo: F".
 Sign sign_of_tokens(const MatrixPageCell& cell) {
   const std::string_view codes = cell.observed;
   const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
@@ -81,10 +83,10 @@ Sign sign_of_tokens(const MatrixPageCell& cell) {
   return sign_of(Severity::fine);
 }
 
-/// To serve in no order is no failure.
+/// A lock that is not FIFO does not fail.
 Sign sign_of_order(const MatrixPageCell& cell) {
-  if (cell.observed == "no") return {Severity::fine, "<small>any</small>", " order"};
-  return {Severity::fine, "<small>1st</small>", " come, first served, while nothing strikes"};
+  if (cell.observed == "no") return {Severity::fine, "any", " order", true};
+  return {Severity::fine, "1st", " come, first served, while nothing strikes", true};
 }
 
 bool is_about_tokens(const MatrixPageColumn& column) {
@@ -99,9 +101,9 @@ Sign sign_of(const MatrixPageColumn& column, const MatrixPageCell& cell) {
   return is_about_order(column) ? sign_of_order(cell) : sign_of(severity_of(cell));
 }
 
-std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
-                    const MatrixPageCell& cell) {
-  if (!is_measured(cell)) return "<td></td>";
+TemplateData cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
+                     const MatrixPageCell& cell) {
+  if (!is_measured(cell)) return {{"measured", false}};
   std::string mark;
   if (!cell.why.empty()) mark += "*";
   if (!cell.agrees) {
@@ -110,27 +112,28 @@ std::string cell_of(const MatrixPageRow& row, const MatrixPageColumn& column,
     mark += "?";
   }
   const Sign sign = sign_of(column, cell);
-  std::string text = fmt::format("<i class=\"cell {}\">{}{}<span class=\"unseen\">{}</span></i>",
-                                 name_of(sign.severity), sign.shown,
-                                 mark.empty() ? mark : "<sup>" + mark + "</sup>", sign.said);
-  if (!cell.timeline.empty()) {
-    text = fmt::format("<a href=\"{}\">{}</a>", escaped(cell.timeline), text);
-  }
   const std::string hint =
       fmt::format("{} under {}: expected {}, observed {}; {} runs, {} met by the fault", row.lock,
                   column.code, cell.expected, cell.observed, cell.runs, cell.overlapping_runs);
-  return fmt::format("<td{} title=\"{}\">{}</td>",
-                     cell.agrees && cell.enough ? "" : " class=\"differs\"", escaped(hint), text);
+  return {{"measured", true},
+          {"differs", !cell.agrees || !cell.enough},
+          {"hint", hint},
+          {"timeline", cell.timeline},
+          {"severity", name_of(sign.severity)},
+          {"symbol", sign.symbol},
+          {"small", sign.small},
+          {"marks", mark},
+          {"label", sign.label}};
 }
 
-/// What a lock is good for, by all that was measured of it.
+/// The uses for which a lock is safe, according to all its results.
 enum class Use : std::uint8_t {
   anything,
-  what_may_wait,
-  what_its_store_guards,
-  what_checks_tokens,
-  what_may_be_done_twice,
-  not_known
+  work_that_may_block,
+  data_in_same_store,
+  fenced_data,
+  idempotent_work,
+  unknown
 };
 struct Tier {
   Use use;
@@ -140,27 +143,27 @@ struct Tier {
 };
 constexpr Tier tiers[] = {
     {Use::anything, "For anything", "Nothing went wrong in any test.", "held in every test"},
-    {Use::what_may_wait, "For work that may wait for ever",
+    {Use::work_that_may_block, "For work that may wait for ever",
      "It excludes, but after some faults nobody gets the lock again.", "may stay locked for ever"},
-    {Use::what_its_store_guards, "For data in the lock's own store",
+    {Use::data_in_same_store, "For data in the lock's own store",
      "The store checks the lock as it writes, and so takes no write of a client that has lost it.",
      "guarded only data in the lock's own store"},
-    {Use::what_checks_tokens, "For data that refuses old tokens",
+    {Use::fenced_data, "For data that refuses old tokens",
      "Two clients may overlap; data that checks the tokens takes no late write.",
      "let two in and left it to tokens to stop the late one"},
-    {Use::what_may_be_done_twice, "For work that may be done twice",
+    {Use::idempotent_work, "For work that may be done twice",
      "Two clients may overlap, and no test showed that the late one is always stopped.",
      "let two in with nothing shown to stop the late one"},
-    {Use::not_known, "Not tested enough to say",
+    {Use::unknown, "Not tested enough to say",
      "Tests were left out, or their faults met too few holds.", "had too few tests to say"},
 };
 
-bool is_tested_whole(const MatrixPageRow& row, const MatrixPage& matrix) {
-  const auto tells = [](const MatrixPageCell& cell) {
+bool is_fully_tested(const MatrixPageRow& row, const MatrixPage& matrix) {
+  const auto is_conclusive = [](const MatrixPageCell& cell) {
     return !cell.observed.empty() && cell.enough;
   };
   return !matrix.lacks_columns && row.cells.size() == matrix.columns.size() &&
-         std::ranges::all_of(row.cells, tells);
+         std::ranges::all_of(row.cells, is_conclusive);
 }
 
 Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
@@ -171,7 +174,7 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     const MatrixPageCell& cell = row.cells[i];
     const MatrixPageColumn& column = matrix.columns[i];
     if (column.code == "RP2") {
-      // Where the sources say otherwise, runs that found nothing are no reason to recommend it.
+      // If the lock's sources disagree, passing runs are not enough to recommend it.
       checked = is_measured(cell) && cell.enough && cell.why.empty() &&
                 sign_of_tokens(cell).severity == Severity::fine;
     }
@@ -179,39 +182,37 @@ Use use_of(const MatrixPageRow& row, const MatrixPage& matrix) {
     worst = std::max(worst, severity_of(cell));
     two = two || cell.observed.find_first_of("Vv") != std::string::npos;
   }
-  if (two || worst == Severity::harm)
-    return checked ? Use::what_checks_tokens : Use::what_may_be_done_twice;
-  // One run can show that a lock lets two in; that it does not takes all tests.
-  if (!is_tested_whole(row, matrix)) return Use::not_known;
-  if (row.guards_its_data) return Use::what_its_store_guards;
-  return worst == Severity::fine ? Use::anything : Use::what_may_wait;
+  if (two || worst == Severity::harm) return checked ? Use::fenced_data : Use::idempotent_work;
+  // One run can disprove mutual exclusion, but a recommendation needs all tests.
+  if (!is_fully_tested(row, matrix)) return Use::unknown;
+  if (row.guards_its_data) return Use::data_in_same_store;
+  return worst == Severity::fine ? Use::anything : Use::work_that_may_block;
 }
 
-std::string rows_of(const MatrixPage& matrix, const Tier& tier) {
-  std::string html;
+std::vector<TemplateData> rows_of(const MatrixPage& matrix, const Tier& tier) {
+  std::vector<TemplateData> rows;
   for (const MatrixPageRow& row : matrix.rows) {
     if (use_of(row, matrix) != tier.use) continue;
-    html += fmt::format("<tr><th scope=\"row\" title=\"{1}\">{0}</th>", escaped(row.lock),
-                        escaped(row.summary));
+    std::vector<TemplateData> cells;
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      html += cell_of(row, matrix.columns[i], row.cells[i]);
+      cells.push_back(cell_of(row, matrix.columns[i], row.cells[i]));
     }
-    html += "</tr>\n";
+    rows.push_back({{"lock", row.lock}, {"summary", row.summary}, {"cells", cells}});
   }
-  if (html.empty()) return "";
-  return fmt::format(
-      "<tbody>\n<tr class=\"tier\"><th scope=\"rowgroup\" colspan=\"{}\"><h2>{}</h2><p>{}</p></th>"
-      "</tr>\n{}</tbody>\n",
-      matrix.columns.size() + 1, tier.title, tier.text, html);
+  return rows;
 }
 
-std::string rows_of(const MatrixPage& matrix) {
-  std::string html;
-  for (const Tier& tier : tiers) html += rows_of(matrix, tier);
-  return html;
+std::vector<TemplateData> tiers_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> shown;
+  for (const Tier& tier : tiers) {
+    const std::vector<TemplateData> rows = rows_of(matrix, tier);
+    if (!rows.empty())
+      shown.push_back({{"title", tier.title}, {"text", tier.text}, {"rows", rows}});
+  }
+  return shown;
 }
 
-/// How many locks are good for what.
+/// Says how many locks are in each tier.
 std::string lead_of(const MatrixPage& matrix) {
   std::vector<std::string> parts;
   for (const Tier& tier : tiers) {
@@ -222,47 +223,39 @@ std::string lead_of(const MatrixPage& matrix) {
   return fmt::format("Of {}, {}.", counted(matrix.rows.size(), "lock"), listed(parts));
 }
 
-std::string head_of(const MatrixPage& matrix) {
-  std::string html;
+std::vector<TemplateData> columns_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> shown;
   for (const MatrixPageColumn& column : matrix.columns) {
-    html += fmt::format("<th scope=\"col\" title=\"{}\"><span>{}</span></th>",
-                        escaped(column.summary), escaped(heading_of(column)));
+    shown.push_back(
+        {{"code", column.code}, {"summary", column.summary}, {"heading", heading_of(column)}});
   }
-  return html;
+  return shown;
 }
 
-std::string faults_of(const MatrixPage& matrix) {
-  std::string html;
-  for (const MatrixPageColumn& column : matrix.columns) {
-    html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", escaped(column.code), escaped(column.summary));
-  }
-  return html;
-}
-
-std::string reasons_of(const MatrixPage& matrix) {
-  std::map<std::string, std::string> where;  // reason -> the cells it is given for
+std::vector<TemplateData> reasons_of(const MatrixPage& matrix) {
+  std::map<std::string, std::string> where;  // reason -> the cells that cite it
   for (const MatrixPageRow& row : matrix.rows) {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       if (row.cells[i].why.empty()) continue;
       where[row.cells[i].why] += fmt::format(" {}/{}", row.lock, matrix.columns[i].code);
     }
   }
-  std::string html;
+  std::vector<TemplateData> reasons;
   for (const auto& [why, cells] : where) {
-    html +=
-        fmt::format("<li><strong>{}</strong>: {}</li>\n", escaped(cells.substr(1)), escaped(why));
+    reasons.push_back({{"cells", cells.substr(1)}, {"reason", why}});
   }
-  return html.empty() ? "<li>nowhere</li>\n" : html;
+  return reasons;
 }
 
-std::string locks_of(const MatrixPage& matrix) {
-  std::string html;
+std::vector<TemplateData> locks_of(const MatrixPage& matrix) {
+  std::vector<TemplateData> locks;
   for (const MatrixPageRow& row : matrix.rows) {
-    html += fmt::format("<li><strong>{0}</strong>: {1}. Claims: {2}. Sources: {3}.</li>\n",
-                        escaped(row.lock), escaped(row.summary), escaped(row.claims),
-                        escaped(row.source));
+    locks.push_back({{"lock", row.lock},
+                     {"summary", row.summary},
+                     {"claims", row.claims},
+                     {"source", row.source}});
   }
-  return html;
+  return locks;
 }
 
 std::string summary_of(const MatrixPage& matrix) {
@@ -285,16 +278,16 @@ std::string summary_of(const MatrixPage& matrix) {
 }  // namespace
 
 std::string matrix_page(const MatrixPage& matrix) {
-  return filled(embedded::matrix_html, {{"@BEGIN@", page_begin("Which lock may I use where?")},
-                                        {"@STYLE@", std::string(embedded::matrix_css)},
-                                        {"@SUMMARY@", escaped(summary_of(matrix))},
-                                        {"@LEAD@", escaped(lead_of(matrix))},
-                                        {"@COMMAND@", escaped(matrix.command)},
-                                        {"@HEAD@", head_of(matrix)},
-                                        {"@ROWS@", rows_of(matrix)},
-                                        {"@FAULTS@", faults_of(matrix)},
-                                        {"@WHY@", reasons_of(matrix)},
-                                        {"@LOCKS@", locks_of(matrix)}});
+  return render_page(embedded::matrix_html, "Which lock may I use where?", PageMay::nothing,
+                     {{"style", embedded::matrix_css},
+                      {"summary", summary_of(matrix)},
+                      {"lead", lead_of(matrix)},
+                      {"command", matrix.command},
+                      {"columns", columns_of(matrix)},
+                      {"width", matrix.columns.size() + 1},
+                      {"tiers", tiers_of(matrix)},
+                      {"reasons", reasons_of(matrix)},
+                      {"locks", locks_of(matrix)}});
 }
 
 }  // namespace lockstep::reports

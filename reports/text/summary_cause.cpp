@@ -6,73 +6,66 @@
 #include <string_view>
 
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/reason_missed_renewal.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/html.hpp"
-#include "reports/html/picture/fault_words.hpp"
+#include "reports/html/picture/fault_text.hpp"
 #include "reports/html/picture/late_release.hpp"
-#include "reports/diagnosis/lease_left.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/picture/steps.hpp"
+#include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-/// Whoever acts on what it saw before a pause does so within this time.
-constexpr Duration at_once = 50ms;
+/// A client that acts on what it saw before a pause does so within this time after it resumes.
+constexpr Duration reaction_time = 50ms;
 
 struct Cause {
   Assumption assumption;
   std::string_view text;
 };
-// @FIRST@ and @SECOND@ are the two holders, @WHO@ the one that was wrong, @ENDER@ whoever ended the
-// first's grant, @LEASE@ " of 10 s" where that is known, and @FAULT@ the fault that decided it, as
-// the beginning of a sentence.
+// Placeholders: {first} and {second} are the two holders, and {who} is the mistaken one. {ender}
+// ended the first grant. {lease} is " of 10 s" if the length is known. {fault} describes the
+// decisive fault as the start of a sentence.
 constexpr Cause causes_with_a_fault[] = {
-    {Assumption::server_clock_steady, "@FAULT@ and ended the lease of @FIRST@ too early"},
-    {Assumption::clocks_run_alike, "@FAULT@, and the lease of @FIRST@ was over before it knew"},
+    {Assumption::server_clock_steady, "{fault} and ended the lease of {first} too early"},
+    {Assumption::clocks_run_alike, "{fault}, and the lease of {first} was over before it knew"},
 };
 constexpr Cause causes_of_two_holders[] = {
-    {Assumption::awake_holder, "@FIRST@ was paused, and its lease@LEASE@ ran out meanwhile"},
-    {Assumption::work_fits_the_lease, "@FIRST@ worked for longer than its lease@LEASE@"},
-    {Assumption::delivered_in_time, "what @FIRST@ sent arrived after its lease@LEASE@ was over"},
-    {Assumption::holder_learns_in_time, "@FIRST@ did not hear that its lock was gone"},
-    {Assumption::stops_when_told, "@FIRST@ went on after it could know that its lock was gone"},
-    {Assumption::told_while_it_lives, "@WHO@ was told of a lock that it had lost already"},
-    {Assumption::server_clock_steady, "the server's clock jumped and ended the lease of @FIRST@"},
+    {Assumption::awake_holder, "{first} was paused, and its lease{lease} ran out meanwhile"},
+    {Assumption::work_fits_the_lease, "{first} worked for longer than its lease{lease}"},
+    {Assumption::delivered_in_time, "what {first} sent arrived after its lease{lease} was over"},
+    {Assumption::holder_learns_in_time, "{first} did not hear that its lock was gone"},
+    {Assumption::stops_when_told, "{first} went on after it could know that its lock was gone"},
+    {Assumption::told_while_it_lives, "{who} was told of a lock that it had lost already"},
+    {Assumption::server_clock_steady, "the server's clock jumped and ended the lease of {first}"},
     {Assumption::clients_clocks_agree,
-     "by the clock of another client the lease of @FIRST@ was over too early"},
+     "by the clock of another client the lease of {first} was over too early"},
     {Assumption::clocks_run_alike,
-     "two clocks ran at different speeds, and the lease of @FIRST@ was over too early"},
-    {Assumption::lease_as_asked, "another command cut the lease of @FIRST@ short"},
+     "two clocks ran at different speeds, and the lease of {first} was over too early"},
+    {Assumption::lease_as_asked, "another command cut the lease of {first} short"},
     {Assumption::found_and_taken_at_once,
      "between looking whether the lock is free and taking it, it was taken"},
-    {Assumption::release_of_its_own, "@ENDER@ released the lock of @FIRST@"},
+    {Assumption::release_of_its_own, "{ender} released the lock of {first}"},
     {Assumption::own_commands_spare_it,
-     "@WHO@ dropped its own lock at the service and went on as if it had it"},
-    {Assumption::survives_restart, "@ENDER@ restarted and forgot that @FIRST@ had the lock"},
+     "{who} dropped its own lock at the service and went on as if it had it"},
+    {Assumption::survives_restart, "{ender} restarted and forgot that {first} had the lock"},
     {Assumption::never_evicted,
-     "@ENDER@ was short of memory and dropped the lock of @FIRST@ to make room"},
-    {Assumption::renewed_or_lost, "@FIRST@ went on renewing a lock that it had lost"},
+     "{ender} was short of memory and dropped the lock of {first} to make room"},
+    {Assumption::renewed_or_lost, "{first} went on renewing a lock that it had lost"},
     {Assumption::no_more_than_there_is,
-     "the service granted the lock to @SECOND@ while @FIRST@ still had it"},
+     "the service granted the lock to {second} while {first} still had it"},
     {Assumption::one_for_all_servers,
-     "@FIRST@ and @SECOND@ each got the lock from a server of its own"},
-    {Assumption::holders_told_apart, "the service took @FIRST@ and @SECOND@ for one client"},
+     "{first} and {second} each got the lock from a server of its own"},
+    {Assumption::holders_told_apart, "the service took {first} and {second} for one client"},
 };
 
-/// Without its full stop, for more follows.
-std::string first_clause(const std::string& text) {
-  std::string clause = text.substr(0, text.find(". "));
-  if (clause.ends_with('.')) clause.pop_back();
-  return clause;
-}
-
-class Explainer {
+class CauseExplainer {
  public:
-  Explainer(const Outcome& outcome, const Story& story, const Incident& incident)
+  CauseExplainer(const Outcome& outcome, const Story& story, const Incident& incident)
       : outcome_(outcome),
         record_(outcome.record),
         story_(story),
@@ -83,12 +76,12 @@ class Explainer {
         second_(client_name(record_, incident.second->process)) {}
 
   std::string explain() const {
-    if (std::string text = particular(); !text.empty()) return text;
+    if (std::string text = detailed_cause(); !text.empty()) return text;
     if (decisive_.of == Source::Of::fault) {
       if (std::string text = from(causes_with_a_fault); !text.empty()) return text;
     }
     const std::string text = from(causes_of_two_holders);
-    return text.empty() ? first_clause(story_.why) : text;
+    return text.empty() ? first_sentence(story_.why) : text;
   }
 
  private:
@@ -97,87 +90,85 @@ class Explainer {
     const auto* const cause = std::ranges::find_if(
         causes, [&](const Cause& one) { return story_.assumption == one.assumption; });
     if (cause == std::end(causes)) return "";
-    return filled(cause->text, {{"@WHO@", mistaken_client()},
-                                {"@FIRST@", first_},
-                                {"@SECOND@", second_},
-                                {"@ENDER@", ender()},
-                                {"@LEASE@", of_its_length()},
-                                {"@FAULT@", fault_in_words()}});
+    return fmt::format(fmt::runtime(cause->text), fmt::arg("who", mistaken_client()),
+                       fmt::arg("first", first_), fmt::arg("second", second_),
+                       fmt::arg("ender", ender()), fmt::arg("lease", lease_length_text()),
+                       fmt::arg("fault", decisive_fault_text()));
   }
 
-  /// Where the record tells more than which assumption broke.
-  std::string particular() const {
+  /// Returns a cause with details from the record, or an empty string if there are none.
+  std::string detailed_cause() const {
     if (!story_.assumption) return "";
     switch (*story_.assumption) {
       case Assumption::awake_holder: return paused();
       case Assumption::work_fits_the_lease: return waited_too_long();
-      case Assumption::delivered_in_time: return on_its_way();
+      case Assumption::delivered_in_time: return delayed_access();
       case Assumption::holder_learns_in_time: return did_not_hear();
       case Assumption::told_while_it_lives: return heard_too_late();
       case Assumption::clients_clocks_agree: return by_another_clock();
-      case Assumption::survives_failover: return taken_over();
+      case Assumption::survives_failover: return failover();
       case Assumption::lease_as_asked: return cut_short();
       case Assumption::found_and_taken_at_once: return taken_too_early();
       case Assumption::no_more_than_there_is: return granted_twice();
       case Assumption::granted_first: return never_granted();
       case Assumption::release_of_its_own: return released_by_another();
-      case Assumption::own_commands_spare_it: return given_up_before();
+      case Assumption::own_commands_spare_it: return released_by_itself();
       default: return "";
     }
   }
 
-  /// " of 10 s"; empty: nobody knows.
-  std::string of_its_length() const {
+  /// Returns " of 10 s", or an empty string if the lease length is unknown.
+  std::string lease_length_text() const {
     const Duration lease = std::max(lease_of(outcome_), session_of(outcome_.scenario));
     return lease > Duration::zero() ? " of " + spoken(lease) : "";
   }
-  /// "lease of 10 s", or "session of 10 s" where grants live by that.
-  std::string its_lease() const {
+  /// Returns "lease of 10 s", or "session of 10 s" if grants end with a session.
+  std::string lease_text() const {
     const bool session = session_of(outcome_.scenario) > Duration::zero();
-    return (session ? "session" : "lease") + of_its_length();
+    return (session ? "session" : "lease") + lease_length_text();
   }
 
-  std::string fault_in_words() const {
+  std::string decisive_fault_text() const {
     if (decisive_.of != Source::Of::fault) return "";
-    return begun(in_plain_words(outcome_, record_.faults[decisive_.index]));
+    return sentence_case(describe_fault(outcome_, record_.faults[decisive_.index]));
   }
 
-  static std::string for_how_long(const FaultSpan& fault) {
+  static std::string duration_text(const FaultSpan& fault) {
     return fault.to == never ? "" : " for " + spoken(fault.to - fault.from);
   }
 
   std::string paused() const {
     if (decisive_.of != Source::Of::fault) return "";
     const std::string pause =
-        first_ + " was paused" + for_how_long(record_.faults[decisive_.index]);
+        first_ + " was paused" + duration_text(record_.faults[decisive_.index]);
     const ServiceEvent* again = facts_.granted_again();
     if (again != nullptr && again->at < incident_.first->to) {
       return fmt::format("{}, its {} ran out, and then its renewal made the lock anew", pause,
-                         its_lease());
+                         lease_text());
     }
-    return fmt::format("{} and its {} ran out", pause, its_lease());
+    return fmt::format("{} and its {} ran out", pause, lease_text());
   }
 
   std::string waited_too_long() const {
     const std::string awaited = awaited_at_the_end(record_, incident_);
     if (awaited.empty()) return "";
-    return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, its_lease(),
+    return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, lease_text(),
                        incident_.first->lock);
   }
 
-  std::string on_its_way() const {
+  std::string delayed_access() const {
     const ResourceEvent* late = facts_.late_access();
     const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
     if (sent == nullptr) return "";
     return fmt::format("a {} of {} was on its way for {}, and {} meanwhile",
                        late->access.write ? "write" : "read", first_, spoken(late->at - sent->time),
-                       how_its_grant_ended());
+                       grant_end_text());
   }
 
-  std::string how_its_grant_ended() const {
+  std::string grant_end_text() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->change == GrantChange::expired)
-      return "its " + its_lease() + " ended";
+      return "its " + lease_text() + " ended";
     const bool own = end->change == GrantChange::released && end->by == incident_.first->process;
     return own ? first_ + " gave the lock back" : first_ + " lost the lock";
   }
@@ -185,7 +176,7 @@ class Explainer {
   std::string did_not_hear() const {
     if (decisive_.of != Source::Of::fault) return "";
     const FaultSpan& fault = record_.faults[decisive_.index];
-    if (const std::string left = left_with(fault); !left.empty()) {
+    if (const std::string left = reachable_servers(fault); !left.empty()) {
       std::vector<std::string> leaders;
       for (const LedSpan& span : record_.leaders) {
         const WorldTime then = incident_.second->from;
@@ -201,14 +192,15 @@ class Explainer {
           "that its lock was gone",
           first_, left);
     }
-    const std::string struck = fault_in_words();
-    if (struck.starts_with(first_ + " "))
-      return struck + " and did not hear that its lock was gone";
-    return fmt::format("{}, and {} did not hear that its lock was gone", struck, first_);
+    const std::string affected = decisive_fault_text();
+    if (affected.starts_with(first_ + " "))
+      return affected + " and did not hear that its lock was gone";
+    return fmt::format("{}, and {} did not hear that its lock was gone", affected, first_);
   }
 
-  /// The servers of a group that a partition left its holder, if none of them led; else empty.
-  std::string left_with(const FaultSpan& fault) const {
+  /// Lists the servers that the first holder could still reach during a partition from the leader.
+  /// Returns an empty string for any other fault.
+  std::string reachable_servers(const FaultSpan& fault) const {
     if (fault.kind != "partition" || incident_.ended == nullptr) return "";
     const auto names = [](const FaultSpan& one, const std::string& node) {
       return std::ranges::find(one.targets, node) != one.targets.end();
@@ -218,8 +210,8 @@ class Explainer {
       if (span.from <= incident_.ended->at) leader = &span;
     }
     if (leader == nullptr || !names(fault, first_) || !names(fault, leader->server)) return "";
-    // Other partitions may have cut it from the rest at the same time.
-    const auto struck = [&](const std::string& server) {
+    // Other partitions may have separated the holder from more servers at the same time.
+    const auto affected = [&](const std::string& server) {
       return std::ranges::any_of(record_.faults, [&](const FaultSpan& other) {
         const bool meanwhile = other.from <= fault.to && fault.from <= other.to;
         return other.kind == "partition" && meanwhile && names(other, first_) &&
@@ -227,7 +219,7 @@ class Explainer {
       });
     };
     std::vector<std::string> left = servers_of(record_);
-    std::erase_if(left, struck);
+    std::erase_if(left, affected);
     return listed(left);
   }
 
@@ -239,13 +231,13 @@ class Explainer {
     const Belief& hold = mistaken_hold();
     if (is_renewed(record_, hold)) {
       return fmt::format("{} heard that its {} is renewed only when that was over",
-                         client_name(record_, hold.process), its_lease());
+                         client_name(record_, hold.process), lease_text());
     }
     const ServiceEvent* grant = facts_.grant_of(hold);
-    if (grant == nullptr || hold.from - grant->at < at_once) return "";
+    if (grant == nullptr || hold.from - grant->at < reaction_time) return "";
     return fmt::format("{} heard of its lock only after {}, when its {} was over",
                        client_name(record_, hold.process), spoken(hold.from - grant->at),
-                       its_lease());
+                       lease_text());
   }
 
   std::string by_another_clock() const {
@@ -253,17 +245,17 @@ class Explainer {
     const FaultSpan& fault = record_.faults[decisive_.index];
     const ServiceEvent* end = incident_.ended;
     if (end != nullptr && takes_by_rank(outcome_, *end)) {
-      return fmt::format("{}, which ranked {} before {}", fault_in_words(),
+      return fmt::format("{}, which ranked {} before {}", decisive_fault_text(),
                          client_name(record_, end->by), first_);
     }
     const bool own = std::ranges::find(fault.targets, first_) != fault.targets.end();
     return own ? fmt::format("{}, and the clocks did not agree on when its lease ends",
-                             fault_in_words())
-               : fmt::format("{}, and by that clock the lease of {} was over", fault_in_words(),
-                             first_);
+                             decisive_fault_text())
+               : fmt::format("{}, and by that clock the lease of {} was over",
+                             decisive_fault_text(), first_);
   }
 
-  std::string taken_over() const {
+  std::string failover() const {
     const ServiceEvent* lost = incident_.ended;
     if (lost == nullptr) lost = facts_.grant_of(*incident_.first);
     const bool known = lost != nullptr && incident_.granted != nullptr;
@@ -306,12 +298,12 @@ class Explainer {
                        spoken(lease_of(outcome_) - *left), spoken(lease_of(outcome_)));
   }
 
-  /// The pause from which that client had just woken up; null: there was none.
-  const FaultSpan* woken_from(std::int64_t process, WorldTime at) const {
+  /// Returns the pause from which the client resumed just before `at`, or null.
+  const FaultSpan* pause_just_ended(std::int64_t process, WorldTime at) const {
     const std::string name = client_name(record_, process);
     for (const FaultSpan& fault : record_.faults) {
-      const bool its = std::ranges::find(fault.targets, name) != fault.targets.end();
-      if (fault.kind == "gc-pause" && its && fault.to <= at && at - fault.to < at_once)
+      const bool targeted = std::ranges::find(fault.targets, name) != fault.targets.end();
+      if (fault.kind == "gc-pause" && targeted && fault.to <= at && at - fault.to < reaction_time)
         return &fault;
     }
     return nullptr;
@@ -323,21 +315,21 @@ class Explainer {
     const auto left = left_of_lease(outcome_, *end);
     if (!left) return "";
     const std::string taker = client_name(record_, end->by);
-    const FaultSpan* pause = woken_from(end->by, end->at);
+    const FaultSpan* pause = pause_just_ended(end->by, end->at);
     if (takes_by_rank(outcome_, *end)) {
       return pause == nullptr
                  ? fmt::format("{} ranked before {}, which had the permit", taker, first_)
                  : fmt::format(
                        "{} was paused{} while it asked, joined the line with its old rank, and "
                        "pushed out {}, which had the permit",
-                       taker, for_how_long(*pause), first_);
+                       taker, duration_text(*pause), first_);
     }
     if (pause != nullptr) {
       return fmt::format(
           "{} looked at the lock, was paused{}, and then took it from {} without looking again",
-          taker, for_how_long(*pause), first_);
+          taker, duration_text(*pause), first_);
     }
-    if (lease_of(outcome_) - *left < at_once) {
+    if (lease_of(outcome_) - *left < reaction_time) {
       return fmt::format("{} and {} both found the lock free before either had taken it", first_,
                          taker);
     }
@@ -345,8 +337,8 @@ class Explainer {
                        spoken(*left));
   }
 
-  /// Of a semaphore one command may end what many had; of a lock its sender had one itself, and had
-  /// lost it.
+  /// With a semaphore, one command may end several grants. With a lock, the releasing client
+  /// usually lost its own lock first.
   std::string released_by_another() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->by < 0) return "";
@@ -363,19 +355,20 @@ class Explainer {
       if (event.lock == end->lock && event.holder == end->by) own = &event;
     }
     const bool lost = own != nullptr && own->change == GrantChange::expired;
-    if (const FaultSpan* pause = woken_from(end->by, end->at); pause != nullptr && lost) {
+    if (const FaultSpan* pause = pause_just_ended(end->by, end->at); pause != nullptr && lost) {
       return fmt::format(
           "{} was paused{} as it gave its lock back, lost it, and then released "
           "that of {}",
-          ender(), for_how_long(*pause), first_);
+          ender(), duration_text(*pause), first_);
     }
     if (!lost) return "";
     return fmt::format("{} gave back a lock that it had lost, and so released that of {}", ender(),
                        first_);
   }
 
-  /// Its own command ended the grant: one of an earlier hold, or one before it was told of this.
-  std::string given_up_before() const {
+  /// The holder's own command ended the grant: either a delayed release of an earlier hold, or a
+  /// command that ran before the client learned of this grant.
+  std::string released_by_itself() const {
     if (incident_.ended != nullptr && late_release(outcome_, *incident_.ended) != nullptr) {
       return fmt::format("an old unlock of {} arrived late and released its new lock", first_);
     }
@@ -388,7 +381,7 @@ class Explainer {
                        command.empty() ? "" : " by “" + command + "”");
   }
 
-  /// What it waited for may have gone while it did not look.
+  /// The client entered without a grant. What it waited for may have disappeared during a pause.
   std::string never_granted() const {
     const Belief& hold = mistaken_hold();
     const std::string name = client_name(record_, hold.process);
@@ -401,15 +394,15 @@ class Explainer {
     if (!over) {
       return fmt::format(
           "{} was paused{} while it waited, and then took a lock that it had not got", name,
-          for_how_long(*pause));
+          duration_text(*pause));
     }
     return fmt::format(
         "{} was paused{} while it waited, its {} ran out, and it took the lock all "
         "the same",
-        name, for_how_long(*pause), its_lease());
+        name, duration_text(*pause), lease_text());
   }
 
-  /// By two keys, by a new leader, or by a server that had been down.
+  /// Explains a double grant by a leader change, a server crash or two different keys.
   std::string granted_twice() const {
     const ServiceEvent* own = facts_.grant_of(*incident_.first);
     const ServiceEvent* next = incident_.granted;
@@ -427,7 +420,7 @@ class Explainer {
       const bool down = fault.kind == "crash" || fault.kind == "power-loss";
       if (down && fault.from >= own->at && fault.from <= next->at && fault.targets.size() == 1 &&
           fault.targets[0] == next->server) {
-        return fmt::format("{} and then {}", begun(in_plain_words(outcome_, fault)), twice);
+        return fmt::format("{} and then {}", sentence_case(describe_fault(outcome_, fault)), twice);
       }
     }
     const std::string first = key_in(traced.command_of(*own));
@@ -439,14 +432,14 @@ class Explainer {
         first_, first, second_, second);
   }
 
-  /// The second word of a command, as Redis and our SQL have it.
+  /// Returns the second word of a command, which is the key in Redis and in the simulated SQL.
   static std::string key_in(const std::string& command) {
     const std::size_t begin = command.find(' ');
     if (begin == std::string::npos) return "";
     return command.substr(begin + 1, command.find(' ', begin + 1) - begin - 1);
   }
 
-  /// Whose grant or belief decided it: either of the two may be wrong from the beginning.
+  /// Returns the process of the decisive grant or belief. Either holder can be the mistaken one.
   std::int64_t mistaken() const {
     if (decisive_.of == Source::Of::service) return record_.service[decisive_.index].holder;
     if (decisive_.of == Source::Of::belief) return record_.beliefs[decisive_.index].process;
@@ -472,8 +465,8 @@ class Explainer {
 
 }  // namespace
 
-std::string cause_in_words(const Outcome& outcome, const Story& story, const Incident& incident) {
-  return Explainer(outcome, story, incident).explain();
+std::string describe_cause(const Outcome& outcome, const Story& story, const Incident& incident) {
+  return CauseExplainer(outcome, story, incident).explain();
 }
 
 }  // namespace lockstep::reports
