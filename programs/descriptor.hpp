@@ -1,5 +1,5 @@
 #pragma once
-// A file descriptor with one owner, and the words for what the system refused.
+// An owning wrapper for a file descriptor, and errors made from errno.
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -16,7 +16,7 @@ namespace lockstep::programs {
 class Descriptor {
  public:
   Descriptor() = default;
-  explicit Descriptor(int number) : number_(number) {}  // negative: there is none
+  explicit Descriptor(int number) : number_(number) {}  // A negative number means none.
   Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
   Descriptor& operator=(Descriptor&& other) noexcept {
     std::swap(number_, other.number_);
@@ -27,7 +27,7 @@ class Descriptor {
   explicit operator bool() const { return number_ >= 0; }
   int number() const { return number_; }
   int release() { return std::exchange(number_, -1); }
-  Descriptor twin() const { return Descriptor(::fcntl(number_, F_DUPFD_CLOEXEC, 0)); }
+  Descriptor duplicate() const { return Descriptor(::fcntl(number_, F_DUPFD_CLOEXEC, 0)); }
   void close() {
     if (number_ >= 0) ::close(release());
   }
@@ -36,8 +36,8 @@ class Descriptor {
   int number_ = -1;
 };
 
-/// "what: why", by errno.
-inline tl::unexpected<Error> fail_of_system(const std::string& what) {
+/// Returns an error whose text is `what`, a colon and strerror(errno).
+inline tl::unexpected<Error> fail_with_errno(const std::string& what) {
   return fail(ErrorCode::unsupported, what + ": " + std::strerror(errno));
 }
 

@@ -6,7 +6,7 @@
 
 namespace lockstep::programs {
 
-std::string Ending::describe() const {
+std::string ExitStatus::describe() const {
   if (signal != 0) return "killed by signal " + std::to_string(signal);
   return "ended with " + std::to_string(status);
 }
@@ -14,7 +14,7 @@ std::string Ending::describe() const {
 Result<void> check_host_support() {
   Run run;
   Program program;
-  program.words = {"/bin/true"};
+  program.argv = {"/bin/true"};
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
   const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, *exec_args);
@@ -34,7 +34,7 @@ Result<void> check_host_support() {
 std::string missing_here() {
   Run run;
   const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, "");
-  return machine ? (*machine)->supervisor->lacks() : machine.error().text;
+  return machine ? (*machine)->supervisor->missing_feature() : machine.error().text;
 }
 
 }  // namespace lockstep::programs

@@ -15,17 +15,17 @@
 namespace lockstep::programs {
 namespace {
 
-/// A disk that is replaced by an empty one takes this with it.
-constexpr const char* mark = "real-programs";
+/// A file on the simulated disk. If it is missing, a fault has replaced the disk by an empty one.
+constexpr const char* disk_marker = "real-programs";
 
-/// Where this is the same, the start of a program is. Of the files that it reads, those count that
-/// its command names.
-std::string all_that_a_start_sees(const Env& env, const Run& run, const Program& program,
-                                  const std::string& exec_args) {
+/// Two startups with the same key have the same result. Of the files that the program reads, the
+/// key covers only those that its command names.
+std::string reuse_key_of(const Env& env, const Run& run, const Program& program,
+                         const std::string& exec_args) {
   std::string all =
       fmt::format("{}\n{}\n{}\n{}\n{}", exec_args, env.name(), nanos(env.steady_now()),
                   nanos(env.wall_now()), hosts_file(run.hosts()));
-  for (const std::string& word : program.words) {
+  for (const std::string& word : program.argv) {
     struct stat file{};
     if (::stat(word.c_str(), &file) != 0) continue;
     all += fmt::format("{} {} {} {}\n", file.st_ino, file.st_size, file.st_mtim.tv_sec,
@@ -34,35 +34,34 @@ std::string all_that_a_start_sees(const Env& env, const Run& run, const Program&
   return all;
 }
 
-/// A machine that has started a program, or has kept a start of it to be copied.
-struct Begun {
+/// A machine that has started a program, or has a snapshot to fork it from.
+struct StartedProgram {
   Machine* machine = nullptr;
   Descriptor page_file;
 };
 
-Result<Begun> begin(Env& env, Run& run, const Program& program) {
+Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
-  // Who is told of each syscall wants to hear of those of the start, too.
-  const std::string purpose =
-      run.on_call ? "" : all_that_a_start_sees(env, run, program, *exec_args);
+  // A syscall log must include the startup, so such a run does not use a snapshot.
+  const std::string reuse_key = run.on_call ? "" : reuse_key_of(env, run, program, *exec_args);
   const Result<Machine*> machine =
-      run.machines().boot(env.id(), run.limits, purpose, env.wall_now().time_since_epoch());
+      run.machines().boot(env.id(), run.limits, reuse_key, env.wall_now().time_since_epoch());
   if (!machine) return fail(machine.error());
   (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
   Supervisor& supervisor = *(*machine)->supervisor;
-  if ((*machine)->is_new && supervisor.kept())
-    return Begun{*machine, supervisor.kept()->page_file.twin()};
+  if ((*machine)->is_new && supervisor.snapshot())
+    return StartedProgram{*machine, supervisor.snapshot()->page_file.duplicate()};
   Result<Descriptor> page_file = make_page_file();
   if (!page_file) return fail(page_file.error());
   const Result<void> started = supervisor.start(*exec_args);
   if (!started) return fail(started.error());
-  return Begun{*machine, std::move(*page_file)};
+  return StartedProgram{*machine, std::move(*page_file)};
 }
 
 Task<void> mark_disk(Env& env) {
-  (void)co_await env.disk().replace(mark, "1");
-  (void)co_await env.disk().sync(mark);
+  (void)co_await env.disk().replace(disk_marker, "1");
+  (void)co_await env.disk().sync(disk_marker);
 }
 
 }  // namespace
@@ -89,21 +88,21 @@ Activity Run::activity_of(NodeId node) const {
   return machine && machine->kernel ? machine->kernel->activity() : Activity();
 }
 
-Task<Result<Ending>> run_program(Env& env, Run& run, Program program) {
+Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program) {
   const Task<void> marking = mark_disk(env);
-  if (env.disk().size(mark) == 0) {
+  if (env.disk().size(disk_marker) == 0) {
     run.machines().replace(env.id());
     marking.frame().resume();
   }
-  co_await env.sleep_for(1us);  // until all nodes are there: the program may look up their names
-  Result<Begun> begun = begin(env, run, program);
-  if (!begun) {
-    const std::string name = program.words.empty() ? "a program" : program.words.front();
-    run.give_up(env.name() + ": " + name + " can't be started: " + begun.error().text);
+  co_await env.sleep_for(1us);  // All nodes must exist before the program resolves names.
+  Result<StartedProgram> launched = launch(env, run, program);
+  if (!launched) {
+    const std::string name = program.argv.empty() ? "a program" : program.argv.front();
+    run.give_up(env.name() + ": " + name + " can't be started: " + launched.error().text);
     co_return fail(ErrorCode::unsupported, run.undecided());
   }
-  Kernel kernel(env, run, *begun->machine, std::move(begun->page_file));
-  Result<Ending> ended = co_await kernel.run();
+  Kernel kernel(env, run, *launched->machine, std::move(launched->page_file));
+  Result<ExitStatus> ended = co_await kernel.run();
   co_return ended;
 }
 

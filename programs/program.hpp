@@ -1,17 +1,16 @@
 #pragma once
-// Runs ordinary programs of this machine, unmodified, as the processes of simulated nodes. What
-// such a program waits for is awaited on its node's Env: so a pause, a crash, a jump of the clock
-// or a cut link strikes it as it strikes simulated clients. This header is all that the rest of
-// Lockstep needs.
+// Runs unmodified Linux programs as the processes of simulated nodes. Every wait of such a program
+// is awaited on its node's Env. So pauses, crashes, clock jumps and network partitions affect it as
+// they affect simulated clients. The rest of Lockstep needs only this header.
 //
-//     programs::Run run;  // before the World, which it outlives
+//     programs::Run run;  // It must outlive the World.
 //     sim::World world(options);
 //     run.on_line = [&](const programs::Line& line) { ... };
 //     const sim::Node& redis = world.add("redis", serve_redis);
 //     run.add_host({"redis", redis.id(), redis_codec});
 //     world.add("client-1", [&](Env& env) -> Task<void> {
 //       const auto ended = co_await programs::run_program(env, run, worker);
-//       if (!ended) world.stop();  // run.undecided() says why nothing can be said
+//       if (!ended) world.stop();  // run.undecided() has the reason.
 //     });
 
 #include <cstdint>
@@ -26,61 +25,62 @@
 
 namespace lockstep::programs {
 
-/// What to start, and where. What it writes is seen by its own node alone, in this run alone: a
-/// crash keeps it, and a loss of power what was synced.
+/// A program to start. The files that it writes are visible only to its node and only in this run.
+/// They survive a crash, and what was synced survives a power loss.
 struct Program {
-  std::vector<std::string> words;        // the command: a path, or a name to be found in PATH
-  std::vector<std::string> environment;  // "NAME=value"; it gets no other
-  std::string folder;                    // its working directory; empty: ours
+  std::vector<std::string> argv;         // The first word is a path, or a name to find in PATH.
+  std::vector<std::string> environment;  // "NAME=value"; nothing else is inherited
+  std::string working_directory;         // If empty, Lockstep's own is used.
 };
 
-/// How it ended: by itself with a status, or by a signal.
-struct Ending {
+/// How a program ended: with an exit code, or by a signal.
+struct ExitStatus {
   int status = 0;
-  int signal = 0;  // 0: none
+  int signal = 0;  // 0 if it was not killed
   std::string describe() const;
 };
 
-/// A line that a program wrote to its standard output or error, without its end.
+/// A line that a program wrote to its standard output or error, without the newline.
 struct Line {
-  Env& env;  // whose program it is
+  Env& env;  // the node that runs the program
   bool is_error = false;
   std::string text;
-  int pid = 0;  // of the writer, as the node sees it; 0 if it is unknown
+  int pid = 0;  // the writer's PID in the node; 0 if it is unknown
 };
 
-/// Between the bytes of a real program and the typed messages of a simulated peer.
+/// Translates between the bytes of a real program and the typed messages of a simulated peer.
 class Codec {
  public:
   virtual ~Codec() = default;
-  /// Takes one whole message off the front of what the program has sent; none when it isn't whole.
+  /// Removes one message from the front of `bytes`. The frame is empty if none is complete yet.
   virtual Frame take(std::string& bytes) = 0;
   virtual std::string bytes_of(const Frame& frame) = 0;
   /// Identifies the thread that wrote the bytes of the next `take`.
   virtual void set_sender(std::uint64_t /*thread*/) {}
-  /// Whether the peer closes the connection after those bytes.
+  /// Whether the peer closes the connection after the last result of `bytes_of`.
   virtual bool is_over() const { return false; }
 };
 
-/// A node as programs know it: they find it under its name, and under an address that it is given.
+/// A node that programs can reach, by its name or by the IP address that it is given.
 struct Host {
   std::string name;
   NodeId node{};
-  /// Of a simulated server: one for each connection to it. None: it runs a real program too.
+  /// Creates a codec for each connection to a simulated server. Empty if the node runs a program.
   std::function<std::unique_ptr<Codec>(Env& client)> codec{};
 };
 
-/// What a program may use before the run is called undecided, so that none harms the machine.
+/// Resource limits that protect the host. A program that exceeds one makes the run UNKNOWN, except
+/// that a full disk only fails the write.
 struct Limits {
-  std::size_t processes = 256;     // of one node, at the same time
-  std::size_t calls = 10'000'000;  // that one node's programs make, of those that come to us
+  std::size_t processes = 256;     // per node, at the same time
+  std::size_t calls = 10'000'000;  // intercepted syscalls per node
   std::size_t output = 64 << 20;   // bytes written to standard output and error
-  std::size_t disk = 1 << 30;      // bytes in a node's own folders, which are in memory
-  int spinning_seconds = 20;       // of processor time without a syscall
+  std::size_t disk = 1 << 30;      // bytes in a node's private directories, which are in memory
+  int spinning_seconds = 20;       // CPU time without a syscall
 };
 
-/// A folder that all nodes of a run have in common, as over NFS. It outlives their crashes.
-constexpr const char* shared_folder = "/dev/shm/shared";
+/// A directory that all nodes of a run share, as with NFS. It survives their crashes.
+constexpr const char* shared_dir = "/dev/shm/shared";
 
 /// What a node's running program and its children are doing.
 struct Activity {
@@ -99,7 +99,7 @@ class Machines;
 /// but it hides whatever differs between two starts.
 enum class StartMode : std::uint8_t { may_copy, fresh };
 
-/// What the real programs of one World share.
+/// The state that all real programs of one World share.
 class Run {
  public:
   Run();
@@ -109,25 +109,25 @@ class Run {
 
   Limits limits;
   StartMode start_mode = StartMode::may_copy;  // Set it before the first program starts.
-  /// Told of each line before the program that wrote it goes on: what is scheduled for now strikes
-  /// it there. Not to be changed once the World runs.
+  /// Called for each line before its writer continues, so a fault that is scheduled for the current
+  /// time occurs at exactly that point. It must not be changed once the World runs.
   std::function<void(const Line&)> on_line;
   /// Called when a process other than a node's first one has ended.
   std::function<void(Env& env, int pid)> on_child_ended;
 
-  /// How bytes that programs send each other are told in the World's trace. None: as they are.
-  std::function<std::string(std::string_view)> words_for;
+  /// Formats the bytes that programs send, for the World's trace. If unset, they appear unchanged.
+  std::function<std::string(std::string_view)> describe_bytes;
 
   /// Called with a description of each syscall that Lockstep answers. If LOCKSTEP_SYSCALL_LOG names
   /// a directory, it writes a file there for each run, to compare when runs of one seed differ.
   std::function<void(Env& env, const std::string& call)> on_call;
 
-  /// Programs that start, or look up a name, from now on know it.
+  /// The host is visible to programs that start or resolve a name after this call.
   void add_host(Host host) { hosts_.push_back(std::move(host)); }
   const std::vector<Host>& hosts() const { return hosts_; }
 
-  /// Why nothing can be said about this run: a program did what isn't covered, or ran wild. Names
-  /// the node, the program and the call. Empty: all that happened was understood.
+  /// Why the run is inconclusive: a program did something unsupported, or exceeded a limit. The
+  /// text names the node, the program and the call. Empty if nothing of the kind happened.
   const std::string& undecided() const { return undecided_; }
   void give_up(std::string why) {
     if (undecided_.empty()) undecided_ = std::move(why);
@@ -136,11 +136,11 @@ class Run {
   /// All zeros if no program runs on the node.
   Activity activity_of(NodeId node) const;
 
-  /// What the programs have used of the host.
+  /// The host's files that the programs have used.
   HostFiles& host_files() { return host_files_; }
   const HostFiles& host_files() const { return host_files_; }
 
-  /// For run_program.
+  /// Only run_program needs this.
   Machines& machines();
 
  private:
@@ -150,13 +150,14 @@ class Run {
   HostFiles host_files_;
 };
 
-/// The main coroutine of a node that runs `program`. Returns how it ended, after all that it
-/// started was ended too; an error when it can't be started or the run became undecided. Destroying
-/// it, as a crash does, kills them all.
-Task<Result<Ending>> run_program(Env& env, Run& run, Program program);
+/// The main coroutine of a node that runs `program`. When the program ends, it kills all remaining
+/// child processes and returns the exit status. It returns an error if the program cannot start or
+/// the run becomes inconclusive. Destroying the coroutine, as a crash does, kills all the
+/// processes.
+Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program);
 
-/// How that is permitted where a container's own rules refuse it. Docker's default profile has no
-/// pidfd_getfd, namespaces and personality without capabilities, and its AppArmor profile no mount:
+/// How to grant the permissions that real programs need. Without capabilities, Docker's default
+/// profile refuses pidfd_getfd, namespaces and personality, and its AppArmor profile refuses mount:
 /// profiles/seccomp/default.json and profiles/apparmor/template.go of github.com/moby/moby. Ubuntu
 /// gives user namespaces no capabilities:
 /// https://ubuntu.com/blog/ubuntu-23-10-restricted-unprivileged-user-namespaces
@@ -165,10 +166,12 @@ constexpr const char* in_containers =
     "apparmor=unconfined; in a chroot, by mount --bind of its root onto itself; on Ubuntu, by "
     "sysctl kernel.apparmor_restrict_unprivileged_userns=0";
 
-/// Whether this machine allows any of this: an error names the permission that is missing.
+/// Checks that real programs can run here. An error names the missing permission, or says that the
+/// CPU architecture is not supported.
 Result<void> check_host_support();
-/// What programs can do without, though runs of one seed may then differ, and what it would be for:
-/// "personality, for the same addresses in each run: Operation not permitted". Empty: nothing.
+/// An optional feature that this host refuses, and its purpose; empty if there is none. Without it,
+/// runs of one seed may differ. For example: "personality, for the same addresses in each run:
+/// Operation not permitted".
 std::string missing_here();
 
 }  // namespace lockstep::programs

@@ -121,12 +121,12 @@ std::string PathResolver::in_node(std::string path) const {
 
 Storage PathResolver::storage_of(const Location& location) {
   if (!location.base) {
-    return has_disk_ && is_under(location.path, shared_folder) ? Storage::shared : Storage::other;
+    return has_disk_ && is_under(location.path, shared_dir) ? Storage::shared : Storage::other;
   }
   const bool exists = location.exists();
   const std::uint64_t mount = (exists ? location.status : statx_of(location.base, "")).stx_mnt_id;
   const auto [known, is_new] = mounts_.try_emplace(mount);
-  if (is_new) known->second = classify_mount(exists ? location.pin() : location.base.twin());
+  if (is_new) known->second = classify_mount(exists ? location.pin() : location.base.duplicate());
   return known->second;
 }
 
@@ -137,7 +137,7 @@ Storage PathResolver::classify_mount(const Descriptor& file) const {
   const std::string path = read_proc_link(fmt::format("/proc/self/fd/{}", file.number()));
   if (path.starts_with("/memfd:")) return Storage::other;
   if (!has_disk_ || (system.f_flags & ST_RDONLY) != 0) return Storage::host;
-  if (is_under(path, shared_folder)) return Storage::shared;
+  if (is_under(path, shared_dir)) return Storage::shared;
   if (is_under(path, "/dev/shm") || is_under(path, "/run")) return Storage::memory;
   const bool is_disk = system.f_type == OVERLAYFS_SUPER_MAGIC || system.f_type == TMPFS_MAGIC;
   return is_disk ? Storage::disk : Storage::other;

@@ -21,7 +21,7 @@ statx_timestamp to_timestamp(Duration time) {
 
 NodeFiles::NodeFiles(PathResolver paths, FileTimes& shared_times, Duration start_date)
     : paths_(std::move(paths)), shared_times_(shared_times), start_date_(start_date) {
-  const Location shared = paths_.locate(shared_folder, false);
+  const Location shared = paths_.locate(shared_dir, false);
   if (shared.storage == Storage::shared && shared_times_.find(shared) == nullptr) {
     shared_times_.on_created(shared, start_date);
   }
@@ -94,7 +94,7 @@ void NodeFiles::on_linked(const Location& name, Instant now) {
 void NodeFiles::on_removed(const Location& name, Descriptor removed, Instant now) {
   touch_parent(name, now);
   created_in_memory_.erase(name.path);
-  const Location file = paths_.locate(removed.twin());
+  const Location file = paths_.locate(removed.duplicate());
   if (file.status.stx_nlink > 0) times_for(name).on_attributes_changed(file, now.wall);
   if (name.storage == Storage::disk) journal_.on_removed(name.path, std::move(removed), now.steady);
 }
@@ -157,7 +157,7 @@ void NodeFiles::copy_up(Location& file) const {
 }
 
 void NodeFiles::touch_parent(const Location& name, Instant now) {
-  const Location parent = paths_.locate(name.base.twin());
+  const Location parent = paths_.locate(name.base.duplicate());
   times_for(parent).on_modified(parent, now.wall);
 }
 

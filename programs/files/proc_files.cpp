@@ -47,8 +47,8 @@ ProcessPath split_process_path(std::string_view path, const Thread* reader) {
   if (!take_prefix(path, "/proc/")) return parts;
   const bool is_own_thread = reader != nullptr && take_prefix(path, "thread-self");
   const bool is_own = is_own_thread || (reader != nullptr && take_prefix(path, "self"));
-  parts.pid = is_own ? reader->process->own_pid : take_number(path);
-  if (is_own_thread) parts.tid = own_number_of(reader->tid);
+  parts.pid = is_own ? reader->process->node_pid : take_number(path);
+  if (is_own_thread) parts.tid = node_pid_of(reader->tid);
   if (take_prefix(path, "/task/")) parts.tid = take_number(path);
   if (take_prefix(path, "/")) parts.file = path;
   return parts;
@@ -67,7 +67,7 @@ std::string read_real(Kernel& kernel, const std::string& path) {
 /// The host sees every thread asleep in a seccomp notification.
 std::string_view state_of(const Process* process, const Thread& reader) {
   if (process == reader.process) return "R (running)";
-  if (process != nullptr && process->over) return "Z (zombie)";
+  if (process != nullptr && process->exited) return "Z (zombie)";
   return process != nullptr && process->is_stopped ? "T (stopped)" : "S (sleeping)";
 }
 
@@ -117,8 +117,8 @@ std::string process_status(const Thread& reader, const Process* process, const s
 /// The real table has mount IDs and paths that differ between runs, and the host's control groups.
 std::string mount_table(bool is_mountinfo) {
   constexpr std::pair<const char*, const char*> mounts[] = {
-      {"/", "ext4"},     {"/proc", "proc"},     {"/sys", "sysfs"},      {"/dev", "devtmpfs"},
-      {"/run", "tmpfs"}, {"/dev/shm", "tmpfs"}, {shared_folder, "nfs4"}};
+      {"/", "ext4"},     {"/proc", "proc"},     {"/sys", "sysfs"},   {"/dev", "devtmpfs"},
+      {"/run", "tmpfs"}, {"/dev/shm", "tmpfs"}, {shared_dir, "nfs4"}};
   std::string text;
   int id = 0;
   for (const auto& [place, type] : mounts) {
@@ -160,7 +160,7 @@ std::string system_stat(Kernel& kernel) {
       ticks, (kernel.clocks().read(CLOCK_REALTIME) - up) / 1s, kernel.processes().size() + 1);
 }
 
-/// Agrees with sysinfo(2), which calls/machine.cpp answers.
+/// Agrees with sysinfo(2), which syscalls/machine.cpp answers.
 std::string memory_info() {
   std::string text =
       "MemTotal:        8388608 kB\nMemFree:         6291456 kB\nMemAvailable:    6291456 kB\n";
@@ -203,7 +203,7 @@ bool is_hidden_process(Kernel& kernel, const std::string& path) {
   const int pid = split_process_path(path, nullptr).pid;
   if (pid <= 1 || kernel.find_process(pid) != nullptr) return false;
   return std::ranges::none_of(kernel.threads(), [pid](const auto& thread) {
-    return !thread->gone && own_number_of(thread->tid) == pid;
+    return !thread->exited && node_pid_of(thread->tid) == pid;
   });
 }
 

@@ -8,7 +8,7 @@ namespace lockstep::programs {
 namespace {
 
 std::string hosts_text(Kernel& kernel) {
-  return hosts_file(kernel.shared().hosts());
+  return hosts_file(kernel.shared_run().hosts());
 }
 
 /// The host's file may send lookups to its daemons.
@@ -32,7 +32,7 @@ std::string uuid_from(Random& random) {
 }
 
 std::string new_uuid(Kernel& kernel) {
-  if (Start* const start = kernel.start()) start->is_repeatable = false;
+  if (Startup* const startup = kernel.startup()) startup->is_repeatable = false;
   return uuid_from(kernel.env().random());
 }
 

@@ -9,21 +9,21 @@ Clocks::Clocks(Env& env, Descriptor page_file)
           ::mmap(nullptr, time_page_size, PROT_READ | PROT_WRITE, MAP_SHARED, file_.number(), 0))) {
   page_->now = nanos(env.steady_now());
   page_->cost = reading_cost.count();
-  page_->steady = uptime.count();
+  page_->steady_offset = uptime.count();
 }
 
 void Clocks::begin_turn() {
   const std::int64_t here = nanos(env_.steady_now());
   const std::int64_t now = std::max(here, nanos(ahead_));
-  page_->now = std::max(page_->now, now);  // another thread may have read a later time
-  page_->horizon = now + lead.count();
-  page_->wall = nanos(env_.wall_now()) - here;
+  page_->now = std::max(page_->now, now);  // Another thread may have read a later time.
+  page_->horizon = now + max_lead.count();
+  page_->wall_offset = nanos(env_.wall_now()) - here;
 }
 
 bool Clocks::charge_call() {
-  page_->busy += call_cost.count();
+  page_->cpu_time += call_cost.count();
   page_->now += call_cost.count();
-  return may_go_on();
+  return may_continue();
 }
 
 bool Clocks::is_wall(clockid_t clock) {
@@ -32,13 +32,13 @@ bool Clocks::is_wall(clockid_t clock) {
 }
 
 Duration Clocks::read(clockid_t clock) const {
-  if (is_wall(clock)) return Duration(page_->now + page_->wall);
-  const bool of_processor =
+  if (is_wall(clock)) return Duration(page_->now + page_->wall_offset);
+  const bool is_cpu_clock =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  return Duration(of_processor ? page_->busy : page_->now + page_->steady);
+  return Duration(is_cpu_clock ? page_->cpu_time : page_->now + page_->steady_offset);
 }
 
-Deadline Clocks::when(clockid_t clock, Duration reading) const {
+Deadline Clocks::deadline_at(clockid_t clock, Duration reading) const {
   if (is_wall(clock)) return WallTime(reading);
   return SteadyTime(reading - uptime);
 }

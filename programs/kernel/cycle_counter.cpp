@@ -40,7 +40,7 @@ void patch(const Descriptor& memory, std::uint64_t from, std::uint64_t to) {
 
 }  // namespace
 
-/// Go's linker writes the build's id near the beginning, as text or as an ELF note of owner "Go".
+/// Go's linker writes a build ID near the start of the file, as text or as an ELF note named "Go".
 bool is_go_executable(const std::string& path) {
   std::string head(8192, '\0');
   std::ifstream file(path, std::ios::binary);

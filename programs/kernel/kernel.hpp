@@ -1,13 +1,13 @@
 #pragma once
-// What the kernel is to the real programs of one node, wherever it could make them wait.
+// The simulated kernel of one node. It answers the intercepted syscalls of the node's programs.
 //
-// Who runs: one thread of the whole World; all others stand in a syscall that has no answer yet. A
-// thread runs inside of `let_run` and nowhere else, from its own wake-up in the agenda of the
-// World.
+// Scheduling: only one thread of the whole simulation runs at a time. All others are blocked in a
+// syscall that has no reply yet. A thread runs only inside `resume_thread`, which is reached from
+// the thread's own wake-up in the simulation's event queue.
 //
-// Who owns what: run_program's frame owns the Kernel, that owns processes, threads and sockets, and
-// a thread or socket owns the task that is its life. Nothing is spawned and nothing is shared: a
-// crash, which destroys that one frame, tears all of it down.
+// Ownership: the coroutine frame of run_program owns the Kernel. The Kernel owns the processes,
+// threads and sockets, and each thread or socket owns its task. Nothing is detached or shared, so a
+// crash tears everything down by destroying that one frame.
 
 #include <functional>
 #include <memory>
@@ -34,14 +34,14 @@ class Kernel final : private sim::KernelHooks {
   Kernel(const Kernel&) = delete;
   Kernel& operator=(const Kernel&) = delete;
 
-  /// Lives as long as the first program. Needs a machine that has just started it, or has kept a
-  /// start of it to be copied.
-  Task<Result<Ending>> run();
+  /// Runs until the node's first process ends. The machine must have just started that process, or
+  /// have a snapshot of it.
+  Task<Result<ExitStatus>> run();
 
-  // For those who answer syscalls.
+  // The interface for the syscall handlers.
   Env& env() { return env_; }
   sim::Node& node() { return static_cast<sim::Node&>(env_); }
-  Run& shared() { return run_; }
+  Run& shared_run() { return run_; }
   Clocks& clocks() { return clocks_; }
   Network& network() { return network_; }
   Output& output() { return output_; }
@@ -49,77 +49,77 @@ class Kernel final : private sim::KernelHooks {
   /// The moment that the running program has reached.
   Instant now() const { return {clocks_.reached(), clocks_.read(CLOCK_REALTIME)}; }
   bool has_disk() const { return why_no_disk().empty(); }
-  bool has_pid_namespace() const { return processes_.front()->own_pid != processes_.front()->pid; }
+  bool has_pid_namespace() const { return processes_.front()->node_pid != processes_.front()->pid; }
   bool has_own_proc();
-  /// Empty: the node has a disk of its own.
+  /// Why the node has no private file system; empty if it has one.
   const std::string& why_no_disk() const { return supervisor_.why_no_disk(); }
   Timers& timers() { return timers_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
   /// The process with that PID in the node, if it runs or is a zombie; else null.
-  Process* find_process(int own_pid) const;
+  Process* find_process(int node_pid) const;
   Activity activity() const;
-  /// The start of the first program, while it lasts; else null.
-  Start* start() { return is_starting_ ? &start_ : nullptr; }
-  /// Programs may leave what can't be seen: the next run gets another machine.
-  void keep_no_machine() { supervisor_.leave_traces(); }
-  /// Counts the waits for futexes: who came first goes first.
+  /// The record of the first program's startup; null once the startup is over.
+  Startup* startup() { return is_starting_ ? &startup_ : nullptr; }
+  /// Gives the next run a new machine, because a program may leave state that cannot be detected.
+  void prevent_machine_reuse() { supervisor_.mark_dirty(); }
+  /// Numbers the futex waits, so that waiters are woken in the order of their arrival.
   std::uint64_t next_wait() { return ++waits_; }
 
-  /// Waits until `thread.ready()` holds or a signal came; false when the deadline passed first.
-  /// What was ready still is when this returns: answer without awaiting anything else.
-  Task<bool> until(Thread& thread, Deadline deadline);
+  /// Waits until `thread.ready()` is true or a signal arrives. Returns false if the deadline passes
+  /// first. The condition still holds on return, so the caller must reply without another co_await.
+  Task<bool> wait_until(Thread& thread, Deadline deadline);
   /// The deadline that the socket option `option` sets for the thread's call on `file`.
   Deadline socket_deadline(Thread& thread, const Descriptor& file, int option);
-  /// True if the call uses the shared directory and has not waited for the file server yet. Its
-  /// function must then return nothing. Other nodes run, and it is called again.
+  /// True if the call uses the shared directory and has not waited for the file server yet. The
+  /// handler must then return nullopt. Other nodes run, and the handler is called again.
   bool must_wait_for(Thread& thread, const Location& file);
-  /// Runs `action` after the kernel has executed the current call, before any other call that could
+  /// Runs `action` after Linux has executed the current call, before any other call that could
   /// observe its effect.
   void after_call(std::function<void()> action) { after_call_ = std::move(action); }
   /// The current call may make another thread runnable, which then competes with the caller.
   void may_wake_others() { has_woken_others_ = true; }
-  /// Something happened: whoever waits looks whether it was that.
-  void look();
+  /// Checks the condition of each waiting thread, and wakes those that can continue.
+  void wake_ready_threads();
   /// Passes on what programs have written, and wakes the threads that wait for it.
   void publish();
-  /// Somebody may have got a signal.
+  /// Notes that a thread of the node may have received a signal.
   void signal_sent() { signals_ = true; }
-  /// The call that the kernel is about to execute kills that process.
+  /// Notes that the call that Linux is about to execute will kill the process.
   void mark_killed(Process& process) { killed_.push_back(&process); }
-  /// Gives the thread a duplicate of `what`, as `number` or else under its lowest free number.
+  /// Gives the thread a duplicate of `what`, as `number` or else as its lowest free descriptor.
   /// Returns that number, or the error.
-  Reply give(const Thread& thread, const Descriptor& what, bool close_on_exec,
-             std::optional<int> number = std::nullopt) const;
-  /// Ends the run undecided: `what` the thread did is not covered, or went beyond a limit.
+  Reply install_descriptor(const Thread& thread, const Descriptor& what, bool close_on_exec,
+                           std::optional<int> number = std::nullopt) const;
+  /// Ends the run as UNKNOWN. `what` describes the thread's unsupported call or exceeded limit.
   void give_up(const Thread& thread, const std::string& what);
 
  private:
   sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;
   void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
 
-  Task<void> live(Thread& thread);
+  Task<void> run_thread(Thread& thread);
   Task<Reply> answer(Thread& thread);
   Task<void> run_at(Thread& thread, SteadyTime time);
   Duration scheduling_delay(Duration if_alone);
   bool has_several_threads() const;
   bool has_competitor(const Thread& thread) const;
-  bool begin_copy(const Start& kept);
-  void end_start(Thread* thread);
-  void begin(Thread& thread);
+  bool start_from_snapshot(const Startup& snapshot);
+  void finish_startup(Thread* thread);
+  void start_thread(Thread& thread);
   std::optional<Reply> answer_now(Thread& thread);
   void step(Thread& thread, Reply reply);
-  std::vector<Thread*> let_run(Thread& thread, const Reply& reply);
+  std::vector<Thread*> resume_thread(Thread& thread, const Reply& reply);
   void respond(Thread& thread, const Reply& reply);
   bool exec(Thread& thread);
-  Thread* hear(const Process* running, const Birth& birth);
-  Thread* place_of(const seccomp_notif& call, const Birth& birth);
-  Process* adopt(int pid, Process* parent);
+  Thread* wait_for_syscall(const Process* running, const PendingClone& pending_clone);
+  Thread* thread_for(const seccomp_notif& call, const PendingClone& pending_clone);
+  Process* add_process(int pid, Process* parent);
   void end_thread(Thread& thread);
   void end_process(Process& process, const Thread* caller);
   void reap();
   Reply interrupted_reply(const Thread& thread) const;
-  Task<void> ring(Thread& thread, Deadline deadline);
+  Task<void> wake_at(Thread& thread, Deadline deadline);
 
   Env& env_;
   Run& run_;
@@ -137,14 +137,14 @@ class Kernel final : private sim::KernelHooks {
   std::function<void()> after_call_;
   bool has_woken_others_ = false;
   bool signals_ = false;
-  bool started_ = false;  // the first program has begun
+  bool started_ = false;  // The first execve has succeeded.
   bool is_starting_;
-  bool is_ahead_ = false;  // it has started, and the World has yet to come to that instant
-  Start start_;
-  bool over_ = false;
+  bool is_ahead_ = false;  // The startup is over, and the simulation has yet to catch up.
+  Startup startup_;
+  bool finished_ = false;
   std::string failure_;
   Signal ended_;
-  std::vector<std::unique_ptr<Process>> processes_;  // the first is the node's program
+  std::vector<std::unique_ptr<Process>> processes_;  // The first one is the node's main process.
   std::vector<Process*> killed_;
   Network network_;
   std::vector<std::unique_ptr<Thread>> threads_;

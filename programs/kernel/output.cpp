@@ -6,7 +6,7 @@
 namespace lockstep::programs {
 namespace {
 
-constexpr std::size_t longest_line = 1 << 20;  // more is told in parts
+constexpr std::size_t longest_line = 1 << 20;  // A longer line is reported in parts.
 
 struct stat status_of_pipe(int file) {
   struct stat status{};
@@ -24,7 +24,7 @@ Output::Output(Env& env, Run& run, const Supervisor& supervisor)
       inodes_{status_of_pipe(pipes_[0]).st_ino, status_of_pipe(pipes_[1]).st_ino} {}
 
 Output::Stream Output::stream_of(const Location& file) const {
-  // Only an anonymous pipe can be one of them. A FIFO's inode belongs to another file system.
+  // Standard output and error are anonymous pipes. A FIFO's inode belongs to another file system.
   if (!file.is(S_IFIFO) || file.id().device != device_) return none;
   const std::uint64_t inode = file.id().inode;
   if (inode == inodes_[standard]) return standard;
@@ -37,11 +37,11 @@ std::size_t Output::take(Stream stream, std::string_view text, int pid) {
   total_ += size;
   std::string& line = lines_[stream];
   line += text.substr(0, end);
-  if (end != std::string_view::npos || line.size() > longest_line) tell(stream, pid);
+  if (end != std::string_view::npos || line.size() > longest_line) report_line(stream, pid);
   return size;
 }
 
-void Output::tell(Stream stream, int pid) {
+void Output::report_line(Stream stream, int pid) {
   const Line line{env_, stream == error, std::exchange(lines_[stream], {}), pid};
   if (run_.on_line) run_.on_line(line);
 }
@@ -59,7 +59,7 @@ void Output::drain() {
 void Output::finish() {
   drain();
   for (const Stream stream : {standard, error}) {
-    if (!lines_[stream].empty()) tell(stream);
+    if (!lines_[stream].empty()) report_line(stream);
   }
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// What the programs of one node write to their standard output and error, line by line.
+// Splits the standard output and error of a node's programs into lines, for Run::on_line.
 
 #include <cstdint>
 #include <string>
@@ -16,25 +16,25 @@ class Output {
   Output(Env& env, Run& run, const Supervisor& supervisor);
 
   enum Stream : std::int8_t { none = -1, standard = 0, error = 1 };
-  /// Which of the two a program's descriptor is.
+  /// The stream that a program's open file refers to, if any.
   Stream stream_of(const Location& file) const;
-  /// Takes text, up to the end of its first line: how much of it that was.
+  /// Consumes `text` up to and including its first newline. Returns the number of bytes consumed.
   std::size_t take(Stream stream, std::string_view text, int pid = 0);
-  /// What reached us by other ways than a write that we answered.
+  /// Reads output that reached the pipes without an intercepted write.
   void drain();
-  /// Programs have ended: what they left without an end of line counts as a line.
+  /// Reports the remaining output after the programs have ended, even without a final newline.
   void finish();
   std::size_t total() const { return total_; }
 
  private:
-  void tell(Stream stream, int pid = 0);
+  void report_line(Stream stream, int pid = 0);
 
   Env& env_;
   Run& run_;
   int pipes_[2];
   std::uint64_t device_;
   std::uint64_t inodes_[2];
-  std::string lines_[2];  // unfinished
+  std::string lines_[2];  // the incomplete line of each stream
   std::size_t total_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// Kernel: how threads and processes come and go, and how one of them is let run.
+// The part of Kernel that creates, resumes and ends threads and processes.
 #include <fmt/format.h>
 #include <linux/audit.h>
 #include <poll.h>
@@ -25,7 +25,7 @@ Duration cpu_time_of(int pid) {
   clockid_t clock = 0;
   timespec used{};
   if (::clock_getcpuclockid(pid, &clock) == 0) ::clock_gettime(clock, &used);
-  return length_of(used);
+  return to_duration(used);
 }
 
 }  // namespace
@@ -34,13 +34,13 @@ Activity Kernel::activity() const {
   Activity activity;
   activity.cpu_time = cpu_time_of_ended_processes_ - clocks_.read(CLOCK_PROCESS_CPUTIME_ID);
   for (const auto& process : processes_) {
-    if (!process->over) activity.cpu_time += cpu_time_of(process->pid);
+    if (!process->exited) activity.cpu_time += cpu_time_of(process->pid);
   }
   activity.last_shared_file_call = last_shared_file_call_;
   int in_futex = 0;
   int elsewhere = 0;
   for (const auto& thread : threads_) {
-    if (thread->gone) continue;
+    if (thread->exited) continue;
     const int call = thread->ready ? thread->number() : -1;
     activity.waits_for_file_lock |= call == SYS_flock || call == SYS_fcntl;
     const bool has_no_timeout = thread->argument(3) == 0;
@@ -54,22 +54,22 @@ Activity Kernel::activity() const {
   return activity;
 }
 
-Process* Kernel::find_process(int own_pid) const {
+Process* Kernel::find_process(int node_pid) const {
   for (const auto& process : processes_) {
-    const bool is_zombie = !process->awaited && process->parent && !process->parent->over;
-    if (process->own_pid == own_pid && (!process->over || is_zombie)) return process.get();
+    const bool is_zombie = !process->reaped && process->parent && !process->parent->exited;
+    if (process->node_pid == node_pid && (!process->exited || is_zombie)) return process.get();
   }
   return nullptr;
 }
 
-/// Answers the syscall in which `thread` stands, and returns once each thread that runs by that
-/// stands in its next one: itself, its child, whom its vfork had stopped. They are in a fixed
-/// order.
-std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
+/// Replies to the thread's syscall, and waits until every thread that this unblocks is in its next
+/// syscall: the thread itself, a new child, or a parent that waited in vfork. Returns those threads
+/// in a deterministic order.
+std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
   if (run_.on_call) run_.on_call(env_, describe(thread, reply));
-  thread.stands = false;
+  thread.in_syscall = false;
   thread.progress = {};
   thread.may_have_signal = false;
   if (ends_process) cpu_time_of_ended_processes_ += cpu_time_of(thread.process->pid);
@@ -79,34 +79,34 @@ std::vector<Thread*> Kernel::let_run(Thread& thread, const Reply& reply) {
   } else {
     respond(thread, reply);
   }
-  if (over_) return {};
+  if (finished_) return {};
 
-  const Birth birth = std::exchange(thread.birth, Birth());
+  const PendingClone pending_clone = std::exchange(thread.pending_clone, PendingClone());
   Thread* const released =
-      has_new_program || ends_process ? std::exchange(thread.stopped_parent, nullptr) : nullptr;
+      has_new_program || ends_process ? std::exchange(thread.vfork_parent, nullptr) : nullptr;
   int running = ends_process || number == SYS_exit ? 0 : 1;
-  if (birth.comes && !birth.stops_parent) ++running;
+  if (pending_clone.is_set && !pending_clone.is_vfork) ++running;
   if (released) ++running;
   if (ends_process) end_process(*thread.process, &thread);
   if (number == SYS_exit) end_thread(thread);
   reap();
   const Process* watched = ends_process ? nullptr : thread.process;
-  std::vector<Thread*> heard;
-  for (; running > 0 && !over_; --running) {
-    Thread* const caller = hear(watched, birth);
-    if (over_) break;
-    if (!caller) {  // a signal killed it
+  std::vector<Thread*> callers;
+  for (; running > 0 && !finished_; --running) {
+    Thread* const caller = wait_for_syscall(watched, pending_clone);
+    if (finished_) break;
+    if (!caller) {  // A signal killed the process.
       end_process(*thread.process, &thread);
       watched = nullptr;
       continue;
     }
-    if (birth.stops_parent) caller->stopped_parent = &thread;
-    heard.push_back(caller);
+    if (pending_clone.is_vfork) caller->vfork_parent = &thread;
+    callers.push_back(caller);
   }
-  sort_stably(heard, [&](const Thread* a, const Thread* b) {
+  sort_stably(callers, [&](const Thread* a, const Thread* b) {
     return (a == &thread) != (b == &thread) ? a == &thread : a->tid < b->tid;
   });
-  return heard;
+  return callers;
 }
 
 void Kernel::respond(Thread& thread, const Reply& reply) {
@@ -115,17 +115,18 @@ void Kernel::respond(Thread& thread, const Reply& reply) {
   response.val = reply.value;
   response.error = -reply.error;
   response.flags = reply.by_kernel ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
-  programs::answer(supervisor_.listener(), response);
+  send_reply(supervisor_.listener(), response);
 }
 
-/// Whether the thread has a new program; if not, its call has failed and it goes on.
+/// Returns false if execve failed, in which case the thread continues in the old program.
 bool Kernel::exec(Thread& thread) {
   Process& process = *thread.process;
-  if (is_starting_) start_.leave_program(process.pid);
-  const auto page_file = static_cast<int>(give(thread, clocks_.page_file(), false).value);
+  if (is_starting_) startup_.before_exec(process.pid);
+  const auto page_file =
+      static_cast<int>(install_descriptor(thread, clocks_.page_file(), false).value);
   const Result<int> done =
       follow_exec(supervisor_.listener(), thread.call, process.pid,
-                  seed_ + static_cast<std::uint64_t>(process.own_pid), page_file);
+                  seed_ + static_cast<std::uint64_t>(process.node_pid), page_file);
   if (!done) {
     give_up(thread, "can't be prepared: " + done.error().text);
     return false;
@@ -136,11 +137,11 @@ bool Kernel::exec(Thread& thread) {
   started_ = true;
   run_.host_files().on_executed(
       files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid)));
-  for (auto& other : threads_) {  // its other threads are no more
-    if (other.get() == &thread || other->process != &process || other->gone) continue;
-    other->gone = true;
+  for (auto& other : threads_) {  // execve ends the process's other threads.
+    if (other.get() == &thread || other->process != &process || other->exited) continue;
+    other->exited = true;
     other->ready = nullptr;
-    other->life = Task<void>(nullptr);
+    other->task = Task<void>(nullptr);
   }
   thread.tid = process.pid;
   thread.clear_at_exit = 0;
@@ -148,18 +149,18 @@ bool Kernel::exec(Thread& thread) {
   return true;
 }
 
-/// The next thread that comes to a syscall of ours; null when `running` died instead.
-Thread* Kernel::hear(const Process* running, const Birth& birth) {
-  constexpr int a_second = 1000;
+/// Returns the next thread that makes an intercepted syscall, or null if `running` dies first.
+Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pending_clone) {
+  constexpr int one_second_ms = 1000;
   std::vector<StallDetector> detectors;
   for (;;) {
     pollfd either[2] = {{supervisor_.listener(), POLLIN, 0},
                         {running ? running->pidfd.number() : -1, POLLIN, 0}};
-    const int count = ::poll(either, 2, a_second);
+    const int count = ::poll(either, 2, one_second_ms);
     seccomp_notif call{};
     if ((either[0].revents & POLLIN) != 0) {
       if (::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
-      return place_of(call, birth);
+      return thread_for(call, pending_clone);
     }
     if (either[0].revents != 0 || either[1].revents != 0) return nullptr;
     if (count != 0) continue;
@@ -169,9 +170,9 @@ Thread* Kernel::hear(const Process* running, const Birth& birth) {
     for (std::size_t each = 0; each < detectors.size(); ++each) {
       const Thread& thread = *threads_[each];
       const bool waits_for_child = std::any_of(threads_.begin(), threads_.end(), [&](auto& other) {
-        return !other->gone && other->stopped_parent == &thread;
+        return !other->exited && other->vfork_parent == &thread;
       });
-      if (thread.stands || thread.gone || waits_for_child) continue;
+      if (thread.in_syscall || thread.exited || waits_for_child) continue;
       const std::string why =
           detectors[each].explain(run_.limits.spinning_seconds, has_several_threads());
       if (why.empty()) continue;
@@ -181,40 +182,41 @@ Thread* Kernel::hear(const Process* running, const Birth& birth) {
   }
 }
 
-Thread* Kernel::place_of(const seccomp_notif& call, const Birth& birth) {
+Thread* Kernel::thread_for(const seccomp_notif& call, const PendingClone& pending_clone) {
   const int tid = static_cast<int>(call.pid);
-  Thread* place = nullptr;
+  Thread* found = nullptr;
   for (auto& thread : threads_) {
-    if (!thread->gone && thread->tid == tid) place = thread.get();
+    if (!thread->exited && thread->tid == tid) found = thread.get();
   }
-  if (!place) {
+  if (!found) {
     std::erase_if(threads_, [](auto& thread) {
-      return thread->gone && (!thread->life.frame() || thread->life.frame().done());
+      return thread->exited && (!thread->task.frame() || thread->task.frame().done());
     });
-    place = threads_.emplace_back(std::make_unique<Thread>()).get();
-    place->tid = tid;
-    place->serial = ++threads_started_;
-    place->clear_at_exit = birth.clear_at_exit;
-    place->process = birth.shares ? birth.shares : adopt(tid, birth.parent);
+    found = threads_.emplace_back(std::make_unique<Thread>()).get();
+    found->tid = tid;
+    found->serial = ++threads_started_;
+    found->clear_at_exit = pending_clone.clear_at_exit;
+    found->process =
+        pending_clone.thread_of ? pending_clone.thread_of : add_process(tid, pending_clone.parent);
   }
-  place->call = call;
-  place->stands = true;
+  found->call = call;
+  found->in_syscall = true;
   if (running_processes_ > run_.limits.processes) {
-    give_up(*place, "is one of more than " + std::to_string(run_.limits.processes) + " processes");
+    give_up(*found, "is one of more than " + std::to_string(run_.limits.processes) + " processes");
   }
   if (++calls_ > run_.limits.calls) {
-    give_up(*place, "has made more than " + std::to_string(run_.limits.calls) + " syscalls");
+    give_up(*found, "has made more than " + std::to_string(run_.limits.calls) + " syscalls");
   }
   if (call.data.arch != AUDIT_ARCH_X86_64) {
-    give_up(*place, "is a program of 32 bits, which isn't covered");
+    give_up(*found, "is a program of 32 bits, which isn't covered");
   }
-  return place;
+  return found;
 }
 
-Process* Kernel::adopt(int pid, Process* parent) {
+Process* Kernel::add_process(int pid, Process* parent) {
   auto process = std::make_unique<Process>();
   process->pid = pid;
-  process->own_pid = own_number_of(pid);
+  process->node_pid = node_pid_of(pid);
   ++running_processes_;
   process->parent = parent;
   process->started = env_.steady_now();
@@ -223,8 +225,9 @@ Process* Kernel::adopt(int pid, Process* parent) {
 }
 
 void Kernel::end_thread(Thread& thread) {
-  thread.gone = true;
-  // The kernel clears the word that joiners wait for; their futex is ours, so we wake them.
+  thread.exited = true;
+  // Linux clears the word that pthread_join waits for. The futex is simulated, so Lockstep waits
+  // until the thread is gone and then wakes the waiters.
   while (thread.tid != thread.process->pid &&
          ::syscall(SYS_tgkill, thread.process->pid, thread.tid, 0) == 0) {
     ::sched_yield();
@@ -236,32 +239,32 @@ void Kernel::end_process(Process& process, const Thread* caller) {
   pollfd ended{process.pidfd.number(), POLLIN, 0};
   while (::poll(&ended, 1, -1) <= 0) {
   }
-  // That can be a moment before its parent has SIGCHLD. Both happen under one lock, which this
-  // takes.
+  // The pidfd can become readable just before the parent has SIGCHLD. Linux does both under one
+  // lock, so this waitid, which takes that lock, returns only after both.
   siginfo_t nobody{};
   ::waitid(P_ALL, 0, &nobody, WEXITED | WNOHANG | WNOWAIT);
-  process.over = true;
+  process.exited = true;
   process.pidfd.close();
   --running_processes_;
-  signals_ = true;  // its parent has SIGCHLD
+  signals_ = true;  // The parent has received SIGCHLD.
   for (auto& thread : threads_) {
     if (thread->process != &process) continue;
-    thread->gone = true;
+    thread->exited = true;
     thread->ready = nullptr;
-    if (thread.get() != caller) thread->life = Task<void>(nullptr);  // with what it had borrowed
+    if (thread.get() != caller) thread->task = Task<void>(nullptr);  // Closes borrowed descriptors.
   }
   if (&process != processes_.front().get()) {
-    if (run_.on_child_ended) run_.on_child_ended(env_, process.own_pid);
+    if (run_.on_child_ended) run_.on_child_ended(env_, process.node_pid);
     return;
   }
-  over_ = true;
+  finished_ = true;
   ended_.notify();
 }
 
-/// Ends those whom a signal kills that was sent just now.
+/// Ends the processes that were killed by the signal just sent.
 void Kernel::reap() {
   for (Process* const process : std::exchange(killed_, {})) {
-    if (!process->over) end_process(*process, nullptr);
+    if (!process->exited) end_process(*process, nullptr);
   }
 }
 

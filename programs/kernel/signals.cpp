@@ -14,11 +14,11 @@ namespace {
 constexpr std::uint64_t bit(int signal) {
   return std::uint64_t{1} << (signal - 1);
 }
-/// signal(7): these do nothing, or stop a process, unless a program says otherwise.
+/// By default, these signals are ignored or only stop the process (signal(7)).
 constexpr std::uint64_t harmless = bit(SIGCHLD) | bit(SIGURG) | bit(SIGWINCH) | bit(SIGCONT) |
                                    bit(SIGSTOP) | bit(SIGTSTP) | bit(SIGTTIN) | bit(SIGTTOU);
 
-/// Where the signals stand that the thread blocks for the time of its call alone; 0: nowhere.
+/// The address of the signal mask that applies only during the thread's call; 0 if there is none.
 std::uint64_t mask_of_call(const Thread& thread) {
   switch (thread.number()) {
     case SYS_rt_sigsuspend: return thread.argument(0);
@@ -49,22 +49,22 @@ bool is_interrupted(const Thread& thread, const std::vector<std::unique_ptr<Thre
   Signals signals(thread.tid);
   const std::uint64_t mask = mask_of_call(thread);
   if (mask != 0) signals.blocked = thread.peek<std::uint64_t>(mask);
-  // sigwait(3): what it waits for is blocked, and ends it all the same.
+  // The signals that sigwait(3) waits for end the call although they are blocked.
   if (thread.number() == SYS_rt_sigtimedwait) {
     signals.blocked &= ~thread.peek<std::uint64_t>(thread.argument(0));
   }
   if (may_read_signalfd(thread) && (signals.own | signals.shared) != 0) return true;
   if ((signals.own & ~signals.blocked) != 0) return true;
-  // Of a process's threads the kernel interrupts one: the oldest that doesn't block it.
+  // Linux interrupts only one thread of a process: the oldest that does not block the signal.
   for (const auto& other : all) {
     if (other.get() == &thread) break;
-    if (other->gone || other->process != thread.process) continue;
+    if (other->exited || other->process != thread.process) continue;
     signals.shared &= Signals(other->tid).blocked;
   }
   return (signals.shared & ~signals.blocked) != 0;
 }
 
-bool has_signals_of_its_own(const Thread& thread) {
+bool has_own_signal_mask(const Thread& thread) {
   return mask_of_call(thread) != 0 || thread.number() == SYS_rt_sigtimedwait;
 }
 
@@ -72,7 +72,7 @@ bool may_read_signalfd(const Thread& thread) {
   if (!thread.process->reads_signals) return false;
   switch (thread.number()) {
     case SYS_read: {
-      struct stat status{};  // A signalfd is an anonymous inode, which is no pipe and no socket.
+      struct stat status{};  // A signalfd is an anonymous inode, so it is neither pipe nor socket.
       ::fstat(thread.borrow(thread.integer(0)).number(), &status);
       return !S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode);
     }
@@ -92,7 +92,7 @@ bool is_restartable(const Thread& thread) {
                                  SYS_accept4, SYS_connect,  SYS_write,    SYS_writev,  SYS_sendto,
                                  SYS_sendmsg, SYS_sendmmsg, SYS_sendfile, SYS_open,    SYS_openat,
                                  SYS_wait4,   SYS_waitid,   SYS_flock,    SYS_fcntl};
-  if (thread.number() == SYS_futex) return thread.argument(3) == 0;  // It has no timeout.
+  if (thread.number() == SYS_futex) return thread.argument(3) == 0;  // only without a timeout
   return !thread.progress.has_socket_timeout &&
          std::ranges::count(restartable, thread.number()) > 0;
 }
@@ -105,7 +105,7 @@ bool gets_the_signal(const Thread& thread, const std::vector<std::unique_ptr<Thr
   std::uint64_t for_this_thread = signals.shared & ~signals.blocked;
   for (const auto& other : all) {
     const bool is_rival =
-        other.get() != &thread && !other->gone && other->process == thread.process;
+        other.get() != &thread && !other->exited && other->process == thread.process;
     if (is_rival && thread.tid != thread.process->pid)
       for_this_thread &= Signals(other->tid).blocked;
   }

@@ -35,7 +35,7 @@ std::string name_of_call(long number) {
 std::optional<user_regs_struct> sample_registers(int tid) {
   if (::ptrace(PTRACE_SEIZE, tid, nullptr, nullptr) != 0) return std::nullopt;
   ::ptrace(PTRACE_INTERRUPT, tid, nullptr, nullptr);
-  // The thread may have reached a syscall of ours meanwhile. It repeats that after the stop.
+  // If the thread has just entered an intercepted syscall, it restarts that call after the stop.
   int status = 0;
   while (::waitpid(tid, &status, __WALL) < 0 && errno == EINTR) {
   }
@@ -67,7 +67,7 @@ std::string StallDetector::explain(int spinning_seconds, bool has_other_threads)
   std::ifstream file(process + "/stat");
   std::string text;
   std::getline(file, text);
-  const std::size_t end = text.rfind(')');  // the name may hold anything
+  const std::size_t end = text.rfind(')');  // The process name may contain any character.
   if (end == std::string::npos) return "";
   std::istringstream fields(text.substr(end + 1));
   std::string state;

@@ -1,26 +1,26 @@
 #pragma once
-// Finds out why a thread that was let run doesn't come back to us.
+// Finds out why a resumed thread does not reach its next intercepted syscall.
 
 #include <string>
 
 namespace lockstep::programs {
 
-/// Of one wait for a thread to make a syscall; asked about once a second.
+/// Watches one thread during one wait for its next syscall. It is polled about once a second.
 class StallDetector {
  public:
   explicit StallDetector(int tid) : tid_(tid) {}
-  /// Empty as long as it may only be slow. Else what it does: it waits in a syscall that isn't
-  /// covered, computes for longer than `spinning_seconds` of processor time, or spins until another
-  /// thread of the node changes memory.
+  /// Returns an empty string while the thread may just be slow. Otherwise it describes the stall:
+  /// the thread blocks in an unsupported syscall, uses more than `spinning_seconds` of CPU time, or
+  /// spins until another thread of the node changes memory.
   std::string explain(int spinning_seconds, bool has_other_threads);
 
  private:
-  /// Where the thread runs, if its registers are the same in many samples; else empty.
+  /// The location of the thread's loop if its registers repeat in many samples; otherwise empty.
   std::string find_spin_loop() const;
 
   int tid_;
-  int sleeping_ = 0;       // in how many looks in a row
-  long first_ticks_ = -1;  // processor time at the first look
+  int sleeping_ = 0;       // consecutive polls that found the thread asleep
+  long first_ticks_ = -1;  // the thread's CPU time at the first poll
 };
 
 }  // namespace lockstep::programs

@@ -31,7 +31,7 @@ void Thread::write(std::uint64_t to, const void* from, std::size_t size) const {
 
 std::string Thread::text(std::uint64_t from, std::size_t longest) const {
   std::string all;
-  constexpr std::size_t step = 512;  // divides a page, for the next page may not be mapped
+  constexpr std::size_t step = 512;  // Divides the page size: the next page may be unmapped.
   while (from != 0 && all.size() < longest) {
     const std::size_t left = step - (from + all.size()) % step;
     std::string part(std::min(left, longest - all.size()), '\0');
@@ -80,11 +80,11 @@ int innermost_id(int pid, std::string_view name) {
 
 }  // namespace
 
-int own_number_of(int pid) {
+int node_pid_of(int pid) {
   return innermost_id(pid, "NSpid:");
 }
 
-int own_group_of(int pid) {
+int node_pgid_of(int pid) {
   return innermost_id(pid, "NSpgid:");
 }
 
@@ -96,9 +96,9 @@ std::string name_of(int tid) {
 }
 
 std::string describe(const Thread& thread, const Reply& reply) {
-  const Call* const call = find_call(thread.number());
+  const Syscall* const call = find_syscall(thread.number());
   std::ostringstream text;
-  text << name_of(thread.tid) << ' ' << own_number_of(thread.tid) << ' '
+  text << name_of(thread.tid) << ' ' << node_pid_of(thread.tid) << ' '
        << (call ? call->name : "unknown");
   if (thread.number() == SYS_openat) text << ' ' << thread.text(thread.argument(1));
   if (!reply.by_kernel) text << " = " << (reply.error != 0 ? -reply.error : reply.value);

@@ -1,5 +1,5 @@
 #pragma once
-// The processes and threads of one node's programs, as the kernel that we play for them knows them.
+// The simulated kernel's records of a node's processes and threads.
 
 #include <linux/seccomp.h>
 #include <sys/uio.h>
@@ -18,12 +18,12 @@
 
 namespace lockstep::programs {
 
-/// An address in a program's memory, where a call of ours wants a pointer.
+/// Converts an address in a program's memory to the pointer that ptrace or an iovec expects.
 inline void* pointer_to(std::uint64_t address) {
   return std::bit_cast<void*>(address);
 }
 
-/// What a syscall returns. `by_kernel`: the real kernel executes it, for now it can't wait there.
+/// The result of a syscall. With `by_kernel`, Linux executes the call, which must not block.
 struct Reply {
   std::int64_t value = 0;
   int error = 0;  // an errno
@@ -35,34 +35,34 @@ constexpr Reply failed(int error) {
 }
 
 struct Process {
-  int pid = 0;      // as we see it
-  int own_pid = 0;  // as it sees itself
+  int pid = 0;       // in Lockstep's PID namespace
+  int node_pid = 0;  // in the node's PID namespace
   Descriptor pidfd;
   Process* parent = nullptr;
-  bool over = false;
-  bool awaited = false;        // by its parent
-  bool reads_signals = false;  // through a signalfd, whose readiness its owner alone can see
+  bool exited = false;
+  bool reaped = false;         // Its parent has waited for it.
+  bool reads_signals = false;  // It has a signalfd, whose readiness only it can observe.
   SteadyTime started{};
-  // Job control is simulated: the kernel never stops the process, but none of its calls returns.
+  // Job control is simulated: Linux never stops the process, but none of its calls returns.
   bool is_stopped = false;
   std::vector<int> deferred_signals;     // sent while it was stopped
   std::optional<int> unreported_status;  // a stop or continuation that wait(2) has not returned
 };
 
-/// What the syscall in which a thread stands is about to bring into the world.
-struct Birth {
-  bool comes = false;
-  bool stops_parent = false;  // vfork: until the child has its own program, or ends
-  Process* shares = nullptr;  // whose thread it is; none: a process of its own
+/// The thread or process that a thread's current syscall is about to create.
+struct PendingClone {
+  bool is_set = false;
+  bool is_vfork = false;         // The parent is suspended until the child calls execve or exits.
+  Process* thread_of = nullptr;  // the process of a new thread; null for a new process
   Process* parent = nullptr;
   std::uint64_t clear_at_exit = 0;
 };
 
 /// What a thread waits for in a futex.
 struct FutexWait {
-  std::uint64_t word = 0;  // its address; 0: it waits for none
+  std::uint64_t word = 0;  // the address of the futex word; 0 if the thread is not waiting
   std::uint64_t bits = 0;
-  std::uint64_t since = 0;  // who waits longest goes first
+  std::uint64_t since = 0;  // The waiter with the lowest value is woken first.
   bool is_private = true;
 };
 
@@ -80,31 +80,31 @@ struct Thread {
   std::uint64_t serial = 0;  // counts the node's threads from 1, the same in each run of a seed
   Process* process = nullptr;
   seccomp_notif call{};
-  bool stands = false;  // in `call`; else it runs, or waits for its vfork
-  bool gone = false;
+  bool in_syscall = false;  // False while it runs or waits for its vfork child.
+  bool exited = false;
   CallProgress progress;
   SteadyTime runs_at = SteadyTime::max();  // when it runs again, if that is known
-  Birth birth;
-  Thread* stopped_parent = nullptr;
-  std::uint64_t clear_at_exit = 0;  // the kernel clears this word and wakes who joins the thread
+  PendingClone pending_clone;
+  Thread* vfork_parent = nullptr;
+  std::uint64_t clear_at_exit = 0;  // On exit, Linux clears this word for pthread_join.
   FutexWait futex;
-  std::function<bool()> ready;   // what it waits for, if it does
+  std::function<bool()> ready;   // the condition that it waits for, if any
   bool interrupted = false;      // by a signal
-  bool may_have_signal = false;  // one was sent in the node since the thread last ran
+  bool may_have_signal = false;  // A signal was sent in the node since the thread last ran.
   Signal woken;
-  Task<void> life{nullptr};
+  Task<void> task{nullptr};
 
   int number() const { return call.data.nr; }
   std::uint64_t argument(int which) const { return call.data.args[which]; }
   int integer(int which) const { return static_cast<int>(call.data.args[which]); }
 
-  /// The program's own descriptor, for us too; none when it has no such number.
+  /// Duplicates one of the program's descriptors into Lockstep. Empty if it is not open.
   Descriptor borrow(int number) const;
 
-  // The program's memory. Reading gives zeros where there is none.
+  // Access to the program's memory. `peek` returns zeros for an unmapped address.
   std::size_t read(std::uint64_t from, void* to, std::size_t size) const;
   void write(std::uint64_t to, const void* from, std::size_t size) const;
-  std::string text(std::uint64_t from, std::size_t longest = 4096) const;  // up to its zero
+  std::string text(std::uint64_t from, std::size_t longest = 4096) const;  // a C string
   std::vector<iovec> iovecs(const void* from, std::uint64_t count) const;
   /// The bytes of `parts` from byte `skip` on, but no more than `most`.
   std::string gather(const std::vector<iovec>& parts, std::size_t skip, std::size_t most) const;
@@ -120,11 +120,11 @@ struct Thread {
   }
 };
 
-/// The number that a process has for itself; as we see it it is `pid`.
-int own_number_of(int pid);
-/// The same for its process group.
-int own_group_of(int pid);
-/// What a process or thread calls itself, as ps shows it.
+/// Translates a PID or thread ID from Lockstep's PID namespace to the node's.
+int node_pid_of(int pid);
+/// The ID of the process's group, in the node's PID namespace.
+int node_pgid_of(int pid);
+/// The name of a process or thread, as ps shows it.
 std::string name_of(int tid);
 
 /// The thread's call and Lockstep's reply: "python3 2 openat /etc/hosts = 3". Other arguments are

@@ -27,7 +27,7 @@ void clear_expirations(const Timer& timer) {
 }
 
 Timer& Timers::add(Timer timer) {
-  std::erase_if(timers_, [](const auto& each) { return each->process->over && !each->event; });
+  std::erase_if(timers_, [](const auto& each) { return each->process->exited && !each->event; });
   return *timers_.emplace_back(std::make_unique<Timer>(std::move(timer)));
 }
 
@@ -50,15 +50,15 @@ void Timers::on_wall_clock_set() {
     if (!timer->cancels_on_clock_set) continue;
     timer->is_canceled = true;
     // A sleep brings this onto the node's own schedule, so that it waits for the end of a pause.
-    timer->life = wake_reader(*timer);
-    timer->life.frame().resume();
+    timer->task = wake_reader(*timer);
+    timer->task.frame().resume();
   }
 }
 
 Task<void> Timers::wake_reader(Timer& timer) {
   co_await kernel_.env().sleep_for(0s);
   expire(timer, 1);
-  kernel_.look();
+  kernel_.wake_ready_threads();
   if (timer.next != never) co_await run(timer);
 }
 
@@ -75,14 +75,15 @@ void Timers::remove(const Timer& timer) {
 }
 
 void Timers::arm(Timer& timer, const itimerspec& set, bool absolute) {
-  const Duration first = length_of(set.it_value);
-  timer.interval = length_of(set.it_interval);
-  timer.life = Task<void>(nullptr);
+  const Duration first = to_duration(set.it_value);
+  timer.interval = to_duration(set.it_interval);
+  timer.task = Task<void>(nullptr);
   timer.next = never;
   if (first == 0s) return;
-  timer.next = absolute ? kernel_.clocks().when(timer.clock, first) : kernel_.clocks().after(first);
-  timer.life = run(timer);
-  timer.life.frame().resume();
+  timer.next = absolute ? kernel_.clocks().deadline_at(timer.clock, first)
+                        : kernel_.clocks().deadline_after(first);
+  timer.task = run(timer);
+  timer.task.frame().resume();
 }
 
 itimerspec Timers::left(const Timer& timer) const {
@@ -96,7 +97,7 @@ itimerspec Timers::left(const Timer& timer) const {
 Task<void> Timers::run(Timer& timer) {
   for (;;) {
     co_await kernel_.env().sleep_until(timer.next);
-    if (timer.process->over && !timer.event) co_return;
+    if (timer.process->exited && !timer.event) co_return;
     const bool again = timer.interval > 0s;
     // After a pause, the periods that have passed count too, and the timer keeps its phase.
     const Duration late = kernel_.env().steady_now() - kernel_.clocks().on_steady_clock(timer.next);
@@ -104,7 +105,7 @@ Task<void> Timers::run(Timer& timer) {
     std::visit([&](auto& next) { next += count * timer.interval; }, timer.next);
     if (!again) timer.next = never;
     expire(timer, static_cast<std::uint64_t>(count));
-    kernel_.look();
+    kernel_.wake_ready_threads();
     if (!again) co_return;
   }
 }

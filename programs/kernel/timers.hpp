@@ -1,6 +1,6 @@
 #pragma once
-// Timers that the kernel would run by real time: those that send a signal (setitimer, alarm,
-// timer_create) and those that make a descriptor readable (timerfd).
+// Timers in simulated time. Some send a signal (setitimer, alarm, timer_create), and a timerfd
+// becomes readable.
 
 #include <sys/time.h>
 #include <time.h>
@@ -17,18 +17,18 @@ namespace lockstep::programs {
 class Kernel;
 
 struct Timer {
-  Process* process = nullptr;  // whose it is
-  std::uint64_t id = 0;        // what the program knows it by; of a timerfd the eventfd's
-  Descriptor event;            // of a timerfd: counts how often it has expired
-  int signal = 0;              // else what it sends, ...
-  int thread = 0;              // ... and to which thread alone
-  std::uint64_t value = 0;     // which comes with the signal
+  Process* process = nullptr;  // the owner
+  std::uint64_t id = 0;        // the program's ID for it; for a timerfd, the eventfd's ID
+  Descriptor event;            // for a timerfd, the eventfd that counts its expirations
+  int signal = 0;              // the signal that any other timer sends
+  int thread = 0;              // the thread that gets the signal; 0 for the whole process
+  std::uint64_t value = 0;     // the signal's sigev_value
   clockid_t clock = CLOCK_MONOTONIC;
-  Deadline next = SteadyTime::max();  // when it expires
-  Duration interval{};                // and from then on; 0: once
+  Deadline next = SteadyTime::max();  // the next expiration
+  Duration interval{};                // 0 for a one-shot timer
   bool cancels_on_clock_set = false;  // TFD_TIMER_CANCEL_ON_SET
   bool is_canceled = false;           // The next read fails with ECANCELED.
-  Task<void> life{nullptr};
+  Task<void> task{nullptr};
 };
 
 /// Identifies the eventfd that stands in for a timerfd; 0 if `file` is no eventfd.
@@ -41,7 +41,7 @@ class Timers {
   explicit Timers(Kernel& kernel) : kernel_(kernel) {}
 
   Timer& add(Timer timer);
-  /// Null when the process has none of that id.
+  /// Returns null if the process has no timer with that ID.
   Timer* find(const Process& process, std::uint64_t id) const;
   /// The timerfd behind a program's descriptor; null if it is something else.
   Timer* find(const Descriptor& file) const;
@@ -50,9 +50,9 @@ class Timers {
   /// If a change of the clock has canceled the timerfd `file`, resets it and returns true.
   bool take_cancellation(const Descriptor& file);
 
-  /// From now on it expires as `set` says; `absolute`: at an instant of its clock.
+  /// Starts or stops the timer. If `absolute`, `set.it_value` is a reading of the timer's clock.
   void arm(Timer& timer, const itimerspec& set, bool absolute);
-  /// How long it has to go, and its interval.
+  /// The time until the next expiration, and the interval.
   itimerspec left(const Timer& timer) const;
 
  private:

@@ -31,22 +31,22 @@ Result<Descriptor> make_page_file() {
         image.data() + head.e_phoff + static_cast<std::size_t>(each) * sizeof(Elf64_Phdr);
     Elf64_Phdr part;
     std::memcpy(&part, at, sizeof part);
-    if (part.p_type == PT_DYNAMIC) part.p_flags = PF_R;  // nobody may write to it
+    if (part.p_type == PT_DYNAMIC) part.p_flags = PF_R;  // The section is mapped read-only.
     if (part.p_type == PT_LOAD) {
       const std::uint64_t place = time_page_size + part.p_vaddr;
       if (place + part.p_filesz > file.size()) return fail(ErrorCode::invalid, "the vDSO is large");
       file.replace(place, part.p_filesz, image, part.p_offset, part.p_filesz);
-      // glibc takes the last PT_LOAD's address for that of the image (setup_vdso): one may stay.
+      // glibc's setup_vdso derives the image's address from the last PT_LOAD, so keep only one.
       if (std::exchange(loaded, true)) part.p_type = PT_NULL;
     }
-    part.p_offset = part.p_vaddr;  // where it lies now: Go's runtime goes by the offset
+    part.p_offset = part.p_vaddr;  // Go's runtime finds segments by their offset.
     std::memcpy(at, &part, sizeof part);
   }
   const std::size_t heads = head.e_phoff + head.e_phnum * sizeof(Elf64_Phdr);
   file.replace(time_page_size, heads, image, 0, heads);
   Descriptor made(::memfd_create("lockstep-time", MFD_CLOEXEC));
   if (!made || ::write(made.number(), file.data(), file.size()) != std::ssize(file)) {
-    return fail_of_system("a file in memory");
+    return fail_with_errno("a file in memory");
   }
   return made;
 }

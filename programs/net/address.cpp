@@ -9,7 +9,7 @@
 
 namespace lockstep::programs {
 
-std::string dotted(std::uint32_t ip) {
+std::string format_ip(std::uint32_t ip) {
   std::string text;
   for (int shift = 24; shift >= 0; shift -= 8) {
     text += std::to_string(ip >> shift & 255) + (shift != 0 ? "." : "");
@@ -35,18 +35,18 @@ std::optional<Address> read_address(const Thread& thread, std::uint64_t at) {
 void write_address(const Thread& thread, std::uint64_t at, std::uint64_t size_at,
                    const Address& address, int family) {
   if (at == 0 || size_at == 0) return;
-  const auto give = [&](const auto& out) {
+  const auto write_out = [&](const auto& out) {
     const std::uint32_t size = sizeof out;
     thread.write(at, &out, std::min(thread.peek<std::uint32_t>(size_at), size));
     thread.poke(size_at, size);
   };
-  if (family == AF_NETLINK) return give(sockaddr_nl{AF_NETLINK, 0, address.port, 0});
+  if (family == AF_NETLINK) return write_out(sockaddr_nl{AF_NETLINK, 0, address.port, 0});
   sockaddr_in6 out6{};
   sockaddr_in out4{};
   out4.sin_family = AF_INET;
   out4.sin_port = htons(address.port);
   out4.sin_addr.s_addr = htonl(address.ip);
-  if (family == AF_INET) return give(out4);
+  if (family == AF_INET) return write_out(out4);
   out6.sin6_family = AF_INET6;
   out6.sin6_port = htons(address.port);
   if (address.is_ipv6 && address.ip == loopback_ip) {
@@ -55,7 +55,7 @@ void write_address(const Thread& thread, std::uint64_t at, std::uint64_t size_at
     out6.sin6_addr.s6_addr[10] = out6.sin6_addr.s6_addr[11] = 0xff;
     std::memcpy(&out6.sin6_addr.s6_addr[12], &out4.sin_addr, sizeof out4.sin_addr);
   }
-  give(out6);
+  write_out(out6);
 }
 
 }  // namespace lockstep::programs

@@ -1,5 +1,5 @@
 #pragma once
-// Internet addresses of nodes, and how programs write them.
+// The IP addresses of nodes, and their conversion from and to a program's sockaddr.
 
 #include <cstdint>
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace lockstep::programs {
 
-/// Of IPv4; of IPv6 there are ::, ::1 and those that stand for one of IPv4. One of netlink is a
-/// port alone, and 0 is the kernel's.
+/// An IPv4 address and port. The only IPv6 addresses are ::, ::1 and IPv4-mapped ones. A netlink
+/// address has only a port, and port 0 is the kernel.
 struct Address {
   std::uint32_t ip = 0;
   std::uint16_t port = 0;
@@ -30,12 +30,12 @@ constexpr bool is_loopback(std::uint32_t ip) {
 constexpr std::uint32_t ip_of(NodeId node) {
   return 0x0a000001 + index_of(node);
 }
-/// "10.0.0.1".
-std::string dotted(std::uint32_t ip);
+/// Formats an address as in "10.0.0.1".
+std::string format_ip(std::uint32_t ip);
 
-/// Nothing when it is of another family, or no address that a node has.
+/// Reads a sockaddr from the program. Returns nullopt for an unsupported family or IPv6 address.
 std::optional<Address> read_address(const Thread& thread, std::uint64_t at);
-/// As getsockname and others do: `size_at` holds the room that there is, and gets the true length.
+/// Writes a sockaddr as getsockname does: `size_at` holds the buffer's size and gets the full size.
 void write_address(const Thread& thread, std::uint64_t at, std::uint64_t size_at,
                    const Address& address, int family);
 

@@ -1,5 +1,5 @@
 #pragma once
-// The network interfaces of a node, as programs ask for them: getifaddrs(3), Go's net.Interfaces.
+// A node's network interfaces, as getifaddrs(3) and Go's net.Interfaces list them.
 
 #include <cstdint>
 #include <string>
@@ -15,7 +15,7 @@ struct Interface {
   bool is_loopback() const;
   unsigned flags() const;
   std::uint16_t hardware_type() const;
-  /// Six bytes. Libraries name lock holders after it, so each node has its own.
+  /// The 6-byte MAC address. It differs between nodes, because libraries use it in owner IDs.
   std::string hardware_address() const;
   std::uint32_t mtu() const { return is_loopback() ? 65'536 : 1500; }
 };
@@ -23,9 +23,9 @@ struct Interface {
 /// The interfaces of the node with the address `ip`.
 std::vector<Interface> interfaces_of(std::uint32_t ip);
 
-/// The datagrams that answer a request of rtnetlink(7). A node has `lo`, and `eth0` with `ip`;
-/// their links and addresses can be listed, and all else is refused with EOPNOTSUPP. `port`: of who
-/// asks, which netlink(7) calls nl_pid.
+/// The datagrams that answer an rtnetlink(7) request. A node has `lo`, and `eth0` with `ip`. Their
+/// links and addresses can be listed, and other requests fail with EOPNOTSUPP. `port` is the
+/// sender's nl_pid (netlink(7)).
 std::vector<std::string> answer_netlink(const std::string& request, std::uint32_t port,
                                         std::uint32_t ip);
 

@@ -26,7 +26,7 @@ constexpr std::uint16_t first_ephemeral_port = 40'000;
 constexpr std::uint16_t last_ephemeral_port = 60'999;
 
 std::string told(const Run& run, const std::string& bytes) {
-  return run.words_for && !bytes.empty() ? run.words_for(bytes) : bytes;
+  return run.describe_bytes && !bytes.empty() ? run.describe_bytes(bytes) : bytes;
 }
 
 /// Bytes between two real programs. None: the sender will send no more (shutdown).
@@ -94,7 +94,7 @@ Socket& Network::make(Descriptor& theirs, bool datagrams) {
   socket.inode = status_of(theirs).st_ino;
   by_inode_[socket.inode] = &socket;
   socket.datagrams = datagrams;
-  // Its end is told; more is heard of a stream once it is connected.
+  // Only a hang-up is reported for a stream socket until it is connected.
   watch_socket(wires_, socket, datagrams ? std::uint32_t{EPOLLIN} : 0u);
   if (datagrams && !datagrams_.frame()) {
     datagrams_ = receive_datagrams();
@@ -108,7 +108,7 @@ int Network::bind(Socket& socket, Address to) {
   if (to.ip != any_ip && !is_loopback(to.ip) && to.ip != ip_of(kernel_.env().id())) {
     return EADDRNOTAVAIL;
   }
-  carry();  // The program may have closed the previous owner of the port just now.
+  flush();  // The program may have closed the previous owner of the port just now.
   if (to.port == 0) to.port = free_port();
   socket.own = to;
   if (!is_address_in_use(socket)) return 0;
@@ -205,9 +205,9 @@ Task<void> Network::welcome(std::uint16_t port) {
     watch_socket(wires_, socket, EPOLLIN);
     listener->backlog.push_back(&socket);
     (void)::send(listener->wire.number(), "!", 1, MSG_NOSIGNAL);
-    socket.life = pump(socket);
-    socket.life.frame().resume();
-    kernel_.look();
+    socket.task = pump(socket);
+    socket.task.frame().resume();
+    kernel_.wake_ready_threads();
   }
 }
 
@@ -218,12 +218,12 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     bind_automatically(socket, peer);
     return 0;
   }
-  // A second connect asks what became of the first: hiredis does. A third tries again.
+  // A second connect returns the result of the first, which hiredis relies on. A third retries.
   if (socket.error != 0) return socket.take_error(own);
   if (socket.connection || socket.listens) return EISCONN;
-  if (!std::exchange(socket.settled, false) && socket.life.frame()) return EALREADY;
+  if (!std::exchange(socket.settled, false) && socket.task.frame()) return EALREADY;
   const bool to_itself = is_loopback(peer.ip);
-  const auto& hosts = kernel_.shared().hosts();
+  const auto& hosts = kernel_.shared_run().hosts();
   const auto host = std::find_if(hosts.begin(), hosts.end(),
                                  [&](const Host& each) { return ip_of(each.node) == to.ip; });
   if (!to_itself && host == hosts.end()) return EHOSTUNREACH;
@@ -238,14 +238,14 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     while (::send(own.number(), filler, sizeof filler, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
     }
   }
-  socket.life = dial(socket, to_itself ? kernel_.env().id() : host->node);
-  socket.life.frame().resume();
+  socket.task = dial(socket, to_itself ? kernel_.env().id() : host->node);
+  socket.task.frame().resume();
   return EINPROGRESS;
 }
 
 Task<void> Network::dial(Socket& socket, NodeId to) {
   const Ports ports{socket.peer.port, socket.own.port};
-  const Deadline until = kernel_.clocks().after(socket.options.connect_timeout());
+  const Deadline until = kernel_.clocks().deadline_after(socket.options.connect_timeout());
   auto made = co_await kernel_.env().connect(to, ports, until);
   if (!made) {
     settle(socket, made.error().code == ErrorCode::refused ? ECONNREFUSED : ETIMEDOUT);
@@ -272,7 +272,7 @@ void Network::settle(Socket& socket, int error) {
     socket.connecting.close();
   }
   watch_socket(wires_, socket, EPOLLIN);
-  kernel_.look();
+  kernel_.wake_ready_threads();
 }
 
 void Network::break_connection(Socket& socket, int error) {
@@ -280,7 +280,7 @@ void Network::break_connection(Socket& socket, int error) {
   ::epoll_ctl(wires_.number(), EPOLL_CTL_DEL, socket.wire.number(), nullptr);
   socket.wire.close();
   has_finished_sockets_ = true;
-  kernel_.look();
+  kernel_.wake_ready_threads();
 }
 
 /// What the peer sends comes into the program's receive buffer.
@@ -303,14 +303,14 @@ Task<void> Network::pump(Socket& socket) {
       }
     }
     if (socket.codec && socket.codec->is_over()) ::shutdown(wire, SHUT_WR);
-    kernel_.look();
+    kernel_.wake_ready_threads();
   }
   const auto& connection = static_cast<const sim::Socket&>(*socket.connection);
   if (connection.has_timed_out() || connection.was_reset()) {
     co_return break_connection(socket, connection.was_reset() ? ECONNRESET : ETIMEDOUT);
   }
   ::shutdown(wire, SHUT_WR);
-  kernel_.look();
+  kernel_.wake_ready_threads();
 }
 
 void Network::post(Socket& socket, Address to, std::string bytes) {
@@ -323,15 +323,15 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
     for (const std::string& answer : answers) deliver(socket, {}, answer);
     return;
   }
-  if (to.port == 53) return deliver(socket, to, answer_dns(bytes, kernel_.shared().hosts()));
+  if (to.port == 53) return deliver(socket, to, answer_dns(bytes, kernel_.shared_run().hosts()));
   const Ports ports{to.port, socket.own.port};
   if (to.ip == any_ip) to.ip = loopback_ip;
   const bool to_itself = is_loopback(to.ip);
-  for (const Host& host : kernel_.shared().hosts()) {
+  for (const Host& host : kernel_.shared_run().hosts()) {
     const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
     if (!is_meant) continue;
-    return kernel_.env().post(host.node,
-                              make_frame(Packet{kernel_.shared(), ports, to, std::move(bytes)}));
+    return kernel_.env().post(
+        host.node, make_frame(Packet{kernel_.shared_run(), ports, to, std::move(bytes)}));
   }
 }
 
@@ -352,7 +352,7 @@ Task<void> Network::receive_datagrams() {
       deliver(*socket, Address{ip, packet->ports.from, packet->to.is_ipv6}, packet->bytes);
       break;
     }
-    kernel_.look();
+    kernel_.wake_ready_threads();
   }
 }
 
@@ -371,14 +371,14 @@ void Network::send_written(Socket& socket, bool ended) {
       is_refused |= !socket.connection->send(std::move(frame));
     }
   } else if (!socket.written.empty()) {
-    const Frame bytes = make_frame(Bytes{kernel_.shared(), std::exchange(socket.written, {})});
+    const Frame bytes = make_frame(Bytes{kernel_.shared_run(), std::exchange(socket.written, {})});
     is_refused = !socket.connection->send(bytes);
   }
   if (ended && !socket.codec)
-    (void)socket.connection->send(make_frame(Bytes{kernel_.shared(), {}}));
+    (void)socket.connection->send(make_frame(Bytes{kernel_.shared_run(), {}}));
   // A peer that has closed its socket answers data with a reset, and later writes fail with EPIPE.
   // While the pump still has data to deliver, it reports the end of the connection itself.
-  if (is_refused && socket.life.frame().done()) break_connection(socket, 0);
+  if (is_refused && socket.task.frame().done()) break_connection(socket, 0);
 }
 
 void Network::watch_output(int pipe) {
@@ -386,7 +386,7 @@ void Network::watch_output(int pipe) {
   ::epoll_ctl(wires_.number(), EPOLL_CTL_ADD, pipe, &event);
 }
 
-void Network::carry() {
+void Network::flush() {
   epoll_event ready[16];
   for (int count = 0; (count = ::epoll_wait(wires_.number(), ready, 16, 0)) > 0;) {
     const auto is_output = [](const epoll_event& event) { return event.data.ptr == nullptr; };

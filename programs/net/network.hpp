@@ -45,7 +45,7 @@ class Network {
   void watch_output(int pipe);
   /// Sends what programs have written, and closes the sockets that they have closed. Do not call
   /// it while the task of a socket is on the stack.
-  void carry();
+  void flush();
   /// Call this before the programs are killed.
   void close();
 

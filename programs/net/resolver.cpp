@@ -22,7 +22,7 @@ std::uint32_t two_bytes(const std::string& text, std::size_t at) {
 struct Question {
   std::string name;
   std::uint32_t type = 0;
-  std::size_t end = 0;  // in the query
+  std::size_t end = 0;  // the offset in the query at which the question ends
 };
 
 std::optional<Question> question_of(const std::string& query) {
@@ -44,7 +44,7 @@ std::optional<Question> question_of(const std::string& query) {
   return question;
 }
 
-/// Four bytes; nothing when no node has that name.
+/// Returns nullopt if no node has that name.
 std::optional<std::uint32_t> find_ip(const std::string& name, const std::vector<Host>& hosts) {
   if (name == "localhost") return loopback_ip;
   for (const Host& host : hosts) {
@@ -57,7 +57,7 @@ std::optional<std::uint32_t> find_ip(const std::string& name, const std::vector<
 
 std::string hosts_file(const std::vector<Host>& hosts) {
   std::string text = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n";
-  for (const Host& host : hosts) text += dotted(ip_of(host.node)) + " " + host.name + "\n";
+  for (const Host& host : hosts) text += format_ip(ip_of(host.node)) + " " + host.name + "\n";
   return text;
 }
 
@@ -72,14 +72,14 @@ std::string answer_dns(const std::string& query, const std::vector<Host>& hosts)
   }
   if (ip == loopback_ip && question->type == type_aaaa) data = std::string(15, '\0') + '\1';
   std::string reply = query.substr(0, question->end);
-  reply[2] = static_cast<char>(reply[2] | '\x84');  // a response, with authority
+  reply[2] = static_cast<char>(reply[2] | '\x84');  // flags: authoritative response
   reply[3] = static_cast<char>('\x80' | (ip ? 0 : no_such_name));
-  reply.replace(6, 6, std::string(6, '\0'));  // no more than one answer
+  reply.replace(6, 6, std::string(6, '\0'));  // Zero the three record counts.
   if (data.empty()) return reply;
   reply[7] = 1;
-  reply += {'\xc0', static_cast<char>(header_size)};  // the name that was asked for
-  reply += query.substr(question->end - 4, 4);        // its type and class
-  reply += std::string("\0\0\0\x3c\0", 5);            // for a minute
+  reply += {'\xc0', static_cast<char>(header_size)};  // a pointer to the question's name
+  reply += query.substr(question->end - 4, 4);        // the question's type and class
+  reply += std::string("\0\0\0\x3c\0", 5);            // a TTL of 60 s, and the length's high byte
   reply += static_cast<char>(data.size());
   return reply + data;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// How programs find the other nodes by name: /etc/hosts for most, and a resolver that answers DNS
-// for those that ask one themselves (Go, and Node.js through c-ares).
+// Name resolution for programs. Most read /etc/hosts. Go, and Node.js through c-ares, send DNS
+// queries.
 
 #include <string>
 #include <vector>
@@ -12,8 +12,8 @@ namespace lockstep::programs {
 /// The content of /etc/hosts.
 std::string hosts_file(const std::vector<Host>& hosts);
 
-/// The answer to a query as RFC 1035 has it; empty when it is none. Names that no node has do not
-/// exist, and of IPv6 there is only localhost.
+/// Answers a DNS query (RFC 1035). Returns an empty string if it is malformed. Only the names of
+/// nodes exist, and only localhost has an IPv6 address.
 std::string answer_dns(const std::string& query, const std::vector<Host>& hosts);
 
 }  // namespace lockstep::programs

@@ -52,7 +52,7 @@ struct Socket {
   std::string written;          // an incomplete message for the codec
   std::unique_ptr<Codec> codec;
   ConnectionPtr connection;
-  Task<void> life{nullptr};  // reads `connection`, so it must be destroyed first
+  Task<void> task{nullptr};  // reads `connection`, so it must be destroyed first
 };
 
 }  // namespace lockstep::programs

@@ -83,7 +83,7 @@ int SocketOptions::number(int level, int name) const {
 }
 
 Duration SocketOptions::timeout(int name) const {
-  return length_of(decode_option<timeval>(get(SOL_SOCKET, name)));
+  return to_duration(decode_option<timeval>(get(SOL_SOCKET, name)));
 }
 
 Duration SocketOptions::connect_timeout() const {

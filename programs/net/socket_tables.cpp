@@ -71,7 +71,7 @@ inet_diag_msg diag_entry(const Socket& socket) {
 
 std::optional<std::string> proc_net_file(Network& network, const std::string& name) {
   if (name != "tcp" && name != "tcp6" && name != "udp" && name != "udp6") return std::nullopt;
-  network.carry();
+  network.flush();
   const int family = name.ends_with('6') ? AF_INET6 : AF_INET;
   std::string text =
       "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  "

@@ -81,8 +81,8 @@ bool drop_capabilities() {
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
   __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {};
   if (::syscall(SYS_capget, &header, sets) != 0) return false;
-  const std::uint32_t kept = sets[0].permitted & kept_capabilities;
-  sets[0] = {kept, kept, 0};
+  const std::uint32_t snapshot = sets[0].permitted & kept_capabilities;
+  sets[0] = {snapshot, snapshot, 0};
   sets[1] = {};
   return ::syscall(SYS_capset, &header, sets) == 0;
 }

@@ -22,10 +22,12 @@
 namespace lockstep::programs {
 namespace {
 
-/// A process that stands still for us, back from its exec.
-class Stopped {
+/// A process that is stopped under ptrace on its return from execve.
+class StoppedProcess {
  public:
-  explicit Stopped(int pid) : pid_(pid) { ::ptrace(PTRACE_GETREGS, pid, nullptr, &registers_); }
+  explicit StoppedProcess(int pid) : pid_(pid) {
+    ::ptrace(PTRACE_GETREGS, pid, nullptr, &registers_);
+  }
   int result() const { return static_cast<int>(registers_.rax); }
 
   std::uint64_t peek(std::uint64_t at) const {
@@ -35,10 +37,10 @@ class Stopped {
     ::ptrace(PTRACE_POKEDATA, pid_, pointer_to(at), pointer_to(value));
   }
 
-  /// Makes the process itself do a syscall.
-  std::uint64_t call(long number, std::uint64_t first, std::uint64_t second,
-                     std::uint64_t third = 0, std::uint64_t fourth = 0, std::uint64_t fifth = 0,
-                     std::uint64_t sixth = 0) const {
+  /// Injects a syscall into the process, and returns its result.
+  std::uint64_t inject_syscall(long number, std::uint64_t first, std::uint64_t second,
+                               std::uint64_t third = 0, std::uint64_t fourth = 0,
+                               std::uint64_t fifth = 0, std::uint64_t sixth = 0) const {
     constexpr std::uint64_t syscall_and_int3 = 0xcc050f;
     const std::uint64_t code = peek(registers_.rip);
     poke(registers_.rip, (code & ~0xffffffull) | syscall_and_int3);
@@ -63,8 +65,8 @@ class Stopped {
 
   /// Calls `change(type, address of the value)` for each entry of the auxiliary vector.
   template <class Change>
-  void each_auxiliary(Change change) const {
-    std::uint64_t at = registers_.rsp;  // argc, argv..., 0, environment..., 0, entries
+  void for_each_auxv_entry(Change change) const {
+    std::uint64_t at = registers_.rsp;  // The stack holds argc, argv, 0, envp, 0, auxv.
     at += 8 * (peek(at) + 2);
     while (peek(at) != 0) at += 8;
     for (at += 8; peek(at) != AT_NULL; at += 16) change(peek(at), at + 8);
@@ -75,22 +77,22 @@ class Stopped {
   user_regs_struct registers_{};
 };
 
-bool map(const Stopped& process, std::uint64_t at, std::uint64_t size, int protection, int sharing,
-         int file, std::uint64_t offset) {
-  return process.call(SYS_mmap, at, size, static_cast<std::uint64_t>(protection),
-                      static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
-                      static_cast<std::uint64_t>(file), offset) == at;
+bool map(const StoppedProcess& process, std::uint64_t at, std::uint64_t size, int protection,
+         int sharing, int file, std::uint64_t offset) {
+  return process.inject_syscall(SYS_mmap, at, size, static_cast<std::uint64_t>(protection),
+                                static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
+                                static_cast<std::uint64_t>(file), offset) == at;
 }
 
-bool prepare(const Stopped& process, std::uint64_t seed, int page_file) {
-  const bool mapped = map(process, time_page_at, time_page_size, PROT_READ | PROT_WRITE, MAP_SHARED,
-                          page_file, 0) &&
-                      map(process, vdso_at, page_file_size - time_page_size, PROT_READ | PROT_EXEC,
-                          MAP_PRIVATE, page_file, time_page_size);
-  process.call(SYS_close, static_cast<std::uint64_t>(page_file), 0);
-  process.each_auxiliary([&](std::uint64_t type, std::uint64_t at) {
-    if (type == AT_SYSINFO_EHDR) process.poke(at, vdso_at);
-    if (type != AT_RANDOM) return;  // stack protectors, and where hashing begins
+bool prepare(const StoppedProcess& process, std::uint64_t seed, int page_file) {
+  const bool mapped = map(process, time_page_address, time_page_size, PROT_READ | PROT_WRITE,
+                          MAP_SHARED, page_file, 0) &&
+                      map(process, vdso_address, page_file_size - time_page_size,
+                          PROT_READ | PROT_EXEC, MAP_PRIVATE, page_file, time_page_size);
+  process.inject_syscall(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  process.for_each_auxv_entry([&](std::uint64_t type, std::uint64_t at) {
+    if (type == AT_SYSINFO_EHDR) process.poke(at, vdso_address);
+    if (type != AT_RANDOM) return;  // These 16 bytes seed stack protectors and hash functions.
     const std::uint64_t bytes = process.peek(at);
     process.poke(bytes, mix64(seed));
     process.poke(bytes + 8, mix64(seed + 1));
@@ -98,13 +100,13 @@ bool prepare(const Stopped& process, std::uint64_t seed, int page_file) {
   return mapped;
 }
 
-/// Waits until the traced thread stops, and returns its id; -1 when it is gone.
+/// Waits until the traced thread stops. Returns its ID, or -1 if it is gone.
 int await_stop(int tid, int leader) {
   for (;;) {
     int status = 0;
     int got = ::waitpid(tid, &status, __WALL | (tid == leader ? 0 : WNOHANG));
-    // An exec gives a thread the id of its process, and forgets that it was to stop: so it stops
-    // twice.
+    // If a thread other than the leader calls execve, it gets the leader's ID and loses the pending
+    // interrupt. So it is stopped twice: at the exec event, and at the return from the syscall.
     if (got <= 0 && tid != leader) got = ::waitpid(leader, &status, __WALL | WNOHANG);
     if (got > 0 && status >> 8 == (SIGTRAP | PTRACE_EVENT_EXEC << 8)) {
       ::ptrace(PTRACE_SYSCALL, got, nullptr, nullptr);
@@ -122,21 +124,21 @@ int await_stop(int tid, int leader) {
 Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std::uint64_t seed,
                         int page_file) {
   const int tid = static_cast<int>(call.pid);
-  // It stops when the execve returns, before anything else of either program runs.
+  // The thread stops when execve returns, before any instruction of the old or new program.
   const long options = tid == leader ? 0 : PTRACE_O_TRACEEXEC;
   if (::ptrace(PTRACE_SEIZE, tid, nullptr, options) != 0 ||
       ::ptrace(PTRACE_INTERRUPT, tid, nullptr, nullptr) != 0) {
-    return fail_of_system("ptrace, which prepares a program before it runs");
+    return fail_with_errno("ptrace, which prepares a program before it runs");
   }
-  seccomp_notif_resp go_on{};
-  go_on.id = call.id;
-  go_on.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
-  answer(listener, go_on);
+  seccomp_notif_resp reply{};
+  reply.id = call.id;
+  reply.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  send_reply(listener, reply);
   const int stopped = await_stop(tid, leader);
-  if (stopped < 0) return 0;  // it was killed meanwhile, as whoever waits for it will see
-  const Stopped process(stopped);
+  if (stopped < 0) return 0;  // It was killed meanwhile, which the caller's next wait detects.
+  const StoppedProcess process(stopped);
   const bool is_new = process.result() == 0;
-  if (!is_new) process.call(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  if (!is_new) process.inject_syscall(SYS_close, static_cast<std::uint64_t>(page_file), 0);
   const bool prepared = !is_new || prepare(process, seed, page_file);
   if (is_new) hide_cycle_counter(stopped);
   ::ptrace(PTRACE_DETACH, stopped, nullptr, nullptr);
@@ -144,7 +146,7 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
   return is_new ? 0 : -process.result();
 }
 
-void answer(int listener, const seccomp_notif_resp& reply) {
+void send_reply(int listener, const seccomp_notif_resp& reply) {
   seccomp_notif_resp copy = reply;
   while (::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &copy) != 0 && errno == EINTR) {
   }

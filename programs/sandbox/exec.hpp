@@ -1,5 +1,5 @@
 #pragma once
-// Goes with a process into its new program, and prepares that before its first instruction.
+// Traces a process through execve, and prepares the new program before its first instruction.
 
 #include <linux/seccomp.h>
 
@@ -9,13 +9,13 @@
 
 namespace lockstep::programs {
 
-/// Lets the process that stands in the execve `call` go through it. In the new program libc's
-/// random bytes come from `seed`, and clocks are read from the page whose file it has as
-/// `page_file`. Returns what execve did: 0, or an errno. `leader` is the id of its process.
+/// Lets Linux execute the intercepted execve `call` of the process `leader`. In the new program,
+/// the AT_RANDOM bytes derive from `seed`, and the process's descriptor `page_file` is mapped as
+/// the time page and vDSO. Returns execve's result: 0 or an errno.
 Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std::uint64_t seed,
                         int page_file);
 
-/// Answers a notification, whatever interrupts us.
-void answer(int listener, const seccomp_notif_resp& reply);
+/// Replies to a seccomp notification, and retries after EINTR.
+void send_reply(int listener, const seccomp_notif_resp& reply);
 
 }  // namespace lockstep::programs

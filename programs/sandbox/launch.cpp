@@ -32,9 +32,9 @@
 namespace lockstep::programs {
 namespace {
 
-void tell(int channel, const SupervisorReply& word, int descriptor = -1) {
+void send_to_lockstep(int channel, const SupervisorReply& reply, int descriptor = -1) {
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof(int))] = {};
-  iovec data{const_cast<SupervisorReply*>(&word), sizeof word};
+  iovec data{const_cast<SupervisorReply*>(&reply), sizeof reply};
   mmsghdr one{};
   msghdr& message = one.msg_hdr;
   message.msg_iov = &data;
@@ -51,29 +51,29 @@ void tell(int channel, const SupervisorReply& word, int descriptor = -1) {
   (void)::sendmmsg(channel, &one, 1, MSG_NOSIGNAL | launch_message_flag);
 }
 
-void complain(int channel, const char* what,
-              SupervisorReply::Kind kind = SupervisorReply::refused) {
-  SupervisorReply word{kind, errno, {}};
-  std::strncpy(word.what, what, sizeof word.what - 1);
-  tell(channel, word);
+void report_failure(int channel, const char* what,
+                    SupervisorReply::Kind kind = SupervisorReply::refused) {
+  SupervisorReply reply{kind, errno, {}};
+  std::strncpy(reply.what, what, sizeof reply.what - 1);
+  send_to_lockstep(channel, reply);
 }
 
-[[noreturn]] void refuse(int channel, const char* what) {
-  complain(channel, what);
+[[noreturn]] void exit_with_failure(int channel, const char* what) {
+  report_failure(channel, what);
   ::_exit(127);
 }
 
-// A program
+// Code that runs in a program's process, before its execve.
 
-void forget_signals() {
+void reset_signals() {
   for (int each = 1; each < NSIG; ++each) ::signal(each, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
-/// Fills a list for execve from strings that follow each other, and returns what comes after them.
-char* spread(char* text, char** list, std::uint32_t count) {
+/// Fills `list` with pointers to `count` consecutive C strings. Returns the address after them.
+char* split_strings(char* text, char** list, std::uint32_t count) {
   for (std::uint32_t each = 0; each < count; ++each) {
     list[each] = text;
     text += std::strlen(text) + 1;
@@ -81,8 +81,9 @@ char* spread(char* text, char** list, std::uint32_t count) {
   return text;
 }
 
-[[noreturn]] void become(const Boot& boot, int exec_args, int output, int errors) {
-  forget_signals();
+[[noreturn]] void exec_program(const SupervisorConfig& config, int exec_args, int output,
+                               int errors) {
+  reset_signals();
   struct stat status{};
   ::fstat(exec_args, &status);
   const auto size = static_cast<std::size_t>(status.st_size);
@@ -90,73 +91,75 @@ char* spread(char* text, char** list, std::uint32_t count) {
       static_cast<char*>(::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, exec_args, 0));
   ExecArgsHeader head;
   std::memcpy(&head, text, sizeof head);
-  char** const words =
-      static_cast<char**>(::mmap(nullptr, (head.words + head.environment + 2) * sizeof(char*),
-                                 PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
-  char** const environment = words + head.words + 1;
+  char** const argv = static_cast<char**>(
+      ::mmap(nullptr, (head.argument_count + head.variable_count + 2) * sizeof(char*),
+             PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+  char** const environment = argv + head.argument_count + 1;
   char* const path = text + sizeof head;
-  char* const folder = path + std::strlen(path) + 1;
-  text = spread(folder + std::strlen(folder) + 1, words, head.words);
-  spread(text, environment, head.environment);
+  char* const directory = path + std::strlen(path) + 1;
+  text = split_strings(directory + std::strlen(directory) + 1, argv, head.argument_count);
+  split_strings(text, environment, head.variable_count);
 
-  if (::chdir(folder) != 0) refuse(boot.channel, folder);
-  const int nothing = ::open("/dev/null", O_RDONLY);
-  ::dup2(nothing, 0);
+  if (::chdir(directory) != 0) exit_with_failure(config.channel, directory);
+  const int null_device = ::open("/dev/null", O_RDONLY);
+  ::dup2(null_device, 0);
   ::dup2(output, 1);
   ::dup2(errors, 2);
   const int channel = 3;
-  if (boot.channel != channel) ::dup2(boot.channel, channel);
-  ::close_range(4, ~0u, 0);           // what we have open is not for the program
-  const rlimit files{1024, 524'288};  // as systemd starts services
+  if (config.channel != channel) ::dup2(config.channel, channel);
+  ::close_range(4, ~0u, 0);           // The program must not inherit the supervisor's descriptors.
+  const rlimit files{1024, 524'288};  // systemd's default for services
   ::setrlimit(RLIMIT_NOFILE, &files);
   const rlimit cores{0, 0};
   ::setrlimit(RLIMIT_CORE, &cores);
-  if (!drop_capabilities()) refuse(channel, "capset, to drop capabilities");
-  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) refuse(channel, "no_new_privs");
+  if (!drop_capabilities()) exit_with_failure(channel, "capset, to drop capabilities");
+  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) exit_with_failure(channel, "no_new_privs");
   const long listener = ::syscall(
       SYS_seccomp, SECCOMP_SET_MODE_FILTER,
-      SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &boot.filter);
-  if (listener < 0) refuse(channel, "seccomp user notification");
-  tell(channel, SupervisorReply{SupervisorReply::listener, 0, {}}, static_cast<int>(listener));
+      SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &config.filter);
+  if (listener < 0) exit_with_failure(channel, "seccomp user notification");
+  send_to_lockstep(channel, SupervisorReply{SupervisorReply::listener, 0, {}},
+                   static_cast<int>(listener));
   ::close_range(3, ~0u, 0);
-  ::execve(path, words, environment);
+  ::execve(path, argv, environment);
   ::_exit(126);
 }
 
-// The keeper
+// Code that runs in the supervisor.
 
-void put(const char* path, const char* text) {
+void write_proc_file(const char* path, const char* text) {
   const int file = ::open(path, O_WRONLY | O_CLOEXEC);
   (void)!::write(file, text, std::strlen(text));
   ::close(file);
 }
 
-/// Its own view of the machine's disk. Returns what was refused, with errno; null: nothing.
-const char* mount_own(const Boot& boot, Descriptor& last_pid) {
+/// Mounts the node's private file system. Returns null, or the step that failed with errno set.
+const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_pid) {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     return "mount, for a disk of its own";
   }
-  // Before it is protected, and covered by an overlay.
-  const Descriptor shared(::open_tree(AT_FDCWD, boot.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+  // Clone the shared directory before it becomes read-only and an overlay covers it.
+  const Descriptor shared(
+      ::open_tree(AT_FDCWD, config.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
   if (!protect_the_machine()) return "mount_setattr, for a disk of its own";
   (void)::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   last_pid = Descriptor(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
   if (!protect_kernel_settings()) return "a mount, to protect /proc/sys";
-  if (::mount("tmpfs", staging_dir, "tmpfs", MS_NOSUID | MS_NODEV, boot.memory) != 0) {
+  if (::mount("tmpfs", staging_dir, "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options) != 0) {
     return "tmpfs, for a disk of its own";
   }
-  for (const Mounting& step : boot.folders) {
-    if (!carry_out(step)) return step.real.c_str();
+  for (const MountStep& step : config.mounts) {
+    if (!execute_mount_step(step)) return step.source.c_str();
   }
-  (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, boot.memory);
-  ::mkdir(shared_folder, 0777);
-  if (::move_mount(shared.number(), "", AT_FDCWD, shared_folder, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
+  (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options);
+  ::mkdir(shared_dir, 0777);
+  if (::move_mount(shared.number(), "", AT_FDCWD, shared_dir, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
     return "a mount, for a folder that all nodes share";
   }
   return nullptr;
 }
 
-/// Kills the keeper's children but for one; false when there are none.
+/// Kills all children of the supervisor except `spared`. Returns false if there were none.
 bool kill_children(pid_t spared) {
   char list[4096] = {};
   const int file = ::open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
@@ -174,10 +177,10 @@ bool kill_children(pid_t spared) {
   return any;
 }
 
-/// Orphans become the keeper's children, so there are more as long as there are any.
-void end_programs(bool numbers, pid_t spared) {
+/// Orphans become the supervisor's children, so this repeats until no child is left.
+void end_programs(bool has_pid_namespace, pid_t spared) {
   for (;;) {
-    if (numbers && spared == 0) {
+    if (has_pid_namespace && spared == 0) {
       ::kill(-1, SIGKILL);
     } else if (!kill_children(spared) && spared != 0) {
       return;
@@ -186,18 +189,18 @@ void end_programs(bool numbers, pid_t spared) {
   }
 }
 
-/// What programs leave on a machine: its disk, and what System V has for processes.
+/// Counters that show whether programs have left files or System V objects on the machine.
 struct Leftovers {
-  std::uint64_t blocks[2] = {};  // free ones, of the folders' file system and of /dev/shm
+  std::uint64_t blocks[2] = {};  // free blocks of the overlays' file system and of /dev/shm
   std::uint64_t files[2] = {};
-  int shared[3] = {};
+  int system_v[3] = {};
 
   bool operator==(const Leftovers&) const = default;
 };
 
-Leftovers look_around(const Boot& boot) {
+Leftovers count_leftovers(const SupervisorConfig& config) {
   Leftovers now;
-  const char* const own = boot.folders.empty() ? "/dev/shm" : boot.folders.back().real.c_str();
+  const char* const own = config.mounts.empty() ? "/dev/shm" : config.mounts.back().source.c_str();
   const char* const places[2] = {own, "/dev/shm"};
   for (int each = 0; each < 2; ++each) {
     struct statfs status{};
@@ -211,88 +214,95 @@ Leftovers look_around(const Boot& boot) {
   ::semctl(0, 0, SEM_INFO, &semaphores);
   msginfo queues{};
   ::msgctl(0, MSG_INFO, reinterpret_cast<msqid_ds*>(&queues));
-  now.shared[0] = memory.used_ids;
-  now.shared[1] = semaphores.semusz;
-  now.shared[2] = queues.msgpool;
+  now.system_v[0] = memory.used_ids;
+  now.system_v[1] = semaphores.semusz;
+  now.system_v[2] = queues.msgpool;
   return now;
 }
 
-void count_from(int number, const Descriptor& last_pid) {
+void write_next_pid(int number, const Descriptor& last_pid) {
   char text[16];
   const char* const end = std::to_chars(text, text + sizeof text, number - 1).ptr;
   (void)!::pwrite(last_pid.number(), text, static_cast<std::size_t>(end - text), 0);
 }
 
-/// False when Lockstep has ended.
-bool obey(const Boot& boot, const Leftovers& at_first, const Descriptor& last_pid, pid_t& program) {
+/// Executes one command from Lockstep. Returns false if Lockstep has closed the channel.
+bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
+                     const Descriptor& last_pid, pid_t& program) {
   constexpr int most = 3;
   alignas(cmsghdr) char space[CMSG_SPACE(most * sizeof(int))] = {};
-  SupervisorCommand order;
-  iovec data{&order, sizeof order};
+  SupervisorCommand command;
+  iovec data{&command, sizeof command};
   msghdr message{};
   message.msg_iov = &data;
   message.msg_iovlen = 1;
   message.msg_control = space;
   message.msg_controllen = sizeof space;
-  if (::recvmsg(boot.channel, &message, MSG_CMSG_CLOEXEC) <= 0) return false;
-  if (order.kind == SupervisorCommand::end) {
-    end_programs(boot.numbers, order.value);
+  if (::recvmsg(config.channel, &message, MSG_CMSG_CLOEXEC) <= 0) return false;
+  if (command.kind == SupervisorCommand::end) {
+    end_programs(config.has_pid_namespace, command.value);
     program = 0;
-    tell(boot.channel,
-         SupervisorReply{SupervisorReply::all_ended, look_around(boot) == at_first, {}});
+    send_to_lockstep(
+        config.channel,
+        SupervisorReply{SupervisorReply::all_ended, count_leftovers(config) == at_boot, {}});
     return true;
   }
-  if (order.kind == SupervisorCommand::reboot && boot.numbers) ::unshare(CLONE_NEWIPC);
-  if (order.kind == SupervisorCommand::count || order.kind == SupervisorCommand::reboot) {
-    count_from(order.value, last_pid);
-    if (order.value == first_number) program = first_number;
-    tell(boot.channel,
-         SupervisorReply{SupervisorReply::counted, look_around(boot) == at_first, {}});
+  if (command.kind == SupervisorCommand::reboot && config.has_pid_namespace)
+    ::unshare(CLONE_NEWIPC);
+  if (command.kind == SupervisorCommand::set_next_pid ||
+      command.kind == SupervisorCommand::reboot) {
+    write_next_pid(command.value, last_pid);
+    if (command.value == first_pid) program = first_pid;
+    send_to_lockstep(
+        config.channel,
+        SupervisorReply{SupervisorReply::pid_set, count_leftovers(config) == at_boot, {}});
     return true;
   }
   int files[most] = {-1, -1, -1};
   const cmsghdr* const head = CMSG_FIRSTHDR(&message);
   if (head) std::memcpy(files, CMSG_DATA(head), sizeof files);
-  const long made = ::syscall(SYS_clone, SIGCHLD, nullptr, nullptr, nullptr, nullptr);
-  if (made == 0) become(boot, files[0], files[1], files[2]);
-  if (made < 0) complain(boot.channel, "a process");
-  program = static_cast<pid_t>(made);
+  const long child = ::syscall(SYS_clone, SIGCHLD, nullptr, nullptr, nullptr, nullptr);
+  if (child == 0) exec_program(config, files[0], files[1], files[2]);
+  if (child < 0) report_failure(config.channel, "a process");
+  program = static_cast<pid_t>(child);
   for (const int file : files) ::close(file);
   return true;
 }
 
 }  // namespace
 
-void keep(Boot boot) {
-  ::setsid();  // a terminal's Ctrl-C is for us to answer
+void run_supervisor(SupervisorConfig config) {
+  ::setsid();  // Only Lockstep must receive a terminal's Ctrl-C.
   sigset_t all;
   ::sigfillset(&all);
   ::sigprocmask(SIG_SETMASK, &all, nullptr);
-  if (boot.numbers) ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // its end is that of its namespace
+  if (config.has_pid_namespace)
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // This ends the whole namespace.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const int channel = boot.channel;
+  const int channel = config.channel;
   if (channel > 3) ::close_range(3, static_cast<unsigned>(channel) - 1, 0);
   ::close_range(static_cast<unsigned>(channel) + 1, ~0u, 0);
-  const int nothing = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (int standard = 0; standard < 3; ++standard) ::dup2(nothing, standard);
-  if (boot.user) {  // there it stays who it was
-    put("/proc/self/setgroups", "deny");
-    put("/proc/self/uid_map", boot.user);
-    put("/proc/self/gid_map", boot.group);
+  const int null_device = ::open("/dev/null", O_RDWR | O_CLOEXEC);
+  for (int standard = 0; standard < 3; ++standard) ::dup2(null_device, standard);
+  if (config.user) {  // Map the user and group to themselves.
+    write_proc_file("/proc/self/setgroups", "deny");
+    write_proc_file("/proc/self/uid_map", config.user);
+    write_proc_file("/proc/self/gid_map", config.group);
   }
   ::prctl(PR_SET_NAME, "init");
   // A network namespace hides the host's abstract unix sockets. If it is refused, only the checks
-  // in calls/unix_sockets.cpp do.
-  if (boot.numbers) ::unshare(CLONE_NEWNET);
+  // in syscalls/unix_sockets.cpp do.
+  if (config.has_pid_namespace) ::unshare(CLONE_NEWNET);
   Descriptor last_pid;
-  const char* const refused = boot.numbers ? mount_own(boot, last_pid) : nullptr;
-  if (refused) complain(channel, refused, SupervisorReply::no_disk);
-  // Its programs inherit that.
+  const char* const refused =
+      config.has_pid_namespace ? mount_private_disk(config, last_pid) : nullptr;
+  if (refused) report_failure(channel, refused, SupervisorReply::no_disk);
+  // All programs inherit the personality.
   if (::personality(ADDR_NO_RANDOMIZE) < 0) {
-    complain(channel, "personality, for the same addresses in each run");
+    report_failure(channel, "personality, for the same addresses in each run");
   }
-  tell(channel, SupervisorReply{SupervisorReply::ready, 0, {}});
-  const Leftovers at_first = look_around(boot);
+  send_to_lockstep(channel, SupervisorReply{SupervisorReply::ready, 0, {}});
+  const Leftovers at_boot = count_leftovers(config);
   pid_t program = 0;
   pollfd either[2] = {{channel, POLLIN, 0}, {::signalfd(-1, &all, SFD_NONBLOCK), POLLIN, 0}};
   for (;;) {
@@ -301,11 +311,12 @@ void keep(Boot boot) {
     (void)!::read(either[1].fd, signals, sizeof signals);
     int status = 0;
     for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended == program) tell(channel, SupervisorReply{SupervisorReply::ended, status, {}});
+      if (ended == program)
+        send_to_lockstep(channel, SupervisorReply{SupervisorReply::ended, status, {}});
     }
-    if (either[0].revents != 0 && !obey(boot, at_first, last_pid, program)) break;
+    if (either[0].revents != 0 && !execute_command(config, at_boot, last_pid, program)) break;
   }
-  end_programs(boot.numbers, 0);
+  end_programs(config.has_pid_namespace, 0);
   ::_exit(0);
 }
 

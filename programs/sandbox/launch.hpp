@@ -1,6 +1,6 @@
 #pragma once
-// What runs in the keeper, and in a program's process before its exec. Lockstep may have other
-// threads, so nothing here allocates, locks or throws: all that it needs was prepared before.
+// Code that runs in the supervisor process, and in a program's process before its execve. Both are
+// forked from Lockstep, which may have other threads. So nothing here allocates, locks or throws.
 
 #include <linux/filter.h>
 
@@ -15,39 +15,41 @@ namespace lockstep::programs {
 /// listener that would answer the call. It is MSG_PROBE, which unix sockets ignore.
 constexpr int launch_message_flag = 0x10;
 
-/// What a keeper is given for its life.
-struct Boot {
+/// All that a supervisor needs, prepared before the fork.
+struct SupervisorConfig {
   sock_fprog filter{};
-  int channel = -1;             // to Lockstep
-  bool numbers = false;         // it is the first of a pid namespace, ...
-  const char* user = nullptr;   // ... in a user namespace too: the line of its uid_map, ...
-  const char* group = nullptr;  // ... and of its gid_map
-  std::span<const Mounting> folders;
-  const char* memory = nullptr;  // options of the file system that holds them
-  const char* shared = nullptr;  // the folder that all nodes have
+  int channel = -1;                // the socket to Lockstep
+  bool has_pid_namespace = false;  // The supervisor is PID 1 of a new PID namespace.
+  const char* user = nullptr;      // the line for uid_map; null without a user namespace
+  const char* group = nullptr;     // the line for gid_map
+  std::span<const MountStep> mounts;
+  const char* tmpfs_options = nullptr;  // mount options of the tmpfs behind the overlays
+  const char* shared = nullptr;         // the host directory behind `shared_dir`
 };
 
-/// To the keeper. With `start` come three descriptors: of a file that holds an SupervisorCommand's
-/// program, and of what is its standard output and error.
+/// A message from Lockstep to the supervisor. `start` comes with three descriptors: a file with the
+/// exec arguments (see ExecArgsHeader), standard output and standard error.
 struct SupervisorCommand {
   enum Kind : std::uint8_t {
     start,
-    end,     // all programs but the original (original.hpp), which has number `value`, or 0
-    count,   // the next process is to have number `value`
-    reboot,  // drop System V objects and message queues, then act as for `count`
+    end,           // Kill all programs except the fork server, whose PID is `value` (or 0).
+    set_next_pid,  // Give the next process the PID `value`.
+    reboot,        // Drop System V objects and message queues, then act as `set_next_pid`.
   } kind = end;
   int value = 0;
 };
-/// The number of the first program in a pid namespace, and one that programs don't come to.
-constexpr int first_number = 2;
-constexpr int fork_server_pid = 32'000;  // pid_max is 32,768 at least
-/// How such a file begins. Then come strings, each with its zero: path, folder, words, environment.
+/// The PID of a node's first program, and a PID that programs are not expected to reach.
+constexpr int first_pid = 2;
+constexpr int fork_server_pid = 32'000;  // pid_max is at least 32,768.
+/// The start of the file with the exec arguments. C strings follow: the executable's path, the
+/// working directory, the arguments and the environment.
 struct ExecArgsHeader {
-  std::uint32_t words = 0;
-  std::uint32_t environment = 0;
+  std::uint32_t argument_count = 0;
+  std::uint32_t variable_count = 0;
 };
 
-/// From the keeper, and from a program before its exec: that has the listener with it.
+/// A message to Lockstep. A new process sends `listener`, with its seccomp listener attached, or
+/// `refused`. The supervisor sends all others, and `refused` too.
 struct SupervisorReply {
   enum Kind : std::uint8_t {
     ready,
@@ -56,13 +58,13 @@ struct SupervisorReply {
     no_disk,
     ended,
     all_ended,
-    counted
+    pid_set
   } kind = refused;
-  int value = 0;       // of errno, or of waitpid's status; else whether the machine is as it began
-  char what[60] = {};  // was refused
+  int value = 0;       // an errno, a waitpid status, or whether the machine has no leftovers
+  char what[60] = {};  // the step that failed
 };
 
-/// The life of the keeper.
-[[noreturn]] void keep(Boot boot);
+/// The main function of the supervisor process.
+[[noreturn]] void run_supervisor(SupervisorConfig config);
 
 }  // namespace lockstep::programs

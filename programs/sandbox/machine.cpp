@@ -18,15 +18,16 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view shared_name = "lockstep-common-";
 
-/// A keeper ends with the thread that has made it, and its original obeys that thread alone.
-thread_local Garage left_by_the_last_run;
+/// The pool is per thread, because a supervisor dies with the thread that created it, and only that
+/// thread can control its fork server through ptrace.
+thread_local MachinePool pool_of_last_run;
 
 }  // namespace
 
-SharedFolder::SharedFolder() {
+SharedDirectory::SharedDirectory() {
   static const bool cleaned = (remove_abandoned(), true);
   (void)cleaned;
-  do {  // again, if somebody took it for abandoned before it was locked
+  do {  // Retry if another process removed the directory as abandoned before it was locked.
     path_ = (fs::temp_directory_path() / shared_name).string() + std::string(6, 'X');
     if (::mkdtemp(path_.data()) == nullptr) return;
     lock_ = Descriptor(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -34,24 +35,24 @@ SharedFolder::SharedFolder() {
   } while (::chmod(path_.c_str(), 01777) != 0);
 }
 
-void SharedFolder::remove_abandoned() {
+void SharedDirectory::remove_abandoned() {
   std::error_code ignored;
   for (const fs::directory_entry& entry :
        fs::directory_iterator(fs::temp_directory_path(), ignored)) {
     if (!entry.path().filename().string().starts_with(shared_name)) continue;
-    const Descriptor folder(
+    const Descriptor directory(
         ::open(entry.path().c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    const bool abandoned = folder && ::flock(folder.number(), LOCK_EX | LOCK_NB) == 0;
+    const bool abandoned = directory && ::flock(directory.number(), LOCK_EX | LOCK_NB) == 0;
     if (abandoned) fs::remove_all(entry.path(), ignored);
   }
 }
 
-SharedFolder::~SharedFolder() {
+SharedDirectory::~SharedDirectory() {
   std::error_code ignored;
   fs::remove_all(path_, ignored);
 }
 
-void SharedFolder::clear() const {
+void SharedDirectory::clear() const {
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(path_, ignored)) {
     fs::remove_all(entry.path(), ignored);
@@ -66,31 +67,31 @@ void Machine::recover_from(std::optional<SteadyTime> power_loss) {
 }
 
 Machines::Machines(StartMode mode) {
-  if (mode == StartMode::may_copy) garage_ = std::exchange(left_by_the_last_run, {});
-  if (!garage_.shared) garage_.shared = std::make_unique<SharedFolder>();
+  if (mode == StartMode::may_copy) pool_ = std::exchange(pool_of_last_run, {});
+  if (!pool_.shared) pool_.shared = std::make_unique<SharedDirectory>();
 }
 
 Machines::~Machines() {
-  garage_.keepers.clear();  // those that this run had no use for
-  garage_.shared->clear();
+  pool_.supervisors.clear();  // Drop the supervisors that this run did not use.
+  pool_.shared->clear();
   for (auto& [node, machine] : all_) {
     machine.files.reset();
     if (machine.supervisor && machine.supervisor->restore()) {
-      garage_.keepers[machine.purpose] = std::move(machine.supervisor);
+      pool_.supervisors[machine.reuse_key] = std::move(machine.supervisor);
     }
   }
-  if (!garage_.keepers.empty()) left_by_the_last_run = std::move(garage_);
+  if (!pool_.supervisors.empty()) pool_of_last_run = std::move(pool_);
 }
 
-Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& purpose,
+Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& reuse_key,
                                 Duration wall_clock) {
   Machine& machine = all_[index_of(node)];
   if (machine.supervisor) return &machine;
-  machine.purpose = purpose + std::to_string(limits.disk);
-  machine.supervisor = std::exchange(garage_.keepers[machine.purpose], nullptr);
+  machine.reuse_key = reuse_key + std::to_string(limits.disk);
+  machine.supervisor = std::exchange(pool_.supervisors[machine.reuse_key], nullptr);
   if (!machine.supervisor) {
     Result<std::unique_ptr<Supervisor>> supervisor =
-        Supervisor::boot(limits.disk, garage_.shared->path());
+        Supervisor::boot(limits.disk, pool_.shared->path());
     if (!supervisor) return fail(supervisor.error());
     machine.supervisor = std::move(*supervisor);
   }

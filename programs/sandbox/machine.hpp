@@ -1,5 +1,5 @@
 #pragma once
-// What a node's machine has that outlives its programs: the keeper, and the files on its disk.
+// A node's machine: the state that outlives its programs, which is the supervisor and the files.
 
 #include <map>
 #include <memory>
@@ -13,15 +13,14 @@
 
 namespace lockstep::programs {
 
-/// What is behind shared_folder: a folder of this machine, gone with the thread that uses it. It is
-/// locked (flock) as long as that lives: what a kill -9 left is told by that, and removed by the
-/// next process.
-class SharedFolder {
+/// The temporary host directory behind `shared_dir`. It is locked with flock while in use. An
+/// unlocked one was left by a killed process, and the next Lockstep process removes it.
+class SharedDirectory {
  public:
-  SharedFolder();
-  ~SharedFolder();
-  SharedFolder(const SharedFolder&) = delete;
-  SharedFolder& operator=(const SharedFolder&) = delete;
+  SharedDirectory();
+  ~SharedDirectory();
+  SharedDirectory(const SharedDirectory&) = delete;
+  SharedDirectory& operator=(const SharedDirectory&) = delete;
   const std::string& path() const { return path_; }
   void clear() const;
 
@@ -37,23 +36,23 @@ class Kernel;
 struct Machine {
   std::unique_ptr<Supervisor> supervisor;
   std::unique_ptr<NodeFiles> files;
-  const Kernel* kernel = nullptr;  // while programs run
-  bool is_new = true;              // no program has run on it
-  std::string purpose;             // what its first program sees
+  const Kernel* kernel = nullptr;  // null unless programs are running
+  bool is_new = true;              // No program has run on it in this run.
+  std::string reuse_key;           // all inputs of its first program's startup
   std::optional<SteadyTime> handled_power_loss;
 
   /// If the node has lost power since the last call, drops what did not survive that.
   void recover_from(std::optional<SteadyTime> power_loss);
 };
 
-/// What a thread keeps from one run for the next: machines on which nothing was left, each with the
-/// start of its first program.
-struct Garage {
-  std::unique_ptr<SharedFolder> shared;
-  std::map<std::string, std::unique_ptr<Supervisor>> keepers;  // by their purpose
+/// What a thread reuses in its next run: machines without leftovers, each with a snapshot of its
+/// first program.
+struct MachinePool {
+  std::unique_ptr<SharedDirectory> shared;
+  std::map<std::string, std::unique_ptr<Supervisor>> supervisors;  // by Machine::reuse_key
 };
 
-/// Those of one World.
+/// The machines of one World.
 class Machines {
  public:
   explicit Machines(StartMode mode);
@@ -61,17 +60,18 @@ class Machines {
   Machines(const Machines&) = delete;
   Machines& operator=(const Machines&) = delete;
 
-  /// The node's machine, switched on. `purpose`: all that a program sees when it starts there.
-  Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& purpose,
+  /// Returns the node's machine, and boots it if necessary. A machine from the last run is reused
+  /// if it has the same `reuse_key`, which must cover everything that a starting program can see.
+  Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& reuse_key,
                         Duration wall_clock = {});
   /// Null if no program has run on the node.
   const Machine* find(NodeId node) const;
-  /// From now on it has another one, with an empty disk.
+  /// Gives the node a new machine with an empty disk at its next boot.
   void replace(NodeId node) { all_.erase(index_of(node)); }
   RecordLockWaits& record_lock_waits() { return record_lock_waits_; }
 
  private:
-  Garage garage_;
+  MachinePool pool_;
   FileTimes shared_file_times_;
   RecordLockWaits record_lock_waits_;
   std::map<std::uint32_t, Machine> all_;

@@ -22,21 +22,21 @@ namespace lockstep::programs {
 namespace {
 
 namespace fs = std::filesystem;
-using Kind = Mounting::Kind;
+using Kind = MountStep::Kind;
 
-/// An overlay marks a folder that was removed and made again, by an attribute that only root may
-/// set. With this option it takes a user's, which tmpfs has from Linux 6.6 on
+/// overlayfs marks a directory that was removed and created again with an extended attribute that
+/// only root may set. This option selects a user attribute, which tmpfs supports since Linux 6.6
 /// (https://docs.kernel.org/filesystems/overlayfs.html, "User xattr"; tmpfs(5)).
-constexpr std::string_view marks_of_a_user = "userxattr,";
+constexpr std::string_view user_xattr_option = "userxattr,";
 
-// The plan
+// Planning, which runs in Lockstep.
 
-/// Each entry of a rebuilt folder costs a mount whenever a node boots.
-constexpr std::size_t most_entries = 1000;
+/// Each entry of a rebuilt directory costs a mount whenever a node boots.
+constexpr std::size_t max_entries = 1000;
 constexpr std::uintmax_t largest_copy = 256 << 10;
 
-bool lies_in(const std::string& path, const std::string& folder) {
-  return path.starts_with(folder + "/");
+bool is_below(const std::string& path, const std::string& directory) {
+  return path.starts_with(directory + "/");
 }
 
 std::vector<std::string> mount_points() {
@@ -52,35 +52,36 @@ std::vector<std::string> mount_points() {
   return all;
 }
 
-/// None: it can't be read, or has too many.
-std::optional<std::set<fs::directory_entry>> entries_of(const std::string& folder) {
+/// Returns nullopt if the directory cannot be read or has too many entries.
+std::optional<std::set<fs::directory_entry>> entries_of(const std::string& directory) {
   std::set<fs::directory_entry> all;
   std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    if (all.size() == most_entries) return std::nullopt;
+  for (fs::directory_iterator at(directory, error), end; !error && at != end; at.increment(error)) {
+    if (all.size() == max_entries) return std::nullopt;
     all.insert(*at);
   }
   return error ? std::nullopt : std::optional(std::move(all));
 }
 
-/// The folders near the top of this one into which we may write, though they are not all ours, or
-/// lie in one that isn't. An overlay copies each folder on the way to a change with its owner and
-/// group, and an ordinary user's namespace knows no others: EOVERFLOW. So each gets one of its own.
-std::vector<std::string> open_folders_of_others(const std::string& top) {
+/// Finds the writable directories near the top of `top` that have another owner or group, or are
+/// below such a directory. Each needs its own overlay. An overlay copies every parent of a changed
+/// file with its owner and group, and that fails with EOVERFLOW if the user namespace lacks them.
+std::vector<std::string> writable_foreign_directories(const std::string& top) {
   std::vector<std::string> found;
   if (::getuid() == 0) return found;
-  std::vector<std::pair<std::string, bool>> ahead{{top, false}};  // and whether it is out of reach
-  for (std::size_t at = 0; at < ahead.size() && ahead.size() < most_entries; ++at) {
-    const auto [folder, is_behind_others] = ahead[at];
-    for (const auto& entry : entries_of(folder).value_or(std::set<fs::directory_entry>())) {
+  // The queue of directories, each with whether a directory of another owner is on its path.
+  std::vector<std::pair<std::string, bool>> queue{{top, false}};
+  for (std::size_t at = 0; at < queue.size() && queue.size() < max_entries; ++at) {
+    const auto [directory, is_below_foreign] = queue[at];
+    for (const auto& entry : entries_of(directory).value_or(std::set<fs::directory_entry>())) {
       struct stat status{};
       const std::string path = entry.path();
       if (::lstat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) continue;
       const bool is_ours = status.st_uid == ::getuid() && status.st_gid == ::getgid();
-      const bool is_beyond = is_behind_others || !is_ours;
-      const bool is_found = is_beyond && ::access(path.c_str(), W_OK | X_OK) == 0;
+      const bool is_foreign = is_below_foreign || !is_ours;
+      const bool is_found = is_foreign && ::access(path.c_str(), W_OK | X_OK) == 0;
       if (is_found) found.push_back(path);
-      ahead.emplace_back(path, is_beyond && !is_found);
+      queue.emplace_back(path, is_foreign && !is_found);
     }
   }
   return found;
@@ -88,89 +89,94 @@ std::vector<std::string> open_folders_of_others(const std::string& top) {
 
 class Plan {
  public:
-  void add(const std::string& folder) {
-    const std::string built = new_place();
-    if (!rebuild(folder, built)) overlay(Kind::overlay, folder, built);
-    covers_.push_back({Kind::cover, folder, built});
+  void add(const std::string& directory) {
+    const std::string staged = new_staging_path();
+    if (!rebuild(directory, staged)) overlay(Kind::overlay, directory, staged);
+    covers_.push_back({Kind::cover, directory, staged});
   }
 
-  std::vector<Mounting> take() {
+  std::vector<MountStep> take() {
     steps_.insert(steps_.end(), covers_.begin(), covers_.end());
     return std::move(steps_);
   }
 
  private:
-  std::string new_place() { return std::string(staging_dir) + "/" + std::to_string(++places_); }
-
-  /// The lower folder is named as the working one: in options a comma or a colon would end its
-  /// name.
-  void overlay(Kind kind, const std::string& real, const std::string& built) {
-    const std::string upper = new_place();
-    const std::string work = new_place();
-    const std::string options =
-        fmt::format("{}lowerdir=.,upperdir={},workdir={}", marks_of_a_user, upper, work);
-    steps_.push_back({kind, real, built, upper, work, options});
+  std::string new_staging_path() {
+    return std::string(staging_dir) + "/" + std::to_string(++staging_paths_);
   }
 
-  /// False: nothing is mounted inside of it, or its entries can't be had.
-  bool rebuild(const std::string& folder, const std::string& built) {
-    const auto is_inside = [&folder](const std::string& point) { return lies_in(point, folder); };
+  /// The lower directory is passed as ".", because a comma or colon in its name would break the
+  /// mount options.
+  void overlay(Kind kind, const std::string& source, const std::string& staged) {
+    const std::string upper = new_staging_path();
+    const std::string work = new_staging_path();
+    const std::string options =
+        fmt::format("{}lowerdir=.,upperdir={},workdir={}", user_xattr_option, upper, work);
+    steps_.push_back({kind, source, staged, upper, work, options});
+  }
+
+  /// Returns false if the directory contains no mount point, or cannot be listed.
+  bool rebuild(const std::string& directory, const std::string& staged) {
+    const auto is_inside = [&directory](const std::string& point) {
+      return is_below(point, directory);
+    };
     if (std::none_of(mounted_.begin(), mounted_.end(), is_inside)) return false;
-    const auto entries = entries_of(folder);
+    const auto entries = entries_of(directory);
     if (!entries) return false;
-    steps_.push_back({Kind::folder, folder, built});
+    steps_.push_back({Kind::directory, directory, staged});
     for (const fs::directory_entry& entry : *entries) {
-      add_entry(entry, built + "/" + entry.path().filename().string());
+      add_entry(entry, staged + "/" + entry.path().filename().string());
     }
     return true;
   }
 
-  /// Sockets and pipes are left out: they lead to the machine's own servers.
-  void add_entry(const fs::directory_entry& entry, const std::string& built) {
-    const std::string real = entry.path();
-    std::error_code gone;
-    if (entry.is_symlink(gone)) {
-      steps_.push_back({Kind::link, fs::read_symlink(real, gone), built});
-    } else if (entry.is_regular_file(gone)) {
-      const bool may_change = ::access(real.c_str(), W_OK) == 0;
-      const bool is_copied = may_change && entry.file_size(gone) <= largest_copy;
-      steps_.push_back({is_copied ? Kind::copy : Kind::view, real, built});
-    } else if (entry.is_directory(gone) && !rebuild(real, built)) {
-      overlay(Kind::overlay_or_a_view, real, built);
+  /// Sockets and FIFOs are omitted, because they lead to the host's servers.
+  void add_entry(const fs::directory_entry& entry, const std::string& staged) {
+    const std::string source = entry.path();
+    std::error_code ignored;
+    if (entry.is_symlink(ignored)) {
+      steps_.push_back({Kind::link, fs::read_symlink(source, ignored), staged});
+    } else if (entry.is_regular_file(ignored)) {
+      const bool may_change = ::access(source.c_str(), W_OK) == 0;
+      const bool is_copied = may_change && entry.file_size(ignored) <= largest_copy;
+      steps_.push_back({is_copied ? Kind::copy : Kind::read_only, source, staged});
+    } else if (entry.is_directory(ignored) && !rebuild(source, staged)) {
+      overlay(Kind::overlay_or_read_only, source, staged);
     }
   }
 
   std::vector<std::string> mounted_ = mount_points();
-  std::vector<Mounting> steps_;
-  std::vector<Mounting> covers_;
-  std::size_t places_ = 0;
+  std::vector<MountStep> steps_;
+  std::vector<MountStep> covers_;
+  std::size_t staging_paths_ = 0;
 };
 
-// The steps
+// Execution, which runs in the supervisor.
 
-void make_folder_like(const std::string& real, const std::string& made) {
+void make_directory_like(const std::string& source, const std::string& made) {
   ::mkdir(made.c_str(), 0755);
   struct stat status{};
-  if (::stat(real.c_str(), &status) != 0) return;
+  if (::stat(source.c_str(), &status) != 0) return;
   ::chmod(made.c_str(), status.st_mode & 07777);
   (void)!::chown(made.c_str(), status.st_uid, status.st_gid);
 }
 
-bool mount_overlay(const Mounting& step) {
-  make_folder_like(step.real, step.upper);  // the overlay's root is that of its upper layer
+bool mount_overlay(const MountStep& step) {
+  make_directory_like(step.source, step.upper);  // The overlay's root has the upper layer's mode.
   ::mkdir(step.work.c_str(), 0755);
-  ::mkdir(step.built.c_str(), 0755);
-  const bool has_marks = ::setxattr(step.work.c_str(), "user.probe", "", 0, 0) == 0;
-  const char* const options = step.options.c_str() + (has_marks ? 0 : marks_of_a_user.size());
-  return ::chdir(step.real.c_str()) == 0 &&
-         ::mount("overlay", step.built.c_str(), "overlay", MS_NOSUID | MS_NODEV, options) == 0;
+  ::mkdir(step.staged.c_str(), 0755);
+  const bool has_user_xattr = ::setxattr(step.work.c_str(), "user.probe", "", 0, 0) == 0;
+  const char* const options =
+      step.options.c_str() + (has_user_xattr ? 0 : user_xattr_option.size());
+  return ::chdir(step.source.c_str()) == 0 &&
+         ::mount("overlay", step.staged.c_str(), "overlay", MS_NOSUID | MS_NODEV, options) == 0;
 }
 
-void copy_file(const Mounting& step) {
-  const Descriptor from(::open(step.real.c_str(), O_RDONLY | O_CLOEXEC));
+void copy_file(const MountStep& step) {
+  const Descriptor from(::open(step.source.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat status{};
   if (::fstat(from.number(), &status) != 0) return;
-  const Descriptor to(::open(step.built.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  const Descriptor to(::open(step.staged.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   ::sendfile(to.number(), from.number(), nullptr, largest_copy);
   ::fchmod(to.number(), status.st_mode & 0777);
   (void)!::fchown(to.number(), status.st_uid, status.st_gid);
@@ -178,49 +184,48 @@ void copy_file(const Mounting& step) {
   ::futimens(to.number(), times);
 }
 
-/// Where that is refused, too, `built` stays empty.
-void mount_view(const Mounting& step) {
-  ::mknod(step.built.c_str(), S_IFREG | 0444, 0);  // unless a folder is there
-  (void)mount_read_only(step.real.c_str(), step.built.c_str());
+/// If the mount is refused, `staged` stays empty.
+void bind_read_only(const MountStep& step) {
+  ::mknod(step.staged.c_str(), S_IFREG | 0444, 0);  // This fails if `staged` is a directory.
+  (void)mount_read_only(step.source.c_str(), step.staged.c_str());
 }
 
 }  // namespace
 
-/// Some lie in others and have overlays of their own all the same, for root's folders are on the
-/// way.
-std::vector<Mounting> plan_overlay_mounts(const std::string& working_folder) {
-  std::vector<std::string> wanted{working_folder, "/tmp",      "/var",  "/var/tmp",
-                                  "/run",         "/run/lock", "/home", "/root"};
+/// A directory inside another one can need its own overlay, because a parent belongs to root.
+std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory) {
+  std::vector<std::string> wanted{working_directory, "/tmp",  "/var", "/var/tmp", "/run",
+                                  "/run/lock",       "/home", "/root"};
   if (const char* const home = std::getenv("HOME")) wanted.emplace_back(home);
-  if (working_folder != "/") {
-    for (std::string& each : open_folders_of_others(working_folder))
+  if (working_directory != "/") {
+    for (std::string& each : writable_foreign_directories(working_directory))
       wanted.push_back(std::move(each));
   }
-  std::set<std::string> folders;
+  std::set<std::string> directories;
   for (const std::string& path : wanted) {
     std::error_code absent;
-    const std::string real = fs::canonical(path, absent);
-    const bool is_open = !absent && ::access(real.c_str(), X_OK) == 0;
-    if (is_open && real != "/" && !lies_in(real + "/", "/dev")) folders.insert(real);
+    const std::string source = fs::canonical(path, absent);
+    const bool is_open = !absent && ::access(source.c_str(), X_OK) == 0;
+    if (is_open && source != "/" && !is_below(source + "/", "/dev")) directories.insert(source);
   }
   Plan plan;
-  for (const std::string& folder : folders) plan.add(folder);
+  for (const std::string& directory : directories) plan.add(directory);
   return plan.take();
 }
 
-bool carry_out(const Mounting& step) {
+bool execute_mount_step(const MountStep& step) {
   switch (step.kind) {
-    case Kind::folder: make_folder_like(step.real, step.built); return true;
+    case Kind::directory: make_directory_like(step.source, step.staged); return true;
     case Kind::overlay: return mount_overlay(step);
-    case Kind::overlay_or_a_view:
-      if (!mount_overlay(step)) mount_view(step);
+    case Kind::overlay_or_read_only:
+      if (!mount_overlay(step)) bind_read_only(step);
       return true;
-    case Kind::view: mount_view(step); return true;
+    case Kind::read_only: bind_read_only(step); return true;
     case Kind::copy: copy_file(step); return true;
-    case Kind::link: (void)!::symlink(step.real.c_str(), step.built.c_str()); return true;
+    case Kind::link: (void)!::symlink(step.source.c_str(), step.staged.c_str()); return true;
     case Kind::cover:
-      return ::mount(step.built.c_str(), step.real.c_str(), nullptr, MS_BIND | MS_REC, nullptr) ==
-             0;
+      return ::mount(step.staged.c_str(), step.source.c_str(), nullptr, MS_BIND | MS_REC,
+                     nullptr) == 0;
   }
   return false;
 }

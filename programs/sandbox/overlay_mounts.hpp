@@ -1,11 +1,11 @@
 #pragma once
-// How a node comes to a disk of its own: the mounts that its keeper is to make, planned beforehand.
+// Plans and executes the mounts that give a node its private file system.
 //
-// Each folder in which programs commonly write gets an overlay that keeps their changes in memory.
-// An overlay hides what is mounted inside of its folder, and so the kernel refuses an ordinary user
-// one of such a folder (mount_namespaces(7), "Restrictions on mount namespaces"). Most machines
-// have some: /run/user/1000, a home on its own partition, a container's volume. Such a folder is
-// rebuilt instead, entry by entry. All else of the machine can only be read.
+// Each directory in which programs commonly write gets an overlay that keeps changes in memory. An
+// overlay hides the mounts inside its directory, so Linux refuses it to an ordinary user if there
+// are any (mount_namespaces(7), "Restrictions on mount namespaces"). Most hosts have some:
+// /run/user/1000, a home partition, a container's volume. Such a directory is rebuilt entry by
+// entry instead. The rest of the host's file system is read-only.
 
 #include <sys/types.h>
 
@@ -15,32 +15,34 @@
 
 namespace lockstep::programs {
 
-/// Where a keeper builds the folders, in memory, before it puts them in their places.
+/// Where the supervisor builds the directories, in memory, before it mounts them in their places.
 constexpr const char* staging_dir = "/dev/shm";
 
-/// One step. `real` is of the machine, `built` in the workshop.
-struct Mounting {
+/// One step of the plan. `source` is a path on the host, and `staged` is a path in `staging_dir`.
+struct MountStep {
   enum class Kind : std::uint8_t {
-    folder,             // `built` is an empty folder
-    overlay,            // of `real`, by `options`
-    overlay_or_a_view,  // ... or, where that is refused, `real` for reading only
-    view,               // `real`, a file or a folder, for reading only
-    copy,               // of the file `real`
-    link,               // a symbolic one, to `real`
-    cover,              // `built` takes the place of `real`
+    directory,             // Create `staged` as an empty directory.
+    overlay,               // Mount an overlay of `source` with `options`.
+    overlay_or_read_only,  // Try `overlay`, and fall back to `read_only`.
+    read_only,             // Bind the file or directory `source` read-only.
+    copy,                  // Copy the file `source`.
+    link,                  // Create a symbolic link to `source`.
+    cover,                 // Mount `staged` over `source`.
   };
-  Kind kind = Kind::folder;
-  std::string real;
-  std::string built;
+  Kind kind = Kind::directory;
+  std::string source;
+  std::string staged;
   std::string upper{};
   std::string work{};
   std::string options{};
 };
 
-/// For programs that work in that folder. The covers come last, the outer before the inner.
-std::vector<Mounting> plan_overlay_mounts(const std::string& working_folder);
+/// Plans the mounts for programs with that working directory. The `cover` steps come last, outer
+/// directories first.
+std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory);
 
-/// Makes one step, without allocating. False, with errno: changes there would reach the machine.
-bool carry_out(const Mounting& step);
+/// Executes one step without allocating. Returns false, with errno set, if the directory could not
+/// be made private.
+bool execute_mount_step(const MountStep& step);
 
 }  // namespace lockstep::programs

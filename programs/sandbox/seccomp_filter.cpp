@@ -23,7 +23,7 @@ struct Refused {
   int error;
 };
 constexpr Refused refused[] = {
-    // Programs fall back to what we know.
+    // Programs fall back to syscalls that Lockstep supports.
     {SYS_io_uring_setup, ENOSYS},
     {SYS_recvmmsg, ENOSYS},
     {SYS_io_setup, ENOSYS},
@@ -34,8 +34,8 @@ constexpr Refused refused[] = {
     {SYS_splice, EINVAL},  // Go falls back after this error only.
     {SYS_tee, EINVAL},
     {SYS_vmsplice, EINVAL},
-    {SYS_rseq, ENOSYS},  // it tells on which processor a thread runs
-    // The machine is not theirs, though we may run as root.
+    {SYS_rseq, ENOSYS},  // It reveals which CPU a thread runs on.
+    // Programs must not change the host, even if Lockstep runs as root.
     {SYS_clock_settime, EPERM},
     {SYS_settimeofday, EPERM},
     {SYS_adjtimex, EPERM},
@@ -51,13 +51,13 @@ constexpr Refused refused[] = {
     {SYS_add_key, EPERM},  // Keyrings belong to the user, not to a namespace.
     {SYS_keyctl, EPERM},
     {SYS_request_key, EPERM},
-    {SYS_sched_setaffinity, 0},  // it has one processor: ours
+    {SYS_sched_setaffinity, 0},  // Succeeds without effect: a node has one CPU.
 };
 
 /// The last syscall of Linux 6.1. Later ones, and those of the x32 ABI, are unknown here.
 constexpr std::uint32_t last_known_call = 450;
 
-/// Some calls come to us only if the bits `mask` of one argument have one of `values`.
+/// Some calls are intercepted only if the bits `mask` of one argument have one of `values`.
 struct Condition {
   int number;
   int argument;
@@ -77,47 +77,52 @@ const Condition* condition_of(int number) {
   return found == conditions.end() ? nullptr : &*found;
 }
 
-class Code {
+class FilterBuilder {
  public:
-  void load(std::size_t at) { lines_.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, word(at))); }
-  void give(std::uint32_t what) { lines_.push_back(BPF_STMT(BPF_RET | BPF_K, what)); }
-  /// The next lines, as many as `lines`, apply when the loaded word is `value`.
-  void when(std::uint32_t value, std::uint8_t lines = 1) {
-    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, lines));
+  void load(std::size_t at) {
+    instructions_.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, word(at)));
   }
-  /// The next line applies when it is not.
+  void return_action(std::uint32_t what) {
+    instructions_.push_back(BPF_STMT(BPF_RET | BPF_K, what));
+  }
+  /// The next `count` instructions run only if the loaded word is `value`.
+  void when(std::uint32_t value, std::uint8_t count = 1) {
+    instructions_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, count));
+  }
+  /// The next instruction runs only if the loaded word is not `value`.
   void unless(std::uint32_t value) {
-    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0));
+    instructions_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0));
   }
-  /// The next line applies when it is greater than `value`.
+  /// The next instruction runs only if the loaded word is greater than `value`.
   void when_above(std::uint32_t value) {
-    lines_.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, value, 0, 1));
+    instructions_.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, value, 0, 1));
   }
   void keep_bits(std::uint32_t mask) {
-    lines_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask));
+    instructions_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask));
   }
-  std::vector<sock_filter> take() { return std::move(lines_); }
+  std::vector<sock_filter> take() { return std::move(instructions_); }
 
  private:
   static std::uint32_t word(std::size_t value) { return static_cast<std::uint32_t>(value); }
-  std::vector<sock_filter> lines_;
+  std::vector<sock_filter> instructions_;
 };
 
 }  // namespace
 
-std::vector<sock_filter> make_filter() {
-  Code code;
+std::vector<sock_filter> make_seccomp_filter() {
+  FilterBuilder code;
   code.load(offsetof(seccomp_data, arch));
   code.unless(AUDIT_ARCH_X86_64);
-  code.give(SECCOMP_RET_USER_NOTIF);  // a program of 32 bits: it is told of, and no further
+  code.return_action(
+      SECCOMP_RET_USER_NOTIF);  // The Kernel reports a 32-bit program as unsupported.
   code.load(offsetof(seccomp_data, nr));
   code.when_above(last_known_call);
-  code.give(SECCOMP_RET_ERRNO | ENOSYS);
-  for (const Call& call : all_calls()) {
+  code.return_action(SECCOMP_RET_ERRNO | ENOSYS);
+  for (const Syscall& call : all_syscalls()) {
     const Condition* const only = condition_of(call.number);
     if (only == nullptr) {
       code.when(static_cast<std::uint32_t>(call.number));
-      code.give(SECCOMP_RET_USER_NOTIF);
+      code.return_action(SECCOMP_RET_USER_NOTIF);
       continue;
     }
     code.when(static_cast<std::uint32_t>(call.number),
@@ -126,15 +131,15 @@ std::vector<sock_filter> make_filter() {
     code.keep_bits(only->mask);
     for (const std::uint32_t value : only->values) {
       code.when(value);
-      code.give(SECCOMP_RET_USER_NOTIF);
+      code.return_action(SECCOMP_RET_USER_NOTIF);
     }
-    code.give(SECCOMP_RET_ALLOW);
+    code.return_action(SECCOMP_RET_ALLOW);
   }
   for (const Refused& call : refused) {
     code.when(static_cast<std::uint32_t>(call.number));
-    code.give(SECCOMP_RET_ERRNO | static_cast<std::uint32_t>(call.error));
+    code.return_action(SECCOMP_RET_ERRNO | static_cast<std::uint32_t>(call.error));
   }
-  code.give(SECCOMP_RET_ALLOW);
+  code.return_action(SECCOMP_RET_ALLOW);
   return code.take();
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Which syscalls of a real program come to us: a seccomp filter, as seccomp(2) has it.
+// The seccomp filter that decides which syscalls of a real program Lockstep intercepts.
 
 #include <linux/filter.h>
 
@@ -7,8 +7,8 @@
 
 namespace lockstep::programs {
 
-/// Notifies of every call in the table (calls/call.hpp), refuses what would reach beyond the
-/// program's own world, and lets the kernel answer the rest.
-std::vector<sock_filter> make_filter();
+/// The filter reports every call in syscalls/table.hpp, refuses calls that would bypass the
+/// simulation or change the host, and lets Linux execute the rest.
+std::vector<sock_filter> make_seccomp_filter();
 
 }  // namespace lockstep::programs

@@ -19,16 +19,16 @@
 namespace lockstep::programs {
 namespace {
 
-struct Heard {
-  SupervisorReply word;
+struct Received {
+  SupervisorReply reply;
   Descriptor descriptor;
 };
 
-/// The next word of the keeper or of its program.
-Result<Heard> hear(int channel) {
-  Heard heard;
+/// Receives the next message from the supervisor or from a process that it has just forked.
+Result<Received> receive_reply(int channel) {
+  Received received;
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof(int))] = {};
-  iovec data{&heard.word, sizeof heard.word};
+  iovec data{&received.reply, sizeof received.reply};
   msghdr message{};
   message.msg_iov = &data;
   message.msg_iovlen = 1;
@@ -41,19 +41,19 @@ Result<Heard> hear(int channel) {
   if (const cmsghdr* head = CMSG_FIRSTHDR(&message)) {
     int number = -1;
     std::memcpy(&number, CMSG_DATA(head), sizeof number);
-    heard.descriptor = Descriptor(number);
+    received.descriptor = Descriptor(number);
   }
-  return heard;
+  return received;
 }
 
-std::string words_of(const SupervisorReply& refused) {
+std::string describe_refusal(const SupervisorReply& refused) {
   return std::string(refused.what) + ": " + std::strerror(refused.value);
 }
 
-/// As execvp looks for it, in the program's own PATH.
+/// Searches the program's own PATH, as execvp does.
 Result<std::string> find_program(const Program& program) {
-  if (program.words.empty()) return fail(ErrorCode::invalid, "no program is named");
-  const std::string& name = program.words.front();
+  if (program.argv.empty()) return fail(ErrorCode::invalid, "no program is named");
+  const std::string& name = program.argv.front();
   if (name.find('/') != std::string::npos) return name;
   std::string path = "/usr/local/bin:/usr/bin:/bin";
   for (const std::string& each : program.environment) {
@@ -76,7 +76,7 @@ void raise_descriptor_limit() {
   ::setrlimit(RLIMIT_NOFILE, &files);
 }
 
-std::string own_folder() {
+std::string current_directory() {
   char path[4096] = "/";
   return ::getcwd(path, sizeof path) ? path : "/";
 }
@@ -86,89 +86,90 @@ std::string own_folder() {
 Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
   if (!path) return fail(path.error());
-  const ExecArgsHeader head{static_cast<std::uint32_t>(program.words.size()),
+  const ExecArgsHeader head{static_cast<std::uint32_t>(program.argv.size()),
                             static_cast<std::uint32_t>(program.environment.size())};
   std::string text(reinterpret_cast<const char*>(&head), sizeof head);
   const auto add = [&text](const std::string& word) {
     text += word.c_str() + std::string(1, '\0');
   };
   add(*path);
-  add(program.folder.empty() ? own_folder() : program.folder);
-  for (const std::string& word : program.words) add(word);
+  add(program.working_directory.empty() ? current_directory() : program.working_directory);
+  for (const std::string& word : program.argv) add(word);
   for (const std::string& word : program.environment) add(word);
   return text;
 }
 
 Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared) {
   raise_descriptor_limit();
-  std::vector<sock_filter> filter = make_filter();
-  const std::vector<Mounting> folders = plan_overlay_mounts(own_folder());
+  std::vector<sock_filter> filter = make_seccomp_filter();
+  const std::vector<MountStep> mounts = plan_overlay_mounts(current_directory());
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
-    return fail_of_system("a socket");
+    return fail_with_errno("a socket");
   }
   const Descriptor far_end(channel[1]);
   std::unique_ptr<Supervisor> supervisor(new Supervisor);
   supervisor->channel_ = Descriptor(channel[0]);
-  Boot boot;
-  boot.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
-  boot.channel = channel[1];
-  boot.folders = folders;
-  const std::string memory = "size=" + std::to_string(disk) + ",mode=1777";
-  boot.memory = memory.c_str();
-  boot.shared = shared.c_str();
+  SupervisorConfig config;
+  config.filter = {static_cast<unsigned short>(filter.size()), filter.data()};
+  config.channel = channel[1];
+  config.mounts = mounts;
+  const std::string tmpfs_options = "size=" + std::to_string(disk) + ",mode=1777";
+  config.tmpfs_options = tmpfs_options.c_str();
+  config.shared = shared.c_str();
   const std::string user = std::to_string(::getuid()) + " " + std::to_string(::getuid()) + " 1";
   const std::string group = std::to_string(::getgid()) + " " + std::to_string(::getgid()) + " 1";
-  boot.group = group.c_str();
-  // System V shared memory is its own, too: what a killed PostgreSQL leaves would change the next
-  // run.
+  config.group = group.c_str();
+  // A private IPC namespace keeps the System V shared memory of a killed PostgreSQL, for example,
+  // from changing the next run.
   constexpr unsigned long own = CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWNS;
   for (const unsigned long flags : {own, own | CLONE_NEWUSER, 0ul}) {
-    boot.numbers = flags != 0;
-    boot.user = (flags & CLONE_NEWUSER) != 0 ? user.c_str() : nullptr;
+    config.has_pid_namespace = flags != 0;
+    config.user = (flags & CLONE_NEWUSER) != 0 ? user.c_str() : nullptr;
     if (flags == 0) {
       supervisor->why_no_disk_ = "namespaces, for process numbers and a disk of its own";
-      supervisor->lacks_ = supervisor->why_no_disk_;
+      supervisor->missing_feature_ = supervisor->why_no_disk_;
     }
     int pidfd = -1;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
-    if (made == 0) keep(boot);
+    if (made == 0) run_supervisor(config);
     if (made < 0) continue;
     supervisor->pid_ = static_cast<int>(made);
     supervisor->pidfd_ = Descriptor(pidfd);
     break;
   }
-  if (!supervisor->pidfd_) return fail_of_system("a process");
+  if (!supervisor->pidfd_) return fail_with_errno("a process");
   for (;;) {
-    const Result<Heard> heard = hear(channel[0]);
-    if (!heard) return fail(heard.error());
-    if (heard->word.kind == SupervisorReply::ready) return supervisor;
-    if (supervisor->lacks_.empty()) supervisor->lacks_ = words_of(heard->word);
-    const bool is_of_disk =
-        heard->word.kind == SupervisorReply::no_disk && supervisor->why_no_disk_.empty();
-    if (is_of_disk) supervisor->why_no_disk_ = words_of(heard->word);
+    const Result<Received> received = receive_reply(channel[0]);
+    if (!received) return fail(received.error());
+    if (received->reply.kind == SupervisorReply::ready) return supervisor;
+    if (supervisor->missing_feature_.empty())
+      supervisor->missing_feature_ = describe_refusal(received->reply);
+    const bool is_about_disk =
+        received->reply.kind == SupervisorReply::no_disk && supervisor->why_no_disk_.empty();
+    if (is_about_disk) supervisor->why_no_disk_ = describe_refusal(received->reply);
   }
 }
 
 Result<void> Supervisor::start(const std::string& exec_args) {
   int output[2];
   int errors[2];
-  if (::pipe2(output, O_CLOEXEC) != 0) return fail_of_system("a pipe");
-  ends_ = std::make_shared<Ends>();
-  ends_->output = Descriptor(output[0]);
+  if (::pipe2(output, O_CLOEXEC) != 0) return fail_with_errno("a pipe");
+  channels_ = std::make_shared<Channels>();
+  channels_->output = Descriptor(output[0]);
   const Descriptor far_output(output[1]);
-  if (::pipe2(errors, O_CLOEXEC) != 0) return fail_of_system("a pipe");
-  ends_->errors = Descriptor(errors[0]);
+  if (::pipe2(errors, O_CLOEXEC) != 0) return fail_with_errno("a pipe");
+  channels_->errors = Descriptor(errors[0]);
   const Descriptor far_errors(errors[1]);
   for (const int end : {output[0], errors[0]}) ::fcntl(end, F_SETFL, O_NONBLOCK);
 
   const Descriptor text(::memfd_create("program", MFD_CLOEXEC));
   (void)!::write(text.number(), exec_args.data(), exec_args.size());
   const int files[3] = {text.number(), output[1], errors[1]};
-  const SupervisorCommand order{SupervisorCommand::start};
+  const SupervisorCommand command{SupervisorCommand::start};
   alignas(cmsghdr) char space[CMSG_SPACE(sizeof files)] = {};
-  iovec data{const_cast<SupervisorCommand*>(&order), sizeof order};
+  iovec data{const_cast<SupervisorCommand*>(&command), sizeof command};
   msghdr message{};
   message.msg_iov = &data;
   message.msg_iovlen = 1;
@@ -179,66 +180,69 @@ Result<void> Supervisor::start(const std::string& exec_args) {
   head->cmsg_type = SCM_RIGHTS;
   head->cmsg_len = CMSG_LEN(sizeof files);
   std::memcpy(CMSG_DATA(head), files, sizeof files);
-  if (::sendmsg(channel_.number(), &message, MSG_NOSIGNAL) < 0) return fail_of_system("its keeper");
-  runs_ = true;
-  Result<Heard> heard = hear(channel_.number());
-  if (!heard) return fail(heard.error());
-  if (heard->word.kind != SupervisorReply::listener) {
-    return fail(ErrorCode::unsupported, words_of(heard->word));
+  if (::sendmsg(channel_.number(), &message, MSG_NOSIGNAL) < 0)
+    return fail_with_errno("its keeper");
+  is_running_ = true;
+  Result<Received> received = receive_reply(channel_.number());
+  if (!received) return fail(received.error());
+  if (received->reply.kind != SupervisorReply::listener) {
+    return fail(ErrorCode::unsupported, describe_refusal(received->reply));
   }
-  ends_->listener = std::move(heard->descriptor);
+  channels_->listener = std::move(received->descriptor);
   return {};
 }
 
 void Supervisor::end_programs() {
-  if (!std::exchange(runs_, false)) return;
-  is_as_new_ = order(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0},
-                     SupervisorReply::all_ended);
-  ends_.reset();
+  if (!std::exchange(is_running_, false)) return;
+  is_clean_ =
+      send_command(SupervisorCommand{SupervisorCommand::end, fork_server_ ? fork_server_pid : 0},
+                   SupervisorReply::all_ended);
+  channels_.reset();
 }
 
-bool Supervisor::order(const SupervisorCommand& what, int answer) const {
+bool Supervisor::send_command(const SupervisorCommand& what, int reply_kind) const {
   (void)::send(channel_.number(), &what, sizeof what, MSG_NOSIGNAL);
   for (;;) {
-    const Result<Heard> heard = hear(channel_.number());
-    if (!heard) return false;
-    if (heard->word.kind == answer) return heard->word.value != 0;
+    const Result<Received> received = receive_reply(channel_.number());
+    if (!received) return false;
+    if (received->reply.kind == reply_kind) return received->reply.value != 0;
   }
 }
 
-void Supervisor::keep_start(seccomp_notif& call, Start start) {
+void Supervisor::save_snapshot(seccomp_notif& call, Startup startup) {
   const int pid = static_cast<int>(call.pid);
-  if (!lacks_.empty() || !start.is_repeatable || !is_copied_whole(pid)) return;
-  std::vector<PrngStatePatch> drawn;
-  for (const Drawn& each : start.drawn) {
-    const std::optional<PrngStatePatch> known = PrngStatePatch::find(pid, each);
-    if (!known) return;
-    drawn.push_back(*known);
+  if (!missing_feature_.empty() || !startup.is_repeatable || !can_be_forked(pid)) return;
+  std::vector<PrngStatePatch> patches;
+  for (const RandomRead& each : startup.random_reads) {
+    const std::optional<PrngStatePatch> patch = PrngStatePatch::find(pid, each);
+    if (!patch) return;
+    patches.push_back(*patch);
   }
-  if (own_number_of(pid) != first_number) return;
-  if (!order({SupervisorCommand::count, fork_server_pid}, SupervisorReply::counted)) return;
-  fork_server_ = ForkServer::take(ends_->listener.number(), call);
-  (void)order({SupervisorCommand::count, first_number + 1}, SupervisorReply::counted);
+  if (node_pid_of(pid) != first_pid) return;
+  if (!send_command({SupervisorCommand::set_next_pid, fork_server_pid}, SupervisorReply::pid_set))
+    return;
+  fork_server_ = ForkServer::create(channels_->listener.number(), call);
+  (void)send_command({SupervisorCommand::set_next_pid, first_pid + 1}, SupervisorReply::pid_set);
   if (!fork_server_) return;
-  fork_server_->drawn = std::move(drawn);
-  start_ = std::move(start);
-  fork_server_ends_ = ends_;
+  fork_server_->patches = std::move(patches);
+  startup_ = std::move(startup);
+  fork_server_channels_ = channels_;
 }
 
 bool Supervisor::restore() {
-  if (!fork_server_ || !is_as_new_ || has_traces_) return false;
-  ends_ = fork_server_ends_;
-  return order({SupervisorCommand::count, first_number}, SupervisorReply::counted);
+  if (!fork_server_ || !is_clean_ || is_dirty_) return false;
+  channels_ = fork_server_channels_;
+  return send_command({SupervisorCommand::set_next_pid, first_pid}, SupervisorReply::pid_set);
 }
 
 void Supervisor::reboot() {
   if (restore()) return;
-  has_traces_ = true;
-  (void)order({SupervisorCommand::reboot, first_number}, SupervisorReply::counted);
+  is_dirty_ = true;
+  (void)send_command({SupervisorCommand::reboot, first_pid}, SupervisorReply::pid_set);
 }
 
-bool Supervisor::start_copy(Random& random) {
-  runs_ = true;
+bool Supervisor::start_from_snapshot(Random& random) {
+  is_running_ = true;
   char left[4096];
   for (const int pipe : {output(), errors()}) {
     while (::read(pipe, left, sizeof left) > 0) {
@@ -250,17 +254,17 @@ bool Supervisor::start_copy(Random& random) {
 Supervisor::~Supervisor() {
   if (!pidfd_) return;
   fork_server_.reset();
-  channel_.close();  // it ends when nobody is there to give orders
+  channel_.close();  // The supervisor exits when its channel closes.
   siginfo_t ended{};
   while (::waitid(P_PIDFD, static_cast<id_t>(pidfd_.number()), &ended, WEXITED) != 0 &&
          errno == EINTR) {
   }
 }
 
-Ending Supervisor::ending() const {
-  const Result<Heard> heard = hear(channel_.number());
-  if (!heard || heard->word.kind != SupervisorReply::ended) return {0, SIGKILL};
-  const int status = heard->word.value;
+ExitStatus Supervisor::exit_status() const {
+  const Result<Received> received = receive_reply(channel_.number());
+  if (!received || received->reply.kind != SupervisorReply::ended) return {0, SIGKILL};
+  const int status = received->reply.value;
   if (WIFSIGNALED(status)) return {0, WTERMSIG(status)};
   return {WEXITSTATUS(status), 0};
 }

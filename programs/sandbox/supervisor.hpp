@@ -1,7 +1,7 @@
 #pragma once
-// The process under which all real programs of one node run. It starts them, takes in what they
-// leave behind, holds their disk, and ends with us, even by a kill -9: then nothing of the node is
-// left.
+// Lockstep's handle for a supervisor, the init process of one node. The supervisor starts the
+// node's programs, reaps orphans and holds the private file system. It exits when Lockstep does,
+// even after kill -9, and then nothing of the node remains.
 
 #include <memory>
 #include <string>
@@ -14,77 +14,75 @@
 
 namespace lockstep::programs {
 
-/// The program and all that it is given, as launch.hpp has it.
+/// Serializes the program in the format of ExecArgsHeader.
 Result<std::string> serialize_exec_args(const Program& program);
 
 class Supervisor {
  public:
-  /// A machine that has just booted, with an empty disk of that many bytes. `shared` is the folder
-  /// that it has in common with others.
+  /// Starts a supervisor with an empty disk of `disk` bytes. `shared` is the host directory that
+  /// all nodes share.
   static Result<std::unique_ptr<Supervisor>> boot(std::size_t disk, const std::string& shared);
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
-  /// Ends all that runs under it, and returns when nothing is left.
+  /// Kills all the node's processes, and waits until they are gone.
   ~Supervisor();
 
-  /// Returns once the program stands before its exec, in a syscall that came to `listener`. Needs
-  /// that none runs.
+  /// Starts a process whose execve then arrives at `listener()`. No program may be running.
   Result<void> start(const std::string& exec_args);
-  /// Kills the program and all that it started. What they wrote stays.
+  /// Kills the program and all its descendants. Their files remain.
   void end_programs();
 
-  /// Keeps what the first program is, which stands in `call`, for other runs; if a copy of it is
-  /// sure to do what the program would.
-  void keep_start(seccomp_notif& call, Start start);
-  /// What was kept; null: nothing.
-  const Start* kept() const { return fork_server_ ? &start_ : nullptr; }
-  /// Starts a copy of it. Needs that no program runs.
-  bool start_copy(Random& random);
-  /// Nothing is left of what has run: the next program finds all as the first did, and has its
-  /// number.
+  /// Forks a snapshot of the first program, which is blocked in `call`, for later runs. Does
+  /// nothing unless a copy is certain to behave like a freshly started program.
+  void save_snapshot(seccomp_notif& call, Startup startup);
+  /// The startup that the snapshot has completed; null if there is no snapshot.
+  const Startup* snapshot() const { return fork_server_ ? &startup_ : nullptr; }
+  /// Forks a program from the snapshot. No program may be running.
+  bool start_from_snapshot(Random& random);
+  /// Prepares the machine for another start from the snapshot, with the same PID. Returns false if
+  /// there is no snapshot, or if programs have left anything behind.
   bool restore();
-  void leave_traces() { has_traces_ = true; }
-  /// Resets what a kernel keeps in memory: process numbers and IPC objects. Needs that no program
-  /// runs.
+  void mark_dirty() { is_dirty_ = true; }
+  /// Resets the PIDs and IPC objects, as a reboot does. No program may be running.
   void reboot();
 
   int pid() const { return pid_; }
-  int listener() const { return ends_->listener.number(); }
-  /// Where the program writes its standard output and error.
-  int output() const { return ends_->output.number(); }
-  int errors() const { return ends_->errors.number(); }
-  /// How the program ended: needs that it has.
-  Ending ending() const;
-  /// What this machine doesn't let programs have: a permission, and what it would be for. Empty:
-  /// they have process numbers and a disk of their own.
-  const std::string& lacks() const { return lacks_; }
-  /// That of it by which they have no disk of their own. Empty: they have.
+  int listener() const { return channels_->listener.number(); }
+  /// The read ends of the program's standard output and error.
+  int output() const { return channels_->output.number(); }
+  int errors() const { return channels_->errors.number(); }
+  /// How the program ended. It must have ended already.
+  ExitStatus exit_status() const;
+  /// The first feature that the host refused, and its purpose; empty if it refused nothing.
+  const std::string& missing_feature() const { return missing_feature_; }
+  /// Why the node has no private file system; empty if it has one.
   const std::string& why_no_disk() const { return why_no_disk_; }
 
  private:
-  /// Of what a program has: ours.
-  struct Ends {
+  /// Lockstep's ends of a program's seccomp listener and output pipes.
+  struct Channels {
     Descriptor listener;
     Descriptor output;
     Descriptor errors;
   };
 
   Supervisor() = default;
-  /// Tells the keeper to do that, and returns whether the machine is as new.
-  bool order(const SupervisorCommand& what, int answer) const;
+  /// Sends a command and waits for a reply of that kind. Returns whether the machine is clean.
+  bool send_command(const SupervisorCommand& what, int reply_kind) const;
 
   int pid_ = 0;
   Descriptor pidfd_;
   Descriptor channel_;
-  std::shared_ptr<Ends> ends_;
-  std::string lacks_;
+  std::shared_ptr<Channels> channels_;
+  std::string missing_feature_;
   std::string why_no_disk_;
-  bool runs_ = false;
-  bool is_as_new_ = true;  // no program has left anything that can be seen
-  bool has_traces_ = false;
-  Start start_;
-  std::shared_ptr<Ends> fork_server_ends_;
-  std::unique_ptr<ForkServer> fork_server_;  // before the keeper goes, for that waits for it
+  bool is_running_ = false;
+  bool is_clean_ = true;  // No program has left anything detectable.
+  bool is_dirty_ = false;
+  Startup startup_;
+  std::shared_ptr<Channels> fork_server_channels_;
+  /// Must be destroyed before the supervisor can exit, because that waits for it.
+  std::unique_ptr<ForkServer> fork_server_;
 };
 
 }  // namespace lockstep::programs

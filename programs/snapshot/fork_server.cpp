@@ -24,7 +24,7 @@
 namespace lockstep::programs {
 namespace {
 
-/// Waits until the traced process stops; false when it is gone.
+/// Waits until the traced process stops. Returns false if it is gone.
 bool await_stopped(int pid) {
   int status = 0;
   while (::waitpid(pid, &status, __WALL) < 0) {
@@ -33,37 +33,38 @@ bool await_stopped(int pid) {
   return WIFSTOPPED(status);
 }
 
-/// The call with which a process comes to us.
+/// Receives the next intercepted syscall.
 bool receive(int listener, seccomp_notif& call) {
-  constexpr int patience = 10'000;
+  constexpr int timeout_ms = 10'000;
   pollfd one{listener, POLLIN, 0};
-  while (::poll(&one, 1, patience) < 0 && errno == EINTR) {
+  while (::poll(&one, 1, timeout_ms) < 0 && errno == EINTR) {
   }
   call = {};
   return (one.revents & POLLIN) != 0 && ::ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0;
 }
 
-bool let_pass(int listener) {
+bool continue_next_syscall(int listener) {
   seccomp_notif call{};
   if (!receive(listener, call)) return false;
-  seccomp_notif_resp go_on{};
-  go_on.id = call.id;
-  go_on.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
-  answer(listener, go_on);
+  seccomp_notif_resp reply{};
+  reply.id = call.id;
+  reply.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  send_reply(listener, reply);
   return true;
 }
 
-/// Makes the stopped process fork: it and its copy stand at the instruction of `at_call`. Returns
-/// the copy, or -1.
+/// Makes the stopped process fork, and leaves parent and child with the registers `at_call`.
+/// Returns the child's PID, or -1.
 int fork_of(int pid, int listener, const user_regs_struct& at_call) {
   user_regs_struct fork = at_call;
   fork.rax = SYS_clone;
-  fork.rdi = CLONE_PARENT | SIGCHLD;  // a child of the keeper, as every program is
+  fork.rdi = CLONE_PARENT | SIGCHLD;
   fork.rsi = fork.rdx = fork.r10 = fork.r8 = 0;
   unsigned long copy = 0;
   const bool made = ::ptrace(PTRACE_SETREGS, pid, nullptr, &fork) == 0 &&
-                    ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 && let_pass(listener) &&
-                    await_stopped(pid) && ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
+                    ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 &&
+                    continue_next_syscall(listener) && await_stopped(pid) &&
+                    ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
                     ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr) == 0 && await_stopped(pid) &&
                     ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call) == 0 && copy != 0 &&
                     await_stopped(static_cast<int>(copy)) &&
@@ -71,10 +72,10 @@ int fork_of(int pid, int listener, const user_regs_struct& at_call) {
   return made ? static_cast<int>(copy) : -1;
 }
 
-/// Large parts of memory to which the process has written, but for its stack.
-std::vector<Memory> heaps_of(int pid) {
+/// The process's large writable mappings, except for its stack.
+std::vector<HeapRegion> heaps_of(int pid) {
   constexpr std::uint64_t large = 256 << 10;
-  std::vector<Memory> heaps;
+  std::vector<HeapRegion> heaps;
   for (const Mapping& mapping : memory_map(pid)) {
     if (mapping.permissions != "rw-p" || mapping.path == "[stack]") continue;
     const std::uint64_t size = mapping.end - mapping.begin;
@@ -83,26 +84,26 @@ std::vector<Memory> heaps_of(int pid) {
   return heaps;
 }
 
-std::ptrdiff_t count_entries(const std::string& folder) {
-  std::error_code gone;
-  return std::distance(std::filesystem::directory_iterator(folder, gone), {});
+std::ptrdiff_t count_entries(const std::string& directory) {
+  std::error_code ignored;
+  return std::distance(std::filesystem::directory_iterator(directory, ignored), {});
 }
 
 }  // namespace
 
 ForkServer::ForkServer(int pid, int listener, const user_regs_struct& at_call)
     : pid_(pid), listener_(listener), at_call_(at_call), heaps_(heaps_of(pid)) {
-  keep_heaps();
+  move_heaps_out();
 }
 
-std::unique_ptr<ForkServer> ForkServer::take(int listener, seccomp_notif& call) {
+std::unique_ptr<ForkServer> ForkServer::create(int listener, seccomp_notif& call) {
   const int pid = static_cast<int>(call.pid);
   const long options = PTRACE_O_TRACEFORK | PTRACE_O_EXITKILL;
   if (::ptrace(PTRACE_SEIZE, pid, nullptr, options) != 0) return nullptr;
   ::ptrace(PTRACE_INTERRUPT, pid, nullptr, nullptr);
-  seccomp_notif_resp nothing{};  // it stops before it sees that answer
+  seccomp_notif_resp nothing{};  // The process stops before it sees this reply.
   nothing.id = call.id;
-  answer(listener, nothing);
+  send_reply(listener, nothing);
   user_regs_struct at_call{};
   if (!await_stopped(pid) || ::ptrace(PTRACE_GETREGS, pid, nullptr, &at_call) != 0) return nullptr;
   constexpr int length_of_syscall = 2;
@@ -122,9 +123,9 @@ ForkServer::~ForkServer() {
   while (await_stopped(pid_)) ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
 }
 
-/// Makes a stopped process do a syscall about that memory, and leaves it where it stood.
-bool ForkServer::make_call(int pid, long number, const Memory& memory, std::uint64_t third,
-                           std::uint64_t fourth) const {
+/// Injects a syscall about `memory` into a stopped process, and restores its registers.
+bool ForkServer::inject_syscall(int pid, long number, const HeapRegion& memory, std::uint64_t third,
+                                std::uint64_t fourth) const {
   user_regs_struct call = at_call_;
   call.rax = static_cast<std::uint64_t>(number);
   call.rdi = memory.at;
@@ -134,7 +135,7 @@ bool ForkServer::make_call(int pid, long number, const Memory& memory, std::uint
   call.r8 = ~0ull;  // no file
   call.r9 = 0;
   ::ptrace(PTRACE_SETREGS, pid, nullptr, &call);
-  for (int stop = 0; stop < 2; ++stop) {  // where the syscall begins, and where it ends
+  for (int stop = 0; stop < 2; ++stop) {  // Syscall entry and syscall exit.
     ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr);
     (void)await_stopped(pid);
   }
@@ -143,31 +144,31 @@ bool ForkServer::make_call(int pid, long number, const Memory& memory, std::uint
   return static_cast<std::int64_t>(call.rax) >= 0;
 }
 
-/// An interpreter that counts references, or collects garbage when it ends, writes to nearly every
-/// page, each of which a fork would have to copy in a fault of its own. So it copies none of them:
-/// a copy gets new memory, and we write the content.
-void ForkServer::keep_heaps() {
-  for (Memory& heap : heaps_) {
+/// An interpreter that counts references, or collects garbage at exit, writes to nearly every page.
+/// After a fork, each page would cost a copy-on-write fault. So the heaps are moved out of the fork
+/// server: each copy maps new memory, and Lockstep writes the content in one call.
+void ForkServer::move_heaps_out() {
+  for (HeapRegion& heap : heaps_) {
     if (!heap.is_anonymous) continue;
     std::string content(heap.size, '\0');
     const iovec here{content.data(), heap.size};
     const iovec there{pointer_to(heap.at), heap.size};
     const bool is_read =
         ::process_vm_readv(pid_, &here, 1, &there, 1, 0) == static_cast<ssize_t>(heap.size);
-    if (is_read && make_call(pid_, SYS_munmap, heap, 0)) {
+    if (is_read && inject_syscall(pid_, SYS_munmap, heap, 0)) {
       heap.content = std::move(content);
     }
   }
 }
 
-bool ForkServer::give_memory(int copy) const {
-  for (const Memory& heap : heaps_) {
+bool ForkServer::restore_heaps(int copy) const {
+  for (const HeapRegion& heap : heaps_) {
     if (heap.content.empty()) {
-      (void)make_call(copy, SYS_madvise, heap, MADV_POPULATE_WRITE);
+      (void)inject_syscall(copy, SYS_madvise, heap, MADV_POPULATE_WRITE);
       continue;
     }
     constexpr int how = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE | MAP_NORESERVE;
-    if (!make_call(copy, SYS_mmap, heap, PROT_READ | PROT_WRITE, how)) return false;
+    if (!inject_syscall(copy, SYS_mmap, heap, PROT_READ | PROT_WRITE, how)) return false;
     const iovec here{const_cast<char*>(heap.content.data()), heap.size};
     const iovec there{pointer_to(heap.at), heap.size};
     if (::process_vm_writev(copy, &here, 1, &there, 1, 0) != static_cast<ssize_t>(heap.size)) {
@@ -179,12 +180,12 @@ bool ForkServer::give_memory(int copy) const {
 
 bool ForkServer::copy(Random& random) const {
   const int copy = fork_of(pid_, listener_, at_call_);
-  if (copy < 0 || !give_memory(copy)) return false;
-  for (const PrngStatePatch& each : drawn) each.draw_anew(copy, random);
+  if (copy < 0 || !restore_heaps(copy)) return false;
+  for (const PrngStatePatch& each : patches) each.reseed(copy, random);
   return ::ptrace(PTRACE_DETACH, copy, nullptr, nullptr) == 0;
 }
 
-bool is_copied_whole(int pid) {
+bool can_be_forked(int pid) {
   const std::string process = "/proc/" + std::to_string(pid);
   constexpr int standard = 3;
   if (count_entries(process + "/task") != 1 || count_entries(process + "/fd") != standard)
@@ -193,9 +194,9 @@ bool is_copied_whole(int pid) {
   bool is_clocks = false;
   for (std::string line; std::getline(maps, line);) {
     const bool is_head = line.find('-') < line.find(' ');
-    if (is_head) is_clocks = std::stoull(line, nullptr, 16) == time_page_at;
+    if (is_head) is_clocks = std::stoull(line, nullptr, 16) == time_page_address;
     if (is_head && !is_clocks && line.find(" rw-s ") != std::string::npos) return false;
-    if (!line.starts_with("VmFlags:")) continue;  // proc(5): dc is not copied, wf is wiped
+    if (!line.starts_with("VmFlags:")) continue;  // proc(5): a fork drops "dc" and wipes "wf".
     if (line.find(" dc") != std::string::npos || line.find(" wf") != std::string::npos) {
       return false;
     }

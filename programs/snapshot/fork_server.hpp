@@ -1,6 +1,6 @@
 #pragma once
-// A process that has started its program, kept as it was when it first asked for more than files.
-// Each run gets a copy, so an interpreter and its libraries are loaded once.
+// A fork server: a copy of a program that stays stopped at the end of its startup (startup.hpp).
+// Each run forks its program from there, so an interpreter and its libraries are loaded only once.
 
 #include <linux/seccomp.h>
 #include <sys/user.h>
@@ -14,45 +14,45 @@
 
 namespace lockstep::programs {
 
-struct Memory {
+struct HeapRegion {
   std::uint64_t at = 0;
   std::uint64_t size = 0;
-  bool is_anonymous = false;  // it is of no file
-  std::string content;        // empty: copies have it from the fork
+  bool is_anonymous = false;
+  std::string content;  // If empty, copies inherit the content through the fork.
 };
 
-/// It stays stopped under ptrace: whoever took it, copies it and destroys it is one thread.
+/// The process stays stopped under ptrace, so one thread must create, use and destroy this object.
 class ForkServer {
  public:
-  /// Of the process that stands in `call`: afterwards it has made that anew, and stands there
-  /// again. None when the kernel refuses.
-  static std::unique_ptr<ForkServer> take(int listener, seccomp_notif& call);
+  /// Forks a server from the process that is blocked in `call`. That process then repeats its
+  /// syscall, and `call` is updated. Returns null if Linux refuses.
+  static std::unique_ptr<ForkServer> create(int listener, seccomp_notif& call);
   ForkServer(const ForkServer&) = delete;
   ForkServer& operator=(const ForkServer&) = delete;
   ~ForkServer();
 
-  /// Starts a process that is equal to it but for what it drew by chance, which comes from `random`
-  /// as a program's own start would draw it. It makes the call in which the original was taken.
+  /// Starts a copy, which begins with the syscall at which the server was created. Its random state
+  /// comes from `random`, exactly as in a fresh start.
   bool copy(Random& random) const;
 
-  /// What the program made of the random bytes that it read when it started.
-  std::vector<PrngStatePatch> drawn;
+  /// One patch for each read of random bytes during the startup.
+  std::vector<PrngStatePatch> patches;
 
  private:
   ForkServer(int pid, int listener, const user_regs_struct& at_call);
-  void keep_heaps();
-  bool give_memory(int copy) const;
-  bool make_call(int pid, long number, const Memory& memory, std::uint64_t third,
-                 std::uint64_t fourth = 0) const;
+  void move_heaps_out();
+  bool restore_heaps(int copy) const;
+  bool inject_syscall(int pid, long number, const HeapRegion& memory, std::uint64_t third,
+                      std::uint64_t fourth = 0) const;
 
   int pid_;
   int listener_;
   user_regs_struct at_call_;
-  std::vector<Memory> heaps_;
+  std::vector<HeapRegion> heaps_;
 };
 
-/// Whether a copy by fork is all that the process is: it has one thread, no descriptor but the
-/// three standard ones, and no memory that it shares or that a fork would change.
-bool is_copied_whole(int pid);
+/// Whether a fork copies the process's whole state. It must have one thread, only the three
+/// standard descriptors, and no memory that is shared or that a fork would drop or wipe.
+bool can_be_forked(int pid);
 
 }  // namespace lockstep::programs

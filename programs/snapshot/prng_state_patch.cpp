@@ -14,12 +14,12 @@
 namespace lockstep::programs {
 namespace {
 
-/// glibc's malloc marks what is free with these, to notice when it is freed twice
-/// (tcache_key_initialize in malloc.c). Nothing else comes of them.
-constexpr std::size_t key_of_malloc = 8;
+/// glibc's malloc reads a random key to detect double frees (tcache_key_initialize in malloc.c).
+/// The key has no other effect.
+constexpr std::size_t malloc_key_size = 8;
 
-/// Python's `random` seeds a Mersenne Twister with as many words as it has (random_seed_urandom in
-/// _randommodule.c).
+/// Python's `random` seeds its Mersenne Twister with a key as long as the state
+/// (random_seed_urandom in _randommodule.c).
 constexpr std::size_t twister_words = 624;
 using Twister = std::array<std::uint32_t, twister_words>;
 
@@ -53,8 +53,8 @@ std::string_view bytes_of(const Twister& state) {
   return {reinterpret_cast<const char*>(state.data()), sizeof state};
 }
 
-/// Whether that address is of libc's own variables; those that begin as zeros follow its file.
-bool is_of_libc(std::uint64_t at, int pid) {
+/// Whether the address is in libc's static data. Its .bss is the anonymous mapping after the file.
+bool is_in_libc_data(std::uint64_t at, int pid) {
   std::uint64_t end_of_libc = 0;
   for (const Mapping& mapping : memory_map(pid)) {
     const bool follows = mapping.begin == end_of_libc && !mapping.is_file();
@@ -64,8 +64,8 @@ bool is_of_libc(std::uint64_t at, int pid) {
   return false;
 }
 
-/// Where `bytes` are in memory that the process may write to; 0 unless they are there once.
-std::uint64_t only_place_of(std::string_view bytes, int pid) {
+/// The address of `bytes` in the process's writable memory; 0 unless they occur exactly once.
+std::uint64_t find_unique(std::string_view bytes, int pid) {
   // string::find is slow here: it stops at every match of the first byte, which is zero.
   const std::boyer_moore_horspool_searcher searcher(bytes.begin(), bytes.end());
   std::uint64_t found = 0;
@@ -86,24 +86,24 @@ std::uint64_t only_place_of(std::string_view bytes, int pid) {
 
 }  // namespace
 
-std::string draw_bytes(Random& random, std::size_t size) {
+std::string random_bytes(Random& random, std::size_t size) {
   std::string bytes(size, '\0');
   for (char& byte : bytes) byte = static_cast<char>(random.next());
   return bytes;
 }
 
-std::optional<PrngStatePatch> PrngStatePatch::find(int pid, const Drawn& drawn) {
-  PrngStatePatch known;
-  known.size_ = drawn.bytes.size();
-  if (drawn.to == 0) return known;
-  if (known.size_ == key_of_malloc && is_of_libc(drawn.to, pid)) return known;
-  if (known.size_ != sizeof(Twister)) return std::nullopt;
-  known.at_ = only_place_of(bytes_of(twister_of(drawn.bytes)), pid);
-  return known.at_ == 0 ? std::nullopt : std::optional(known);
+std::optional<PrngStatePatch> PrngStatePatch::find(int pid, const RandomRead& read) {
+  PrngStatePatch patch;
+  patch.size_ = read.bytes.size();
+  if (read.to == 0) return patch;
+  if (patch.size_ == malloc_key_size && is_in_libc_data(read.to, pid)) return patch;
+  if (patch.size_ != sizeof(Twister)) return std::nullopt;
+  patch.at_ = find_unique(bytes_of(twister_of(read.bytes)), pid);
+  return patch.at_ == 0 ? std::nullopt : std::optional(patch);
 }
 
-void PrngStatePatch::draw_anew(int pid, Random& random) const {
-  const std::string bytes = draw_bytes(random, size_);
+void PrngStatePatch::reseed(int pid, Random& random) const {
+  const std::string bytes = random_bytes(random, size_);
   if (is_harmless()) return;
   Twister state = twister_of(bytes);
   const iovec here{state.data(), sizeof state};

@@ -6,16 +6,16 @@
 
 namespace lockstep::programs {
 
-void Start::leave_program(int pid) {
-  for (Drawn& each : drawn) {
+void Startup::before_exec(int pid) {
+  for (RandomRead& each : random_reads) {
     if (each.to == 0) continue;
-    const std::optional<PrngStatePatch> known = PrngStatePatch::find(pid, each);
-    is_repeatable = is_repeatable && known && known->is_harmless();
+    const std::optional<PrngStatePatch> patch = PrngStatePatch::find(pid, each);
+    is_repeatable = is_repeatable && patch && patch->is_harmless();
     each.to = 0;
   }
 }
 
-bool belongs_to_start(int number) {
+bool is_startup_syscall(int number) {
   switch (number) {
 #define LOCKSTEP_CASE(name) case SYS_##name:
     LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_CASE)

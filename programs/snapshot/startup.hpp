@@ -1,7 +1,8 @@
 #pragma once
-// The start of a node's program: from its exec to its first call that is about more than its own
-// files, the machine or the time. Until then nobody can notice it, so it runs ahead of the World in
-// one go. That is the same for each seed, but for chance: what it comes to can be kept and copied.
+// The startup of a node's program lasts from its execve until its first syscall that concerns more
+// than its own files, the machine or the time. No other node can observe it, so it runs ahead of
+// the simulation without yielding. Apart from random bytes it is the same for every seed, so its
+// result can be saved as a snapshot (fork_server.hpp).
 
 #include <vector>
 
@@ -12,20 +13,20 @@
 
 namespace lockstep::programs {
 
-struct Start {
-  std::vector<SteadyTime> turns;  // at which it would have let others run
-  TimePage clocks{};              // how they stand at its end
-  Descriptor page_file;           // in which they are
-  std::size_t calls = 0;          // that it made
-  std::vector<Drawn> drawn;
-  bool is_repeatable = true;  // nothing else that it read depends on the seed
+struct Startup {
+  std::vector<SteadyTime> turns;  // the times at which the program would have yielded
+  TimePage clocks{};              // the time page at the end of the startup
+  Descriptor page_file;           // the file that holds the time page
+  std::size_t calls = 0;          // the number of intercepted syscalls
+  std::vector<RandomRead> random_reads;
+  bool is_repeatable = true;  // False if the state depends on the seed in an unknown way.
 
-  /// The process `pid` is about to run another program, as env and sh do: that may have been told
-  /// what this one drew.
-  void leave_program(int pid);
+  /// Called before the process runs another program, as env and sh do. The startup is then
+  /// repeatable only if all random bytes so far were harmless, because others could be passed on.
+  void before_exec(int pid);
 };
 
-/// Whether the syscall of that number may be a part of a start.
-bool belongs_to_start(int number);
+/// Whether the syscall with that number can be part of a startup.
+bool is_startup_syscall(int number);
 
 }  // namespace lockstep::programs

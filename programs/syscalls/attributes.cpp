@@ -50,7 +50,7 @@ std::optional<Reply> set_times(Kernel& kernel, Thread& thread, const FileName& n
   return change_file(kernel, thread, name, [&](Location& file) {
     const auto apply = [&kernel](const timespec& given, Duration& time) {
       if (given.tv_nsec == UTIME_OMIT) return;
-      time = given.tv_nsec == UTIME_NOW ? kernel.now().wall : length_of(given);
+      time = given.tv_nsec == UTIME_NOW ? kernel.now().wall : to_duration(given);
     };
     FileTimes::Times& times = kernel.files().before_attribute_change(file, kernel.now());
     apply(wanted[0], times.accessed);
@@ -61,7 +61,7 @@ std::optional<Reply> set_times(Kernel& kernel, Thread& thread, const FileName& n
 TimePair read_timevals(const Thread& thread, int argument) {
   if (thread.argument(argument) == 0) return both_now;
   const auto given = thread.peek<std::array<timeval, 2>>(thread.argument(argument));
-  return {to_timespec(length_of(given[0])), to_timespec(length_of(given[1]))};
+  return {to_timespec(to_duration(given[0])), to_timespec(to_duration(given[1]))};
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Time: what a program reads of it, and how it sleeps.
+// Syscalls that read a clock or sleep.
 #include "programs/kernel/clocks.hpp"
 
 #include <sys/resource.h>
@@ -11,12 +11,12 @@
 namespace lockstep::programs::calls {
 namespace {
 
-/// What a short sleep takes at least, as prctl(2) has it (PR_SET_TIMERSLACK).
+/// Linux's default timer slack, which lengthens every sleep (PR_SET_TIMERSLACK in prctl(2)).
 constexpr Duration timer_slack = 50us;
 
 Task<Reply> sleep_until(Kernel& kernel, Thread& thread, Deadline deadline, std::uint64_t left_at) {
   thread.ready = [] { return false; };
-  (void)co_await kernel.until(thread, deadline);
+  (void)co_await kernel.wait_until(thread, deadline);
   if (thread.interrupted && left_at != 0) {
     const Duration left = std::get<SteadyTime>(deadline) - kernel.env().steady_now();
     thread.poke(left_at, to_timespec(std::max(left, Duration::zero())));
@@ -45,7 +45,7 @@ Reply time(Kernel& kernel, Thread& thread) {
 Reply getrusage(Kernel& kernel, Thread& thread) {
   rusage usage{};
   usage.ru_utime = to_timeval(kernel.clocks().read(CLOCK_PROCESS_CPUTIME_ID));
-  usage.ru_maxrss = 32 << 10;  // what it truly is differs between runs
+  usage.ru_maxrss = 32 << 10;  // The real value differs between runs.
   thread.poke(thread.argument(1), usage);
   return {};
 }
@@ -59,21 +59,21 @@ Reply times(Kernel& kernel, Thread& thread) {
 }
 
 Task<Reply> sched_yield(Kernel& kernel, Thread&) {
-  co_await kernel.env().sleep_for(1us);  // others run now
+  co_await kernel.env().sleep_for(1us);  // Let other threads run.
   co_return Reply();
 }
 
 Task<Reply> nanosleep(Kernel& kernel, Thread& thread) {
-  const Duration length = length_of(thread.peek<timespec>(thread.argument(0))) + timer_slack;
-  return sleep_until(kernel, thread, kernel.clocks().after(length), thread.argument(1));
+  const Duration length = to_duration(thread.peek<timespec>(thread.argument(0))) + timer_slack;
+  return sleep_until(kernel, thread, kernel.clocks().deadline_after(length), thread.argument(1));
 }
 
 Task<Reply> clock_nanosleep(Kernel& kernel, Thread& thread) {
-  const Duration length = length_of(thread.peek<timespec>(thread.argument(2))) + timer_slack;
+  const Duration length = to_duration(thread.peek<timespec>(thread.argument(2))) + timer_slack;
   if ((thread.argument(1) & TIMER_ABSTIME) == 0) {
-    return sleep_until(kernel, thread, kernel.clocks().after(length), thread.argument(3));
+    return sleep_until(kernel, thread, kernel.clocks().deadline_after(length), thread.argument(3));
   }
-  return sleep_until(kernel, thread, kernel.clocks().when(thread.integer(0), length), 0);
+  return sleep_until(kernel, thread, kernel.clocks().deadline_at(thread.integer(0), length), 0);
 }
 
 }  // namespace lockstep::programs::calls

@@ -39,8 +39,8 @@ std::vector<Outgoing> outgoing_messages(const Thread& thread) {
   return messages;
 }
 
-/// Where the call wants what it receives.
-std::vector<iovec> room_of(const Thread& thread) {
+/// The buffers into which the thread's call receives.
+std::vector<iovec> receive_buffers(const Thread& thread) {
   if (thread.number() == SYS_readv) {
     return thread.iovecs(pointer_to(thread.argument(1)), thread.argument(2));
   }
@@ -56,7 +56,7 @@ int flags_of(const Thread& thread) {
   return thread.number() == SYS_recvmsg ? thread.integer(2) : 0;
 }
 
-void tell_sender(const Thread& thread, const Socket& socket, const Address& sender) {
+void write_sender(const Thread& thread, const Socket& socket, const Address& sender) {
   if (thread.number() == SYS_recvfrom) {
     write_address(thread, thread.argument(4), thread.argument(5), sender, socket.family);
   }
@@ -77,15 +77,15 @@ Reply take_datagram(const Thread& thread, Socket& socket, const Descriptor& file
   const ssize_t got =
       ::recv(file.number(), bytes.data(), bytes.size(), MSG_DONTWAIT | (peeks ? MSG_PEEK : 0));
   if (got < 0) return failed(errno);
-  if (!socket.senders.empty()) tell_sender(thread, socket, socket.senders.front());
+  if (!socket.senders.empty()) write_sender(thread, socket, socket.senders.front());
   if (!peeks && !socket.senders.empty()) socket.senders.pop_front();
   std::size_t taken = 0;
-  for (const iovec& part : room_of(thread)) {
+  for (const iovec& part : receive_buffers(thread)) {
     const std::size_t size = std::min(part.iov_len, static_cast<std::size_t>(got) - taken);
     thread.write(reinterpret_cast<std::uint64_t>(part.iov_base), bytes.data() + taken, size);
     taken += size;
   }
-  // MSG_TRUNC asks for the whole length, however little room there was: recv(2).
+  // With MSG_TRUNC, recv(2) returns the datagram's full length even if the buffer is smaller.
   return {(flags_of(thread) & MSG_TRUNC) != 0 ? got : static_cast<std::int64_t>(taken)};
 }
 

@@ -12,21 +12,21 @@ namespace {
 
 using Threads = std::vector<std::unique_ptr<Thread>>;
 
-/// What a FUTEX_* operation concerns.
+/// The futex that an operation applies to.
 struct FutexWord {
   std::uint64_t at = 0;
   std::uint64_t bits = ~0u;
   bool is_private = true;
 };
 
-/// Who waits longest for the word goes first. Processes that share one find it at one address, for
-/// they come from one fork.
-Thread* first_at(Threads& threads, const Thread& waker, const FutexWord& word) {
+/// The thread that has waited longest for the futex. Processes that share a futex are assumed to
+/// map it at the same address, because they come from one fork.
+Thread* longest_waiter(Threads& threads, const Thread& waker, const FutexWord& word) {
   Thread* first = nullptr;
   for (const auto& thread : threads) {
     const FutexWait& wait = thread->futex;
     const bool shares = thread->process == waker.process || (!word.is_private && !wait.is_private);
-    if (thread->gone || wait.word != word.at || (wait.bits & word.bits) == 0 || !shares) continue;
+    if (thread->exited || wait.word != word.at || (wait.bits & word.bits) == 0 || !shares) continue;
     if (!first || wait.since < first->futex.since) first = thread.get();
   }
   return first;
@@ -35,19 +35,19 @@ Thread* first_at(Threads& threads, const Thread& waker, const FutexWord& word) {
 int wake(Threads& threads, const Thread& waker, const FutexWord& word, int count) {
   int woken = 0;
   for (; woken < count; ++woken) {
-    Thread* const first = first_at(threads, waker, word);
+    Thread* const first = longest_waiter(threads, waker, word);
     if (!first) break;
-    first->futex.word = 0;  // Kernel::look does the rest
+    first->futex.word = 0;  // Kernel::wake_ready_threads then resumes the thread.
   }
   return woken;
 }
 
-/// FUTEX_REQUEUE: wakes some, and lets others wait for another word.
+/// FUTEX_REQUEUE: wakes `count` waiters, and moves up to `more` others to the futex `to`.
 int requeue(Threads& threads, const Thread& waker, const FutexWord& word, int count, int more,
             std::uint64_t to) {
   int moved = wake(threads, waker, word, count);
   for (int each = 0; each < more; ++each, ++moved) {
-    Thread* const first = first_at(threads, waker, word);
+    Thread* const first = longest_waiter(threads, waker, word);
     if (!first) break;
     first->futex.word = to;
   }
@@ -89,7 +89,7 @@ std::optional<Reply> futex_now(Kernel& kernel, Thread& thread) {
     case FUTEX_REQUEUE:
       return report_woken(kernel, requeue(kernel.threads(), thread, word, count, thread.integer(3),
                                           thread.argument(4)));
-    default: return failed(ENOSYS);  // those with priorities: libc says that there are none
+    default: return failed(ENOSYS);  // libc then reports priority inheritance as unsupported.
   }
 }
 
@@ -97,22 +97,22 @@ Task<Reply> futex(Kernel& kernel, Thread& thread) {
   const std::optional<Reply> at_once = futex_now(kernel, thread);
   if (at_once) co_return *at_once;
   const int how = thread.integer(1);
-  const bool until_an_instant = (how & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET;
+  const bool is_absolute = (how & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET;
   Deadline deadline = never;
   if (thread.argument(3) != 0) {
-    const Duration length = length_of(thread.peek<timespec>(thread.argument(3)));
+    const Duration length = to_duration(thread.peek<timespec>(thread.argument(3)));
     const bool wall = (how & FUTEX_CLOCK_REALTIME) != 0;
-    deadline = kernel.clocks().after(length);
-    if (until_an_instant) {
-      deadline = kernel.clocks().when(wall ? CLOCK_REALTIME : CLOCK_MONOTONIC, length);
+    deadline = kernel.clocks().deadline_after(length);
+    if (is_absolute) {
+      deadline = kernel.clocks().deadline_at(wall ? CLOCK_REALTIME : CLOCK_MONOTONIC, length);
     }
   }
   thread.futex.word = thread.argument(0);
-  thread.futex.bits = until_an_instant ? thread.argument(5) : ~0u;
+  thread.futex.bits = is_absolute ? thread.argument(5) : ~0u;
   thread.futex.is_private = (how & FUTEX_PRIVATE_FLAG) != 0;
   thread.futex.since = kernel.next_wait();
   thread.ready = [&thread] { return thread.futex.word == 0; };
-  const bool woken = co_await kernel.until(thread, deadline);
+  const bool woken = co_await kernel.wait_until(thread, deadline);
   thread.futex.word = 0;
   co_return woken ? Reply() : failed(ETIMEDOUT);
 }

@@ -1,5 +1,5 @@
 #pragma once
-// Futexes never reach the kernel: who waits for which word is known here.
+// Futexes are simulated completely: Lockstep keeps the wait queues, and Linux never sees the calls.
 
 #include <memory>
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace lockstep::programs {
 
-/// The kernel cleared `word` as `thread` ended: wakes all that wait for it.
+/// Wakes all waiters of `word`, which Linux has cleared because `thread` exited.
 void wake_futex(std::vector<std::unique_ptr<Thread>>& threads, const Thread& thread,
                 std::uint64_t word);
 

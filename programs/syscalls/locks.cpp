@@ -53,7 +53,7 @@ Task<Reply> await_lock(Kernel& kernel, Thread& thread) {
   if (!IsFlock && thread.integer(1) == F_SETLKW) {
     const int pid = thread.process->pid;
     const auto wanted = thread.peek<struct flock>(thread.argument(2));
-    registered.emplace(kernel.shared().machines().record_lock_waits(), pid,
+    registered.emplace(kernel.shared_run().machines().record_lock_waits(), pid,
                        [&file, wanted, pid] { return find_lock_holder(file, wanted, pid); });
     if (registered->closes_cycle()) co_return failed(EDEADLK);
   }
@@ -66,8 +66,8 @@ Task<Reply> await_lock(Kernel& kernel, Thread& thread) {
   for (bool is_ready = false; !is_ready;) {
     Deadline retry = never;
     if (!file.is_private())
-      retry = kernel.clocks().after(draw_lock_retry_delay(kernel.env().random()));
-    is_ready = co_await kernel.until(thread, retry);
+      retry = kernel.clocks().deadline_after(draw_lock_retry_delay(kernel.env().random()));
+    is_ready = co_await kernel.wait_until(thread, retry);
   }
   co_return reply.value_or(failed(EINTR));
 }

@@ -1,4 +1,5 @@
-// The machine as a program finds it: the same for every run, and another one for every node.
+// Syscalls that describe the machine or return random bytes. Results are the same for each seed's
+// runs, whatever the host's hardware.
 #include <sched.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -10,21 +11,22 @@
 
 namespace lockstep::programs {
 
-Reply fill_by_chance(Kernel& kernel, const Thread& thread, std::uint64_t at, std::uint64_t size) {
+Reply write_random_bytes(Kernel& kernel, const Thread& thread, std::uint64_t at,
+                         std::uint64_t size) {
   const std::string bytes =
-      draw_bytes(kernel.env().random(), std::min<std::uint64_t>(size, 1 << 20));
+      random_bytes(kernel.env().random(), std::min<std::uint64_t>(size, 1 << 20));
   thread.write(at, bytes.data(), bytes.size());
-  if (Start* const start = kernel.start()) start->drawn.push_back({at, bytes});
+  if (Startup* const startup = kernel.startup()) startup->random_reads.push_back({at, bytes});
   return {std::ssize(bytes)};
 }
 
 namespace calls {
 
 Reply getrandom(Kernel& kernel, Thread& thread) {
-  return fill_by_chance(kernel, thread, thread.argument(0), thread.argument(1));
+  return write_random_bytes(kernel, thread, thread.argument(0), thread.argument(1));
 }
 
-/// Owners of locks are told apart by the names of their hosts, too.
+/// Each node has its own host name, because libraries use it in owner IDs.
 Reply uname(Kernel& kernel, Thread& thread) {
   utsname names{};
   ::uname(&names);

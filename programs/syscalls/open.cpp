@@ -34,7 +34,7 @@ OpenRequest open_request_of(const Thread& thread) {
 Reply give_text(Kernel& kernel, const Thread& thread, const std::string& content) {
   const Descriptor file(::memfd_create("file", MFD_CLOEXEC));
   (void)!::pwrite(file.number(), content.data(), content.size(), 0);
-  return kernel.give(thread, file, true);
+  return kernel.install_descriptor(thread, file, true);
 }
 
 /// /dev/null, /dev/zero, /dev/full, /dev/random, /dev/urandom, /dev/tty and /dev/ptmx.
@@ -93,7 +93,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
   if (kernel.must_wait_for(thread, file)) return std::nullopt;
   if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {
-    kernel.shared().host_files().on_opened(file);
+    kernel.shared_run().host_files().on_opened(file);
   }
   if (file.storage == Storage::host) return open_host_file(kernel, thread, request, file);
   if (file.storage == Storage::proc && request.changes()) {
@@ -102,7 +102,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   if (waits_for_other_end(request, file)) return std::nullopt;
   if (!request.changes()) return by_kernel;
   if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, request.name);
-  if (Start* const start = kernel.start()) start->is_repeatable = false;
+  if (Startup* const startup = kernel.startup()) startup->is_repeatable = false;
   if (request.has(O_TRUNC) && !request.is_exclusive() && file.is(S_IFREG) && file.is_writable()) {
     kernel.files().before_rewrite(file, kernel.now());
   }
@@ -131,12 +131,13 @@ Task<Reply> open_fifo(Kernel& kernel, Thread& thread) {
     error = errno;
     return error != ENXIO;
   };
-  if (thread.ready() || opened) kernel.look();  // A thread may be waiting at the other end.
-  (void)co_await kernel.until(thread, never);
+  // A thread may be waiting at the other end.
+  if (thread.ready() || opened) kernel.wake_ready_threads();
+  (void)co_await kernel.wait_until(thread, never);
   if (!opened || thread.interrupted) co_return failed(error);
   ::fcntl(opened.number(), F_SETFL, 0);
   kernel.may_wake_others();
-  co_return kernel.give(thread, opened, request.has(O_CLOEXEC));
+  co_return kernel.install_descriptor(thread, opened, request.has(O_CLOEXEC));
 }
 
 }  // namespace
@@ -147,7 +148,7 @@ LOCKSTEP_DEFINE_CALL(creat, try_open, open_fifo)
 
 /// POSIX's message queues outlive programs, and nothing tells whether there are any.
 Reply mq_open(Kernel& kernel, Thread&) {
-  kernel.keep_no_machine();
+  kernel.prevent_machine_reuse();
   return by_kernel;
 }
 

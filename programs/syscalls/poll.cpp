@@ -1,4 +1,5 @@
-// Waiting for descriptors: we look at doubles of them, and the kernel answers once one is ready.
+// poll, select and epoll. Lockstep polls duplicates of the descriptors, and lets Linux execute the
+// call once one of them is ready.
 #include <poll.h>
 #include <sys/select.h>
 #include <sys/syscall.h>
@@ -8,24 +9,24 @@
 namespace lockstep::programs::calls {
 namespace {
 
-/// What a call waits for, and until when.
-class Watch {
+/// The descriptors that a call waits for, and its deadline.
+class PollSet {
  public:
-  Watch(Kernel& kernel, const Thread& thread);
+  PollSet(Kernel& kernel, const Thread& thread);
   bool ready() { return ::poll(all_.data(), all_.size(), 0) > 0; }
-  Deadline until() const { return until_; }
+  Deadline deadline() const { return deadline_; }
 
  private:
   void add(const Thread& thread, int number, int events) {
-    doubles_.push_back(thread.borrow(number));
-    all_.push_back({doubles_.back().number(), static_cast<short>(events), 0});
+    duplicates_.push_back(thread.borrow(number));
+    all_.push_back({duplicates_.back().number(), static_cast<short>(events), 0});
   }
   void add_sets(const Thread& thread);
   void read_timeout(Kernel& kernel, const Thread& thread);
 
   std::vector<pollfd> all_;
-  std::vector<Descriptor> doubles_;
-  Deadline until_ = never;
+  std::vector<Descriptor> duplicates_;
+  Deadline deadline_ = never;
 };
 
 bool selects(const Thread& thread) {
@@ -36,7 +37,7 @@ std::size_t bytes_of_set(const Thread& thread) {
   return (thread.argument(0) + 63) / 64 * 8;
 }
 
-Watch::Watch(Kernel& kernel, const Thread& thread) {
+PollSet::PollSet(Kernel& kernel, const Thread& thread) {
   read_timeout(kernel, thread);
   if (selects(thread)) {
     add_sets(thread);
@@ -51,7 +52,7 @@ Watch::Watch(Kernel& kernel, const Thread& thread) {
   }
 }
 
-void Watch::add_sets(const Thread& thread) {
+void PollSet::add_sets(const Thread& thread) {
   fd_set sets[2] = {};
   const int count = std::min(thread.integer(0), FD_SETSIZE);
   for (int set = 0; set < 2; ++set) {
@@ -65,14 +66,14 @@ void Watch::add_sets(const Thread& thread) {
   }
 }
 
-void Watch::read_timeout(Kernel& kernel, const Thread& thread) {
+void PollSet::read_timeout(Kernel& kernel, const Thread& thread) {
   const auto in_millis = [&](int argument) {
     const int length = thread.integer(argument);
-    if (length >= 0) until_ = kernel.clocks().after(std::chrono::milliseconds(length));
+    if (length >= 0) deadline_ = kernel.clocks().deadline_after(std::chrono::milliseconds(length));
   };
   const auto in_time = [&]<class Time>(int argument, Time) {
     const std::uint64_t at = thread.argument(argument);
-    if (at != 0) until_ = kernel.clocks().after(length_of(thread.peek<Time>(at)));
+    if (at != 0) deadline_ = kernel.clocks().deadline_after(to_duration(thread.peek<Time>(at)));
   };
   switch (thread.number()) {
     case SYS_poll: return in_millis(2);
@@ -84,36 +85,36 @@ void Watch::read_timeout(Kernel& kernel, const Thread& thread) {
   }
 }
 
-std::optional<Reply> look_at_polled(Kernel& kernel, Thread& thread) {
-  Watch watch(kernel, thread);
-  if (kernel.clocks().passed(watch.until())) return by_kernel;  // it only looks
-  // See Kernel::until: an epoll with a signalfd is not to be looked at from here.
+std::optional<Reply> poll_without_waiting(Kernel& kernel, Thread& thread) {
+  PollSet watch(kernel, thread);
+  if (kernel.clocks().passed(watch.deadline())) return by_kernel;  // The timeout is 0.
+  // An epoll instance with a signalfd must not be polled from here (see Kernel::wait_until).
   if (!thread.process->reads_signals && watch.ready()) return by_kernel;
   return std::nullopt;
 }
 
 Task<Reply> await_ready(Kernel& kernel, Thread& thread) {
-  Watch watch(kernel, thread);
-  if (kernel.clocks().passed(watch.until())) co_return by_kernel;
+  PollSet watch(kernel, thread);
+  if (kernel.clocks().passed(watch.deadline())) co_return by_kernel;
   thread.ready = [&watch] { return watch.ready(); };
-  const bool is_ready = co_await kernel.until(thread, watch.until());
+  const bool is_ready = co_await kernel.wait_until(thread, watch.deadline());
   if (is_ready) co_return by_kernel;
-  const std::string nothing(selects(thread) ? bytes_of_set(thread) : 0, '\0');
+  const std::string empty_set(selects(thread) ? bytes_of_set(thread) : 0, '\0');
   for (int set = 1; set <= 3 && selects(thread); ++set) {
     if (thread.argument(set) != 0)
-      thread.write(thread.argument(set), nothing.data(), nothing.size());
+      thread.write(thread.argument(set), empty_set.data(), empty_set.size());
   }
   co_return Reply();
 }
 
 }  // namespace
 
-LOCKSTEP_DEFINE_CALL(poll, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(ppoll, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(select, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(pselect6, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(epoll_wait, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(epoll_pwait, look_at_polled, await_ready)
-LOCKSTEP_DEFINE_CALL(epoll_pwait2, look_at_polled, await_ready)
+LOCKSTEP_DEFINE_CALL(poll, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(ppoll, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(select, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(pselect6, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_wait, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_pwait, poll_without_waiting, await_ready)
+LOCKSTEP_DEFINE_CALL(epoll_pwait2, poll_without_waiting, await_ready)
 
 }  // namespace lockstep::programs::calls

@@ -1,5 +1,4 @@
-// Threads and processes: what a call brings into the world, and how parents wait for their
-// children.
+// Syscalls that create threads and processes, end them, or wait for children.
 #include <linux/sched.h>
 #include <signal.h>
 #include <sys/syscall.h>
@@ -10,97 +9,97 @@
 namespace lockstep::programs::calls {
 namespace {
 
-Birth birth_of(Thread& thread, std::uint64_t flags, std::uint64_t child_tid) {
-  Birth birth;
-  birth.comes = true;
-  birth.stops_parent = (flags & CLONE_VFORK) != 0;
-  birth.parent = thread.process;
-  if ((flags & CLONE_THREAD) != 0) birth.shares = thread.process;
-  if ((flags & CLONE_CHILD_CLEARTID) != 0) birth.clear_at_exit = child_tid;
-  return birth;
+PendingClone pending_clone_of(Thread& thread, std::uint64_t flags, std::uint64_t child_tid) {
+  PendingClone pending_clone;
+  pending_clone.is_set = true;
+  pending_clone.is_vfork = (flags & CLONE_VFORK) != 0;
+  pending_clone.parent = thread.process;
+  if ((flags & CLONE_THREAD) != 0) pending_clone.thread_of = thread.process;
+  if ((flags & CLONE_CHILD_CLEARTID) != 0) pending_clone.clear_at_exit = child_tid;
+  return pending_clone;
 }
 
-/// Whose end a wait4 or waitid asks for.
-struct Wanted {
+/// The children that a wait4 or waitid call asks for.
+struct ChildFilter {
   const Process* parent = nullptr;
-  int number = 0;  // 0: any of its children
+  int number = 0;  // the PID in the node; 0 for any child
 
   bool includes(const Process& process) const {
-    return process.parent == parent && (number == 0 || process.own_pid == number);
+    return process.parent == parent && (number == 0 || process.node_pid == number);
   }
-  Process* find(Kernel& kernel, bool over) const {
+  Process* find(Kernel& kernel, bool exited) const {
     for (const auto& process : kernel.processes()) {
-      if (includes(*process) && !process->awaited && process->over >= over) return process.get();
+      if (includes(*process) && !process->reaped && process->exited >= exited) return process.get();
     }
     return nullptr;
   }
 };
 
 /// A child that was stopped or continued, if the options ask for such children.
-Process* find_signaled_child(Kernel& kernel, const Wanted& wanted, std::uint64_t options) {
+Process* find_signaled_child(Kernel& kernel, const ChildFilter& wanted, std::uint64_t options) {
   for (const auto& child : kernel.processes()) {
-    if (!child->unreported_status || child->over || !wanted.includes(*child)) continue;
+    if (!child->unreported_status || child->exited || !wanted.includes(*child)) continue;
     if ((options & (child->is_stopped ? WUNTRACED : WCONTINUED)) != 0) return child.get();
   }
   return nullptr;
 }
 
-/// The kernel knows nothing of a simulated stop, so Lockstep fills in the result.
+/// Linux knows nothing of a simulated stop, so Lockstep fills in the result.
 Reply report_signaled_child(const Thread& thread, Process& child, std::uint64_t options) {
   const int status = child.unreported_status.value_or(0);
   if ((options & WNOWAIT) == 0) child.unreported_status.reset();
   if (thread.number() == SYS_wait4) {
     thread.poke(thread.argument(1), status);
-    return {child.own_pid};
+    return {child.node_pid};
   }
   siginfo_t info{};
   info.si_signo = SIGCHLD;
   info.si_code = child.is_stopped ? CLD_STOPPED : CLD_CONTINUED;
-  info.si_pid = child.own_pid;
+  info.si_pid = child.node_pid;
   info.si_status = child.is_stopped ? WSTOPSIG(status) : SIGCONT;
   thread.poke(thread.argument(2), info);
   return {};
 }
 
-Task<Reply> await_child(Kernel& kernel, Thread& thread, Wanted wanted, std::uint64_t options) {
+Task<Reply> await_child(Kernel& kernel, Thread& thread, ChildFilter wanted, std::uint64_t options) {
   if ((options & WNOHANG) == 0 && wanted.find(kernel, false)) {
     thread.ready = [&kernel, wanted, options] {
       return wanted.find(kernel, true) || find_signaled_child(kernel, wanted, options);
     };
-    (void)co_await kernel.until(thread, never);
+    (void)co_await kernel.wait_until(thread, never);
   }
   Process* const signaled =
       thread.interrupted ? nullptr : find_signaled_child(kernel, wanted, options);
   if (signaled) co_return report_signaled_child(thread, *signaled, options);
   Process* const dead = thread.interrupted ? nullptr : wanted.find(kernel, true);
-  if (dead && (options & WNOWAIT) == 0) dead->awaited = true;
+  if (dead && (options & WNOWAIT) == 0) dead->reaped = true;
   co_return by_kernel;
 }
 
 }  // namespace
 
 Reply clone(Kernel&, Thread& thread) {
-  thread.birth = birth_of(thread, thread.argument(0), thread.argument(3));
+  thread.pending_clone = pending_clone_of(thread, thread.argument(0), thread.argument(3));
   return by_kernel;
 }
 
 Reply clone3(Kernel&, Thread& thread) {
   const auto how = thread.peek<clone_args>(thread.argument(0));
-  thread.birth = birth_of(thread, how.flags, how.child_tid);
+  thread.pending_clone = pending_clone_of(thread, how.flags, how.child_tid);
   return by_kernel;
 }
 
 Reply fork(Kernel&, Thread& thread) {
-  thread.birth = birth_of(thread, 0, 0);
+  thread.pending_clone = pending_clone_of(thread, 0, 0);
   return by_kernel;
 }
 
 Reply vfork(Kernel&, Thread& thread) {
-  thread.birth = birth_of(thread, CLONE_VFORK, 0);
+  thread.pending_clone = pending_clone_of(thread, CLONE_VFORK, 0);
   return by_kernel;
 }
 
-// The Kernel goes with it (exec.hpp).
+// Kernel::resume_thread handles execve, exit and exit_group.
 Reply execve(Kernel&, Thread&) {
   return by_kernel;
 }
@@ -113,7 +112,8 @@ Reply exit_group(Kernel&, Thread&) {
   return by_kernel;
 }
 
-// What a new thread does first, in glibc and in Go: there it waits for its turn.
+// These are the first syscalls of a new thread in glibc and in Go. They are intercepted only to
+// make the thread wait for its turn.
 Reply set_robust_list(Kernel&, Thread&) {
   return by_kernel;
 }
@@ -124,12 +124,12 @@ Reply gettid(Kernel&, Thread&) {
 
 Task<Reply> wait4(Kernel& kernel, Thread& thread) {
   const int number = thread.integer(0);
-  const Wanted wanted{thread.process, number > 0 ? number : 0};
+  const ChildFilter wanted{thread.process, number > 0 ? number : 0};
   return await_child(kernel, thread, wanted, thread.argument(2) & ~std::uint64_t{WNOWAIT});
 }
 
 Task<Reply> waitid(Kernel& kernel, Thread& thread) {
-  const Wanted wanted{thread.process, thread.argument(0) == P_PID ? thread.integer(1) : 0};
+  const ChildFilter wanted{thread.process, thread.argument(0) == P_PID ? thread.integer(1) : 0};
   return await_child(kernel, thread, wanted, thread.argument(3));
 }
 

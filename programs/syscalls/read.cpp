@@ -43,7 +43,7 @@ std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Locatio
   const bool is_file = file.is(S_IFDIR) || (file.is(S_IFREG) && file.storage != Storage::other);
   if (!file.base || is_file) return by_kernel;
   if (is_random_device(file) && thread.number() == SYS_read) {
-    return fill_by_chance(kernel, thread, thread.argument(1), thread.argument(2));
+    return write_random_bytes(kernel, thread, thread.argument(1), thread.argument(2));
   }
   Socket* const socket = file.is(S_IFSOCK) ? kernel.network().find(file.status.stx_ino) : nullptr;
   if (socket && has_pending_error(*socket, file.base)) return failed(socket->take_error(file.base));
@@ -65,7 +65,7 @@ Task<Reply> await_data(Kernel& kernel, Thread& thread) {
   if (at_once) co_return *at_once;
   const Deadline deadline = kernel.socket_deadline(thread, file.base, SO_RCVTIMEO);
   thread.ready = [&file] { return is_readable(file.base.number()); };
-  const bool is_ready = co_await kernel.until(thread, deadline);
+  const bool is_ready = co_await kernel.wait_until(thread, deadline);
   if (!is_ready || thread.interrupted) co_return failed(EAGAIN);
   co_return try_read_from(kernel, thread, file).value_or(by_kernel);
 }

@@ -1,4 +1,4 @@
-// Signals: the kernel delivers them; we see whom they kill, and wake whom they interrupt.
+// Linux delivers signals. Lockstep notes which processes they kill, and wakes interrupted threads.
 #include "programs/kernel/signals.hpp"
 
 #include <signal.h>
@@ -18,10 +18,10 @@ namespace {
 std::vector<Process*> recipients(Kernel& kernel, const Thread& sender, int pid) {
   std::vector<Process*> found;
   for (const auto& process : kernel.processes()) {
-    if (process->over) continue;
-    bool is_meant = process->own_pid == pid || (pid == -1 && process.get() != sender.process);
+    if (process->exited) continue;
+    bool is_meant = process->node_pid == pid || (pid == -1 && process.get() != sender.process);
     if (pid == 0) is_meant = ::getpgid(process->pid) == ::getpgid(sender.tid);
-    if (pid < -1) is_meant = own_group_of(process->pid) == -pid;
+    if (pid < -1) is_meant = node_pgid_of(process->pid) == -pid;
     if (is_meant) found.push_back(process.get());
   }
   return found;
@@ -34,7 +34,7 @@ void signal_process(Kernel& kernel, Process& process, int signal) {
 
 void report_to_parent(Process& process, int status) {
   process.unreported_status = status;
-  if (process.parent != nullptr && !process.parent->over) ::kill(process.parent->pid, SIGCHLD);
+  if (process.parent != nullptr && !process.parent->exited) ::kill(process.parent->pid, SIGCHLD);
 }
 
 void continue_process(Kernel& kernel, Process& process) {
@@ -44,7 +44,7 @@ void continue_process(Kernel& kernel, Process& process) {
     signal_process(kernel, process, signal);
   }
   for (const auto& thread : kernel.threads()) {
-    if (!thread->gone && thread->process == &process) thread->woken.notify();
+    if (!thread->exited && thread->process == &process) thread->woken.notify();
   }
 }
 
@@ -80,7 +80,7 @@ Reply send(Kernel& kernel, Thread& thread, int pid, int signal) {
 /// For a signal, which the kernel then delivers.
 Task<Reply> wait_for_any(Kernel& kernel, Thread& thread, Deadline deadline = never) {
   thread.ready = [] { return false; };
-  const bool came = co_await kernel.until(thread, deadline);
+  const bool came = co_await kernel.wait_until(thread, deadline);
   co_return came ? by_kernel : failed(EAGAIN);
 }
 
@@ -92,10 +92,10 @@ Reply kill(Kernel& kernel, Thread& thread) {
 
 Reply tkill(Kernel& kernel, Thread& thread) {
   const auto target = std::ranges::find_if(kernel.threads(), [&thread](const auto& each) {
-    return !each->gone && own_number_of(each->tid) == thread.integer(0);
+    return !each->exited && node_pid_of(each->tid) == thread.integer(0);
   });
   if (target == kernel.threads().end()) return failed(ESRCH);
-  return send(kernel, thread, (*target)->process->own_pid, thread.integer(1));
+  return send(kernel, thread, (*target)->process->node_pid, thread.integer(1));
 }
 
 Reply tgkill(Kernel& kernel, Thread& thread) {
@@ -123,7 +123,7 @@ Task<Reply> rt_sigtimedwait(Kernel& kernel, Thread& thread) {
   const std::uint64_t length = thread.argument(2);
   if (length == 0) return wait_for_any(kernel, thread);
   return wait_for_any(kernel, thread,
-                      kernel.clocks().after(length_of(thread.peek<timespec>(length))));
+                      kernel.clocks().deadline_after(to_duration(thread.peek<timespec>(length))));
 }
 
 }  // namespace lockstep::programs::calls

@@ -34,7 +34,7 @@ Task<Reply> accept_local(Kernel& kernel, Thread& thread) {
     return ::poll(&one, 1, 0) > 0;
   };
   const Deadline deadline = kernel.socket_deadline(thread, file, SO_RCVTIMEO);
-  const bool is_ready = co_await kernel.until(thread, deadline);
+  const bool is_ready = co_await kernel.wait_until(thread, deadline);
   co_return is_ready ? by_kernel : failed(EAGAIN);
 }
 
@@ -48,7 +48,7 @@ Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
   const Descriptor file = thread.borrow(thread.integer(0));
   const Deadline deadline = kernel.socket_deadline(thread, file, SO_RCVTIMEO);
   thread.ready = [listener] { return !listener->backlog.empty(); };
-  if (blocks(file)) (void)co_await kernel.until(thread, deadline);
+  if (blocks(file)) (void)co_await kernel.wait_until(thread, deadline);
   char bell = 0;
   if (listener->backlog.empty() || ::recv(file.number(), &bell, 1, MSG_DONTWAIT) != 1) {
     co_return failed(EAGAIN);
@@ -57,7 +57,8 @@ Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
   listener->backlog.pop_front();
   if ((flags & SOCK_NONBLOCK) == 0) ::fcntl(client.unaccepted.number(), F_SETFL, O_RDWR);
   write_address(thread, thread.argument(1), thread.argument(2), client.peer, client.family);
-  const Reply given = kernel.give(thread, client.unaccepted, (flags & SOCK_CLOEXEC) != 0);
+  const Reply given =
+      kernel.install_descriptor(thread, client.unaccepted, (flags & SOCK_CLOEXEC) != 0);
   client.unaccepted.close();
   co_return given;
 }
@@ -69,7 +70,7 @@ Socket& renew(Kernel& kernel, const Thread& thread, const Socket& old, Descripto
   ::fcntl(own.number(), F_SETFL, flags);
   fresh.family = old.family;
   fresh.options = old.options;
-  (void)kernel.give(thread, own, true, thread.integer(0));
+  (void)kernel.install_descriptor(thread, own, true, thread.integer(0));
   return fresh;
 }
 
@@ -102,7 +103,7 @@ Reply socket(Kernel& kernel, Thread& thread) {
   socket.family = family;
   socket.protocol = protocol;
   if ((type & SOCK_NONBLOCK) == 0) ::fcntl(theirs.number(), F_SETFL, O_RDWR);
-  return kernel.give(thread, theirs, (type & SOCK_CLOEXEC) != 0);
+  return kernel.install_descriptor(thread, theirs, (type & SOCK_CLOEXEC) != 0);
 }
 
 Reply bind(Kernel& kernel, Thread& thread) {
@@ -192,7 +193,7 @@ Task<Reply> connect(Kernel& kernel, Thread& thread) {
   if ((begun != EINPROGRESS && begun != EALREADY) || !waits) co_return failed(begun);
   const Deadline deadline = kernel.socket_deadline(thread, own, SO_SNDTIMEO);
   thread.ready = [socket] { return socket->settled; };
-  const bool has_settled = co_await kernel.until(thread, deadline);
+  const bool has_settled = co_await kernel.wait_until(thread, deadline);
   co_return failed(has_settled ? socket->take_error(own) : EINPROGRESS);
 }
 

@@ -12,7 +12,7 @@ std::optional<Reply> always(Kernel& kernel, Thread& thread) {
   return answer(kernel, thread);
 }
 
-constexpr Call table[] = {
+constexpr Syscall table[] = {
 #define LOCKSTEP_ROW(name) {SYS_##name, #name, always<calls::name>, nullptr},
     LOCKSTEP_CALLS_AT_ONCE(LOCKSTEP_ROW)
 #undef LOCKSTEP_ROW
@@ -28,21 +28,21 @@ constexpr Call table[] = {
 #undef LOCKSTEP_ROW
 };
 
-constexpr int most_numbers = 512;  // of Linux on x86-64
+constexpr int most_numbers = 512;  // Linux's syscall numbers are all lower.
 
-constexpr std::array<const Call*, most_numbers> by_number = [] {
-  std::array<const Call*, most_numbers> all{};
-  for (const Call& call : table) all[static_cast<std::size_t>(call.number)] = &call;
+constexpr std::array<const Syscall*, most_numbers> by_number = [] {
+  std::array<const Syscall*, most_numbers> all{};
+  for (const Syscall& call : table) all[static_cast<std::size_t>(call.number)] = &call;
   return all;
 }();
 
 }  // namespace
 
-std::span<const Call> all_calls() {
+std::span<const Syscall> all_syscalls() {
   return table;
 }
 
-const Call* find_call(int number) {
+const Syscall* find_syscall(int number) {
   const auto at = static_cast<std::size_t>(number);
   return at < by_number.size() ? by_number[at] : nullptr;
 }

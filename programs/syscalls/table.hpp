@@ -1,6 +1,6 @@
 #pragma once
-// What a syscall is to us, and the table of contents of this folder: every syscall of a real
-// program that we answer. The kernel answers all others: they never wait, use no clock and no
+// The table of all syscalls that Lockstep intercepts. The other files in this directory define
+// their handlers. Linux executes all other syscalls directly: they never block, use no clock and no
 // randomness, and no other node can observe them.
 
 #include <optional>
@@ -14,15 +14,15 @@ namespace lockstep::programs {
 
 class Kernel;
 
-struct Call {
+struct Syscall {
   int number;
   std::string_view name;
-  /// Answers without waiting, or gives nothing when it has to wait. Null: it always waits.
+  /// Replies immediately, or returns nullopt if the call must wait. Null if it always waits.
   std::optional<Reply> (*now)(Kernel& kernel, Thread& thread);
-  Task<Reply> (*wait)(Kernel& kernel, Thread& thread);  // null: it never does
+  Task<Reply> (*wait)(Kernel& kernel, Thread& thread);  // null if the call never waits
 };
 
-// Those that never wait.
+// Syscalls that never wait.
 #define LOCKSTEP_CALLS_AT_ONCE(X) \
   X(clock_gettime)                \
   X(gettimeofday)                 \
@@ -68,7 +68,7 @@ struct Call {
   X(timer_gettime)                \
   X(timer_delete)
 
-// Those that wait only for the shared directory (Kernel::must_wait_for). These look at files, ...
+// Syscalls that inspect files. They wait only for the shared directory (Kernel::must_wait_for).
 #define LOCKSTEP_CALLS_THAT_INSPECT_FILES(X) \
   X(stat)                                    \
   X(lstat)                                   \
@@ -84,7 +84,7 @@ struct Call {
   X(readlinkat)                              \
   X(getdents64)
 
-// ... and these change them.
+// Syscalls that change files. They too wait only for the shared directory.
 #define LOCKSTEP_CALLS_THAT_CHANGE_FILES(X) \
   X(mkdir)                                  \
   X(mkdirat)                                \
@@ -122,7 +122,7 @@ struct Call {
   X(lremovexattr)                           \
   X(fremovexattr)
 
-// Those that seldom wait: NAME_now looks whether they have to.
+// Syscalls that seldom wait. NAME_now replies if it can, and NAME waits otherwise.
 #define LOCKSTEP_CALLS_MOSTLY_READY(X) \
   X(poll)                              \
   X(ppoll)                             \
@@ -151,7 +151,7 @@ struct Call {
   X(flock)                             \
   X(fcntl)
 
-// Those that wait, or take a moment.
+// Syscalls that usually wait, or that take simulated time.
 #define LOCKSTEP_CALLS_THAT_WAIT(X) \
   X(nanosleep)                      \
   X(clock_nanosleep)                \
@@ -187,7 +187,7 @@ LOCKSTEP_CALLS_THAT_WAIT(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 }  // namespace calls
 
-/// Defines a call of LOCKSTEP_CALLS_MOSTLY_READY by two functions that several calls share.
+/// Defines both handlers of a call in LOCKSTEP_CALLS_MOSTLY_READY from two shared functions.
 #define LOCKSTEP_DEFINE_CALL(name, now, wait)                       \
   std::optional<Reply> name##_now(Kernel& kernel, Thread& thread) { \
     return now(kernel, thread);                                     \
@@ -196,11 +196,12 @@ LOCKSTEP_CALLS_THAT_WAIT(LOCKSTEP_DECLARE)
     return wait(kernel, thread);                                    \
   }
 
-/// Gives a program random bytes: the node's own, so the same in each run of a seed.
-Reply fill_by_chance(Kernel& kernel, const Thread& thread, std::uint64_t at, std::uint64_t size);
+/// Writes bytes from the node's seeded random stream into the program's memory.
+Reply write_random_bytes(Kernel& kernel, const Thread& thread, std::uint64_t at,
+                         std::uint64_t size);
 
-std::span<const Call> all_calls();
-/// Null when it is not in the table.
-const Call* find_call(int number);
+std::span<const Syscall> all_syscalls();
+/// Returns null if the syscall is not intercepted.
+const Syscall* find_syscall(int number);
 
 }  // namespace lockstep::programs

@@ -1,4 +1,4 @@
-// Timers as programs set them.
+// Syscalls that create, set and read timers.
 #include "programs/kernel/timers.hpp"
 
 #include <signal.h>
@@ -12,18 +12,18 @@
 namespace lockstep::programs::calls {
 namespace {
 
-/// A process has one timer of setitimer and alarm; those of timer_create count from 1.
-constexpr std::uint64_t only_one = 0;
+/// The ID of the one timer that setitimer and alarm share. IDs from timer_create start at 1.
+constexpr std::uint64_t itimer_id = 0;
 
 itimerspec to_spec(const itimerval& set) {
-  return {to_timespec(length_of(set.it_interval)), to_timespec(length_of(set.it_value))};
+  return {to_timespec(to_duration(set.it_interval)), to_timespec(to_duration(set.it_value))};
 }
 itimerval to_val(const itimerspec& set) {
-  return {to_timeval(length_of(set.it_interval)), to_timeval(length_of(set.it_value))};
+  return {to_timeval(to_duration(set.it_interval)), to_timeval(to_duration(set.it_value))};
 }
 
 Timer& alarm_of(Kernel& kernel, const Thread& thread) {
-  Timer* const found = kernel.timers().find(*thread.process, only_one);
+  Timer* const found = kernel.timers().find(*thread.process, itimer_id);
   if (found) return *found;
   Timer timer;
   timer.process = thread.process;
@@ -38,7 +38,7 @@ Timer* timer_at(Kernel& kernel, const Thread& thread) {
 }  // namespace
 
 Reply setitimer(Kernel& kernel, Thread& thread) {
-  if (thread.integer(0) != ITIMER_REAL) return {};  // of processor time, which stands still
+  if (thread.integer(0) != ITIMER_REAL) return {};  // CPU-time timers never expire.
   Timer& timer = alarm_of(kernel, thread);
   const itimerval before = to_val(kernel.timers().left(timer));
   kernel.timers().arm(timer, to_spec(thread.peek<itimerval>(thread.argument(1))), false);
@@ -55,7 +55,7 @@ Reply getitimer(Kernel& kernel, Thread& thread) {
 
 Reply alarm(Kernel& kernel, Thread& thread) {
   Timer& timer = alarm_of(kernel, thread);
-  const Duration left = length_of(kernel.timers().left(timer).it_value);
+  const Duration left = to_duration(kernel.timers().left(timer).it_value);
   kernel.timers().arm(timer, {{}, {static_cast<time_t>(thread.argument(0) & ~0u), 0}}, false);
   return {(left + 999ms) / 1s};
 }
@@ -75,7 +75,7 @@ Reply timer_create(Kernel& kernel, Thread& thread) {
     if (event.sigev_notify == SIGEV_THREAD_ID) {
       const int wanted = event._sigev_un._tid;
       for (const auto& each : kernel.threads()) {
-        if (!each->gone && own_number_of(each->tid) == wanted) timer.thread = each->tid;
+        if (!each->exited && node_pid_of(each->tid) == wanted) timer.thread = each->tid;
       }
     }
   }
@@ -108,7 +108,7 @@ Reply timer_delete(Kernel& kernel, Thread& thread) {
   return {};
 }
 
-/// Reading an eventfd gives how often it was written to since, as reading a timerfd does.
+/// An eventfd stands in for the timerfd: reading either returns the count since the last read.
 Reply timerfd_create(Kernel& kernel, Thread& thread) {
   const int flags = thread.integer(1);
   Timer timer;
@@ -117,14 +117,14 @@ Reply timerfd_create(Kernel& kernel, Thread& thread) {
   timer.event =
       Descriptor(::eventfd(0, EFD_CLOEXEC | ((flags & TFD_NONBLOCK) != 0 ? EFD_NONBLOCK : 0)));
   timer.id = timer_id_of(timer.event);
-  const Reply given = kernel.give(thread, timer.event, (flags & TFD_CLOEXEC) != 0);
+  const Reply given = kernel.install_descriptor(thread, timer.event, (flags & TFD_CLOEXEC) != 0);
   kernel.timers().add(std::move(timer));
   return given;
 }
 
 Reply timerfd_settime(Kernel& kernel, Thread& thread) {
   Timer* const timer = timer_at(kernel, thread);
-  if (!timer) return by_kernel;  // which says what is wrong
+  if (!timer) return by_kernel;  // Linux reports the error.
   const itimerspec before = kernel.timers().left(*timer);
   clear_expirations(*timer);
   constexpr int cancel_on_set = TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET;

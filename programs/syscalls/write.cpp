@@ -167,7 +167,7 @@ Task<Reply> write_stream(Kernel& kernel, Thread& thread, WriteRequest request, L
       }
     }
     thread.ready = [&file] { return poll_for_writing(file.base) != 0; };
-    const bool is_ready = co_await kernel.until(thread, deadline);
+    const bool is_ready = co_await kernel.wait_until(thread, deadline);
     thread.ready = nullptr;
     if (!is_ready && done == 0) co_return failed(EAGAIN);
     if (!is_ready || thread.interrupted || !copies) break;
@@ -183,13 +183,13 @@ Task<Reply> write_output(Kernel& kernel, Thread& thread, WriteRequest request,
                          Output::Stream stream) {
   const std::string text = read_chunk(thread, request, 0);
   for (std::size_t at = 0; at < text.size();) {
-    at += kernel.output().take(stream, std::string_view(text).substr(at), thread.process->own_pid);
+    at += kernel.output().take(stream, std::string_view(text).substr(at), thread.process->node_pid);
     if (text[at - 1] != '\n') continue;
     co_await kernel.env().step("output");  // a fault that waits for this line is injected here
   }
-  if (kernel.output().total() > kernel.shared().limits.output) {
+  if (kernel.output().total() > kernel.shared_run().limits.output) {
     kernel.give_up(thread, "has printed more than " +
-                               std::to_string(kernel.shared().limits.output >> 20) + " MiB");
+                               std::to_string(kernel.shared_run().limits.output >> 20) + " MiB");
   }
   co_return report_written(thread, text.size());
 }

@@ -1,5 +1,5 @@
-// Takes the place of the kernel's vDSO in real programs: an image of its own, without libc and
-// without data (cmake/LockstepVdso.cmake builds it, programs/kernel/vdso_image.cpp carries it).
+// Replaces Linux's vDSO in real programs. It is a separate shared object without libc or data.
+// cmake/LockstepVdso.cmake builds it, and programs/kernel/vdso_image.cpp lays it out in memory.
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -12,23 +12,23 @@ using lockstep::programs::TimePage;
 
 constexpr long second = 1'000'000'000;
 
-/// What the clock shows, or -1 when the simulator has to be asked.
-inline long reading(clockid_t clock) {
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): it is mapped there, whatever the program
-  auto* const page = reinterpret_cast<volatile TimePage*>(lockstep::programs::time_page_at);
+/// Returns the clock's time in ns, or -1 if the caller must make a syscall instead.
+inline long read_time_page(clockid_t clock) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the page has this address in every program
+  auto* const page = reinterpret_cast<volatile TimePage*>(lockstep::programs::time_page_address);
   const long now = page->now + page->cost;
   if (now >= page->horizon) return -1;
   page->now = now;
-  page->busy = page->busy + page->cost;
+  page->cpu_time = page->cpu_time + page->cost;
   if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI) {
-    return now + page->wall;
+    return now + page->wall_offset;
   }
-  const bool of_processor =
+  const bool is_cpu_clock =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  return of_processor ? page->busy : now + page->steady;
+  return is_cpu_clock ? page->cpu_time : now + page->steady_offset;
 }
 
-inline long ask(long number, long first, long second_one) {
+inline long raw_syscall(long number, long first, long second_one) {
   long result = number;  // NOLINT(misc-const-correctness): the kernel writes it
   asm volatile("syscall" : "+a"(result) : "D"(first), "S"(second_one) : "rcx", "r11", "memory");
   return result;
@@ -36,14 +36,14 @@ inline long ask(long number, long first, long second_one) {
 
 }  // namespace
 
-// The names are the kernel's: man 7 vdso.
+// vdso(7) prescribes these names.
 // NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming)
 extern "C" {
 
 int __vdso_clock_gettime(clockid_t clock, timespec* time) {
-  const long now = reading(clock);
+  const long now = read_time_page(clock);
   if (now < 0) {
-    return static_cast<int>(ask(SYS_clock_gettime, clock, reinterpret_cast<long>(time)));
+    return static_cast<int>(raw_syscall(SYS_clock_gettime, clock, reinterpret_cast<long>(time)));
   }
   time->tv_sec = now / second;
   time->tv_nsec = now % second;
@@ -51,8 +51,9 @@ int __vdso_clock_gettime(clockid_t clock, timespec* time) {
 }
 
 int __vdso_gettimeofday(timeval* time, void*) {
-  const long now = reading(CLOCK_REALTIME);
-  if (now < 0) return static_cast<int>(ask(SYS_gettimeofday, reinterpret_cast<long>(time), 0));
+  const long now = read_time_page(CLOCK_REALTIME);
+  if (now < 0)
+    return static_cast<int>(raw_syscall(SYS_gettimeofday, reinterpret_cast<long>(time), 0));
   if (time) {
     time->tv_sec = now / second;
     time->tv_usec = now % second / 1000;
@@ -61,8 +62,8 @@ int __vdso_gettimeofday(timeval* time, void*) {
 }
 
 time_t __vdso_time(time_t* time) {
-  const long now = reading(CLOCK_REALTIME);
-  if (now < 0) return ask(SYS_time, reinterpret_cast<long>(time), 0);
+  const long now = read_time_page(CLOCK_REALTIME);
+  if (now < 0) return raw_syscall(SYS_time, reinterpret_cast<long>(time), 0);
   if (time) *time = now / second;
   return now / second;
 }

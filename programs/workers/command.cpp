@@ -13,7 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 struct Interpreter {
-  std::string_view ending;
+  std::string_view extension;
   std::vector<std::string> words;
 };
 
@@ -23,13 +23,13 @@ const Interpreter* interpreter_of(const std::string& file) {
       {".jar", {"java", "-jar"}}, {".java", {"java"}}, {".rb", {"ruby"}},  {".php", {"php"}},
       {".pl", {"perl"}},          {".sh", {"sh"}}};
   const auto at = std::find_if(known.begin(), known.end(), [&file](const Interpreter& each) {
-    return file.ends_with(each.ending);
+    return file.ends_with(each.extension);
   });
   return at == known.end() ? nullptr : &*at;
 }
 
-/// "#!" or an ELF header: what the kernel can start.
-bool begins_as_program(const std::string& file) {
+/// Whether Linux can execute the file: it starts with "#!" or an ELF header.
+bool has_executable_header(const std::string& file) {
   std::ifstream in(file, std::ios::binary);
   std::string head(4, '\0');
   in.read(head.data(), 4);
@@ -45,8 +45,8 @@ std::vector<std::string> environment() {
   std::vector<std::string> all{
       "LANG=C.UTF-8",
       "TZ=UTC",
-      "PYTHONUNBUFFERED=1",         // a line is told when it is printed
-      "PYTHONDONTWRITEBYTECODE=1",  // or the second run differs from the first
+      "PYTHONUNBUFFERED=1",         // Lockstep must see each line when it is printed.
+      "PYTHONDONTWRITEBYTECODE=1",  // Otherwise the second run differs from the first.
       "PYTHONHASHSEED=0",
   };
   for (const std::string& name : inherited_variables()) {
@@ -60,25 +60,25 @@ std::vector<std::string> environment() {
 std::vector<std::string> words_in(std::string_view command) {
   std::vector<std::string> words;
   std::string word;
-  bool begun = false;
+  bool in_word = false;
   char quote = '\0';
   for (std::size_t i = 0; i < command.size(); ++i) {
     const char c = command[i];
     if (quote != '\0' ? c == quote : (c == '\'' || c == '"')) {
       quote = quote != '\0' ? '\0' : c;
-      begun = true;
+      in_word = true;
     } else if (c == '\\' && quote != '\'' && i + 1 < command.size()) {
       word += command[++i];
-      begun = true;
+      in_word = true;
     } else if (quote == '\0' && (c == ' ' || c == '\t' || c == '\n')) {
-      if (begun) words.push_back(std::exchange(word, {}));
-      begun = false;
+      if (in_word) words.push_back(std::exchange(word, {}));
+      in_word = false;
     } else {
       word += c;
-      begun = true;
+      in_word = true;
     }
   }
-  if (begun) words.push_back(std::move(word));
+  if (in_word) words.push_back(std::move(word));
   return words;
 }
 
@@ -93,14 +93,13 @@ std::vector<std::string> inherited_variables() {
 
 programs::Program program_of(std::string_view command) {
   programs::Program program;
-  program.words = words_in(command);
+  program.argv = words_in(command);
   program.environment = environment();
-  if (program.words.empty()) return program;
-  const std::string file = program.words.front();
+  if (program.argv.empty()) return program;
+  const std::string file = program.argv.front();
   const Interpreter* interpreter = interpreter_of(file);
   if (interpreter != nullptr && is_file(file) && ::access(file.c_str(), X_OK) != 0) {
-    program.words.insert(program.words.begin(), interpreter->words.begin(),
-                         interpreter->words.end());
+    program.argv.insert(program.argv.begin(), interpreter->words.begin(), interpreter->words.end());
   }
   return program;
 }
@@ -121,7 +120,7 @@ bool names_program(const std::string& word) {
   const std::string& file = words.front();
   if (file.ends_with(".toml")) return false;
   if (!is_file(file)) return words.size() > 1 && file.find('/') == std::string::npos;
-  return begins_as_program(file) || interpreter_of(file) != nullptr;
+  return has_executable_header(file) || interpreter_of(file) != nullptr;
 }
 
 }  // namespace lockstep::workers

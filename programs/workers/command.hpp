@@ -1,5 +1,5 @@
 #pragma once
-// A worker's or a server's command line, as a person types it.
+// Parses the command line of a worker or server, as the user types it.
 
 #include <string>
 #include <string_view>
@@ -9,23 +9,23 @@
 
 namespace lockstep::workers {
 
-/// The words of "./worker.py --lease '10 s'": spaces part them but within quotes. An unclosed quote
-/// is closed by the end.
+/// Splits a command such as "./worker.py --lease '10 s'" at spaces outside quotes. An unclosed
+/// quote extends to the end.
 std::vector<std::string> words_in(std::string_view command);
 
-/// The names of what a program gets of our own environment: what programs and libraries are found
-/// by, and nothing else, so that a run depends on little. On these it does depend: with other
-/// values, Java and Node.js make a run with another digest.
+/// The names of the environment variables that programs inherit. To keep runs reproducible, these
+/// are only the search paths for programs and libraries. Their values still matter: with other
+/// values, a run of Java or Node.js has another digest.
 std::vector<std::string> inherited_variables();
 
-/// What to start for a command. A script that isn't marked as executable is given to the
-/// interpreter of its kind.
+/// The program for a command. A script that is not executable is run by the interpreter for its
+/// file extension.
 programs::Program program_of(std::string_view command);
 
-/// Whether a word of Lockstep's own command line names a program rather than a scenario's file: it
-/// can be executed, begins as a script does, or ends in the way of one.
+/// Whether an argument of Lockstep names a program rather than a scenario. It does if it is a
+/// command with arguments, an ELF file, or a script with "#!" or a known extension.
 bool names_program(const std::string& word);
-/// The command that such a word stands for. The name of a file stays one word, even with spaces.
+/// The command for such an argument. A file name is escaped so that it stays one word.
 std::string command_for(const std::string& word);
 
 }  // namespace lockstep::workers

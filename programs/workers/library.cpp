@@ -15,34 +15,35 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct Life {
+struct LifetimeName {
   Lifetime lifetime;
   std::string_view words;
 };
-constexpr Life lives[] = {{Lifetime::lease, "lease"},     {Lifetime::renewed, "renewed lease"},
-                          {Lifetime::session, "session"}, {Lifetime::connection, "connection"},
-                          {Lifetime::process, "process"}, {Lifetime::nothing, "nothing"}};
+constexpr LifetimeName lifetime_names[] = {
+    {Lifetime::lease, "lease"},     {Lifetime::renewed, "renewed lease"},
+    {Lifetime::session, "session"}, {Lifetime::connection, "connection"},
+    {Lifetime::process, "process"}, {Lifetime::nothing, "nothing"}};
 
-/// A kind of program: its ending, the language, and what runs it.
-struct Kind {
-  std::string_view ending;
+/// A programming language: its file extension, its name, and the command that runs it.
+struct Language {
+  std::string_view extension;
   std::string_view language;
   std::string_view runner;
 };
-// Debian's packages are for Debian's Python, which need not be the first in PATH.
-constexpr Kind kinds[] = {{".mjs", "JavaScript", "node "},
-                          {".py", "Python", "/usr/bin/python3 "},
-                          {".php", "PHP", "php "},
-                          {".sh", "shell", ""},
-                          {".java", "Java", ""}};
+// Debian's Python packages need Debian's interpreter, which may not be the first in PATH.
+constexpr Language languages[] = {{".mjs", "JavaScript", "node "},
+                                  {".py", "Python", "/usr/bin/python3 "},
+                                  {".php", "PHP", "php "},
+                                  {".sh", "shell", ""},
+                                  {".java", "Java", ""}};
 
-const Kind* kind_of(const std::string& file) {
+const Language* language_of(const std::string& file) {
   const auto at = std::ranges::find_if(
-      kinds, [&file](const Kind& kind) { return file.ends_with(kind.ending); });
-  return at == std::end(kinds) ? nullptr : at;
+      languages, [&file](const Language& each) { return file.ends_with(each.extension); });
+  return at == std::end(languages) ? nullptr : at;
 }
 
-std::string content_of(const fs::path& path) {
+std::string read_text_file(const fs::path& path) {
   const std::ifstream file(path, std::ios::binary);
   std::ostringstream content;
   content << file.rdbuf();
@@ -54,12 +55,12 @@ std::vector<std::string> words_of_line(const std::string& line) {
   return {std::istream_iterator<std::string>(in), {}};
 }
 
-/// What stands behind "Name:" in one of the first lines, whatever the comment begins with.
-std::optional<std::string> said(const std::string& text, std::string_view name) {
-  constexpr int most_lines = 12;
+/// The value after "Name:" in the first lines of the file, in any comment syntax.
+std::optional<std::string> header_field(const std::string& text, std::string_view name) {
+  constexpr int header_lines = 12;
   std::istringstream in(text);
   std::string line;
-  for (int i = 0; i < most_lines && std::getline(in, line); ++i) {
+  for (int i = 0; i < header_lines && std::getline(in, line); ++i) {
     const std::size_t letter = line.find_first_not_of("#/* ");
     if (letter == std::string::npos || line.compare(letter, name.size(), name) != 0) continue;
     const std::size_t colon = letter + name.size();
@@ -70,7 +71,7 @@ std::optional<std::string> said(const std::string& text, std::string_view name) 
   return std::nullopt;
 }
 
-/// "npm redlock@4.2.0 ioredis@5.11.1", "debian python3-redis", "conda-forge consul=1.7.3".
+/// Parses "npm redlock@4.2.0 ioredis@5.11.1", "debian python3-redis" or "conda-forge consul=1.7.3".
 bool add_packages(Library& library, const std::string& line) {
   std::vector<std::string> words = words_of_line(line);
   if (words.size() < 2) return false;
@@ -83,45 +84,46 @@ bool add_packages(Library& library, const std::string& line) {
   return true;
 }
 
-/// The server that it needs: a script beside it, which has its packages in its first lines.
+/// Adds the library's server: a script in services/, whose own header lists its packages.
 bool add_service(Library& library, const std::string& name) {
   library.service = name;
   if (name == "none") return true;
   const fs::path script = fs::path(library.file).parent_path() / "services" / (name + ".sh");
-  const std::optional<std::string> install = said(content_of(script), "Install");
+  const std::optional<std::string> install = header_field(read_text_file(script), "Install");
   library.service = script.string();
   return install && add_packages(library, *install);
 }
 
-/// The name under which npm installs "redlock5@npm:redlock@5.0.0-beta.2".
+/// The name under which npm installs a package: "redlock5" for "redlock5@npm:redlock@5.0.0-beta.2".
 std::string name_of_package(const std::string& package) {
   return package.substr(0, package.find('@', 1));
 }
 
 std::string version_of_npm(const Library& library, const std::string& package) {
   const fs::path modules = fs::path(library.file).parent_path() / "node_modules";
-  const std::string text = content_of(modules / name_of_package(package) / "package.json");
+  const std::string text = read_text_file(modules / name_of_package(package) / "package.json");
   const nlohmann::json about = nlohmann::json::parse(text, nullptr, false);
   if (!about.is_object()) return {};
   const std::string version = about.value("version", std::string());
   return version.starts_with('v') ? version.substr(1) : version;
 }
 
-/// An environment has a record of each package in its folder conda-meta.
+/// A conda environment has one JSON file for each package in conda-meta/.
 std::string version_of_conda(const Library& library, const std::string& package) {
   const fs::path records = fs::path(library.build_directory()) / "conda/conda-meta";
   const std::string name = package.substr(0, package.find('='));
   std::error_code absent;
   for (const auto& entry : fs::directory_iterator(records, absent)) {
-    const nlohmann::json about = nlohmann::json::parse(content_of(entry.path()), nullptr, false);
+    const nlohmann::json about =
+        nlohmann::json::parse(read_text_file(entry.path()), nullptr, false);
     if (about.is_object() && about.value("name", "") == name) return about.value("version", "");
   }
   return {};
 }
 
-/// As dpkg notes it (deb822(5)): a paragraph for each package.
+/// dpkg's status file has one paragraph for each package (deb822(5)).
 std::string version_of_debian(const std::string& package) {
-  static const std::string status = "\n" + content_of("/var/lib/dpkg/status");
+  static const std::string status = "\n" + read_text_file("/var/lib/dpkg/status");
   const std::size_t begin = status.find("\nPackage: " + package + "\n");
   if (begin == std::string::npos) return {};
   const std::string about = status.substr(begin, status.find("\n\n", begin) - begin);
@@ -131,8 +133,8 @@ std::string version_of_debian(const std::string& package) {
   return about.substr(from, about.find('\n', from) - from);
 }
 
-/// "4.3.4" of "4.3.4-3", "5.3.7" of "5.3.7+4.3.0-3": without what is Debian's.
-std::string upstream(const std::string& version) {
+/// Removes Debian's epoch and suffixes: "4.3.4-3" becomes "4.3.4", and "5.3.7+4.3.0-3" "5.3.7".
+std::string upstream_version(const std::string& version) {
   const std::size_t epoch = version.find(':');
   const std::size_t begin = epoch == std::string::npos ? 0 : epoch + 1;
   return version.substr(begin, version.find_first_of("+-", begin) - begin);
@@ -141,11 +143,11 @@ std::string upstream(const std::string& version) {
 }  // namespace
 
 std::string_view words_of(Lifetime lifetime) {
-  return std::ranges::find(lives, lifetime, &Life::lifetime)->words;
+  return std::ranges::find(lifetime_names, lifetime, &LifetimeName::lifetime)->words;
 }
 
 std::string Library::language() const {
-  return std::string(kind_of(file)->language);
+  return std::string(language_of(file)->language);
 }
 
 std::string Library::build_directory() const {
@@ -155,7 +157,8 @@ std::string Library::build_directory() const {
 }
 
 std::string Library::command(int seconds) const {
-  if (!file.ends_with(".java")) return fmt::format("{}{} {}", kind_of(file)->runner, file, seconds);
+  if (!file.ends_with(".java"))
+    return fmt::format("{}{} {}", language_of(file)->runner, file, seconds);
   // Compiled by `./dev libraries`. A small virtual machine starts in half the time.
   std::string path = build_directory() + "/java";
   for (const std::string& jar : jars) path += ":/usr/share/java/" + jar + ".jar";
@@ -165,32 +168,34 @@ std::string Library::command(int seconds) const {
 }
 
 Result<Library> library_in(const std::string& text, const std::string& file) {
-  const auto wrong = [&file](const std::string& what) {
+  const auto invalid = [&file](const std::string& what) {
     return fail(ErrorCode::invalid, file + ": " + what);
   };
   Library library;
   library.file = file;
   library.name = fs::path(file).stem().string();
-  library.title = said(text, "Library").value_or("");
-  if (library.title.empty()) return wrong("no line \"Library: its name\"");
-  if (kind_of(file) == nullptr) return wrong("its ending tells no language that is known here");
-  const std::string install = said(text, "Install").value_or("");
+  library.title = header_field(text, "Library").value_or("");
+  if (library.title.empty()) return invalid("no line \"Library: its name\"");
+  if (language_of(file) == nullptr)
+    return invalid("its ending tells no language that is known here");
+  const std::string install = header_field(text, "Install").value_or("");
   if (!add_packages(library, install))
-    return wrong("no line \"Install: npm ...\" or \"debian ...\"");
-  const std::string service = said(text, "Service").value_or("");
-  if (!add_service(library, service)) return wrong("there is no service \"" + service + "\"");
-  library.source = said(text, "Source").value_or("");
-  if (!library.source.starts_with("https://")) return wrong("no line \"Source: https://...\"");
-  const std::string claims = said(text, "Claims").value_or("");
-  const auto* const life = std::ranges::find(lives, claims, &Life::words);
-  if (life == std::end(lives)) {
+    return invalid("no line \"Install: npm ...\" or \"debian ...\"");
+  const std::string service = header_field(text, "Service").value_or("");
+  if (!add_service(library, service)) return invalid("there is no service \"" + service + "\"");
+  library.source = header_field(text, "Source").value_or("");
+  if (!library.source.starts_with("https://")) return invalid("no line \"Source: https://...\"");
+  const std::string claims = header_field(text, "Claims").value_or("");
+  const auto* const claimed = std::ranges::find(lifetime_names, claims, &LifetimeName::words);
+  if (claimed == std::end(lifetime_names)) {
     std::string all;
-    for (const Life& each : lives) all += fmt::format("{}{}", all.empty() ? "" : ", ", each.words);
-    return wrong("\"Claims:\" is one of: " + all);
+    for (const LifetimeName& each : lifetime_names)
+      all += fmt::format("{}{}", all.empty() ? "" : ", ", each.words);
+    return invalid("\"Claims:\" is one of: " + all);
   }
-  library.lifetime = life->lifetime;
-  library.jars = words_of_line(said(text, "Jars").value_or(""));
-  library.known = words_of_line(said(text, "Known").value_or(""));
+  library.lifetime = claimed->lifetime;
+  library.jars = words_of_line(header_field(text, "Jars").value_or(""));
+  library.known = words_of_line(header_field(text, "Known").value_or(""));
   return library;
 }
 
@@ -199,8 +204,8 @@ Result<std::vector<Library>> libraries_in(const std::string& folder) {
   std::vector<Library> all;
   for (const auto& entry : fs::directory_iterator(folder, absent)) {
     if (!entry.is_regular_file()) continue;
-    const std::string text = content_of(entry.path());
-    if (!said(text, "Library")) continue;
+    const std::string text = read_text_file(entry.path());
+    if (!header_field(text, "Library")) continue;
     Result<Library> library = library_in(text, entry.path().string());
     if (!library) return fail(library.error());
     all.push_back(std::move(*library));
@@ -219,16 +224,16 @@ Installed installed(const Library& library) {
   }
   for (const std::string& package : library.conda) {
     const std::string version = version_of_conda(library, package);
-    const bool is_told = std::ranges::find(found.missing, package) != found.missing.end();
-    if (version.empty() && !is_told) found.missing.push_back(package);
+    const bool is_listed = std::ranges::find(found.missing, package) != found.missing.end();
+    if (version.empty() && !is_listed) found.missing.push_back(package);
     if (library.npm.empty() && library.debian.empty() && found.version.empty())
       found.version = version;
   }
   for (const std::string& package : library.debian) {
     const std::string version = version_of_debian(package);
     if (version.empty()) found.missing.push_back(package);
-    // What a package of npm needs of Debian, its server say, has versions of its own.
-    if (library.npm.empty() && found.version.empty()) found.version = upstream(version);
+    // An npm library reports its own version, not that of a Debian package such as its server.
+    if (library.npm.empty() && found.version.empty()) found.version = upstream_version(version);
   }
   return found;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// A lock library that people use, as it is published: a program that uses it as its README shows.
-// Each is one file of data/libraries/, whose first comment says what it is (docs/libraries.md).
+// The published lock libraries that Lockstep tests. Each is a program in data/libraries/ that uses
+// the library as its README shows. Its first comment describes it (docs/libraries.md).
 
 #include <cstdint>
 #include <string>
@@ -11,48 +11,49 @@
 
 namespace lockstep::workers {
 
-/// What ends a lock that nobody gives back, as the library has it.
+/// What ends a lock that its holder never releases, according to the library.
 enum class Lifetime : std::uint8_t {
-  lease,       ///< a time that its user chose
-  renewed,     ///< such a time, which the library puts off as long as its user works
-  session,     ///< the service has not heard of the client for long enough
-  connection,  ///< the connection to the service ends
-  process,     ///< the process does
-  nothing      ///< somebody who removes it by hand
+  lease,       ///< A TTL that the user chose expires.
+  renewed,     ///< A TTL expires, which the library renews while the holder works.
+  session,     ///< The service has not heard from the client for too long.
+  connection,  ///< The connection to the service closes.
+  process,     ///< The holder's process ends.
+  nothing      ///< Someone must remove the lock manually.
 };
 std::string_view words_of(Lifetime lifetime);
 
 struct Library {
-  std::string name;                // as it is typed: its file's, without the ending
+  std::string name;                // the file name without its extension
   std::string file;                // "data/libraries/redis-py.py"
   std::string title;               // "redis-py"
-  std::string service;             // the command of the real server; "none"
-  std::string source;              // where its code is
-  std::vector<std::string> known;  // addresses of reports on what goes wrong
+  std::string service;             // the command that starts the real server, or "none"
+  std::string source;              // the URL of the library's source code
+  std::vector<std::string> known;  // URLs of known bug reports
   Lifetime lifetime{};
-  std::vector<std::string> npm;     // packages, with the version: "redlock@4.2.0"
-  std::vector<std::string> debian;  // packages; the service's, too
-  std::vector<std::string> conda;   // of conda-forge, for programs that Debian lacks
-  std::vector<std::string> jars;    // of Debian's /usr/share/java
+  std::vector<std::string> npm;     // packages with their versions: "redlock@4.2.0"
+  std::vector<std::string> debian;  // packages, including those of the service
+  std::vector<std::string> conda;   // conda-forge packages, for programs that Debian lacks
+  std::vector<std::string> jars;    // files in Debian's /usr/share/java
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside
   /// the library's own directory.
   std::string build_directory() const;
-  /// What runs it, with `seconds` of work under each lock.
+  /// The command that runs the program, with `seconds` of work in each critical section.
   std::string command(int seconds) const;
 };
 
-/// Reads the first comment of such a file. An error says what is wrong in it.
+/// Parses the first comment of a library's file. An error says which line is missing or invalid.
 Result<Library> library_in(const std::string& text, const std::string& file);
 
-/// All of a folder, by name. Files that say nothing of a library are what the others share.
+/// Loads all libraries in a directory, sorted by name. Files without a "Library:" line are shared
+/// helpers, and are skipped.
 Result<std::vector<Library>> libraries_in(const std::string& folder);
 
-/// What of a library is on this machine.
+/// Which of a library's packages are installed on this machine.
 struct Installed {
-  std::string version;               // of its first package
-  std::vector<std::string> missing;  // packages: empty when it can run
+  std::string version;               // the version of its first package
+  std::vector<std::string> missing;  // Empty if the library can run.
 };
 Installed installed(const Library& library);
 

@@ -8,14 +8,14 @@ namespace lockstep::workers {
 namespace {
 
 constexpr std::string_view simulated = "redis";
-constexpr std::int64_t most = 99;
+constexpr std::int64_t max_servers = 99;
 
-/// "redis" of "/usr/bin/redis-server".
+/// The node name for a server: "redis" for "/usr/bin/redis-server".
 std::string name_of_command(const std::string& command) {
   const std::vector<std::string> words = words_in(command);
   std::string name = words.front().substr(words.front().rfind('/') + 1);
-  for (const std::string_view ending : {"-server", ".sh", ".py", ".jar"}) {
-    if (name.ends_with(ending)) name.resize(name.size() - ending.size());
+  for (const std::string_view extension : {"-server", ".sh", ".py", ".jar"}) {
+    if (name.ends_with(extension)) name.resize(name.size() - extension.size());
   }
   return name;
 }
@@ -34,7 +34,8 @@ Result<Service> service_in(const std::string& text) {
     if (colon == std::string::npos) return service;
     const char* const end = text.data() + text.size();
     const auto read = std::from_chars(text.data() + colon + 1, end, service.count);
-    if (read.ec == std::errc() && read.ptr == end && service.count >= 1 && service.count <= most) {
+    if (read.ec == std::errc() && read.ptr == end && service.count >= 1 &&
+        service.count <= max_servers) {
       return service;
     }
     return fail(ErrorCode::invalid, "\"" + text + "\" is no number of servers from 1 to 99");

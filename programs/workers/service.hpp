@@ -1,5 +1,5 @@
 #pragma once
-// The service that the workers' lock stands on: a simulated one, or a real server by its command.
+// The backend of the workers' lock: a simulated service, or a real server given by its command.
 
 #include <cstdint>
 #include <string>
@@ -11,12 +11,12 @@
 namespace lockstep::workers {
 
 struct Service {
-  std::string name;     // its nodes are <name>-1 and so on, and the first is <name> too
-  std::string command;  // of a real server; empty: it is simulated
+  std::string name;     // Its nodes are <name>-1 and so on. <name> is an alias of the first.
+  std::string command;  // the command of a real server; empty if the service is simulated
   std::int64_t count = 1;
 };
 
-/// Reads "redis", "redis:5" for five that know nothing of each other, "none", or a command such as
+/// Parses "redis", "redis:5" for five independent servers, "none", or a command such as
 /// "redis-server --port 6379".
 Result<Service> service_in(const std::string& text);
 

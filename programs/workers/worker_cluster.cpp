@@ -35,7 +35,7 @@ void trace(const programs::Line& line, bool is_protocol) {
 }
 
 /// What programs send each other: Redis's protocol as people write it, and of others the beginning.
-std::string words_for(std::string_view bytes) {
+std::string describe_bytes(std::string_view bytes) {
   return cut(redis::as_typed(bytes).value_or(std::string(bytes)), longest_text);
 }
 
@@ -54,8 +54,8 @@ void WorkerCluster::arrive(Host host) {
   const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
   if (!date) return programs_.give_up(date.error().text);
   start_date_ = *date;
-  programs_.words_for = words_for;
-  programs_.on_line = [this](const programs::Line& line) { hear(line); };
+  programs_.describe_bytes = describe_bytes;
+  programs_.on_line = [this](const programs::Line& line) { handle_line(line); };
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
   };
@@ -136,7 +136,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   co_return true;
 }
 
-void WorkerCluster::note_failure(const Env& env, const programs::Ending& ending) {
+void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& ending) {
   failures_.failed({.node = env.name(),
                     .server = !clients_.contains(env.id()),
                     .ending = ending.describe(),
@@ -145,7 +145,7 @@ void WorkerCluster::note_failure(const Env& env, const programs::Ending& ending)
   tails_.erase(env.id());
 }
 
-void WorkerCluster::hear(const programs::Line& line) {
+void WorkerCluster::handle_line(const programs::Line& line) {
   const NodeId node = line.env.id();
   const OutputLine output{line.text, line.is_error, now(),
                           last_change_of_state(host_->record, line.env.name())};

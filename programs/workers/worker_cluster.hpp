@@ -43,10 +43,10 @@ class WorkerCluster final : public Guests {
     bool finished = false;
   };
 
-  void hear(const programs::Line& line);
+  void handle_line(const programs::Line& line);
   void apply(Client& client, const ProtocolMessage& message, int pid);
   void introduce_services();
-  void note_failure(const Env& env, const programs::Ending& ending);
+  void note_failure(const Env& env, const programs::ExitStatus& ending);
   WorkerSession* session_of(NodeId client) const;
   WorldTime now() const;
   std::vector<UnfinishedClient> unfinished_clients() const;

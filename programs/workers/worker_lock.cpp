@@ -16,7 +16,7 @@ std::vector<std::string> servers(const Settings& settings) {
   return service ? workers::node_names_of(*service) : std::vector<std::string>{};
 }
 
-/// Workers ask again by their own rules: some poll, some wait for a message.
+/// The bound is generous, because each worker has its own retry policy: polling or notification.
 Duration liveness_bound(const Settings& settings) {
   return settings.duration("lease") * 6 + 30s;
 }
@@ -38,7 +38,7 @@ void add_worker_lock() {
       {"start_date", std::string(workers::default_start_date),
        "the date on the programs' clocks when a run starts, or now"}};
   lock.server_names = servers;
-  lock.interpret = redis::interpret_any_key;  // workers::LockKeys knows later which are locks
+  lock.interpret = redis::interpret_any_key;  // workers::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;
   lock.guests = []() -> std::unique_ptr<Guests> {
     return std::make_unique<workers::WorkerCluster>();

@@ -1,14 +1,14 @@
 #pragma once
-// The worker that a user deploys, as a lock to be judged.
+// Registers a user's own program as a lock that Lockstep can test.
 
 #include <string_view>
 
 namespace lockstep {
 
-/// What stands for it where scenarios name their lock and workload; `command` says which it is.
+/// The name of both the lock and the workload in a scenario. The setting `command` is the program.
 constexpr std::string_view worker_lock = "program";
 
-/// Makes scenarios with it known. Once, at the start of a program.
+/// Registers that lock and workload. Call it once, at the start of main.
 void add_worker_lock();
 
 }  // namespace lockstep

@@ -40,12 +40,12 @@ class Confinement : public PythonNodes {
 
   /// Runs the code in a child process that cannot mount, and returns why the run was inconclusive.
   static std::string run_without_mounts(const std::string& code) {
-    return told_by_a_child([&code] {
+    return result_in_child([&code] {
       refuse_mounts();
-      Stage stage;
-      add_python(stage, "python", code);
-      stage.world.run_until(WorldTime(9s));
-      return stage.run.undecided();
+      Cluster cluster;
+      add_python(cluster, "python", code);
+      cluster.world.run_until(WorldTime(9s));
+      return cluster.run.undecided();
     });
   }
 

@@ -46,12 +46,12 @@ TEST_P(KernelConformance, LockstepAnswersAsLinuxDoes) {
   const std::string on_linux = run_on_linux(probe);
   ASSERT_NE(on_linux, "");
   for (const std::uint64_t seed : {1u, 2u}) {
-    Stage stage(quick_network(seed));
-    stage.add("probe",
-              {"/usr/bin/python3", probe_directory + "probe.py", probe.module, probe.name});
-    stage.world.run_until(WorldTime(120s));
-    std::string simulated = stage.run.undecided();
-    for (const std::string& line : stage.said["probe"]) simulated += line + "\n";
+    Cluster cluster(quick_network(seed));
+    cluster.add("probe",
+                {"/usr/bin/python3", probe_directory + "probe.py", probe.module, probe.name});
+    cluster.world.run_until(WorldTime(120s));
+    std::string simulated = cluster.run.undecided();
+    for (const std::string& line : cluster.output["probe"]) simulated += line + "\n";
     EXPECT_EQ(simulated, on_linux) << "seed " << seed;
   }
 }

@@ -1,5 +1,4 @@
-// In a container with Docker's own rules programs can't run, and whoever asks is told what permits
-// them.
+// Real programs cannot run under Docker's default profile. The error must say how to permit them.
 #include <gmock/gmock.h>
 
 #include "tests/programs/container.hpp"
@@ -10,17 +9,17 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST(Container, SaysWhatIsRefusedAndHowItIsPermitted) {
+TEST(Container, ErrorNamesTheRefusedCallAndTheFix) {
   LOCKSTEP_NEEDS_PROGRAMS();
-  const std::string told = told_in_a_container([] {
+  const std::string result = told_in_a_container([] {
     const auto possible = check_host_support();
     return possible ? std::string("nothing is refused") : possible.error().text;
   });
-  EXPECT_THAT(told, HasSubstr("pidfd_getfd is refused"));
-  EXPECT_THAT(told, HasSubstr("--security-opt seccomp=unconfined"));
+  EXPECT_THAT(result, HasSubstr("pidfd_getfd is refused"));
+  EXPECT_THAT(result, HasSubstr("--security-opt seccomp=unconfined"));
 }
 
-TEST(Container, HasNoDiskAndNoNumbersForEachNode) {
+TEST(Container, RefusesNamespaces) {
   LOCKSTEP_NEEDS_A_DISK();
   EXPECT_THAT(told_in_a_container(missing_here), HasSubstr("namespaces"));
 }

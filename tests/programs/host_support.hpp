@@ -29,7 +29,7 @@ inline void skip_unless_required(const std::string& reason) {
   }                                                                                      \
   static_assert(true)
 
-/// Likewise where programs write to the machine's own folders.
+/// Skips a test whose programs write files, if nodes get no private file system here.
 #define LOCKSTEP_NEEDS_A_DISK()                                                             \
   if (const std::string missing = ::lockstep::programs::missing_here(); !missing.empty()) { \
     return ::lockstep::programs::skip_unless_required(                                      \

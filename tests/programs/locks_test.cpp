@@ -1,5 +1,4 @@
-// Lock libraries as they are shipped, against a real server: where they break, and that a seed
-// gives one run.
+// The unmodified redis-py lock, against the real and the simulated Redis.
 #include <gmock/gmock.h>
 #include <unistd.h>
 
@@ -9,7 +8,7 @@
 
 #include "backends/redis/client_bytes.hpp"
 #include "backends/redis/server.hpp"
-#include "tests/programs/stage.hpp"
+#include "tests/programs/cluster.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -39,9 +38,9 @@ struct RedisCodec final : Codec {
 
 enum class Service : std::uint8_t { real, simulated };
 
-/// Whoever wants redis-py's Lock, and the server that it was written for.
-struct LockPlay : Stage {
-  LockPlay(Service service, std::uint64_t seed) : Stage(of_seed(seed)) {
+/// Two clients that compete for redis-py's Lock, and their server.
+struct LockSetup : Cluster {
+  LockSetup(Service service, std::uint64_t seed) : Cluster(of_seed(seed)) {
     if (service == Service::real) {
       add("redis", {"redis-server", "--port", "6379", "--save", "", "--protected-mode", "no"});
     } else {
@@ -51,7 +50,7 @@ struct LockPlay : Stage {
         options.servers = {env.id()};
         return redis::serve(env, options);
       };
-      const sim::Node& node = world.add("redis", serve, since_1970);
+      const sim::Node& node = world.add("redis", serve, start_date);
       run.add_host({"redis", node.id(), [](Env&) { return std::make_unique<RedisCodec>(); }});
     }
     world.call_at(WorldTime(100ms), [this] {
@@ -75,40 +74,40 @@ bool has_redis() {
 
 class RedisPy : public testing::TestWithParam<Service> {};
 
-TEST_P(RedisPy, HoldsItsLockAloneWhenNothingHappens) {
+TEST_P(RedisPy, NeverLosesTheLockWithoutFaults) {
   LOCKSTEP_NEEDS_REDIS();
-  LockPlay play(GetParam(), 1);
-  play.world.run_until(WorldTime(60s));
-  EXPECT_EQ(play.run.undecided(), "");
+  LockSetup setup(GetParam(), 1);
+  setup.world.run_until(WorldTime(60s));
+  EXPECT_EQ(setup.run.undecided(), "");
   for (const std::string name : {"alice", "bob"}) {
-    EXPECT_THAT(play.said[name], testing::SizeIs(10));
-    EXPECT_THAT(play.said[name], Not(Contains(HasSubstr("lost"))));
+    EXPECT_THAT(setup.output[name], testing::SizeIs(10));
+    EXPECT_THAT(setup.output[name], Not(Contains(HasSubstr("lost"))));
   }
 }
 
-TEST_P(RedisPy, PausedBeyondItsLeaseLosesTheLockAndLearnsItTooLate) {
+TEST_P(RedisPy, LosesTheLockWhenPausedBeyondItsLease) {
   LOCKSTEP_NEEDS_REDIS();
-  LockPlay play(GetParam(), 1);
+  LockSetup setup(GetParam(), 1);
   std::string paused;
-  const auto note = play.run.on_line;
-  play.run.on_line = [&](const Line& line) {
+  const auto note = setup.run.on_line;
+  setup.run.on_line = [&](const Line& line) {
     note(line);
     if (!paused.empty() || !line.text.ends_with("holds")) return;
     paused = line.env.name();
-    play.world.call_at(play.world.now(), [&] { play.world.find(paused)->pause(); });
-    play.world.call_at(play.world.now() + 15s, [&] { play.world.find(paused)->resume(); });
+    setup.world.call_at(setup.world.now(), [&] { setup.world.find(paused)->pause(); });
+    setup.world.call_at(setup.world.now() + 15s, [&] { setup.world.find(paused)->resume(); });
   };
-  play.world.run_until(WorldTime(60s));
-  EXPECT_THAT(play.said[paused], Contains(paused + " had lost it"));
+  setup.world.run_until(WorldTime(60s));
+  EXPECT_THAT(setup.output[paused], Contains(paused + " had lost it"));
 }
 
-TEST_P(RedisPy, GivesOneRunForOneSeed) {
+TEST_P(RedisPy, IsDeterministic) {
   LOCKSTEP_NEEDS_REDIS();
   std::set<std::uint64_t> digests;
   for (int run = 0; run < 3; ++run) {
-    LockPlay play(GetParam(), 7);
-    play.world.run_until(WorldTime(30s));
-    digests.insert(play.world.digest().value());
+    LockSetup setup(GetParam(), 7);
+    setup.world.run_until(WorldTime(30s));
+    digests.insert(setup.world.digest().value());
   }
   EXPECT_EQ(digests.size(), 1u);
 }

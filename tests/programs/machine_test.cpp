@@ -11,13 +11,14 @@ using testing::ElementsAre;
 using SimulatedMachine = PythonNodes;
 
 TEST_F(SimulatedMachine, StampsASharedFileWithTheClockOfItsWriter) {
-  Stage stage;
-  sim::Node& writer = add_python(stage, "writer", "time.sleep(2); open('/dev/shm/shared/a', 'w')");
-  add_python(stage, "reader",
+  Cluster cluster;
+  sim::Node& writer =
+      add_python(cluster, "writer", "time.sleep(2); open('/dev/shm/shared/a', 'w')");
+  add_python(cluster, "reader",
              "time.sleep(5); print(round(time.time() - os.stat('/dev/shm/shared/a').st_mtime))");
-  stage.world.call_at(WorldTime(1s), [&writer] { writer.jump_wall(-60s); });
-  stage.world.run_until(WorldTime(9s));
-  EXPECT_THAT(stage.said["reader"], ElementsAre("63"));
+  cluster.world.call_at(WorldTime(1s), [&writer] { writer.jump_wall(-60s); });
+  cluster.world.run_until(WorldTime(9s));
+  EXPECT_THAT(cluster.output["reader"], ElementsAre("63"));
 }
 
 TEST_F(SimulatedMachine, LooksTheSameInEveryRunOfASeed) {
@@ -46,11 +47,11 @@ TEST_F(SimulatedMachine, ListsNoProcessButItsOwn) {
 time.sleep(1)
 print([name for name in os.listdir("/proc") if name.isdigit()], os.path.exists("/proc/32000")))";
   for (int run = 0; run < 2; ++run) {
-    Stage stage;
-    stage.add("python", {"/usr/bin/env", "PYTHONHASHSEED=0", "HOME=/", "/usr/bin/python3", "-c",
-                         "import os, time" + code});
-    stage.world.run_until(WorldTime(9s));
-    EXPECT_THAT(stage.said["python"], ElementsAre("['1', '2'] False"));
+    Cluster cluster;
+    cluster.add("python", {"/usr/bin/env", "PYTHONHASHSEED=0", "HOME=/", "/usr/bin/python3", "-c",
+                           "import os, time" + code});
+    cluster.world.run_until(WorldTime(9s));
+    EXPECT_THAT(cluster.output["python"], ElementsAre("['1', '2'] False"));
   }
 }
 
@@ -64,26 +65,26 @@ def timerfd(clock, flags, first, interval):
 )";
 
 TEST_F(SimulatedMachine, CountsTheTicksOfATimerDuringAPause) {
-  Stage stage;
-  sim::Node& node = add_python(stage, "node", std::string(timerfd_prelude) + R"(
+  Cluster cluster;
+  sim::Node& node = add_python(cluster, "node", std::string(timerfd_prelude) + R"(
 timer = timerfd(time.CLOCK_MONOTONIC, 0, 1, 1)
 time.sleep(10.5)
 print(struct.unpack("Q", os.read(timer, 8))[0]))");
-  stage.world.call_at(WorldTime(2500ms), [&node] { node.pause(); });
-  stage.world.call_at(WorldTime(7700ms), [&node] { node.resume(); });
-  stage.world.run_until(WorldTime(20s));
-  EXPECT_THAT(stage.said["node"], ElementsAre("10"));
+  cluster.world.call_at(WorldTime(2500ms), [&node] { node.pause(); });
+  cluster.world.call_at(WorldTime(7700ms), [&node] { node.resume(); });
+  cluster.world.run_until(WorldTime(20s));
+  EXPECT_THAT(cluster.output["node"], ElementsAre("10"));
 }
 
 TEST_F(SimulatedMachine, CancelsATimerThatAskedForItWhenTheClockIsSet) {
-  Stage stage;
-  sim::Node& node = add_python(stage, "node", std::string(timerfd_prelude) + R"(
+  Cluster cluster;
+  sim::Node& node = add_python(cluster, "node", std::string(timerfd_prelude) + R"(
 absolute_and_cancel_on_set = 3
 try: os.read(timerfd(time.CLOCK_REALTIME, absolute_and_cancel_on_set, int(time.time()) + 60, 0), 8)
 except OSError as error: print(error.strerror, now()))");
-  stage.world.call_at(WorldTime(2500ms), [&node] { node.jump_wall(1s); });
-  stage.world.run_until(WorldTime(99s));
-  EXPECT_THAT(stage.said["node"], ElementsAre("Operation canceled 2"));
+  cluster.world.call_at(WorldTime(2500ms), [&node] { node.jump_wall(1s); });
+  cluster.world.run_until(WorldTime(99s));
+  EXPECT_THAT(cluster.output["node"], ElementsAre("Operation canceled 2"));
 }
 
 }  // namespace

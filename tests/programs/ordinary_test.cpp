@@ -1,4 +1,4 @@
-// What ordinary programs do is answered in virtual time, as their documentation has it.
+// Common operations of programs behave as documented, in simulated time.
 #include <gmock/gmock.h>
 
 #include "tests/programs/python.hpp"
@@ -8,15 +8,15 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-struct Habit {
+struct Feature {
   std::string name;
   std::string python;
   Lines prints;
 };
 
 // NOLINTNEXTLINE(readability-function-size): a table
-const std::vector<Habit>& habits() {
-  static const std::vector<Habit> all = {
+const std::vector<Feature>& features() {
+  static const std::vector<Feature> all = {
       {"Threads",
        R"(
 lock = threading.Lock()
@@ -154,17 +154,17 @@ except socket.gaierror as e: print(e.strerror))",
   return all;
 }
 
-class Ordinary : public testing::TestWithParam<Habit> {};
+class Ordinary : public testing::TestWithParam<Feature> {};
 
-TEST_P(Ordinary, HabitOfProgramsWorks) {
+TEST_P(Ordinary, FeatureWorks) {
   LOCKSTEP_NEEDS_PYTHON();
   EXPECT_EQ(run_python(GetParam().python), GetParam().prints);
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, Ordinary, testing::ValuesIn(habits()),
+INSTANTIATE_TEST_SUITE_P(Each, Ordinary, testing::ValuesIn(features()),
                          [](const auto& each) { return each.param.name; });
 
-TEST(Chance, IsTheSameForOneSeedAndAnotherForTheNext) {
+TEST(Randomness, DependsOnlyOnTheSeed) {
   LOCKSTEP_NEEDS_PYTHON();
   const std::string draws = R"(
 import random, uuid

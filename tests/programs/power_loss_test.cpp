@@ -17,8 +17,8 @@ class PowerLoss : public PythonNodes {
   /// reboot. `write(name, text)` creates a file and returns its descriptor.
   static std::vector<std::string> survivors(const std::string& before, Duration at,
                                             const std::string& after, bool crashes_first = false) {
-    Stage stage;
-    sim::Node& node = add_python(stage, "node",
+    Cluster cluster;
+    sim::Node& node = add_python(cluster, "node",
                                  R"(
 import ctypes, mmap
 def write(name, text, flags=os.O_TRUNC):
@@ -31,12 +31,12 @@ if is_first: os.mkdir("/tmp/data"); os.sync()
 os.chdir("/tmp/data")
 exec(r''')" + before + "\n''' if is_first else r'''" +
                                      after + "''')\ntime.sleep(9999)");
-    if (crashes_first) stage.world.call_at(WorldTime(at - 1ms), [&node] { node.kill(); });
-    stage.world.call_at(WorldTime(at), [&node] { node.power_off(); });
-    stage.world.call_at(WorldTime(at + 100s), [&node] { node.start(); });
-    stage.world.run_until(WorldTime(at + 110s));
-    EXPECT_EQ(stage.run.undecided(), "");
-    return stage.said["node"];
+    if (crashes_first) cluster.world.call_at(WorldTime(at - 1ms), [&node] { node.kill(); });
+    cluster.world.call_at(WorldTime(at), [&node] { node.power_off(); });
+    cluster.world.call_at(WorldTime(at + 100s), [&node] { node.start(); });
+    cluster.world.run_until(WorldTime(at + 110s));
+    EXPECT_EQ(cluster.run.undecided(), "");
+    return cluster.output["node"];
   }
 };
 
@@ -133,23 +133,23 @@ assert ctypes.CDLL(None).shmget(77, 4096, 0o1600) >= 0
 }
 
 TEST_F(PowerLoss, NeverUndoesWhatAnotherNodeDidInTheSharedDirectory) {
-  Stage stage;
-  sim::Node& first = add_python(stage, "first", R"(
+  Cluster cluster;
+  sim::Node& first = add_python(cluster, "first", R"(
 os.chdir("/dev/shm/shared")
 if not os.path.exists("token"):
     for name in "token", "lock":
         with open(name, "w") as file: file.write("1"); file.flush(); os.fsync(file)
     time.sleep(99)
 print(os.listdir("."), open("token").read()))");
-  add_python(stage, "second", R"(
+  add_python(cluster, "second", R"(
 time.sleep(1)
 os.chdir("/dev/shm/shared")
 os.unlink("lock")
 open("token", "w").write("2"))");
-  stage.world.call_at(WorldTime(2s), [&first] { first.power_off(); });
-  stage.world.call_at(WorldTime(3s), [&first] { first.start(); });
-  stage.world.run_until(WorldTime(9s));
-  EXPECT_THAT(stage.said["first"], ElementsAre("['token'] 2"));
+  cluster.world.call_at(WorldTime(2s), [&first] { first.power_off(); });
+  cluster.world.call_at(WorldTime(3s), [&first] { first.start(); });
+  cluster.world.run_until(WorldTime(9s));
+  EXPECT_THAT(cluster.output["first"], ElementsAre("['token'] 2"));
 }
 
 }  // namespace

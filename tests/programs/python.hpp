@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/programs/stage.hpp"
+#include "tests/programs/cluster.hpp"
 
 #define LOCKSTEP_NEEDS_PYTHON() \
   LOCKSTEP_NEEDS_PROGRAMS();    \
@@ -15,22 +15,22 @@
 namespace lockstep::programs {
 
 /// The code can use the common modules, and `now()` for the whole seconds since its start.
-inline sim::Node& add_python(Stage& stage, const std::string& name, const std::string& code) {
+inline sim::Node& add_python(Cluster& cluster, const std::string& name, const std::string& code) {
   const std::string prelude = R"(
 import os, select, signal, socket, subprocess, threading, time
 start = time.monotonic()
 def now(): return int(time.monotonic() - start + 0.01)
 )";
-  return stage.add(name, {"/usr/bin/python3", "-c", prelude + code});
+  return cluster.add(name, {"/usr/bin/python3", "-c", prelude + code});
 }
 
 /// What a single node prints.
 inline std::vector<std::string> run_python(const std::string& code, std::uint64_t seed = 1) {
-  Stage stage(quick_network(seed));
-  add_python(stage, "python", code);
-  stage.world.run_until(WorldTime(600s));
-  EXPECT_EQ(stage.run.undecided(), "");
-  return stage.said["python"];
+  Cluster cluster(quick_network(seed));
+  add_python(cluster, "python", code);
+  cluster.world.run_until(WorldTime(600s));
+  EXPECT_EQ(cluster.run.undecided(), "");
+  return cluster.output["python"];
 }
 
 /// For tests that need Python, and nodes with a private disk.

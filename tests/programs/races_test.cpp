@@ -27,11 +27,11 @@ for round in range(40):
     time.sleep(0.5)
     try: )" + release + R"(
     except FileNotFoundError: pass)";
-    Stage stage;
-    for (const char* name : {"ann", "bob"}) add_python(stage, name, code);
-    stage.world.run_until(WorldTime(60s));
-    std::multiset<std::string> grants(stage.said["ann"].begin(), stage.said["ann"].end());
-    grants.insert(stage.said["bob"].begin(), stage.said["bob"].end());
+    Cluster cluster;
+    for (const char* name : {"ann", "bob"}) add_python(cluster, name, code);
+    cluster.world.run_until(WorldTime(60s));
+    std::multiset<std::string> grants(cluster.output["ann"].begin(), cluster.output["ann"].end());
+    grants.insert(cluster.output["bob"].begin(), cluster.output["bob"].end());
     EXPECT_EQ(std::set(grants.begin(), grants.end()).size(), 40u) << "somebody wins each round";
     return static_cast<int>(grants.size()) - 40;
   }

@@ -17,7 +17,7 @@ s.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
 
 /// A client connects at 1 s, runs `code` on its socket `s`, and prints how and when its next read
 /// ends. The server prints the same for its end.
-struct Connected : Stage {
+struct Connected : Cluster {
   explicit Connected(const std::string& code)
       : server(add_python(*this, "server", std::string(R"(
 s = socket.create_server(("", 7000)).accept()[0]
@@ -35,7 +35,7 @@ s = socket.create_connection(("server", 7000))
   }
   std::vector<std::string> client_output() {
     world.run_until(WorldTime(4000s));
-    return said["client"];
+    return output["client"];
   }
 
   static constexpr const char* report_end = R"(
@@ -54,7 +54,7 @@ TEST_F(Tcp, KeepaliveEndsAConnectionAfterTheIdleTimeAndAllProbes) {
   Connected nodes(quick_keepalive);
   nodes.partition(2s, 100s);
   EXPECT_THAT(nodes.client_output(), ElementsAre("Connection timed out 12"));
-  EXPECT_THAT(nodes.said["server"], IsEmpty()) << "the reset is lost in the partition";
+  EXPECT_THAT(nodes.output["server"], IsEmpty()) << "the reset is lost in the partition";
 }
 
 TEST_F(Tcp, KeepaliveSurvivesAPartitionThatEndsBeforeTheLastProbe) {
@@ -97,17 +97,17 @@ TEST_F(Tcp, DataThatIsAcknowledgedAfterAPartitionEndsNothing) {
 }
 
 TEST_F(Tcp, AnotherNodeReachesOnlyListenersOnAnExternalAddress) {
-  Stage stage;
-  add_python(stage, "server", R"(
+  Cluster cluster;
+  add_python(cluster, "server", R"(
 listen = socket.create_server
 listeners = [listen((host, 7000 + i)) for i, host in enumerate(["127.0.0.1", "server", ""])]
 listeners += [listen(("::", 7003 + i), family=socket.AF_INET6, dualstack_ipv6=i) for i in (0, 1)]
 time.sleep(9))");
-  add_python(stage, "client", R"(
+  add_python(cluster, "client", R"(
 time.sleep(1)
 print([socket.socket().connect_ex(("server", port)) == 0 for port in range(7000, 7005)]))");
-  stage.world.run_until(WorldTime(5s));
-  EXPECT_THAT(stage.said["client"], ElementsAre("[False, True, True, False, True]"));
+  cluster.world.run_until(WorldTime(5s));
+  EXPECT_THAT(cluster.output["client"], ElementsAre("[False, True, True, False, True]"));
 }
 
 TEST_F(Tcp, AConnectionThatFoundTheBacklogFullSucceedsWhenItIsRepeated) {

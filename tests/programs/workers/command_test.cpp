@@ -11,7 +11,7 @@ namespace {
 
 using testing::ElementsAre;
 
-TEST(Command, IsReadAsAShellDoes) {
+TEST(Command, IsSplitAsByAShell) {
   EXPECT_THAT(words_in("./worker.py --name 'my job' \"\" a\\ b"),
               ElementsAre("./worker.py", "--name", "my job", "", "a b"));
   EXPECT_THAT(words_in("  "), ElementsAre());

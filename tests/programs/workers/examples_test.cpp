@@ -1,5 +1,5 @@
-// The workers of examples/ do the same in each language: alone when nothing happens, and not when
-// one of them is paused beyond its lease.
+// The example workers behave alike in every language. They provide mutual exclusion without faults,
+// and lose it when a pause outlasts the lease.
 #include <gmock/gmock.h>
 
 #include <cstdlib>
@@ -16,9 +16,9 @@ using testing::HasSubstr;
 
 struct Example {
   const char* language;
-  const char* needs;    // in words
-  const char* prepare;  // fails where that isn't there; runs in the folder of the test
-  const char* command;  // as seen from there
+  const char* needs;    // the requirements, for the skip message
+  const char* prepare;  // Runs in the test's directory, and fails if a requirement is missing.
+  const char* command;  // relative to the test's directory
 };
 
 // NOLINTNEXTLINE(readability-identifier-naming): GoogleTest looks for this name
@@ -74,7 +74,7 @@ class Examples : public Workers, public testing::WithParamInterface<Example> {
   std::string folder_;
 };
 
-TEST_P(Examples, HoldAloneWhenNothingHappens) {
+TEST_P(Examples, PassWithoutFaults) {
   const Outcome outcome = run_it();
   EXPECT_EQ(outcome.gave_up, "");
   EXPECT_GE(outcome.record.beliefs.size(), 10u);
@@ -99,7 +99,7 @@ TEST_P(Examples, LoseAnUpdateWhenPausedBeyondTheLease) {
   EXPECT_THAT(verdict(outcome, "no-lost-update").explanation, HasSubstr("stale write"));
 }
 
-TEST_P(Examples, AreTheSameRunEachTime) {
+TEST_P(Examples, AreDeterministic) {
   scenario.faults = {pause(15s, 1)};
   EXPECT_EQ(run_it().digest, run_it().digest);
 }
@@ -107,10 +107,10 @@ TEST_P(Examples, AreTheSameRunEachTime) {
 INSTANTIATE_TEST_SUITE_P(In, Examples, testing::ValuesIn(examples),
                          [](const auto& each) { return std::string(each.param.language); });
 
-/// In one language: it takes many runs.
-class Shrunken : public Examples {};
+/// Shrinking takes many runs, so it is tested in one language only.
+class ShrunkExample : public Examples {};
 
-TEST_P(Shrunken, ViolationsKeepTheOneFaultThatMatters) {
+TEST_P(ShrunkExample, KeepsOnlyTheFaultThatMatters) {
   scenario.faults = {pause(1s, 2), pause(15s, 3), pause(2s, 5)};
   (void)run_it();
   const auto small =
@@ -119,7 +119,7 @@ TEST_P(Shrunken, ViolationsKeepTheOneFaultThatMatters) {
   EXPECT_EQ(small->scenario.faults.size(), 1u) << small->runs << " runs";
 }
 
-INSTANTIATE_TEST_SUITE_P(In, Shrunken, testing::Values(python));
+INSTANTIATE_TEST_SUITE_P(In, ShrunkExample, testing::Values(python));
 
 }  // namespace
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-// Whole programs as clients: what they say and do is judged as of any other lock.
+// Real programs as clients. Their protocol lines and requests are checked like those of any lock.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST_F(Workers, WhoHoldAtOnceBreakTheLock) {
+TEST_F(Workers, SimultaneousHoldersViolateExclusion) {
   const Outcome outcome = run_script(R"(
 echo '{"holds": "job"}'
 sleep 1
@@ -24,7 +24,7 @@ echo '{"releases": "job"}')");
   EXPECT_EQ(verdict(outcome, "belief-exclusion").status, Status::violated);
 }
 
-TEST_F(Workers, WhoHoldInTurnDoNot) {
+TEST_F(Workers, ConsecutiveHoldersPass) {
   const Outcome outcome = run_script(R"(
 [ "$LOCKSTEP_NODE" = client-1 ] || sleep 5
 echo '{"holds": "job"}'
@@ -34,7 +34,7 @@ echo '{"releases": "job"}')");
   EXPECT_EQ(verdict(outcome, "belief-exclusion").status, Status::holds);
 }
 
-TEST_F(Workers, WhoStopBelievingInTimeDoNot) {
+TEST_F(Workers, ABeliefEndsAtItsDeadline) {
   const Outcome outcome = run_script(R"(
 [ "$LOCKSTEP_NODE" = client-1 ] || sleep 5
 echo '{"holds": "job", "for": 4.5}'
@@ -43,7 +43,7 @@ sleep 9)");
   EXPECT_EQ(outcome.record.beliefs.at(0).end, BeliefEnd::deadline);
 }
 
-TEST_F(Workers, WhoEndWithTheLockInTheirHandsBelieveNoLonger) {
+TEST_F(Workers, ABeliefEndsWhenTheProcessExits) {
   const Outcome outcome = run_script(R"(
 [ "$LOCKSTEP_NODE" = client-1 ] || sleep 5
 echo '{"holds": "job"}')");
@@ -51,7 +51,7 @@ echo '{"holds": "job"}')");
   EXPECT_EQ(outcome.record.beliefs.at(0).end, BeliefEnd::crashed);
 }
 
-TEST_F(Workers, WhoSayNothingAreNotJudged) {
+TEST_F(Workers, NoProtocolLineMakesTheRunInconclusive) {
   const Outcome outcome = run_script("echo 'no such module: redis' >&2; exit 3");
   EXPECT_THAT(outcome.gave_up, HasSubstr("ended with 3: no such module: redis"));
   for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
@@ -74,7 +74,7 @@ echo '{"releases": "a"}'; echo '{"lost": "a"}')");
   EXPECT_EQ(outcome.record.beliefs.at(0).token, 7u);
 }
 
-TEST_F(Workers, LinesThatThreadsJoinedAndLoggersBeganAreRead) {
+TEST_F(Workers, JoinedAndPrefixedLinesAreParsed) {
   scenario.clients = 1;
   const Outcome outcome = run_script(R"(
 echo 'INFO {"holds": "a"}{"holds": "b"}'
@@ -83,7 +83,7 @@ echo '{"releases": "a"} {"releases": "b"}')");
   EXPECT_EQ(outcome.record.beliefs.at(1).end, BeliefEnd::released);
 }
 
-TEST_F(Workers, AreStruckWhereNobodyServesTheirLock) {
+TEST_F(Workers, EveryFaultHasATargetWithoutAService) {
   DrawOptions options;
   options.base = scenario;
   options.swarm = true;
@@ -96,7 +96,7 @@ TEST_F(Workers, AreStruckWhereNobodyServesTheirLock) {
   }
 }
 
-TEST_F(Workers, WhatElseTheyPrintIsToldBesideWhatTheyBelieve) {
+TEST_F(Workers, OtherOutputAppearsInTheTrace) {
   scenario.clients = 1;
   const std::string file = own_file();
   std::ofstream(file) << "echo 'begins'; echo '{\"holds\": \"a\"}'; echo 'is unwell' >&2";
@@ -121,7 +121,7 @@ INSTANTIATE_TEST_SUITE_P(Line, InvalidField,
                          testing::Values(R"({"holds": "job", "for": "8"})",
                                          R"({"holds": "job", "token": -1})"));
 
-TEST_F(Workers, WhoFailsIsStartedAgain) {
+TEST_F(Workers, AFailedWorkerIsRestarted) {
   scenario.clients = 1;
   scenario.duration = 10s;
   const Outcome outcome = run_script(R"(
@@ -134,7 +134,7 @@ exit 1)");
   }));
 }
 
-TEST_F(Workers, WhoFailsBeforeItEverHeldTheLockIsARivalLater) {
+TEST_F(Workers, AWorkerThatFailsBeforeAcquiringCompetesLater) {
   LOCKSTEP_NEEDS_A_DISK();
   scenario.clients = 2;
   scenario.duration = 10s;
@@ -150,7 +150,7 @@ sleep 5)");
   EXPECT_EQ(holders.size(), 2u);
 }
 
-/// curl isn't everywhere; a shell can't speak HTTP, Python can.
+/// This is Python because a shell needs curl for HTTP, and curl may not be installed.
 constexpr const char* two_writers = R"(
 import os, time, urllib.request as web
 def put(value, **headers):
@@ -161,7 +161,7 @@ time.sleep(2 if late else 1)
 put(seen + 1)
 )";
 
-TEST_F(Workers, AnUpdateThatIsLostIsFoundWithoutAWordOfTheirs) {
+TEST_F(Workers, ALostUpdateIsFoundWithoutProtocolLines) {
   const std::string file = own_file();
   std::ofstream(file) << two_writers;
   const Outcome outcome = run_program("/usr/bin/python3 " + file);
@@ -169,7 +169,7 @@ TEST_F(Workers, AnUpdateThatIsLostIsFoundWithoutAWordOfTheirs) {
   EXPECT_EQ(verdict(outcome, "no-lost-update").status, Status::violated);
 }
 
-/// PHP asks so, and reads on until the connection ends.
+/// Like PHP, this sends an HTTP/1.0 request and reads until the server closes the connection.
 constexpr const char* until_the_end = R"(
 import socket
 resource = socket.create_connection(("resource", 80))
@@ -179,7 +179,7 @@ while resource.recv(100):
 print('{"holds": "job"}', flush=True)
 )";
 
-TEST_F(Workers, WhoReadsToTheEndOfTheConnectionComesToIt) {
+TEST_F(Workers, TheResourceClosesAnHttp10Connection) {
   scenario.clients = 1;
   const std::string file = own_file();
   std::ofstream(file) << until_the_end;
@@ -188,7 +188,7 @@ TEST_F(Workers, WhoReadsToTheEndOfTheConnectionComesToIt) {
   EXPECT_EQ(outcome.record.beliefs.size(), 1u);
 }
 
-TEST_F(Workers, ALockOnASharedFileIsHeldByOne) {
+TEST_F(Workers, FlockOnASharedFileIsExclusive) {
   LOCKSTEP_NEEDS_A_DISK();
   const Outcome outcome = run_script(R"(
 exec 9>/dev/shm/shared/job

@@ -14,7 +14,7 @@
 
 namespace lockstep {
 
-/// A script, and a run of it by two clients.
+/// Runs a script as the program of two clients.
 class Workers : public testing::Test {
  protected:
   static void SetUpTestSuite() {

@@ -10,11 +10,11 @@ namespace {
 
 /// Plays reads ("r"), writes ("w5"), writes of another process ("x5") and new holds ("|"). Returns
 /// "lost", "unclear" or "fine".
-std::string outcome_of(const std::string& play) {
+std::string outcome_of(const std::string& setup) {
   std::vector<ObservedAccess> accesses;
   ObservedAccess stored{.hold = 1};
   std::uint64_t seen = 0;
-  std::istringstream words(play);
+  std::istringstream words(setup);
   for (std::string word; words >> word;) {
     if (word == "|") {
       ++stored.hold;
@@ -35,25 +35,25 @@ std::string outcome_of(const std::string& play) {
 }
 
 TEST(WriteBasis, AccusesNoSingleThread) {
-  for (const char* play :
+  for (const char* setup :
        {"r w1 | r w2", "r r w1 | r r w2", "r w1 w1 | r w2 w2", "r w1 w2 | r w3 w4",
         "r w-1 w1 | r w-1 w2", "r r w1 w2 | r r w3 w4", "r w1 w1 r | r w2 w2 r", "r r w1 w1 w2",
         "w0 r w1 r | r w2 r", "r x1 | r w2", "r r w7 | r r w9 | r r w16", "r w0 | r w0",
         "r r w1 | r r w0 | r r w1", "r r w1 | r r w2 | w0"}) {
-    EXPECT_EQ(outcome_of(play), "fine") << play;
+    EXPECT_EQ(outcome_of(setup), "fine") << setup;
   }
 }
 
 TEST(WriteBasis, FindsUpdatesThatInterleave) {
-  for (const char* play : {"r r w1 | r w1 w2", "r r w1 | w1", "r r w-5 r w-5 r w-10 w-10",
-                           "r x1 r w1 w2", "r r r w1 r w1 w1 w2"}) {
-    EXPECT_EQ(outcome_of(play), "lost") << play;
+  for (const char* setup : {"r r w1 | r w1 w2", "r r w1 | w1", "r r w-5 r w-5 r w-10 w-10",
+                            "r x1 r w1 w2", "r r r w1 r w1 w1 w2"}) {
+    EXPECT_EQ(outcome_of(setup), "lost") << setup;
   }
 }
 
 TEST(WriteBasis, LeavesOpenWhatARaceAndOneThreadCanBothProduce) {
-  for (const char* play : {"r r w1 w1", "r r w5 w7", "r r w1 r w1", "r r w5 | r w7 w10"}) {
-    EXPECT_EQ(outcome_of(play), "unclear") << play;
+  for (const char* setup : {"r r w1 w1", "r r w5 w7", "r r w1 r w1", "r r w5 | r w7 w10"}) {
+    EXPECT_EQ(outcome_of(setup), "unclear") << setup;
   }
 }
 

@@ -1,5 +1,5 @@
-// A program as others write them, in plain C: does the steps that its arguments name, one after the
-// other, and prints what it saw. It knows nothing of Lockstep.
+// An ordinary C-style program that knows nothing of Lockstep. It executes the steps in its
+// arguments in order, and prints what it observes.
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -25,8 +25,8 @@ void sleep_for(long millis) {
   }
 }
 
-/// A socket at `host` and `port`: connected, or bound when there is no host. -1, with errno or a
-/// word.
+/// Returns a socket that is connected to `host` and `port`, or bound to `port` if `host` is null.
+/// On failure, it returns -1 and sets `why`.
 int open_socket(const char* host, const char* port, int type, const char** why) {
   addrinfo wanted = {};
   addrinfo* found = nullptr;
@@ -46,7 +46,7 @@ int open_socket(const char* host, const char* port, int type, const char** why) 
   return failed ? -1 : made;
 }
 
-/// Sends a word and prints the answer, or what went wrong, after five seconds at most.
+/// Sends a word and prints the reply or the error. It waits for at most 5 s.
 void ask(const char* host, const char* port, const char* word, int type) {
   const char* why = "";
   char answer[100] = "";
@@ -67,17 +67,17 @@ void ask(const char* host, const char* port, const char* word, int type) {
   close(peer);
 }
 
-/// Sends back what it gets, for ever.
+/// An echo server that never returns.
 void echo(const char* port) {
   const char* why = "";
   char word[100];
-  const int door = open_socket(nullptr, port, SOCK_STREAM, &why);
-  if (door < 0 || listen(door, 10) != 0) {
+  const int listener = open_socket(nullptr, port, SOCK_STREAM, &why);
+  if (listener < 0 || listen(listener, 10) != 0) {
     printf("no door: %s\n", why);
     return;
   }
   for (;;) {
-    const int client = accept(door, nullptr, nullptr);
+    const int client = accept(listener, nullptr, nullptr);
     for (ssize_t got; (got = recv(client, word, sizeof word, 0)) > 0;) {
       send(client, word, static_cast<size_t>(got), MSG_NOSIGNAL);
     }

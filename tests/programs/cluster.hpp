@@ -1,5 +1,5 @@
 #pragma once
-// A World of real programs, and what they said.
+// A test setup: a World of real programs that records their output and exit statuses.
 
 #include <gtest/gtest.h>
 
@@ -13,7 +13,7 @@
 
 namespace lockstep::programs {
 
-constexpr Duration since_1970 = 1'700'000'000s;
+constexpr Duration start_date = 1'700'000'000s;
 
 /// Every message takes a millisecond.
 inline sim::World::Options quick_network(std::uint64_t seed = 1) {
@@ -23,35 +23,35 @@ inline sim::World::Options quick_network(std::uint64_t seed = 1) {
   return options;
 }
 
-class Stage {
+class Cluster {
  public:
-  explicit Stage(const sim::World::Options& options = quick_network()) : world(options) {
-    run.on_line = [this](const Line& line) { said[line.env.name()].push_back(line.text); };
+  explicit Cluster(const sim::World::Options& options = quick_network()) : world(options) {
+    run.on_line = [this](const Line& line) { output[line.env.name()].push_back(line.text); };
   }
 
-  /// A node that runs the command. How each of its lives ended stands in `ended`.
+  /// Adds a node that runs the command. Each exit status is appended to `ended`.
   sim::Node& add(const std::string& name, std::vector<std::string> words) {
     Program program;
-    program.words = std::move(words);
+    program.argv = std::move(words);
     program.environment = {"PATH=/usr/bin:/bin", "LANG=C.UTF-8", "PYTHONUNBUFFERED=1",
                            "PYTHONDONTWRITEBYTECODE=1", "NODE=" + name};
-    // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): the node keeps it
+    // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): the node owns the lambda
     const auto main = [this, name, program](Env& env) -> Task<void> {
-      const Result<Ending> ending = co_await run_program(env, run, program);
+      const Result<ExitStatus> ending = co_await run_program(env, run, program);
       ended[name].push_back(ending ? ending->describe() : "undecided");
     };
-    sim::Node& node = world.add(name, main, since_1970);
+    sim::Node& node = world.add(name, main, start_date);
     run.add_host({name, node.id(), {}});
     return node;
   }
-  /// One that runs tests/witness with these steps.
+  /// Adds a node that runs tests/support/witness with these steps.
   sim::Node& add_witness(const std::string& name, std::vector<std::string> steps) {
     steps.insert(steps.begin(), LOCKSTEP_WITNESS);
     return add(name, std::move(steps));
   }
 
   Run run;
-  std::map<std::string, std::vector<std::string>> said;
+  std::map<std::string, std::vector<std::string>> output;
   std::map<std::string, std::vector<std::string>> ended;
   sim::World world;
 };
