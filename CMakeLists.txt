@@ -83,8 +83,13 @@ lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplu
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 
-lockstep_library(programs EXCEPT workers DEPENDS lockstep::core lockstep::sim)
-include(LockstepVdso)
+lockstep_library(programs EXCEPT arch workers DEPENDS lockstep::core lockstep::sim)
+if(EXISTS ${PROJECT_SOURCE_DIR}/programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
+  target_sources(lockstep_programs PRIVATE programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
+  include(LockstepVdso)
+else()
+  target_sources(lockstep_programs PRIVATE programs/arch/unsupported.cpp)
+endif()
 lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 

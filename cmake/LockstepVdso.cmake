@@ -1,5 +1,5 @@
-# The vDSO from which real programs read their clocks (programs/vdso/): an image of its own, which
-# lockstep_programs carries in its data.
+# Builds the vDSO from which real programs read their clocks (programs/vdso/), and embeds the file
+# in lockstep_programs.
 set(vdso ${PROJECT_BINARY_DIR}/vdso.so)
 add_library(lockstep_vdso MODULE ${PROJECT_SOURCE_DIR}/programs/vdso/main.cpp)
 target_include_directories(lockstep_vdso PRIVATE ${PROJECT_SOURCE_DIR})
@@ -8,19 +8,19 @@ set_target_properties(lockstep_vdso PROPERTIES PREFIX "" OUTPUT_NAME vdso
   LINK_DEPENDS ${PROJECT_SOURCE_DIR}/programs/vdso/exports.map)
 target_compile_options(lockstep_vdso PRIVATE -O2 -fPIC -fno-stack-protector -fcf-protection=none
   -fno-asynchronous-unwind-tables -fno-sanitize=all)
-# One part that is loaded, with all that dl_vdso_vsym of glibc and Go's runtime look for.
+# One loadable segment, with the symbol tables and versions that glibc and Go's runtime look up.
 target_link_options(lockstep_vdso PRIVATE -nostdlib -fno-sanitize=all
   -Wl,--version-script=${PROJECT_SOURCE_DIR}/programs/vdso/exports.map
   -Wl,-soname=linux-vdso.so.1,--hash-style=both,--build-id=none
   -Wl,-z,noseparate-code,-z,max-page-size=4096,-z,norelro)
-# As an object whose symbols are _binary_vdso_so_start and _end. LLVM's linker, which CMake takes
-# for clang where it is installed, has no machine of its own and must be told (-m).
-set(machine_of_linker "")
+# The linker wraps the file in an object with the symbols _binary_vdso_so_start and _end. LLVM's
+# linker, which CMake chooses for clang, has no default target and needs -m.
+set(linker_target "")
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  set(machine_of_linker -m elf_x86_64)
+  set(linker_target -m elf_x86_64)
 endif()
 add_custom_command(OUTPUT ${vdso}.o DEPENDS lockstep_vdso WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
-  COMMAND ${CMAKE_LINKER} ${machine_of_linker} -r -z noexecstack -b binary -o vdso.so.o vdso.so
+  COMMAND ${CMAKE_LINKER} ${linker_target} -r -z noexecstack -b binary -o vdso.so.o vdso.so
   VERBATIM)
 set_source_files_properties(${vdso}.o PROPERTIES EXTERNAL_OBJECT ON GENERATED ON)
 target_sources(lockstep_programs PRIVATE ${vdso}.o)

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "programs/arch/arch.hpp"
 #include "programs/files/location.hpp"
 #include "programs/kernel/cycle_counter.hpp"
 
@@ -20,43 +21,11 @@ std::chrono::nanoseconds first_run_began() {
   return time;
 }
 
-/// Whether `code` has `instruction` with one of `uses` in the next few bytes. The instructions are
-/// so short that they also occur by chance, but not together with code that uses their result.
-bool has_instruction(std::string_view code, std::string_view instruction,
-                     bool (*is_used)(std::string_view next)) {
-  constexpr std::size_t window = 16;
-  for (std::size_t at = 0; (at = code.find(instruction, at)) != std::string_view::npos;) {
-    at += instruction.size();
-    if (is_used(code.substr(at, window))) return true;
-  }
-  return false;
-}
-
-/// rdtsc leaves the high half in edx, so `shl $32, %rdx` follows.
-bool combines_counter_halves(std::string_view next) {
-  return next.find("\x48\xc1\xe2\x20"sv) != std::string_view::npos;
-}
-
-/// rdrand and rdseed name a register in their next byte, and report success in the carry flag.
-bool checks_random_result(std::string_view next) {
-  if (next.size() < 2 || static_cast<unsigned char>(next[0]) < 0xf0) return false;
-  const bool jumps = next[1] == '\x72' || next[1] == '\x73';
-  return jumps || next.find("\x0f\x92"sv) != std::string_view::npos ||
-         next.find("\x0f\x42"sv) != std::string_view::npos;
-}
-
 std::string_view cpu_randomness_in(std::string_view image) {
   if (image.find("_ZNSt13random_device9_M_getvalEv"sv) != std::string_view::npos) {
     return "std::random_device, which reads the CPU's random number generator (rdrand or rdseed)";
   }
-  if (has_instruction(image, "\x0f\x31"sv, combines_counter_halves) ||
-      has_instruction(image, "\x0f\x01\xf9"sv, combines_counter_halves)) {
-    return "rdtsc, which reads the CPU's cycle counter";
-  }
-  if (has_instruction(image, "\x0f\xc7"sv, checks_random_result)) {
-    return "rdrand or rdseed, which read the CPU's random number generator";
-  }
-  return {};
+  return arch::find_nondeterministic_instruction(image);
 }
 
 }  // namespace

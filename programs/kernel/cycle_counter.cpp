@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "programs/arch/arch.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/kernel/memory_map.hpp"
 
@@ -15,26 +16,13 @@ namespace {
 
 using namespace std::string_view_literals;
 
-/// rdtsc and rdtscp where Go's compiler puts them: before `shl $32, %rdx` or a jump to one. In
-/// their place stands `xor %eax, %eax`, as long as they are.
-struct Reading {
-  std::string_view code;
-  std::string_view instead;
-};
-constexpr Reading readings[] = {{"\x0f\x31\x48\xc1\xe2\x20"sv, "\x31\xc0"sv},
-                                {"\x0f\x31\xeb"sv, "\x31\xc0"sv},
-                                {"\x0f\x01\xf9\x48\xc1\xe2\x20"sv, "\x31\xc0\x90"sv}};
-
 void patch(const Descriptor& memory, std::uint64_t from, std::uint64_t to) {
   std::string text(to - from, '\0');
   const ssize_t got = ::pread(memory.number(), text.data(), text.size(), static_cast<off_t>(from));
   if (got != std::ssize(text)) return;
-  for (const Reading& reading : readings) {
-    std::size_t at = 0;
-    while ((at = text.find(reading.code, at)) != std::string::npos) {
-      (void)!::pwrite(memory.number(), reading.instead.data(), reading.instead.size(),
-                      static_cast<off_t>(from + at++));
-    }
+  for (const arch::CodePatch& change : arch::go_cycle_counter_patches(text)) {
+    (void)!::pwrite(memory.number(), change.bytes.data(), change.bytes.size(),
+                    static_cast<off_t>(from + change.offset));
   }
 }
 

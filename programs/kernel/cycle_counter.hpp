@@ -1,6 +1,13 @@
 #pragma once
-// Go draws the seeds of its scheduler from the processor's cycle counter, which differs in each
-// run.
+// Removes the reads of the CPU's cycle counter from Go programs. Go's runtime seeds its scheduler
+// from that counter, so without this patch two runs of one seed differ from their first messages.
+//
+// PR_SET_TSC is no alternative. It turns each read into a SIGSEGV, which kills Go programs and
+// glibc's loader unless a tracer or a handler inside the program emulates the instruction.
+//
+// The patch changes only the memory of a Go process, and only a read that is followed by the
+// instruction that uses its result. If a future Go compiles the read differently, it stays
+// unpatched, and the determinism check reports that two runs differ.
 
 #include <string>
 
@@ -8,7 +15,7 @@ namespace lockstep::programs {
 
 bool is_go_executable(const std::string& path);
 
-/// In a Go program, stopped before its first instruction, reading the counter gives 0 from now on.
+/// Patches the process if it runs a Go program. It must be stopped before its first instruction.
 void hide_cycle_counter(int pid);
 
 }  // namespace lockstep::programs

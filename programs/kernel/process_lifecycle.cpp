@@ -1,6 +1,5 @@
 // The part of Kernel that creates, resumes and ends threads and processes.
 #include <fmt/format.h>
-#include <linux/audit.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -12,6 +11,7 @@
 #include <cstring>
 
 #include "core/sorting.hpp"
+#include "programs/arch/arch.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/signals.hpp"
 #include "programs/kernel/stall_detector.hpp"
@@ -207,7 +207,7 @@ Thread* Kernel::thread_for(const seccomp_notif& call, const PendingClone& pendin
   if (++calls_ > run_.limits.calls) {
     give_up(*found, "has made more than " + std::to_string(run_.limits.calls) + " syscalls");
   }
-  if (call.data.arch != AUDIT_ARCH_X86_64) {
+  if (call.data.arch != arch::audit_architecture()) {
     give_up(*found, "is a program of 32 bits, which isn't covered");
   }
   return found;

@@ -2,11 +2,12 @@
 
 #include <signal.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 
 #include <algorithm>
 #include <fstream>
 #include <string>
+
+#include "programs/arch/syscalls.hpp"
 
 namespace lockstep::programs {
 namespace {

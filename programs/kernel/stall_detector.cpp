@@ -2,16 +2,16 @@
 
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cstring>
+#include <cerrno>
 #include <fstream>
 #include <map>
 #include <optional>
 #include <sstream>
 
+#include "programs/arch/arch.hpp"
 #include "programs/kernel/symbols.hpp"
 
 namespace lockstep::programs {
@@ -32,18 +32,17 @@ std::string name_of_call(long number) {
   }
 }
 
-std::optional<user_regs_struct> sample_registers(int tid) {
+std::optional<arch::Registers> sample_registers(int tid) {
   if (::ptrace(PTRACE_SEIZE, tid, nullptr, nullptr) != 0) return std::nullopt;
   ::ptrace(PTRACE_INTERRUPT, tid, nullptr, nullptr);
   // If the thread has just entered an intercepted syscall, it restarts that call after the stop.
   int status = 0;
   while (::waitpid(tid, &status, __WALL) < 0 && errno == EINTR) {
   }
-  user_regs_struct registers{};
-  const bool is_read = ::ptrace(PTRACE_GETREGS, tid, nullptr, &registers) == 0;
+  const std::optional<arch::Registers> registers = arch::Registers::read(tid);
   const long signal = status >> 16 == 0 && WIFSTOPPED(status) ? WSTOPSIG(status) : 0;
   ::ptrace(PTRACE_DETACH, tid, nullptr, signal);
-  return is_read ? std::optional(registers) : std::nullopt;
+  return registers;
 }
 
 }  // namespace
@@ -51,13 +50,13 @@ std::optional<user_regs_struct> sample_registers(int tid) {
 /// A loop that computes changes its registers. One that waits for memory repeats itself exactly.
 std::string StallDetector::find_spin_loop() const {
   constexpr int samples = 32;
-  std::map<std::uint64_t, user_regs_struct> by_address;
+  std::map<std::uint64_t, arch::Registers> by_address;
   for (int each = 0; each < samples; ++each) {
     ::usleep(2000);
-    const std::optional<user_regs_struct> sample = sample_registers(tid_);
-    if (!sample || static_cast<std::int64_t>(sample->orig_rax) >= 0) return "";
-    const user_regs_struct& first = by_address.try_emplace(sample->rip, *sample).first->second;
-    if (std::memcmp(&first, &*sample, sizeof first) != 0) return "";
+    const std::optional<arch::Registers> sample = sample_registers(tid_);
+    if (!sample || sample->is_in_syscall()) return "";
+    const auto first = by_address.try_emplace(sample->instruction_pointer(), *sample).first;
+    if (first->second != *sample) return "";
   }
   return by_address.size() > samples / 4 ? "" : describe_address(tid_, by_address.begin()->first);
 }
@@ -86,9 +85,9 @@ std::string StallDetector::explain(int spinning_seconds, bool has_other_threads)
            "the loop needs one, such as sched_yield";
   }
   if (seconds >= spinning_seconds) {
-    const std::optional<user_regs_struct> sample = sample_registers(tid_);
+    const std::optional<arch::Registers> sample = sample_registers(tid_);
     return "computes for " + std::to_string(spinning_seconds) + " s without a syscall" +
-           (sample ? ", in " + describe_address(tid_, sample->rip) : "") +
+           (sample ? ", in " + describe_address(tid_, sample->instruction_pointer()) : "") +
            ": it may be waiting for another thread to change memory";
   }
   if (state == "T") return "was stopped by a signal from outside the simulation";

@@ -8,20 +8,15 @@
 #include <string>
 #include <utility>
 
+#include "programs/arch/arch.hpp"
 #include "programs/kernel/time_page.hpp"
-
-// The image, as the linker names what it takes from vdso.so (cmake/LockstepVdso.cmake).
-// NOLINTBEGIN(readability-identifier-naming)
-extern "C" const char _binary_vdso_so_start[];
-extern "C" const char _binary_vdso_so_end[];
-// NOLINTEND(readability-identifier-naming)
 
 namespace lockstep::programs {
 
 const std::size_t page_file_size = time_page_size + std::size_t{3} * 4096;
 
 Result<Descriptor> make_page_file() {
-  std::string image(_binary_vdso_so_start, _binary_vdso_so_end);
+  std::string image(arch::vdso_file());
   std::string file(page_file_size, '\0');
   Elf64_Ehdr head;
   std::memcpy(&head, image.data(), sizeof head);

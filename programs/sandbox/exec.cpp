@@ -7,12 +7,12 @@
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 
 #include <cerrno>
 
 #include "core/random.hpp"
+#include "programs/arch/arch.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/kernel/cycle_counter.hpp"
 #include "programs/kernel/thread.hpp"
@@ -25,10 +25,9 @@ namespace {
 /// A process that is stopped under ptrace on its return from execve.
 class StoppedProcess {
  public:
-  explicit StoppedProcess(int pid) : pid_(pid) {
-    ::ptrace(PTRACE_GETREGS, pid, nullptr, &registers_);
-  }
-  int result() const { return static_cast<int>(registers_.rax); }
+  explicit StoppedProcess(int pid)
+      : pid_(pid), registers_(arch::Registers::read(pid).value_or(arch::Registers())) {}
+  int result() const { return static_cast<int>(registers_.syscall_result()); }
 
   std::uint64_t peek(std::uint64_t at) const {
     return static_cast<std::uint64_t>(::ptrace(PTRACE_PEEKDATA, pid_, pointer_to(at), nullptr));
@@ -38,35 +37,24 @@ class StoppedProcess {
   }
 
   /// Injects a syscall into the process, and returns its result.
-  std::uint64_t inject_syscall(long number, std::uint64_t first, std::uint64_t second,
-                               std::uint64_t third = 0, std::uint64_t fourth = 0,
-                               std::uint64_t fifth = 0, std::uint64_t sixth = 0) const {
-    constexpr std::uint64_t syscall_and_int3 = 0xcc050f;
-    const std::uint64_t code = peek(registers_.rip);
-    poke(registers_.rip, (code & ~0xffffffull) | syscall_and_int3);
-    user_regs_struct now = registers_;
-    now.rax = static_cast<std::uint64_t>(number);
-    now.orig_rax = ~0ull;  // it is in no syscall that could be begun again
-    now.rdi = first;
-    now.rsi = second;
-    now.rdx = third;
-    now.r10 = fourth;
-    now.r8 = fifth;
-    now.r9 = sixth;
-    ::ptrace(PTRACE_SETREGS, pid_, nullptr, &now);
+  std::uint64_t inject_syscall(long number, const arch::SyscallArguments& arguments) const {
+    const std::uint64_t at = registers_.instruction_pointer();
+    const std::uint64_t code = peek(at);
+    poke(at, arch::with_syscall_and_breakpoint(code));
+    registers_.with_syscall(number, arguments).write(pid_);
     ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
     while (::waitpid(pid_, nullptr, __WALL) < 0 && errno == EINTR) {
     }
-    ::ptrace(PTRACE_GETREGS, pid_, nullptr, &now);
-    ::ptrace(PTRACE_SETREGS, pid_, nullptr, &registers_);
-    poke(registers_.rip, code);
-    return now.rax;
+    const std::optional<arch::Registers> after = arch::Registers::read(pid_);
+    registers_.write(pid_);
+    poke(at, code);
+    return static_cast<std::uint64_t>(after ? after->syscall_result() : -ESRCH);
   }
 
   /// Calls `change(type, address of the value)` for each entry of the auxiliary vector.
   template <class Change>
   void for_each_auxv_entry(Change change) const {
-    std::uint64_t at = registers_.rsp;  // The stack holds argc, argv, 0, envp, 0, auxv.
+    std::uint64_t at = registers_.stack_pointer();  // It points to argc, argv, 0, envp, 0, auxv.
     at += 8 * (peek(at) + 2);
     while (peek(at) != 0) at += 8;
     for (at += 8; peek(at) != AT_NULL; at += 16) change(peek(at), at + 8);
@@ -74,14 +62,15 @@ class StoppedProcess {
 
  private:
   int pid_;
-  user_regs_struct registers_{};
+  arch::Registers registers_;
 };
 
 bool map(const StoppedProcess& process, std::uint64_t at, std::uint64_t size, int protection,
          int sharing, int file, std::uint64_t offset) {
-  return process.inject_syscall(SYS_mmap, at, size, static_cast<std::uint64_t>(protection),
-                                static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
-                                static_cast<std::uint64_t>(file), offset) == at;
+  return process.inject_syscall(SYS_mmap,
+                                {at, size, static_cast<std::uint64_t>(protection),
+                                 static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
+                                 static_cast<std::uint64_t>(file), offset}) == at;
 }
 
 bool prepare(const StoppedProcess& process, std::uint64_t seed, int page_file) {
@@ -89,7 +78,7 @@ bool prepare(const StoppedProcess& process, std::uint64_t seed, int page_file) {
                           MAP_SHARED, page_file, 0) &&
                       map(process, vdso_address, page_file_size - time_page_size,
                           PROT_READ | PROT_EXEC, MAP_PRIVATE, page_file, time_page_size);
-  process.inject_syscall(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  process.inject_syscall(SYS_close, {static_cast<std::uint64_t>(page_file)});
   process.for_each_auxv_entry([&](std::uint64_t type, std::uint64_t at) {
     if (type == AT_SYSINFO_EHDR) process.poke(at, vdso_address);
     if (type != AT_RANDOM) return;  // These 16 bytes seed stack protectors and hash functions.
@@ -138,7 +127,7 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
   if (stopped < 0) return 0;  // It was killed meanwhile, which the caller's next wait detects.
   const StoppedProcess process(stopped);
   const bool is_new = process.result() == 0;
-  if (!is_new) process.inject_syscall(SYS_close, static_cast<std::uint64_t>(page_file), 0);
+  if (!is_new) process.inject_syscall(SYS_close, {static_cast<std::uint64_t>(page_file)});
   const bool prepared = !is_new || prepare(process, seed, page_file);
   if (is_new) hide_cycle_counter(stopped);
   ::ptrace(PTRACE_DETACH, stopped, nullptr, nullptr);

@@ -1,17 +1,17 @@
 #include "programs/sandbox/seccomp_filter.hpp"
 
 #include <fcntl.h>
-#include <linux/audit.h>
 #include <linux/seccomp.h>
 #include <linux/sockios.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <utility>
 
+#include "programs/arch/arch.hpp"
+#include "programs/arch/syscalls.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/syscalls/table.hpp"
 
@@ -112,13 +112,14 @@ class FilterBuilder {
 std::vector<sock_filter> make_seccomp_filter() {
   FilterBuilder code;
   code.load(offsetof(seccomp_data, arch));
-  code.unless(AUDIT_ARCH_X86_64);
+  code.unless(arch::audit_architecture());
   code.return_action(
       SECCOMP_RET_USER_NOTIF);  // The Kernel reports a 32-bit program as unsupported.
   code.load(offsetof(seccomp_data, nr));
   code.when_above(last_known_call);
   code.return_action(SECCOMP_RET_ERRNO | ENOSYS);
   for (const Syscall& call : all_syscalls()) {
+    if (!arch::has_syscall(call.number)) continue;
     const Condition* const only = condition_of(call.number);
     if (only == nullptr) {
       code.when(static_cast<std::uint32_t>(call.number));

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 
+#include "programs/arch/arch.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/sandbox/launch.hpp"
 #include "programs/sandbox/seccomp_filter.hpp"
@@ -100,6 +101,7 @@ Result<std::string> serialize_exec_args(const Program& program) {
 }
 
 Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared) {
+  if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
   raise_descriptor_limit();
   std::vector<sock_filter> filter = make_seccomp_filter();
   const std::vector<MountStep> mounts = plan_overlay_mounts(current_directory());

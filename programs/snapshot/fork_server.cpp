@@ -55,20 +55,16 @@ bool continue_next_syscall(int listener) {
 
 /// Makes the stopped process fork, and leaves parent and child with the registers `at_call`.
 /// Returns the child's PID, or -1.
-int fork_of(int pid, int listener, const user_regs_struct& at_call) {
-  user_regs_struct fork = at_call;
-  fork.rax = SYS_clone;
-  fork.rdi = CLONE_PARENT | SIGCHLD;
-  fork.rsi = fork.rdx = fork.r10 = fork.r8 = 0;
+int fork_of(int pid, int listener, const arch::Registers& at_call) {
+  // CLONE_PARENT makes the copy a child of the supervisor, like every program.
+  const arch::Registers fork = at_call.with_syscall(SYS_clone, {CLONE_PARENT | SIGCHLD});
   unsigned long copy = 0;
-  const bool made = ::ptrace(PTRACE_SETREGS, pid, nullptr, &fork) == 0 &&
-                    ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 &&
+  const bool made = fork.write(pid) && ::ptrace(PTRACE_CONT, pid, nullptr, nullptr) == 0 &&
                     continue_next_syscall(listener) && await_stopped(pid) &&
                     ::ptrace(PTRACE_GETEVENTMSG, pid, nullptr, &copy) == 0 &&
                     ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr) == 0 && await_stopped(pid) &&
-                    ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call) == 0 && copy != 0 &&
-                    await_stopped(static_cast<int>(copy)) &&
-                    ::ptrace(PTRACE_SETREGS, copy, nullptr, &at_call) == 0;
+                    at_call.write(pid) && copy != 0 && await_stopped(static_cast<int>(copy)) &&
+                    at_call.write(static_cast<int>(copy));
   return made ? static_cast<int>(copy) : -1;
 }
 
@@ -91,7 +87,7 @@ std::ptrdiff_t count_entries(const std::string& directory) {
 
 }  // namespace
 
-ForkServer::ForkServer(int pid, int listener, const user_regs_struct& at_call)
+ForkServer::ForkServer(int pid, int listener, const arch::Registers& at_call)
     : pid_(pid), listener_(listener), at_call_(at_call), heaps_(heaps_of(pid)) {
   move_heaps_out();
 }
@@ -104,14 +100,11 @@ std::unique_ptr<ForkServer> ForkServer::create(int listener, seccomp_notif& call
   seccomp_notif_resp nothing{};  // The process stops before it sees this reply.
   nothing.id = call.id;
   send_reply(listener, nothing);
-  user_regs_struct at_call{};
-  if (!await_stopped(pid) || ::ptrace(PTRACE_GETREGS, pid, nullptr, &at_call) != 0) return nullptr;
-  constexpr int length_of_syscall = 2;
-  at_call.rip -= length_of_syscall;
-  at_call.rax = static_cast<std::uint64_t>(call.data.nr);
-  at_call.orig_rax = ~0ull;  // it is in no syscall that could be begun again
+  const auto after_call = await_stopped(pid) ? arch::Registers::read(pid) : std::nullopt;
+  if (!after_call) return nullptr;
+  const arch::Registers at_call = after_call->rewound_to_syscall(call.data.nr);
   const int copy = fork_of(pid, listener, at_call);
-  ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call);
+  at_call.write(pid);
   ::ptrace(PTRACE_DETACH, pid, nullptr, nullptr);
   (void)receive(listener, call);
   if (copy < 0) return nullptr;
@@ -126,22 +119,15 @@ ForkServer::~ForkServer() {
 /// Injects a syscall about `memory` into a stopped process, and restores its registers.
 bool ForkServer::inject_syscall(int pid, long number, const HeapRegion& memory, std::uint64_t third,
                                 std::uint64_t fourth) const {
-  user_regs_struct call = at_call_;
-  call.rax = static_cast<std::uint64_t>(number);
-  call.rdi = memory.at;
-  call.rsi = memory.size;
-  call.rdx = third;
-  call.r10 = fourth;
-  call.r8 = ~0ull;  // no file
-  call.r9 = 0;
-  ::ptrace(PTRACE_SETREGS, pid, nullptr, &call);
+  constexpr std::uint64_t no_file = ~0ull;
+  at_call_.with_syscall(number, {memory.at, memory.size, third, fourth, no_file, 0}).write(pid);
   for (int stop = 0; stop < 2; ++stop) {  // Syscall entry and syscall exit.
     ::ptrace(PTRACE_SYSCALL, pid, nullptr, nullptr);
     (void)await_stopped(pid);
   }
-  ::ptrace(PTRACE_GETREGS, pid, nullptr, &call);
-  ::ptrace(PTRACE_SETREGS, pid, nullptr, &at_call_);
-  return static_cast<std::int64_t>(call.rax) >= 0;
+  const std::optional<arch::Registers> after = arch::Registers::read(pid);
+  at_call_.write(pid);
+  return after && after->syscall_result() >= 0;
 }
 
 /// An interpreter that counts references, or collects garbage at exit, writes to nearly every page.

@@ -3,13 +3,13 @@
 // Each run forks its program from there, so an interpreter and its libraries are loaded only once.
 
 #include <linux/seccomp.h>
-#include <sys/user.h>
 
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "core/env.hpp"
+#include "programs/arch/arch.hpp"
 #include "programs/snapshot/prng_state_patch.hpp"
 
 namespace lockstep::programs {
@@ -39,7 +39,7 @@ class ForkServer {
   std::vector<PrngStatePatch> patches;
 
  private:
-  ForkServer(int pid, int listener, const user_regs_struct& at_call);
+  ForkServer(int pid, int listener, const arch::Registers& at_call);
   void move_heaps_out();
   bool restore_heaps(int copy) const;
   bool inject_syscall(int pid, long number, const HeapRegion& memory, std::uint64_t third,
@@ -47,7 +47,7 @@ class ForkServer {
 
   int pid_;
   int listener_;
-  user_regs_struct at_call_;
+  arch::Registers at_call_;
   std::vector<HeapRegion> heaps_;
 };
 

@@ -1,7 +1,6 @@
 #include "programs/snapshot/startup.hpp"
 
-#include <sys/syscall.h>
-
+#include "programs/arch/syscalls.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {

@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include "programs/arch/syscalls.hpp"
 #include "programs/files/system_files.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/syscalls/paths.hpp"

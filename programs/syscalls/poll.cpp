@@ -2,8 +2,8 @@
 // call once one of them is ready.
 #include <poll.h>
 #include <sys/select.h>
-#include <sys/syscall.h>
 
+#include "programs/arch/syscalls.hpp"
 #include "programs/kernel/kernel.hpp"
 
 namespace lockstep::programs::calls {

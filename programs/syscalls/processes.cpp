@@ -4,6 +4,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "programs/arch/arch.hpp"
 #include "programs/kernel/kernel.hpp"
 
 namespace lockstep::programs::calls {
@@ -79,7 +80,8 @@ Task<Reply> await_child(Kernel& kernel, Thread& thread, ChildFilter wanted, std:
 }  // namespace
 
 Reply clone(Kernel&, Thread& thread) {
-  thread.pending_clone = pending_clone_of(thread, thread.argument(0), thread.argument(3));
+  const std::uint64_t child_tid = thread.argument(arch::clone_child_tid_argument());
+  thread.pending_clone = pending_clone_of(thread, thread.argument(0), child_tid);
   return by_kernel;
 }
 

@@ -1,8 +1,8 @@
 #include "programs/syscalls/table.hpp"
 
-#include <sys/syscall.h>
-
 #include <array>
+
+#include "programs/arch/syscalls.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -32,7 +32,9 @@ constexpr int most_numbers = 512;  // Linux's syscall numbers are all lower.
 
 constexpr std::array<const Syscall*, most_numbers> by_number = [] {
   std::array<const Syscall*, most_numbers> all{};
-  for (const Syscall& call : table) all[static_cast<std::size_t>(call.number)] = &call;
+  for (const Syscall& call : table) {
+    if (arch::has_syscall(call.number)) all[static_cast<std::size_t>(call.number)] = &call;
+  }
   return all;
 }();
 

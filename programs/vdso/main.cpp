@@ -1,14 +1,15 @@
 // Replaces Linux's vDSO in real programs. It is a separate shared object without libc or data.
 // cmake/LockstepVdso.cmake builds it, and programs/kernel/vdso_image.cpp lays it out in memory.
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
 
+#include "programs/arch/syscalls.hpp"
 #include "programs/kernel/time_page.hpp"
 
 namespace {
 
 using lockstep::programs::TimePage;
+using lockstep::programs::arch::raw_syscall;
 
 constexpr long second = 1'000'000'000;
 
@@ -26,12 +27,6 @@ inline long read_time_page(clockid_t clock) {
   const bool is_cpu_clock =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
   return is_cpu_clock ? page->cpu_time : now + page->steady_offset;
-}
-
-inline long raw_syscall(long number, long first, long second_one) {
-  long result = number;  // NOLINT(misc-const-correctness): the kernel writes it
-  asm volatile("syscall" : "+a"(result) : "D"(first), "S"(second_one) : "rcx", "r11", "memory");
-  return result;
 }
 
 }  // namespace
