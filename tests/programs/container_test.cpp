@@ -3,6 +3,7 @@
 
 #include "tests/programs/container.hpp"
 #include "tests/programs/host_support.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -15,8 +16,7 @@ TEST(Container, ErrorNamesTheRefusedCallAndTheFix) {
     const auto possible = check_host_support();
     return possible ? std::string("nothing is refused") : possible.error().text;
   });
-  EXPECT_THAT(result, HasSubstr("pidfd_getfd is refused"));
-  EXPECT_THAT(result, HasSubstr("--security-opt seccomp=unconfined"));
+  expect_golden("programs/container_error", result + "\n");
 }
 
 TEST(Container, RefusesNamespaces) {

@@ -14,7 +14,6 @@ namespace lockstep::programs {
 namespace {
 
 using testing::Contains;
-using testing::HasSubstr;
 
 constexpr const char* worker = R"(
 import os, time, redis
@@ -81,7 +80,7 @@ TEST_P(RedisPy, NeverLosesTheLockWithoutFaults) {
   EXPECT_EQ(setup.run.undecided(), "");
   for (const std::string name : {"alice", "bob"}) {
     EXPECT_THAT(setup.output[name], testing::SizeIs(10));
-    EXPECT_THAT(setup.output[name], Not(Contains(HasSubstr("lost"))));
+    EXPECT_THAT(setup.output[name], Contains(name + " released").Times(5));
   }
 }
 

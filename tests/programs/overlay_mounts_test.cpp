@@ -11,6 +11,7 @@
 
 #include "tests/programs/cluster.hpp"
 #include "tests/programs/container.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -118,12 +119,16 @@ TEST_F(PrivateDisk, IsAllThatAProgramCanChange) {
   // /mnt has no overlay, and the test can mount a writable file system there.
   const std::string output = result_in_child([]() -> std::string {
     if (!enter_mount_namespace() || ::mount("data", "/mnt", "tmpfs", 0, nullptr) != 0) return {};
-    const std::string all = shell_output("mkdir /mnt/folder; echo >/mnt/file; echo goes on");
-    return all + (fs::is_empty("/mnt") ? "" : " and the machine has it");
+    Cluster cluster;
+    cluster.add("shell", {"/bin/sh", "-c", "mkdir /mnt/new 2>&-; echo >/mnt/file; echo continues"});
+    cluster.world.run_until(WorldTime(10s));
+    return std::to_string(cluster.output["shell"].size()) + " lines, " +
+           std::to_string(std::distance(fs::directory_iterator("/mnt"), {})) + " files, " +
+           cluster.run.undecided();
   });
   if (output.empty()) GTEST_SKIP() << "needs user namespaces in which it may mount, and /mnt";
-  EXPECT_THAT(output, HasSubstr("writes to /mnt/file, which is not on its node's own disk"));
-  EXPECT_THAT(output, testing::Not(testing::ContainsRegex("goes on|the machine has it")));
+  EXPECT_THAT(output, testing::StartsWith("0 lines, 0 files, "));
+  EXPECT_THAT(output, HasSubstr("/mnt/file"));
 }
 
 TEST_F(PrivateDisk, IncludesWritableDirectoriesOfOtherUsers) {
@@ -154,10 +159,10 @@ TEST_F(PrivateDisk, IsRequiredForAConclusiveRunThatWrites) {
   for (const char* script :
        {"echo >old", "mkdir old-too", "mv old new", "rm old", "ln -s a old2"}) {
     const std::string output = output_without_disk(script);
-    EXPECT_THAT(output, HasSubstr("writes to old")) << script;
-    EXPECT_THAT(output, HasSubstr("no disk of their own here (mount")) << script;
-    EXPECT_THAT(output, HasSubstr("it is permitted")) << script;
+    EXPECT_THAT(output, HasSubstr(" old")) << script;
+    EXPECT_THAT(output, HasSubstr(in_containers)) << script;
   }
+  expect_golden("programs/write_without_disk", output_without_disk("echo >old") + "\n");
   EXPECT_EQ(std::distance(fs::directory_iterator(home()), {}), 1);
   EXPECT_EQ(fs::file_size(home() / "old"), 4);
 }

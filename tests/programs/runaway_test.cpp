@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/programs/cluster.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -11,7 +12,7 @@ using testing::HasSubstr;
 struct Runaway {
   std::string name;
   std::vector<std::string> words;
-  std::string undecided;  // part of the expected reason; empty if the run is conclusive
+  std::string undecided;  // the limit that the reason names; empty if the run is conclusive
 };
 
 class RunawayProgram : public testing::TestWithParam<Runaway> {};
@@ -33,21 +34,30 @@ TEST_P(RunawayProgram, IsContainedAndNamed) {
   EXPECT_EQ(cluster.run.undecided().empty(), GetParam().undecided.empty());
 }
 
+TEST(ExceededLimit, IsReportedWithTheNodeAndTheProcess) {
+  LOCKSTEP_NEEDS_A_DISK();
+  Cluster cluster;
+  cluster.run.limits.output = 1 << 20;
+  cluster.add("worker", {"yes"});
+  cluster.world.run_until(WorldTime(60s));
+  expect_golden("programs/output_limit", cluster.run.undecided() + "\n");
+}
+
 std::vector<std::string> shell(const std::string& script) {
   return {"/bin/sh", "-c", script};
 }
 
 INSTANTIATE_TEST_SUITE_P(
     Each, RunawayProgram,
-    testing::Values(
-        Runaway{"Forks", shell("f() { f & f; }; f"), "more than 20 processes"},
-        Runaway{"Prints", {"yes"}, "worker: yes (process 2) has printed more than 1 MiB"},
-        Runaway{"Spins", shell("while :; do :; done"), "computes for 1 s without a syscall"},
-        Runaway{"Hurries", shell("while :; do sleep 0; done"), "more than 10000 syscalls"},
-        Runaway{"IgnoresSignals", shell("trap '' TERM INT HUP; sleep 1000"), ""},
-        Runaway{"ClosesItsDescriptors", shell("exec <&- >&- 2>&-; sleep 1"), ""},
-        Runaway{"FillsItsDisk", shell("cat /dev/zero > /tmp/zeros; echo full; exit 0"), ""},
-        Runaway{"LeavesOthersBehind", shell("(setsid sleep 1000 &) ; exit 0"), ""}),
+    testing::Values(Runaway{"Forks", shell("f() { f & f; }; f"), "20 processes"},
+                    Runaway{"Prints", {"yes"}, "1 MiB"},
+                    Runaway{"Spins", shell("while :; do :; done"), " 1 s "},
+                    Runaway{"Hurries", shell("while :; do sleep 0; done"), "10000 syscalls"},
+                    Runaway{"IgnoresSignals", shell("trap '' TERM INT HUP; sleep 1000"), ""},
+                    Runaway{"ClosesItsDescriptors", shell("exec <&- >&- 2>&-; sleep 1"), ""},
+                    Runaway{"FillsItsDisk", shell("cat /dev/zero > /tmp/zeros; echo full; exit 0"),
+                            ""},
+                    Runaway{"LeavesOthersBehind", shell("(setsid sleep 1000 &) ; exit 0"), ""}),
     [](const auto& each) { return each.param.name; });
 
 }  // namespace

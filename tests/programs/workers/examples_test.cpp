@@ -93,10 +93,12 @@ TEST_P(Examples, LoseAnUpdateWhenPausedBeyondTheLease) {
   EXPECT_EQ(outcome.gave_up, "");
   const Verdict two_holders = verdict(outcome, "belief-exclusion");
   EXPECT_EQ(two_holders.status, Status::violated);
-  for (const char* part : {"paused for 15 s", "its lease of job expired", "was granted job"}) {
-    EXPECT_THAT(two_holders.explanation, HasSubstr(part));
+  EXPECT_EQ(two_holders.breach.kind, BreachKind::two_holds);
+  for (const char* sort : {"ends-expired", "grants"}) {
+    EXPECT_THAT(two_holders.witness, testing::Contains(testing::Field(&Evidence::sort, sort)));
   }
-  EXPECT_THAT(verdict(outcome, "no-lost-update").explanation, HasSubstr("stale write"));
+  EXPECT_THAT(two_holders.explanation, HasSubstr("15 s"));
+  EXPECT_EQ(verdict(outcome, "no-lost-update").status, Status::violated);
 }
 
 TEST_P(Examples, AreDeterministic) {

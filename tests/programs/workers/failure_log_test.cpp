@@ -1,10 +1,22 @@
 // A program or server that dies is reported once, with its error message.
 #include <gmock/gmock.h>
 
+#include <algorithm>
+
 #include "tests/programs/workers/workers.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
+
+/// The one error that made the run inconclusive.
+ProgramError fatal_error(const Outcome& outcome) {
+  EXPECT_EQ(std::ranges::count(outcome.program_errors, true, &ProgramError::fatal), 1);
+  const auto found = std::ranges::find(outcome.program_errors, true, &ProgramError::fatal);
+  if (found == outcome.program_errors.end()) return {};
+  EXPECT_THAT(outcome.gave_up, testing::HasSubstr(found->text));
+  return *found;
+}
 
 TEST_F(Workers, AServerThatDiesMakesPassesUnknown) {
   scenario.clients = 1;
@@ -13,7 +25,8 @@ TEST_F(Workers, AServerThatDiesMakesPassesUnknown) {
 echo '{"holds": "job"}'; sleep 1; echo '{"releases": "job"}'
 )");
   EXPECT_EQ(result(outcome, "belief-exclusion"), "unknown");
-  EXPECT_THAT(outcome.gave_up, testing::HasSubstr("server sh-1 ended with 2: panic: no disk"));
+  EXPECT_TRUE(fatal_error(outcome).server);
+  expect_golden("programs/server_died", outcome.gave_up + "\n");
 }
 
 TEST_F(Workers, AServerThatDiesDoesNotHideAViolation) {
@@ -47,7 +60,8 @@ TEST_F(Workers, AWorkerThatNeverStartsMakesPassesUnknown) {
 echo '{"holds": "job"}'; sleep 1; echo '{"releases": "job"}'
 )");
   EXPECT_EQ(result(outcome, "belief-exclusion"), "unknown");
-  EXPECT_THAT(outcome.gave_up, testing::HasSubstr("client-2 ended with 1: Permission denied"));
+  EXPECT_EQ(fatal_error(outcome).node, "client-2");
+  EXPECT_EQ(fatal_error(outcome).text, "Permission denied");
 }
 
 TEST_F(Workers, AWorkerThatStartsAfterAFailurePasses) {
@@ -73,7 +87,7 @@ time.sleep(5)
 print("buffered")
 sys.exit("3 files are missing")
 )");
-  EXPECT_THAT(outcome.gave_up, testing::HasSubstr("ended with 1: 3 files are missing ("));
+  EXPECT_EQ(fatal_error(outcome).text, "3 files are missing");
 }
 
 TEST_F(Workers, ATracebackThatQuotesAProtocolLineIsNoHold) {

@@ -29,8 +29,8 @@ time.sleep(3)
 say("releases")
 )");
   EXPECT_EQ(result(outcome, "belief-exclusion"), "fail");
-  EXPECT_THAT(verdict(outcome, "belief-exclusion").explanation,
-              testing::HasSubstr("lease of job expired"));
+  EXPECT_THAT(verdict(outcome, "belief-exclusion").witness,
+              testing::Contains(testing::Field(&Evidence::sort, "ends-expired")));
 }
 
 TEST_F(Workers, ACounterOfFencingTokensIsNotTheLock) {

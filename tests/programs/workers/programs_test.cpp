@@ -53,7 +53,10 @@ echo '{"holds": "job"}')");
 
 TEST_F(Workers, NoProtocolLineMakesTheRunInconclusive) {
   const Outcome outcome = run_script("echo 'no such module: redis' >&2; exit 3");
-  EXPECT_THAT(outcome.gave_up, HasSubstr("ended with 3: no such module: redis"));
+  ASSERT_EQ(outcome.program_errors.size(), 1u);
+  EXPECT_TRUE(outcome.program_errors[0].fatal);
+  EXPECT_THAT(outcome.program_errors[0].ending, HasSubstr("3"));
+  EXPECT_THAT(outcome.gave_up, HasSubstr("no such module: redis"));
   for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
 }
 
@@ -114,7 +117,7 @@ class InvalidField : public Workers, public testing::WithParamInterface<const ch
 
 TEST_P(InvalidField, MakesTheRunInconclusive) {
   const Outcome outcome = run_script("cat <<'END'\n" + std::string(GetParam()) + "\nEND");
-  EXPECT_THAT(outcome.gave_up, HasSubstr(std::string("said ") + GetParam()));
+  EXPECT_THAT(outcome.gave_up, HasSubstr(GetParam()));
   for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
 }
 INSTANTIATE_TEST_SUITE_P(Line, InvalidField,

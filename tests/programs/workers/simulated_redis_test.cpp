@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/programs/workers/workers.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
@@ -30,19 +31,22 @@ sleep 1
 
 TEST_F(ProgramsOnRedis, AnUnsupportedCommandEndsTheRunAndTheSuggestedServiceRunsIt) {
   const std::string script = "acquire; holds; r PFADD visitors me; releases; r DEL job";
+  scenario.clients = 1;  // Which of two clients comes first depends on the host's programs.
   const Outcome outcome = run_on("redis", script);
-  EXPECT_THAT(outcome.gave_up, HasSubstr("used PFADD, which the simulated Redis does not support"));
+  expect_golden("programs/unsupported_redis_command", outcome.gave_up + "\n");
   for (const Verdict& each : outcome.verdicts) EXPECT_EQ(each.status, Status::unknown);
 
   const std::string service = "redis-server --protected-mode no";
   EXPECT_THAT(outcome.gave_up, HasSubstr("--service '" + service + "'"));
+  scenario.clients = 2;
   EXPECT_EQ(exclusion(run_on(service, script)), Status::holds);
 }
 
 TEST_F(ProgramsOnRedis, AScriptCannotCatchAnUnsupportedCommand) {
+  scenario.clients = 1;
   const Outcome outcome =
       run_on("redis", R"sh(holds; r EVAL "redis.pcall('sort', 'k')" 0; releases)sh");
-  EXPECT_THAT(outcome.gave_up, HasSubstr("used SORT (called from a script)"));
+  expect_golden("programs/unsupported_redis_command_in_script", outcome.gave_up + "\n");
 }
 
 TEST_F(ProgramsOnRedis, ACommandThatRedisDoesNotKnowEitherIsAnOrdinaryError) {
