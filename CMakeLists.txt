@@ -57,6 +57,10 @@ find_package(ZLIB REQUIRED)
 find_package(SQLite3 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(tomlplusplus REQUIRED)
+find_package(pugixml REQUIRED)
+find_package(simdjson REQUIRED)
+find_library(UCHARDET_LIBRARY uchardet REQUIRED)
+find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 find_package(CLI11 REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
 
@@ -69,7 +73,8 @@ target_include_directories(lockstep_backends SYSTEM PRIVATE ${LUA_INCLUDE_DIR})
 target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
 
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
-target_link_libraries(lockstep_formats PRIVATE ZLIB::ZLIB)
+target_link_libraries(lockstep_formats PRIVATE
+  ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY})
 lockstep_uses_headers(lockstep_formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
 

@@ -161,7 +161,7 @@ class TableReader {
     if (!has_types_) text_.gaps().push_back({.of = EventGap::Of::type, .at = row.front().at});
     return op;
   }
-  OpText& text() { return text_; }
+  OpFieldParser& text() { return text_; }
 
  private:
   FileError counts(std::span<const Cell> row) const {
@@ -172,7 +172,7 @@ class TableReader {
   std::vector<Column> columns_;
   ProcessNames& processes_;
   bool has_types_;
-  OpText text_;
+  OpFieldParser text_;
 };
 
 }  // namespace

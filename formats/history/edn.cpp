@@ -216,7 +216,7 @@ FileResult<Op> op_from(const Edn& edn, EdnKeys keys, Seen seen) {
     }
   }
   std::optional<FileError> error = lacking(seen, edn.at);
-  if (!error && keys == EdnKeys::independent && !split_key(op)) error = no_key(edn.at);
+  if (!error && keys == EdnKeys::independent && !split_key(op)) error = missing_key_error(edn.at);
   if (error) return misread(std::move(*error));
   return op;
 }

@@ -9,7 +9,7 @@ bool is_nil(const OpValue& value) {
   return std::holds_alternative<std::monostate>(value.held);
 }
 
-/// [key value], or [key from to] of a cas.
+/// Returns the value if it is [key value], or [key from to] for a cas. Otherwise returns null.
 const OpValue::List* keyed_value(const Op& op) {
   const auto* list = std::get_if<OpValue::List>(&op.value.held);
   const bool fits = list != nullptr && (list->size() == 2 || (list->size() == 3 && op.f == "cas"));
@@ -33,7 +33,7 @@ bool split_key(Op& op) {
   return true;
 }
 
-FileError no_key(Place at) {
+FileError missing_key_error(Place at) {
   return {at, "expected :value to be [key value]", "without independent keys, leave --keyed out"};
 }
 

@@ -17,21 +17,21 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t longest_object = std::size_t{1} << 20;
-constexpr int deepest_value = 64;
+constexpr std::size_t max_object_bytes = std::size_t{1} << 20;
+constexpr int max_value_depth = 64;
 
 FileResult<json> parse(const PlacedText& object) {
-  if (object.text.size() > longest_object) {
+  if (object.text.size() > max_object_bytes) {
     return misread(object.at, fmt::format("a line of {} bytes; an operation takes at most {}",
-                                          object.text.size(), longest_object));
+                                          object.text.size(), max_object_bytes));
   }
   try {
     json parsed = json::parse(without_deep_json(object.text));
     if (!parsed.is_object()) return misread(object.at, "expected a JSON object: one operation");
     return parsed;
   } catch (const json::parse_error& error) {
-    json mended = json::parse(without_deep_json(lenient_json(object.text)), nullptr, false);
-    if (mended.is_object()) return mended;
+    json repaired = json::parse(without_deep_json(lenient_json(object.text)), nullptr, false);
+    if (repaired.is_object()) return repaired;
     const std::size_t offset =
         std::min(error.byte == 0 ? 0 : error.byte - 1, object.text.size() - 1);
     return misread(object.of(offset), "expected one whole JSON object on this line");
@@ -40,8 +40,8 @@ FileResult<json> parse(const PlacedText& object) {
   }
 }
 
-/// Where the value of a field begins, or its name. The parsed object does not keep it, and a name
-/// can't look like this inside a string, where its quotes would be escaped.
+/// Finds a field's value, or its name, in the text, because the parsed object has no positions. The
+/// quoted name cannot occur inside a string, where its quotes would be escaped.
 Place place_of(const PlacedText& object, const std::string& name, bool value) {
   std::size_t i = object.text.find(fmt::format("\"{}\"", name));
   if (i == std::string_view::npos) return object.at;
@@ -58,7 +58,7 @@ std::optional<OpValue> value_from(const json& from, int depth) {
     return OpValue{from.get<std::int64_t>()};
   }
   if (from.is_number()) return OpValue{from.dump()};
-  if (depth == deepest_value) return std::nullopt;
+  if (depth == max_value_depth) return std::nullopt;
   OpValue::List list;
   for (const auto& item : from.items()) {
     std::optional<OpValue> value = value_from(item.value(), depth + 1);
@@ -71,25 +71,25 @@ std::optional<OpValue> value_from(const json& from, int depth) {
   return OpValue{std::move(list)};
 }
 
-/// What stands in a field that is text or a number; the items of a list by blanks.
+/// Converts a value to text. The items of a list are separated by spaces.
 std::string text_from(const json& from, int depth = 0) {
   if (from.is_null()) return {};
   if (from.is_string()) return from.get<std::string>();
-  if (!from.is_structured() || depth == deepest_value) return from.dump();
+  if (!from.is_structured() || depth == max_value_depth) return from.dump();
   std::string text;
   for (const json& item : from) text += (text.empty() ? "" : " ") + text_from(item, depth + 1);
   return text;
 }
 
-/// The fields of an operation, by what they say. Lockstep's own names come before others.
-struct Found {
+/// The known fields of an object, indexed by OpField. A canonical name wins over an alias.
+struct ObjectFields {
   std::array<const std::string*, 10> names{};
   std::array<NamedField, 10> fields{};
-  std::vector<std::string> others{};
+  std::vector<std::string> unknown{};
 };
 
-Found fields_in(const json& object) {
-  Found found;
+ObjectFields classify_fields(const json& object) {
+  ObjectFields found;
   for (const bool own : {true, false}) {
     for (const auto& [name, value] : object.get_ref<const json::object_t&>()) {
       const std::optional<NamedField> field = field_named(name);
@@ -99,24 +99,72 @@ Found fields_in(const json& object) {
         found.names[place] = &name;
         found.fields[place] = *field;
       } else if (!own || field) {
-        found.others.push_back(name);
+        found.unknown.push_back(name);
       }
     }
   }
   return found;
 }
 
-FileError lacking(const PlacedText& object, const Found& found, const std::string& wanted) {
-  const std::string near = nearest_name(wanted, found.others);
+FileError missing_field_error(const PlacedText& object, const ObjectFields& found,
+                              const std::string& wanted) {
+  const std::string near = nearest_name(wanted, found.unknown);
   return {near.empty() ? object.at : place_of(object, near, false),
           fmt::format("this operation has no field \"{}\"", wanted),
           near.empty() ? "" : fmt::format("did you mean \"{}\"?", wanted)};
 }
 
+/// Sets a field that has its canonical name and JSON type. Returns false for any other field.
+bool set_canonical_field(const FlatField& field, Op& op) {
+  const std::string_view name = field.name;
+  if (field.kind == FlatField::Kind::number) {
+    if (name == "time_ns") {
+      op.time = WorldTime(Duration(field.number));
+    } else if (name == "process") {
+      op.process = field.number;
+    } else if (name == "value") {
+      op.value.held = field.number;
+    } else if (name == "token" && field.number >= 0) {
+      op.token = static_cast<std::uint64_t>(field.number);
+    } else {
+      return name == "index";
+    }
+    return true;
+  }
+  if (field.kind != FlatField::Kind::text) {
+    return field.kind == FlatField::Kind::null && name == "value";
+  }
+  if (name == "type") {
+    for (const OpType type : {OpType::ok, OpType::invoke, OpType::info, OpType::fail}) {
+      op.type = type;
+      if (field.value == name_of(type)) return true;
+    }
+    return false;
+  }
+  std::string* text = name == "f"       ? &op.f
+                      : name == "key"   ? &op.key
+                      : name == "owner" ? &op.owner
+                      : name == "error" ? &op.error
+                      : name == "value" ? &op.value.held.emplace<std::string>()
+                                        : nullptr;
+  if (text != nullptr) *text = field.value;
+  return text != nullptr;
+}
+
 }  // namespace
 
-std::optional<Op> JsonOperations::read_alike(const PlacedText& object, ProcessNames& processes) {
-  if (layout_.names.empty() || !read_flat_object(object.text, flat_)) return std::nullopt;
+bool JsonOpReader::read_canonical(Op& op) const {
+  int required = 0;
+  for (const FlatField& field : flat_) {
+    if (!set_canonical_field(field, op)) return false;
+    if (field.name == "process" || field.name == "type") ++required;
+  }
+  return required == 2 && !op.f.empty() &&
+         (text_.keeps_names() ||
+          (is_clean_name(op.f) && is_clean_name(op.key) && is_clean_name(op.owner)));
+}
+
+std::optional<Op> JsonOpReader::read_with_layout(ProcessNames& processes) {
   const bool alike = std::equal(
       flat_.begin(), flat_.end(), layout_.names.begin(), layout_.names.end(),
       [](const FlatField& field, const std::string& name) { return field.name == name; });
@@ -125,13 +173,13 @@ std::optional<Op> JsonOperations::read_alike(const PlacedText& object, ProcessNa
   text_.gaps().clear();
   for (const auto& [named, place] : layout_.fields) {
     const FlatField& field = flat_[place];
-    const bool null = field.kind == FlatField::Kind::word && field.value == "null";
+    const bool null = field.kind == FlatField::Kind::null;
     if (named.field != OpField::value) {
       if (text_.read(named, null ? std::string_view() : field.value, op, processes)) {
         return std::nullopt;
       }
     } else if (field.kind == FlatField::Kind::number) {
-      op.value = OpValue{whole_number(field.value).value_or(0)};
+      op.value = OpValue{field.number};
     } else if (!null) {
       op.value = OpValue{std::string(field.value)};
     }
@@ -140,29 +188,39 @@ std::optional<Op> JsonOperations::read_alike(const PlacedText& object, ProcessNa
   return op;
 }
 
-FileResult<Op> JsonOperations::read(const PlacedText& object, HistoryFile& file,
-                                    ProcessNames& processes) {
-  if (std::optional<Op> op = read_alike(object, processes)) {
+FileResult<Op> JsonOpReader::read(const PlacedText& object, HistoryFile& file,
+                                  ProcessNames& processes) {
+  if (!read_flat_object(object.text, flat_)) {
+    flat_.clear();
+  } else if (Op op; read_canonical(op)) {
+    op.process = processes.of(op.process);
+    return op;
+  } else if (std::optional<Op> same_layout = read_with_layout(processes)) {
     text_.end(file);
-    return std::move(*op);
+    return std::move(*same_layout);
   }
+  return read_general(object, file, processes);
+}
+
+FileResult<Op> JsonOpReader::read_general(const PlacedText& object, HistoryFile& file,
+                                          ProcessNames& processes) {
   const FileResult<json> parsed = parse(object);
   if (!parsed) return misread(parsed.error());
-  const Found found = fields_in(*parsed);
+  const ObjectFields found = classify_fields(*parsed);
   for (const auto& [field, name] : {std::pair(OpField::process, "process"),
                                     std::pair(OpField::type, "type"), std::pair(OpField::f, "f")}) {
     if (found.names[static_cast<std::size_t>(field)] == nullptr) {
-      return misread(lacking(object, found, name));
+      return misread(missing_field_error(object, found, name));
     }
   }
-  for (const std::string& other : found.others) {
+  for (const std::string& other : found.unknown) {
     add_note(file, fmt::format("the field \"{:.60}\" was passed over", other));
   }
   Op op;
   text_.gaps().clear();
   for (std::size_t i = 0; i < found.names.size(); ++i) {
     if (found.names[i] == nullptr) continue;
-    const std::size_t open = text_.gaps().size();
+    const std::size_t first_gap = text_.gaps().size();
     const std::string& name = *found.names[i];
     const json& value = parsed->at(name);
     if (found.fields[i].field == OpField::value) {
@@ -177,7 +235,7 @@ FileResult<Op> JsonOperations::read(const PlacedText& object, HistoryFile& file,
     const std::string text = text_from(value);
     const std::optional<std::string_view> expected =
         text_.read(found.fields[i], text, op, processes);
-    for (std::size_t gap = open; gap < text_.gaps().size(); ++gap) {
+    for (std::size_t gap = first_gap; gap < text_.gaps().size(); ++gap) {
       text_.gaps()[gap].at = place_of(object, name, true);
     }
     if (!expected) continue;
@@ -190,7 +248,7 @@ FileResult<Op> JsonOperations::read(const PlacedText& object, HistoryFile& file,
   }
   text_.end(file);
   layout_ = {};
-  if (!read_flat_object(object.text, flat_)) return op;
+  if (flat_.empty()) return op;
   for (const FlatField& field : flat_) layout_.names.emplace_back(field.name);
   for (std::size_t i = 0; i < found.names.size(); ++i) {
     if (found.names[i] == nullptr) continue;

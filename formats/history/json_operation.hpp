@@ -1,5 +1,5 @@
 #pragma once
-// One operation as a JSON object, read with care: names that people use, and what each must hold.
+// Reads operations from JSON objects. Accepts aliases of field names, and validates the values.
 
 #include <optional>
 #include <string>
@@ -13,29 +13,35 @@
 
 namespace lockstep {
 
-class JsonOperations {
+class JsonOpReader {
  public:
-  /// Fields that say nothing of an operation are passed over, and noted in `file`.
+  /// Ignores unknown fields, and adds a note about them to `file`.
   FileResult<Op> read(const PlacedText& object, HistoryFile& file, ProcessNames& processes);
 
-  /// Names are as they stand there, with whatever blanks and signs they have.
+  /// Keeps names exactly as they are, including spaces and punctuation.
   void keep_names() { text_.keep_names(); }
 
  private:
-  /// Where each part of an operation stands, if all objects of the file are alike.
+  /// The field names of the last flat object, and the index of each field that is known. An object
+  /// with the same names needs no lookup of aliases.
   struct Layout {
     std::vector<std::string> names{};
     std::vector<std::pair<NamedField, std::size_t>> fields{};
   };
 
-  std::optional<Op> read_alike(const PlacedText& object, ProcessNames& processes);
+  /// Two fast paths that read `flat_`. If one fails, `read` tries the next path.
+  bool read_canonical(Op& op) const;
+  std::optional<Op> read_with_layout(ProcessNames& processes);
 
-  OpText text_;
+  /// The general path, which also reports errors. Updates `layout_` if `flat_` holds the object.
+  FileResult<Op> read_general(const PlacedText& object, HistoryFile& file, ProcessNames& processes);
+
+  OpFieldParser text_;
   Layout layout_;
   std::vector<FlatField> flat_;
 };
 
-/// Is this the header of a history that Lockstep wrote? Fails where another version did.
+/// True for the header of a history that Lockstep wrote. Fails if it has another schema version.
 FileResult<bool> is_history_header(const PlacedText& object);
 
 }  // namespace lockstep

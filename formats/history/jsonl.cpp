@@ -4,10 +4,8 @@
 
 #include <algorithm>
 
-#include "formats/history/plain_line.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/blank_lines.hpp"
-#include "formats/text/clean_name.hpp"
 
 namespace lockstep {
 namespace {
@@ -75,26 +73,17 @@ std::size_t HistoryLines::skip_blank_lines(std::string_view text) {
 
 FileResult<void> HistoryLines::add(const PlacedText& object) {
   History& history = file_.history;
-  Op& next = history.emplace_back();
-  const bool plain = read_plain_line(object.text, next) &&
-                     (own_ || (is_bare(next.f) && is_bare(next.key) && is_bare(next.owner)));
-  if (!plain) {
-    history.pop_back();
-    if (history.empty()) {
-      const FileResult<bool> header = is_history_header(object);
-      if (!header) return misread(header.error());
-      if (*header) {
-        own_ = true;
-        careful_.keep_names();
-        return {};
-      }
+  if (history.empty()) {
+    const FileResult<bool> header = is_history_header(object);
+    if (!header) return misread(header.error());
+    if (*header) {
+      reader_.keep_names();
+      return {};
     }
-    FileResult<Op> op = careful_.read(object, file_, processes_);
-    if (!op) return misread(op.error());
-    history.push_back(std::move(*op));
-  } else {
-    history.back().process = processes_.of(history.back().process);
   }
+  FileResult<Op> op = reader_.read(object, file_, processes_);
+  if (!op) return misread(op.error());
+  history.push_back(std::move(*op));
   history.back().index = static_cast<std::int64_t>(history.size()) - 1;
   file_.places.push_back(object.at);
   return {};

@@ -40,8 +40,7 @@ class HistoryLines {
  private:
   HistoryFile file_;
   ProcessNames processes_;
-  JsonOperations careful_;
-  bool own_ = false;  // Lockstep wrote it: names are as they stand there
+  JsonOpReader reader_;
   std::size_t number_ = 0;
   std::size_t byte_ = 0;
 };

@@ -19,7 +19,7 @@ struct KnownName {
   NamedField means;
 };
 
-/// As plain_word has them.
+/// The names are in the form that fold_word returns.
 constexpr auto known_names = std::to_array<KnownName>({
     {"process", {OpField::process}},
     {"type", {OpField::type}},
@@ -46,8 +46,8 @@ constexpr auto known_names = std::to_array<KnownName>({
     {"exception", {OpField::error, 1, false}},
 });
 
-/// What else these columns are called, here and in other languages.
-constexpr auto other_names = std::to_array<std::pair<NamedField, std::string_view>>({
+/// More aliases, in English and other languages, separated by spaces.
+constexpr auto field_aliases = std::to_array<std::pair<NamedField, std::string_view>>({
     {{OpField::process, 1, false},
      "client clientid worker workerid thread threadid proc pid processid "
      "prozess processus proceso processo proces surec процесс поток клиент 进程 客户端 线程 "
@@ -77,15 +77,6 @@ constexpr auto other_names = std::to_array<std::pair<NamedField, std::string_vie
      "일시"},
 });
 
-bool has_word(std::string_view list, std::string_view word) {
-  for (std::size_t begin = 0; begin < list.size();) {
-    const std::size_t end = std::min(list.find(' ', begin), list.size());
-    if (list.substr(begin, end - begin) == word) return true;
-    begin = end + 1;
-  }
-  return false;
-}
-
 std::string_view trimmed(std::string_view text) {
   const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
   while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
@@ -98,17 +89,18 @@ bool read_number(std::string_view text, std::int64_t& out) {
   return read.ec == std::errc() && read.ptr == text.end();
 }
 
-/// What spreadsheets and statistics write where there is nothing.
+/// True for the placeholders that spreadsheets and statistics tools write for a missing value.
 bool is_missing(std::string_view text) {
   if (!text.empty() && text.front() >= '0' && text.front() <= '9') return false;
   if (text.find_first_not_of("-?. ") == std::string_view::npos) return true;
   const std::string plain = plain_word(text);
-  if (text.starts_with('#')) return has_word("div0 ref value name num na null", plain);  // Excel's
-  return has_word("na nan null none nil inf infinity", plain);
+  // Excel errors
+  if (text.starts_with('#')) return list_contains("div0 ref value name num na null", plain);
+  return list_contains("na nan null none nil inf infinity", plain);
 }
 
-/// Thousands set off by commas, blanks or apostrophes, and nothing else; or by points, where there
-/// are several, for one alone sets off a fraction.
+/// Removes thousands separators: commas, spaces, apostrophes or periods. A single period is a
+/// decimal point. Returns false unless the groups have three digits.
 bool without_thousands(std::string_view text, std::string& out) {
   const std::size_t first = text.find_first_of(",.' ");
   if (first == std::string_view::npos || first == 0 || first > 4) return false;
@@ -122,8 +114,8 @@ bool without_thousands(std::string_view text, std::string& out) {
   return (text.size() - first) % 4 == 0;
 }
 
-/// "about 12", "ca. 12", "~12"
-std::string_view without_about(std::string_view text) {
+/// Removes the prefix of "about 12", "ca. 12" or "~12".
+std::string_view without_approx_prefix(std::string_view text) {
   if (text.empty() || (text[0] >= '0' && text[0] <= '9')) return text;
   for (const std::string_view about : {"about ", "approx. ", "approx ", "ca. ", "ca ", "circa ",
                                        "~", "etwa ", "environ ", "около ", "约", "約", "약 "}) {
@@ -144,8 +136,8 @@ std::optional<NamedField> field_named(std::string_view name) {
   if (const auto exact = find(name)) return exact;
   const std::string plain = plain_word(name);
   if (const auto known = find(plain)) return known;
-  for (const auto& [means, names] : other_names) {
-    if (has_word(names, plain)) return means;
+  for (const auto& [means, names] : field_aliases) {
+    if (list_contains(names, plain)) return means;
   }
   return std::nullopt;
 }
@@ -158,7 +150,7 @@ const std::vector<std::string>& op_field_names() {
 
 std::optional<std::int64_t> whole_number(std::string_view text) {
   std::int64_t number = 0;
-  text = without_about(text);
+  text = without_approx_prefix(text);
   if (read_number(text, number)) return number;
   std::string digits;
   if (without_thousands(text, digits) && read_number(digits, number)) return number;
@@ -170,7 +162,7 @@ std::optional<std::int64_t> whole_number(std::string_view text) {
   return whole ? std::optional(static_cast<std::int64_t>(real)) : std::nullopt;
 }
 
-bool OpText::read_time(std::int64_t unit, std::string_view text, Op& op) {
+bool OpFieldParser::read_time(std::int64_t unit, std::string_view text, Op& op) {
   if (is_missing(text)) {
     gaps_.push_back({.of = EventGap::Of::time});
     return true;
@@ -183,8 +175,8 @@ bool OpText::read_time(std::int64_t unit, std::string_view text, Op& op) {
     op.time = WorldTime(Duration(*whole * unit));
   } else if (const std::optional<ClockText> clock = read_clock(text);
              clock && clock->length == text.size()) {
-    if (!dated_) east_ = clock->east.value_or(0);
-    dated_ = true;
+    if (!has_dates_) utc_offset_minutes_ = clock->east.value_or(0);
+    has_dates_ = true;
     op.time = WorldTime(Duration(clock->ns));
     if (clock->open.order == DayOrder::open) {
       gaps_.push_back({.of = EventGap::Of::date, .swap = clock->open.swap});
@@ -201,7 +193,7 @@ bool OpText::read_time(std::int64_t unit, std::string_view text, Op& op) {
   return true;
 }
 
-bool OpText::read_process(std::string_view text, Op& op, ProcessNames& processes) {
+void OpFieldParser::read_process(std::string_view text, Op& op, ProcessNames& processes) {
   std::int64_t number = 0;
   if (read_number(text, number)) {
     op.process = number == nemesis_process ? number : processes.of(number);
@@ -214,25 +206,22 @@ bool OpText::read_process(std::string_view text, Op& op, ProcessNames& processes
     op.process = processes.of(text);
     if (op.owner.empty() && op.process != nemesis_process) op.owner = text;
   }
-  return true;
 }
 
-std::optional<std::string_view> OpText::read(NamedField named, std::string_view text, Op& op,
-                                             ProcessNames& processes) {
+std::optional<std::string_view> OpFieldParser::read(NamedField named, std::string_view text, Op& op,
+                                                    ProcessNames& processes) {
   const bool word = named.field == OpField::process || named.field == OpField::type ||
                     named.field == OpField::time || named.field == OpField::token;
   if (word) text = trimmed(text);
   switch (named.field) {
-    case OpField::process:
-      if (!read_process(text, op, processes)) return "a number or a name";
-      return std::nullopt;
+    case OpField::process: read_process(text, op, processes); return std::nullopt;
     case OpField::type:
       if (const std::optional<OpType> type = type_named(text)) {
         op.type = *type;
         return std::nullopt;
       }
       text = name_in(text);
-      if (const std::optional<OpType> type = type_meant(text)) {
+      if (const std::optional<OpType> type = type_from_synonym(text)) {
         op.type = *type;
         return std::nullopt;
       }
@@ -268,13 +257,13 @@ std::optional<std::string_view> OpText::read(NamedField named, std::string_view 
   return std::nullopt;
 }
 
-void OpText::end(HistoryFile& file) {
+void OpFieldParser::end(HistoryFile& file) {
   for (EventGap& gap : gaps_) {
     gap.event = file.history.size();
     file.gaps.push_back(std::move(gap));
   }
   gaps_.clear();
-  if (dated_) file.east = east_;
+  if (has_dates_) file.east = utc_offset_minutes_;
   if (dates_ != DayOrder::settled) file.dates = dates_;
 }
 

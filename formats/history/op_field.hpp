@@ -1,6 +1,5 @@
 #pragma once
-// What the columns of tables and the fields of JSON say about an operation, by the names that
-// people give them.
+// Maps CSV columns and JSON fields to the fields of an operation, and parses their text.
 
 #include <cstdint>
 #include <optional>
@@ -31,47 +30,47 @@ enum class OpField : std::uint8_t {
 
 struct NamedField {
   OpField field{};
-  std::int64_t unit = 1;  // of a time that is a number: ns; 0: since 1970, told by its digits
-  bool own = true;        // the name is the one that Lockstep writes
+  std::int64_t unit = 1;  // nanoseconds per unit of a numeric time; 0: Unix time, unit detected
+  bool own = true;        // Lockstep writes this name; it is not an alias
 };
 
-/// Case, blanks and signs don't count: "Time (ms)" is time_ms. Nothing for a name that says
-/// nothing.
+/// Looks up a name, ignoring case, spaces and punctuation: "Time (ms)" is time_ms.
 std::optional<NamedField> field_named(std::string_view name);
 
-/// The names that Lockstep writes itself.
+/// The canonical field names, which Lockstep writes.
 const std::vector<std::string>& op_field_names();
 
-/// Reads what one field says, given as text, into an operation. Values are left to the format.
-class OpText {
+/// Parses the text of a field into an operation. The reader of each format parses `value` itself.
+class OpFieldParser {
  public:
-  /// Nothing, or what was expected: "a whole number".
+  /// Returns nothing on success. Otherwise describes what was expected: "a whole number".
   std::optional<std::string_view> read(NamedField named, std::string_view text, Op& op,
                                        ProcessNames& processes);
 
-  /// Names are not made bare (formats/text/clean_name.hpp).
+  /// Turns off clean_name, so that names stay exactly as they are.
   void keep_names() { exact_ = true; }
+  bool keeps_names() const { return exact_; }
 
-  /// What the operation has left open so far; the format knows where it stands.
+  /// The missing or ambiguous fields of the current operation. The caller sets their positions.
   std::vector<EventGap>& gaps() { return gaps_; }
-  /// The operation is whole, and will be the next one of this file.
+  /// Finishes the current operation. The caller must append it to `file` next.
   void end(HistoryFile& file);
 
  private:
   bool read_time(std::int64_t unit, std::string_view text, Op& op);
-  bool read_process(std::string_view text, Op& op, ProcessNames& processes);
+  void read_process(std::string_view text, Op& op, ProcessNames& processes);
 
   std::string_view name_in(std::string_view text) { return exact_ ? text : bare_name(text, copy_); }
 
   bool exact_ = false;
-  bool dated_ = false;  // a time was a date: times are instants since 1970
-  int east_ = 0;        // what the first date said of its zone, in minutes
+  bool has_dates_ = false;      // a time had a date, so all times are Unix times
+  int utc_offset_minutes_ = 0;  // the UTC offset of the first date
   DayOrder dates_ = DayOrder::settled;
   std::vector<EventGap> gaps_;
-  std::string copy_;  // of a name
+  std::string copy_;  // storage for the result of name_in
 };
 
-/// 12, and 12.0, 1E+01 and "1,000" as spreadsheets write whole numbers. Nothing for all else.
+/// Parses an integer, also as spreadsheets write it: 12, 12.0, 1E+01 or "1,000".
 std::optional<std::int64_t> whole_number(std::string_view text);
 
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-// Words stand as plain_word has them: small and without accents, separated by blanks.
+// The word lists are separated by spaces, and in the form that fold_word returns.
 #include "formats/history/op_words.hpp"
 
 #include <algorithm>
@@ -11,16 +11,7 @@
 namespace lockstep {
 namespace {
 
-bool has_word(std::string_view list, std::string_view word) {
-  for (std::size_t at = list.find(word); at != std::string_view::npos;
-       at = list.find(word, at + 1)) {
-    const std::size_t end = at + word.size();
-    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
-  }
-  return false;
-}
-
-constexpr auto types = std::to_array<std::pair<OpType, std::string_view>>({
+constexpr auto type_synonyms = std::to_array<std::pair<OpType, std::string_view>>({
     {OpType::invoke,
      "invoke invoked invocation call called start started begin begins began request requested req "
      "attempt attempted submit submitted sent "
@@ -49,7 +40,7 @@ constexpr auto types = std::to_array<std::pair<OpType, std::string_view>>({
      "不明 エラー タイムアウト 알수없음 오류 시간초과"},
 });
 
-constexpr std::string_view acquires =
+constexpr std::string_view acquire_synonyms =
     "acquire acquired acquires acquirelock lockacquired lockacquire lock locked locks trylock "
     "lockgranted obtain obtained obtainlock lockobtained getlock gotlock take taken took takelock "
     "locktaken grab grabbed claim claimed checkout checkedout enter entered "
@@ -62,7 +53,7 @@ constexpr std::string_view acquires =
     "заблокирован заблокирована заблокировано взят взята взять захватить блокировка "
     "获取 获得 加锁 上锁 锁定 获取锁 获得锁 取得 獲得 ロック ロック取得 획득 잠금 락획득";
 
-constexpr std::string_view releases =
+constexpr std::string_view release_synonyms =
     "release released releases releaselock lockreleased lockrelease unlock unlocked unlocks free "
     "freed freelock lockfreed relinquish relinquished return returned giveback gaveback drop "
     "dropped "
@@ -78,20 +69,28 @@ constexpr std::string_view releases =
 
 }  // namespace
 
-std::optional<OpType> type_meant(std::string_view word) {
+bool list_contains(std::string_view list, std::string_view word) {
+  if (word.empty()) return false;
+  for (std::size_t at = list.find(word); at != std::string_view::npos;
+       at = list.find(word, at + 1)) {
+    const std::size_t end = at + word.size();
+    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
+  }
+  return false;
+}
+
+std::optional<OpType> type_from_synonym(std::string_view word) {
   const std::string plain = plain_word(word);
-  if (plain.empty()) return std::nullopt;
-  for (const auto& [type, names] : types) {
-    if (has_word(names, plain)) return type;
+  for (const auto& [type, names] : type_synonyms) {
+    if (list_contains(names, plain)) return type;
   }
   return std::nullopt;
 }
 
-std::string_view lock_act_meant(std::string_view word) {
+std::string_view lock_operation_from_synonym(std::string_view word) {
   const std::string plain = plain_word(word);
-  if (plain.empty()) return {};
-  if (has_word(acquires, plain)) return "acquire";
-  return has_word(releases, plain) ? "release" : "";
+  if (list_contains(acquire_synonyms, plain)) return "acquire";
+  return list_contains(release_synonyms, plain) ? "release" : "";
 }
 
 }  // namespace lockstep

@@ -1,6 +1,5 @@
 #pragma once
-// The words with which people name what histories call invoke, ok, fail and info, acquire and
-// release, in the languages of many offices.
+// Synonyms and translations of invoke, ok, fail, info, acquire and release.
 
 #include <optional>
 #include <string_view>
@@ -9,10 +8,14 @@
 
 namespace lockstep {
 
-/// "Request", "Aufruf" and "调用" are invoke. Nothing for a word that is not known.
-std::optional<OpType> type_meant(std::string_view word);
+/// Returns invoke for "Request", "Aufruf" or "调用", and nothing for an unknown word.
+std::optional<OpType> type_from_synonym(std::string_view word);
 
-/// "acquire" of "Locked" and "verrouillé", "release" of "lock_released"; nothing for other words.
-std::string_view lock_act_meant(std::string_view word);
+/// Returns "acquire" for "Locked" or "verrouillé", "release" for "lock_released", and an empty
+/// string for an unknown word.
+std::string_view lock_operation_from_synonym(std::string_view word);
+
+/// True if the space-separated `list` contains `word`.
+bool list_contains(std::string_view list, std::string_view word);
 
 }  // namespace lockstep

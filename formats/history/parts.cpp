@@ -7,10 +7,10 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t piece_size = std::size_t{4} << 20;
+constexpr std::size_t chunk_bytes = std::size_t{4} << 20;
 
-/// Blanks in the place of what makes a list of lines: every event stays where it was.
-void blank_list(std::string& lines) {
+/// Replaces the array's brackets and commas with spaces, so that all positions stay the same.
+void erase_array_syntax(std::string& lines) {
   for (std::size_t end = lines.find('\n'); end != std::string::npos;
        end = lines.find('\n', end + 1)) {
     if (end > 0 && lines[end - 1] == ',') lines[end - 1] = ' ';
@@ -28,7 +28,7 @@ HistoryParts::HistoryParts(const std::string& path, std::size_t events)
   std::string beginning(4096, '\0');
   in_.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
   beginning.resize(static_cast<std::size_t>(in_.gcount()));
-  listed_ = can_be_lines(beginning);
+  is_array_ = can_be_lines(beginning);
   in_.clear();
   in_.seekg(0);
 }
@@ -38,47 +38,48 @@ bool HistoryParts::can_be_lines(std::string_view beginning) {
          beginning.substr(0, beginning.find('\n', 2)).ends_with("},");
 }
 
-FileResult<void> HistoryParts::read_on() {
-  std::string piece(piece_size, '\0');
-  in_.read(piece.data(), static_cast<std::streamsize>(piece.size()));
-  piece.resize(static_cast<std::size_t>(in_.gcount()));
-  over_ = piece.empty();
-  if (std::string rest; listed_ && std::getline(in_, rest)) piece += rest + "\n";
-  if (listed_) blank_list(piece);
-  if (FileResult<void> read = over_ ? stream_.end() : stream_.add(piece); !read) return read;
+FileResult<void> HistoryParts::read_chunk() {
+  std::string chunk(chunk_bytes, '\0');
+  in_.read(chunk.data(), static_cast<std::streamsize>(chunk.size()));
+  chunk.resize(static_cast<std::size_t>(in_.gcount()));
+  at_end_ = chunk.empty();
+  if (std::string rest; is_array_ && std::getline(in_, rest)) chunk += rest + "\n";
+  if (is_array_) erase_array_syntax(chunk);
+  if (FileResult<void> read = at_end_ ? stream_.end() : stream_.add(chunk); !read) return read;
   const History& history = stream_.file().history;
-  for (; followed_ < history.size(); ++followed_) {
-    if (!follow(history[followed_], followed_ + 1)) {
-      return misread(stream_.file().places[followed_], "this history can't be read in parts");
+  for (; tracked_ < history.size(); ++tracked_) {
+    if (!track(history[tracked_], tracked_ + 1)) {
+      return misread(stream_.file().places[tracked_], "this history can't be read in parts");
     }
   }
   return {};
 }
 
-std::int64_t HistoryParts::change_by(const Op& op) {
-  const auto [act, is_new] = acts_.try_emplace(op.f, 0);
+std::int64_t HistoryParts::hold_delta(const Op& op) {
+  const auto [entry, is_new] = hold_deltas_.try_emplace(op.f, 0);
   if (is_new) {
-    const std::string_view meant = lock_act_meant(op.f);
-    act->second = meant == "acquire" ? 1 : meant == "release" ? -1 : 0;
+    const std::string_view operation = lock_operation_from_synonym(op.f);
+    entry->second = operation == "acquire" ? 1 : operation == "release" ? -1 : 0;
   }
-  return act->second;
+  return entry->second;
 }
 
-/// False where it can't be told any more when a lock is free.
-bool HistoryParts::follow(const Op& op, std::size_t place) {
+/// Updates the state of the operation's lock. Returns false if it is no longer possible to know
+/// when the lock is free.
+bool HistoryParts::track(const Op& op, std::size_t place) {
   if (op.process == nemesis_process || op.type == OpType::info) return false;
-  if (op.time < last_) return false;
-  last_ = op.time;
-  const std::int64_t change = change_by(op);
+  if (op.time < last_time_) return false;
+  last_time_ = op.time;
+  const std::int64_t change = hold_delta(op);
   if (change == 0) return false;
   if (op.type == OpType::invoke) {
-    called_ = true;
+    saw_call_ = true;
     if (change < 0 && locks_[op.key].holds == 0) return false;
-    return calls_.emplace(op.process, op.key).second && !orphans_;
+    return calls_.emplace(op.process, op.key).second && !saw_orphan_reply_;
   }
   const auto call = calls_.find(op.process);
-  orphans_ = orphans_ || call == calls_.end();
-  if (orphans_ && called_) return false;
+  saw_orphan_reply_ = saw_orphan_reply_ || call == calls_.end();
+  if (saw_orphan_reply_ && saw_call_) return false;
   if (call != calls_.end() && call->second != op.key) return false;
   Lock& lock = locks_[op.key];
   if (call != calls_.end()) calls_.erase(call);
@@ -89,13 +90,13 @@ bool HistoryParts::follow(const Op& op, std::size_t place) {
   return lock.holds >= 0;
 }
 
-/// A lock that nobody got yet is in no part.
+/// Returns 0 for a lock that has not been acquired yet, so its events stay in the buffer.
 std::size_t HistoryParts::free_until(const std::string& lock) const {
   const auto known = locks_.find(lock);
   return known == locks_.end() ? 0 : known->second.free_until;
 }
 
-/// The calls that have their reply behind the point where their lock was last free, or none yet.
+/// Marks the calls that had no reply yet when their lock was last free.
 std::vector<bool> HistoryParts::waiting_calls() {
   const History& history = stream_.file().history;
   std::vector<bool> waits(history.size());
@@ -112,8 +113,8 @@ std::vector<bool> HistoryParts::waiting_calls() {
   return waits;
 }
 
-/// What each lock did up to when it was last free; the rest stays.
-HistoryFile HistoryParts::take(bool all) {
+/// Removes from the buffer the events of each lock up to its last free point, or all events.
+HistoryFile HistoryParts::take_part(bool all) {
   HistoryFile& file = stream_.file();
   HistoryFile part;
   part.notes = file.notes;
@@ -141,7 +142,7 @@ HistoryFile HistoryParts::take(bool all) {
   }
   file.history.resize(kept);
   file.places.resize(kept);
-  followed_ = kept;
+  tracked_ = kept;
   std::erase_if(locks_, [](const auto& one) { return one.second.holds == 0; });
   for (auto& [name, lock] : locks_) lock.free_until = 0;
   return part;
@@ -149,15 +150,15 @@ HistoryFile HistoryParts::take(bool all) {
 
 FileResult<std::optional<HistoryFile>> HistoryParts::next() {
   std::size_t wanted = events_;
-  while (!over_) {
-    if (FileResult<void> read = read_on(); !read) return misread(read.error());
-    if (over_ || stream_.file().history.size() < wanted) continue;
-    HistoryFile part = take(false);
+  while (!at_end_) {
+    if (FileResult<void> read = read_chunk(); !read) return misread(read.error());
+    if (at_end_ || stream_.file().history.size() < wanted) continue;
+    HistoryFile part = take_part(false);
     if (!part.history.empty()) return std::optional(std::move(part));
-    wanted = 2 * stream_.file().history.size();  // a lock that is held for very long
+    wanted = 2 * stream_.file().history.size();  // a lock is held for a very long time
   }
   if (stream_.file().history.empty()) return std::optional<HistoryFile>();
-  return std::optional(take(true));
+  return std::optional(take_part(true));
 }
 
 }  // namespace lockstep

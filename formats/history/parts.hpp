@@ -1,8 +1,8 @@
 #pragma once
-// Histories that are too large to be held whole: they are read in parts, each of which can be
-// judged by itself. Of every lock a part ends where nobody holds it. Who waits for it then has
-// called in the next part: had the lock been granted to it before, nobody else could have had it
-// since.
+// Reads a history that is too large for memory in parts, which can be checked independently. For
+// each lock, a part ends at a point where the lock is free. A call that is still waiting at that
+// point moves to the next part. That is safe: if the call had already been granted, no other client
+// could have held the lock since.
 
 #include <cstdint>
 #include <fstream>
@@ -17,49 +17,48 @@ namespace lockstep {
 
 class HistoryParts {
  public:
-  /// JSON Lines, CSV, or JSON as of can_be_lines. A part has at least so many events, but for the
-  /// last.
+  /// Reads JSON Lines, CSV, or a JSON array with one object per line. Each part except the last is
+  /// cut from at least `events` events.
   explicit HistoryParts(const std::string& path, std::size_t events = 200'000);
 
-  /// Is this a list with one object a line, which is JSON Lines but for its commas?
+  /// True for a JSON array with one object per line, which can be read like JSON Lines.
   static bool can_be_lines(std::string_view beginning);
 
-  /// The next part, as it stands in the file; nothing behind the last, which may end with locks
-  /// held. Fails where the file can't be read so: its times go back, a release comes before its
-  /// acquire, or a call ends in info. What is wrong then, if anything is, a reading of the whole
-  /// tells.
+  /// Returns the next part in file order, or nothing at the end. Locks may still be held at the end
+  /// of the last part. Fails if the file cannot be split: its times decrease, a release precedes
+  /// its acquire, or a call ends in info. The caller must then read the whole file, which may be
+  /// valid.
   FileResult<std::optional<HistoryFile>> next();
 
   HistoryFormat format() const {
-    return listed_ ? HistoryFormat::json : stream_.format().value_or(HistoryFormat::jsonl);
+    return is_array_ ? HistoryFormat::json : stream_.format().value_or(HistoryFormat::jsonl);
   }
 
  private:
-  /// One lock, from when it was last free.
   struct Lock {
     std::int64_t holds = 0;
-    std::size_t free_until = 0;  // behind so many events it was free
+    std::size_t free_until = 0;  // the number of buffered events when the lock was last free
   };
 
-  FileResult<void> read_on();
-  bool follow(const Op& op, std::size_t place);
-  std::int64_t change_by(const Op& op);
+  FileResult<void> read_chunk();
+  bool track(const Op& op, std::size_t place);
+  std::int64_t hold_delta(const Op& op);
   std::size_t free_until(const std::string& lock) const;
   std::vector<bool> waiting_calls();
-  HistoryFile take(bool all);
+  HistoryFile take_part(bool all);
 
   std::ifstream in_;
   std::size_t events_;
   HistoryStream stream_;
   std::unordered_map<std::string, Lock> locks_;
-  std::unordered_map<std::int64_t, std::string> calls_;  // process -> the lock that it calls for
-  std::unordered_map<std::string, std::int64_t> acts_;   // "acquire" is 1, "release" is -1
-  std::size_t followed_ = 0;
-  WorldTime last_{};
-  bool called_ = false;   // there was a call
-  bool orphans_ = false;  // there was a reply without one
-  bool listed_ = false;   // it is such a list
-  bool over_ = false;
+  std::unordered_map<std::int64_t, std::string> calls_;  // the lock of each process's open call
+  std::unordered_map<std::string, std::int64_t> hold_deltas_;  // 1 for acquire, -1 for release
+  std::size_t tracked_ = 0;
+  WorldTime last_time_{};
+  bool saw_call_ = false;          // a call was seen
+  bool saw_orphan_reply_ = false;  // a reply without a call was seen
+  bool is_array_ = false;          // the file is a JSON array
+  bool at_end_ = false;
 };
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
 #pragma once
-// Processes that a file knows by names: a history knows them by numbers.
+// Assigns numbers to named processes, because a history identifies processes by number.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace lockstep {
 
-/// Gives every name a number that no other process of the same file has.
+/// Gives each name a number that no other process in the same file has.
 class ProcessNames {
  public:
   std::int64_t of(std::string_view name) {
@@ -20,10 +20,10 @@ class ProcessNames {
     if (known != numbers_.end()) return known->second;
     return numbers_.emplace(std::string(name), ++largest_).first->second;
   }
-  /// Of a process that the file numbers itself.
+  /// Keeps a number from the file, unless a name may already have that number.
   std::int64_t of(std::int64_t number) {
-    if (numbers_.empty() || number <= largest_plain_) {
-      largest_plain_ = std::max(largest_plain_, number);
+    if (numbers_.empty() || number <= largest_unnamed_) {
+      largest_unnamed_ = std::max(largest_unnamed_, number);
       largest_ = std::max(largest_, number);
       return number;
     }
@@ -32,7 +32,7 @@ class ProcessNames {
 
  private:
   std::map<std::string, std::int64_t, std::less<>> numbers_;
-  std::int64_t largest_plain_ = -1;  // of the numbers that came before the first name
+  std::int64_t largest_unnamed_ = -1;  // the largest number that came before the first name
   std::int64_t largest_ = -1;
 };
 

@@ -6,7 +6,6 @@
 #endif
 #include <optional>
 
-#include "formats/history/plain_record.hpp"
 #include "formats/proto/history.pb.h"
 #include "formats/text/pages_ahead.hpp"
 #include "formats/text/utf8.hpp"
@@ -112,15 +111,6 @@ class Records {
     std::size_t found = 0;
     for (std::string_view record; rest.skim(record) && record.size() >= shortest;) ++found;
     return found;
-  }
-
-  /// Reads the record that comes next and goes on behind it, if that is a plain one.
-  bool next_plain(Op& op) {
-    const std::size_t begin = pos_;
-    std::string_view record;
-    if (skim(record) && read_plain_record(record, op)) return true;
-    pos_ = begin;
-    return false;
   }
 
   template <class Message>
@@ -235,12 +225,6 @@ FileResult<HistoryFile> read_history_proto(std::string_view bytes) {
   have_pages(file.places);
   while (!records.at_end()) {
     const Place at = at_byte(records.pos());
-    if (records.next_plain(file.history.emplace_back())) {
-      file.history.back().index = static_cast<std::int64_t>(file.history.size()) - 1;
-      file.places.push_back(at);
-      continue;
-    }
-    file.history.pop_back();
     const FileResult<proto::Op> message = records.next<proto::Op>();
     if (!message) return misread(message.error());
     FileResult<Op> op = op_from(*message, at);

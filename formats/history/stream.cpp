@@ -110,7 +110,7 @@ FileResult<void> HistoryStream::begin() {
 
 FileResult<void> HistoryStream::take(std::size_t size, bool over) {
   std::string text = rest_.substr(0, size);
-  if (const std::string_view page = likely_code_page(text); !page.empty() && page != "CP1252") {
+  if (const std::string_view page = detect_code_page(text); !page.empty() && page != "CP1252") {
     return misread(Place{line_ + 1, 1, byte_}, "text in a code page can't be read while it grows",
                    "write UTF-8, or leave --follow out");
   }
@@ -125,7 +125,7 @@ FileResult<void> HistoryStream::take_lines(std::string_view text) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
     const FileResult<void> added = lines_.add(text.substr(begin, end - begin));
     if (!added) return added;
-    if (!file().gaps.empty()) return misread(open_gap(file().gaps.front()));
+    if (!file().gaps.empty()) return misread(unresolved_gap_error(file().gaps.front()));
     begin = std::min(end + 1, text.size());
     begin += lines_.skip_blank_lines(text.substr(begin));
   }
@@ -145,7 +145,7 @@ FileResult<void> HistoryStream::take_objects() {
     next_ = objects.here();
     if (!object->has_value()) break;
     if (const FileResult<void> added = lines_.add(**object); !added) return added;
-    if (!file().gaps.empty()) return misread(open_gap(file().gaps.front()));
+    if (!file().gaps.empty()) return misread(unresolved_gap_error(file().gaps.front()));
   }
   rest_.erase(0, taken);
   if (rest_.size() < longest) return {};
@@ -178,7 +178,7 @@ FileResult<void> HistoryStream::take_whole(std::string_view text, bool over) {
     return misread(std::move(error));
   }
   if (!read_now->gaps.empty()) {
-    FileError error = open_gap(read_now->gaps.front());
+    FileError error = unresolved_gap_error(read_now->gaps.front());
     error.at = moved(error.at);
     return misread(std::move(error));
   }

@@ -1,4 +1,4 @@
-// Dates and times first, for the order of events says all else.
+// Dates and times are resolved first, because the other rules depend on the order of events.
 #include "formats/import/event_gaps.hpp"
 
 #include <fmt/core.h>
@@ -14,9 +14,9 @@
 namespace lockstep {
 namespace {
 
-class Filler {
+class GapFiller {
  public:
-  Filler(HistoryFile& file, const GapTerms& terms) : file_(file), terms_(terms) {
+  GapFiller(HistoryFile& file, const GapTerms& options) : file_(file), options_(options) {
     for (EventGap& gap : file.gaps) {
       if (gap.of == EventGap::Of::type) types_.emplace(gap.event, &gap);
       if (gap.of == EventGap::Of::process) processes_.emplace(gap.event, &gap);
@@ -24,22 +24,22 @@ class Filler {
   }
 
   FileResult<void> fill() {
-    settle_dates();
-    borrow_times();
+    resolve_date_order();
+    fill_missing_times();
     if (types_.empty() && processes_.empty()) return {};
     order_ = time_order_of(file_.history).events;
-    know_by_owner();
+    infer_processes_from_owners();
     if (!processes_.empty()) {
-      if (FileResult<void> found = find_processes(); !found) return found;
+      if (FileResult<void> found = infer_processes_from_calls(); !found) return found;
     }
     use_known_words();
     if (types_.empty()) return {};
-    if (is_one_line_each()) {
+    if (has_one_event_per_operation()) {
       for (const auto& [event, gap] : types_) file_.history[event].type = OpType::ok;
       add_note(file_, "no column says what came of a call: each line is taken for what was done");
       return {};
     }
-    return find_types();
+    return infer_types();
   }
 
  private:
@@ -48,16 +48,16 @@ class Filler {
                        [&](const EventGap& gap) { return gap.of == what; });
   }
 
-  void settle_dates() {
+  void resolve_date_order() {
     if (!has(file_.gaps, EventGap::Of::date)) return;
     std::map<std::size_t, std::int64_t> swaps;
     for (const EventGap& gap : file_.gaps) {
       if (gap.of == EventGap::Of::date) swaps.emplace(gap.event, gap.swap);
     }
     bool day_first = file_.dates == DayOrder::day_first;
-    const bool told = terms_.day_first || file_.dates != DayOrder::settled;
-    if (terms_.day_first) day_first = *terms_.day_first;
-    if (!told) {
+    const bool known = options_.day_first || file_.dates != DayOrder::settled;
+    if (options_.day_first) day_first = *options_.day_first;
+    if (!known) {
       const auto span = [&](bool swapped) {
         std::int64_t first = INT64_MAX;
         std::int64_t last = INT64_MIN;
@@ -77,31 +77,31 @@ class Filler {
     for (const auto& [event, swap] : swaps) file_.history[event].time += Duration(swap);
   }
 
-  /// Of the event above, or, where the newest stands first, below.
-  void borrow_times() {
-    std::set<std::size_t> lacking;
+  /// Copies a missing time from the event above, or from the one below if the newest comes first.
+  void fill_missing_times() {
+    std::set<std::size_t> missing;
     for (const EventGap& gap : file_.gaps) {
-      if (gap.of == EventGap::Of::time) lacking.insert(gap.event);
+      if (gap.of == EventGap::Of::time) missing.insert(gap.event);
     }
-    if (lacking.empty() || lacking.size() == file_.history.size()) return;
+    if (missing.empty() || missing.size() == file_.history.size()) return;
     History& history = file_.history;
     std::vector<std::size_t> timed;
     for (std::size_t i = 0; i < history.size(); ++i) {
-      if (!lacking.contains(i)) timed.push_back(i);
+      if (!missing.contains(i)) timed.push_back(i);
     }
     const bool reversed = history[timed.front()].time > history[timed.back()].time;
-    for (const std::size_t i : lacking) {
-      const auto behind = std::upper_bound(timed.begin(), timed.end(), i);
-      const bool below = behind == timed.begin() || (reversed && behind != timed.end());
-      history[i].time = history[below ? *behind : *(behind - 1)].time;
+    for (const std::size_t i : missing) {
+      const auto next = std::upper_bound(timed.begin(), timed.end(), i);
+      const bool below = next == timed.begin() || (reversed && next != timed.end());
+      history[i].time = history[below ? *next : *(next - 1)].time;
     }
     add_note(file_,
              fmt::format("{} without a time: taken for that of the one before",
-                         lacking.size() == 1 ? "1 event is"
-                                             : fmt::format("{} events are", lacking.size())));
+                         missing.size() == 1 ? "1 event is"
+                                             : fmt::format("{} events are", missing.size())));
   }
 
-  void know_by_owner() {
+  void infer_processes_from_owners() {
     std::map<std::string, std::int64_t> known;
     for (std::size_t i = 0; i < file_.history.size(); ++i) {
       const Op& op = file_.history[i];
@@ -116,10 +116,11 @@ class Filler {
     });
   }
 
-  /// Who has an open call that this may answer; or whose reply lacks the call that this is.
-  FileResult<void> find_processes() {
+  /// Assigns a reply to the only process with a matching open call. Assigns a call to the process
+  /// that has a matching reply without a call.
+  FileResult<void> infer_processes_from_calls() {
     std::map<std::int64_t, std::size_t> open;  // process -> its call
-    std::vector<std::size_t> floating;         // calls of nobody
+    std::vector<std::size_t> unassigned;       // calls without a process
     const auto same = [&](std::size_t a, std::size_t b) {
       return file_.history[a].f == file_.history[b].f &&
              file_.history[a].key == file_.history[b].key;
@@ -127,24 +128,25 @@ class Filler {
     for (const std::size_t i : order_) {
       Op& op = file_.history[i];
       const auto gap = processes_.find(i);
-      if (gap != processes_.end() && types_.contains(i)) return misread(open_gap(*gap->second));
+      if (gap != processes_.end() && types_.contains(i))
+        return misread(unresolved_gap_error(*gap->second));
       if (gap != processes_.end() && op.type == OpType::invoke) {
-        floating.push_back(i);
+        unassigned.push_back(i);
         continue;
       }
       if (gap != processes_.end()) {
-        std::vector<std::int64_t> able;
+        std::vector<std::int64_t> candidates;
         for (const auto& [process, call] : open) {
-          if (same(call, i)) able.push_back(process);
+          if (same(call, i)) candidates.push_back(process);
         }
-        if (able.size() != 1) return misread(open_gap(*gap->second));
-        op.process = able.front();
+        if (candidates.size() != 1) return misread(unresolved_gap_error(*gap->second));
+        op.process = candidates.front();
       } else if (op.type != OpType::invoke && !open.contains(op.process)) {
-        const auto call = std::find_if(floating.begin(), floating.end(),
+        const auto call = std::find_if(unassigned.begin(), unassigned.end(),
                                        [&](std::size_t one) { return same(one, i); });
-        if (call != floating.end()) {
+        if (call != unassigned.end()) {
           file_.history[*call].process = op.process;
-          floating.erase(call);
+          unassigned.erase(call);
         }
       }
       if (op.type == OpType::invoke) {
@@ -153,22 +155,23 @@ class Filler {
         open.erase(op.process);
       }
     }
-    if (!floating.empty()) return misread(open_gap(*processes_.at(floating.front())));
+    if (!unassigned.empty())
+      return misread(unresolved_gap_error(*processes_.at(unassigned.front())));
     return {};
   }
 
   void use_known_words() {
     std::erase_if(types_, [&](const auto& one) {
-      const auto word = terms_.words.find(one.second->word);
-      if (word == terms_.words.end()) return false;
+      const auto word = options_.words.find(one.second->word);
+      if (word == options_.words.end()) return false;
       const std::optional<OpType> type = type_named(word->second);
       if (type) file_.history[one.first].type = *type;
       return type.has_value();
     });
   }
 
-  /// Nobody says of anything what it was, and no call is followed by a reply to it.
-  bool is_one_line_each() const {
+  /// True if no event has a type, and the events do not form pairs of a call and its reply.
+  bool has_one_event_per_operation() const {
     if (types_.size() != file_.history.size()) return false;
     std::map<std::int64_t, const Op*> open;
     for (const std::size_t i : order_) {
@@ -181,8 +184,8 @@ class Filler {
     return std::any_of(open.begin(), open.end(), [](const auto& one) { return one.second; });
   }
 
-  /// A process calls, then it has a reply: whatever stands where a call must be is one.
-  FileResult<void> find_types() {
+  /// The events of a process alternate between call and reply, so the position decides the type.
+  FileResult<void> infer_types() {
     std::set<std::int64_t> open;
     std::map<std::string, OpType> meanings;
     std::vector<std::size_t> replies;
@@ -193,8 +196,10 @@ class Filler {
       if (const auto gap = types_.find(i); gap != types_.end()) {
         op.type = waits ? OpType::info : OpType::invoke;
         const auto [meaning, is_new] = meanings.try_emplace(gap->second->word, op.type);
-        const bool two = !gap->second->word.empty() && meaning->second != op.type;
-        if (two) return misread(open_gap(*gap->second));  // here a call, and there a reply
+        const bool conflicts = !gap->second->word.empty() && meaning->second != op.type;
+        if (conflicts)
+          return misread(
+              unresolved_gap_error(*gap->second));  // the word is both a call and a reply
         if (waits) replies.push_back(i);
       }
       if (op.type == OpType::invoke) {
@@ -208,33 +213,34 @@ class Filler {
         add_note(file_, fmt::format("\"{:.60}\" is taken for invoke", word));
       }
     }
-    return tell_replies(replies);
+    return infer_reply_types(replies);
   }
 
-  /// Who releases a lock later had acquired it.
-  FileResult<void> tell_replies(const std::vector<std::size_t>& replies) {
+  /// Decides which replies are ok. An acquire succeeded if the process releases that lock later.
+  FileResult<void> infer_reply_types(const std::vector<std::size_t>& replies) {
     std::set<std::pair<std::int64_t, std::string>> released;
-    std::set<std::size_t> sure;
+    std::set<std::size_t> succeeded;
     for (auto i = order_.rbegin(); i != order_.rend(); ++i) {
       const Op& op = file_.history[*i];
       const std::pair lock(op.process, op.key);
-      const std::string_view act = lock_act_meant(op.f);
+      const std::string_view act = lock_operation_from_synonym(op.f);
       if (act == "release") released.insert(lock);
       if (act == "acquire" && op.type != OpType::invoke && released.erase(lock) == 1)
-        sure.insert(*i);
+        succeeded.insert(*i);
     }
-    std::set<std::string> ok;  // the words of those that are sure
+    std::set<std::string> ok;  // the type words of the acquires that certainly succeeded
     for (const std::size_t i : replies) {
-      if (sure.contains(i)) ok.insert(types_.at(i)->word);
+      if (succeeded.contains(i)) ok.insert(types_.at(i)->word);
     }
     for (const std::size_t i : replies) {
       Op& op = file_.history[i];
       const EventGap& gap = *types_.at(i);
-      const bool told = op.f == "read" && op.value != OpValue{};
+      const bool returned_value = op.f == "read" && op.value != OpValue{};
       const bool is_ok = gap.word.empty()
-                             ? sure.contains(i) || lock_act_meant(op.f) == "release" || told
+                             ? succeeded.contains(i) ||
+                                   lock_operation_from_synonym(op.f) == "release" || returned_value
                              : ok.contains(gap.word);
-      if (!is_ok && !gap.word.empty()) return misread(open_gap(gap));
+      if (!is_ok && !gap.word.empty()) return misread(unresolved_gap_error(gap));
       op.type = is_ok ? OpType::ok : OpType::info;
       add_note(file_, gap.word.empty()
                           ? "nothing says what came of some calls: what was released had been "
@@ -245,13 +251,13 @@ class Filler {
   }
 
   HistoryFile& file_;
-  const GapTerms& terms_;
+  const GapTerms& options_;
   std::map<std::size_t, const EventGap*> types_;  // by event
   std::map<std::size_t, const EventGap*> processes_;
   std::vector<std::size_t> order_;
 };
 
-void translate(HistoryFile& file, const std::map<std::string, std::string>& words) {
+void apply_word_map(HistoryFile& file, const std::map<std::string, std::string>& words) {
   if (words.empty()) return;
   for (Op& op : file.history) {
     for (std::string* name : {&op.f, &op.key, &op.owner}) {
@@ -262,15 +268,15 @@ void translate(HistoryFile& file, const std::map<std::string, std::string>& word
 
 }  // namespace
 
-FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& terms) {
-  translate(file, terms.words);
+FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& options) {
+  apply_word_map(file, options.words);
   if (file.gaps.empty()) return {};
-  FileResult<void> filled = Filler(file, terms).fill();
+  FileResult<void> filled = GapFiller(file, options).fill();
   file.gaps.clear();
   return filled;
 }
 
-FileError open_gap(const EventGap& gap) {
+FileError unresolved_gap_error(const EventGap& gap) {
   if (gap.of == EventGap::Of::process) {
     return {gap.at, "process is a number or a name, and nothing else tells whose line this is"};
   }

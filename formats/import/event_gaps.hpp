@@ -1,6 +1,6 @@
 #pragma once
-// What the rows of one file leave open - what came of a call, whose it was, when, which of 5/12 is
-// the month - settled by those around them.
+// Infers missing or ambiguous fields of an event from the other events in the file: its type, its
+// process, its time, and the order of day and month.
 
 #include <map>
 #include <optional>
@@ -11,19 +11,22 @@
 namespace lockstep {
 
 struct GapTerms {
-  std::optional<bool> day_first{};             // of dates that may be read in two ways
-  std::map<std::string, std::string> words{};  // the file's own words, and what they mean
+  std::optional<bool> day_first{};             // the order in ambiguous dates
+  std::map<std::string, std::string> words{};  // maps the file's words to known ones (--word)
 };
 
-/// - a word that stands where a call must is invoke; where replies stand, it is what they were;
-/// - a reply that says nothing of its own was ok if its lock was released later, and else unknown;
-/// - a process without a name is that of the owner, or the only one that can have done this;
-/// - a time that is lacking is that of the event before;
-/// - of 5/12/26 the day stands first where another date says so, or where all are nearer then.
-/// What was assumed is noted. Fails where nothing settles it, and says what does.
-FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& terms = {});
+/// Applies these rules, and adds a note to the file for each assumption:
+/// - An unknown type is invoke if the process has no open call. Otherwise it is a reply.
+/// - A reply without a known type is ok if its lock is released later. Otherwise an empty type is
+///   info, and an unknown word is an error.
+/// - A missing process is the owner's process, or the only process that fits.
+/// - A missing time is the time of the previous event.
+/// - In 5/12/26, the day comes first if another date proves it, or if the dates are then closer
+///   together.
+/// Fails if a field cannot be inferred. The error says how to provide it.
+FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& options = {});
 
-/// What is wrong where a gap can't be settled.
-FileError open_gap(const EventGap& gap);
+/// The error for a field that cannot be inferred.
+FileError unresolved_gap_error(const EventGap& gap);
 
 }  // namespace lockstep

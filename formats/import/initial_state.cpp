@@ -9,21 +9,21 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_values = 16;  // of one key, to be tried one after the other
+constexpr std::size_t max_initial_values = 16;  // per key; the caller tries each of them
 
 bool is_nil(const OpValue& value) {
   return std::holds_alternative<std::monostate>(value.held);
 }
 
-/// What an operation saw: nothing where it only wrote.
-OpValue seen_by(const Op& reply) {
+/// The value that an operation observed, or nil for a write.
+OpValue observed_value(const Op& reply) {
   if (reply.f == "read" || reply.f == "get") return reply.value;
   const auto* list = std::get_if<OpValue::List>(&reply.value.held);
   return reply.f == "cas" && list != nullptr && !list->empty() ? list->front() : OpValue{};
 }
 
-/// An operation that was over before the first event.
-void put_before(HistoryFile& file, std::vector<Op> operations) {
+/// Inserts operations that complete before the first event.
+void prepend_operations(HistoryFile& file, std::vector<Op> operations) {
   if (operations.empty()) return;
   add_note(file,
            fmt::format("the counts include {} for what was so before the recording",
@@ -54,7 +54,7 @@ std::string owner_of(const Op& op) {
   return op.owner.empty() ? "\n" + std::to_string(op.process) : op.owner;
 }
 
-/// The replies to releases of owners that had not acquired before, as far as the history knows.
+/// Returns the successful releases by owners that have no earlier acquire in the history.
 std::vector<Op> first_releases(const History& history) {
   std::vector<Op> releases;
   std::set<std::pair<std::string, std::string>> known;
@@ -73,7 +73,8 @@ std::vector<Op> first_releases(const History& history) {
 std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& history) {
   std::map<std::string, std::vector<OpValue>> values;
   std::set<std::string> written;
-  std::set<std::int64_t> early;  // calls from before that
+  // processes whose open call began before the key's first write completed
+  std::set<std::int64_t> early;
   for (const Op& op : history) {
     if (op.process == nemesis_process) continue;
     if (op.type == OpType::invoke) {
@@ -82,10 +83,11 @@ std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& h
     }
     const bool counts = early.erase(op.process) == 1 && op.type == OpType::ok;
     if (!counts) continue;
-    std::vector<OpValue>& of_key = values[op.key];
-    const OpValue seen = seen_by(op);
-    const bool known = std::find(of_key.begin(), of_key.end(), seen) != of_key.end();
-    if (!is_nil(seen) && !known && of_key.size() < most_values) of_key.push_back(seen);
+    std::vector<OpValue>& key_values = values[op.key];
+    const OpValue seen = observed_value(op);
+    const bool known = std::find(key_values.begin(), key_values.end(), seen) != key_values.end();
+    if (!is_nil(seen) && !known && key_values.size() < max_initial_values)
+      key_values.push_back(seen);
     if (op.f != "read" && op.f != "get") written.insert(op.key);
   }
   std::erase_if(values, [](const auto& one) { return one.second.empty(); });
@@ -100,19 +102,19 @@ void begin_with(HistoryFile& file, const std::map<std::string, OpValue>& values)
   for (const auto& [key, value] : values) {
     writes.push_back(Op{.f = texts ? "put" : "write", .key = key, .value = value});
   }
-  put_before(file, std::move(writes));
+  prepend_operations(file, std::move(writes));
 }
 
 void begin_held(HistoryFile& file) {
   std::vector<Op> acquires;
   for (Op& release : first_releases(file.history)) {
     if (release.owner.empty()) release.owner = "process " + std::to_string(release.process);
-    for (Op& op : file.history) {  // a process that has no name gets one, for another acquired
+    for (Op& op : file.history) {  // another process does the acquire, so both need an owner name
       if (op.process == release.process && op.owner.empty()) op.owner = release.owner;
     }
     acquires.push_back(Op{.f = "acquire", .key = release.key, .owner = release.owner});
   }
-  put_before(file, std::move(acquires));
+  prepend_operations(file, std::move(acquires));
 }
 
 bool may_begin_held(const History& history) {

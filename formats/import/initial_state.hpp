@@ -1,6 +1,6 @@
 #pragma once
-// What was so when a recording began, and no line of it says: a register had a value, somebody held
-// the lock.
+// A recording may start when a register already has a value, or when a lock is already held. These
+// functions add that initial state as operations.
 
 #include <cstddef>
 #include <map>
@@ -11,21 +11,20 @@
 
 namespace lockstep {
 
-/// What each key may have begun with, if that is told by nothing but what happened first: the
-/// values that were read, or expected by a cas, before the first write had returned. Of locks, and
-/// of keys without such, nothing.
+/// Returns each key's possible initial values: those that a read returned, or a cas expected,
+/// before the first write completed. Omits locks, and keys without such values.
 std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& history);
 
-/// Puts a write of these values before all else, each by a process of its own.
+/// Inserts a write of each value before the first event, each by a new process.
 void begin_with(HistoryFile& file, const std::map<std::string, OpValue>& values);
 
-/// Lets whoever first released a lock have acquired it before the recording began.
+/// Inserts an acquire before the first event for each owner that starts with a release.
 void begin_held(HistoryFile& file);
 
-/// True where an owner's first operation on a lock is a release that succeeded.
+/// True if an owner's first operation on a lock is a successful release.
 bool may_begin_held(const History& history);
 
-/// Every key of the history, with one value.
+/// Maps every key of the history to `value`.
 std::map<std::string, OpValue> each_key(const History& history, const OpValue& value);
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
-// Each file is read by itself. Events of logs are joined before they become operations, as one
-// host's lines may answer another's; histories are joined behind that.
+// Each file is read separately. The events of all logs are merged before they become operations,
+// because a line of one host may answer a line of another. Histories are merged after that.
 #include "formats/import/recorded_files.hpp"
 
 #include <fmt/core.h>
@@ -28,14 +28,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// "app-1" of logs/app-1.log and logs/app-1.log.gz.
+/// Returns "app-1" for logs/app-1.log and logs/app-1.log.gz.
 std::string stem_of(const std::string& path) {
   fs::path name = fs::path(path).filename();
   while (name.has_extension() && !name.stem().empty()) name = name.stem();
   return name.string();
 }
 
-/// "app.log" of "app (1).log", "app - Copy.log", "app.log.gz" and "Copy of app.log".
+/// Returns "app.log" for "app (1).log", "app - Copy.log", "app.log.gz" and "Copy of app.log".
 std::string without_copy_mark(const std::string& path) {
   std::string name = fs::path(path).filename().string();
   if (name.ends_with(".gz")) name.resize(name.size() - 3);
@@ -54,7 +54,7 @@ std::string without_copy_mark(const std::string& path) {
   return name.substr(0, end) + name.substr(dot);
 }
 
-/// JSON objects that are whole, and no operations: each of those says whose it is.
+/// True if the content has complete JSON objects, but no field name that is typical of operations.
 bool has_other_objects(std::string_view content) {
   const std::string_view beginning = content.substr(0, 65536);
   for (const std::string_view name :
@@ -66,7 +66,7 @@ bool has_other_objects(std::string_view content) {
   return objects.next().value_or(std::nullopt).has_value();
 }
 
-/// What is left of an export without rows.
+/// True for a single line, such as the header of an export without rows.
 bool has_one_line(std::string_view content) {
   const std::size_t first = content.find('\n');
   return first == std::string_view::npos ||
@@ -75,19 +75,20 @@ bool has_one_line(std::string_view content) {
 
 class FilesReader {
  public:
-  explicit FilesReader(const ReadingTerms& terms) : terms_(terms) {}
+  explicit FilesReader(const ReadingTerms& options) : options_(options) {}
 
   tl::expected<RecordedFiles, UnreadableFile> read(const std::vector<std::string>& paths) {
     for (const std::string& path : paths) {
-      for (const fs::path& file : files_of(path).value_or(std::vector<fs::path>())) {
-        ++namesakes_[name_before_rotation(file.string())];
+      for (const fs::path& file : input_files(path).value_or(std::vector<fs::path>())) {
+        ++files_per_base_name_[name_before_rotation(file.string())];
       }
     }
     for (const std::string& path : paths) {
-      const FileResult<std::vector<fs::path>> files = files_of(path);
+      const FileResult<std::vector<fs::path>> files = input_files(path);
       if (!files) return unreadable({path}, files.error());
       const bool chosen = files->size() == 1;
-      if (terms_.in_brief && chosen && paths.size() == 1 && add_in_brief(files->front())) continue;
+      if (options_.in_brief && chosen && paths.size() == 1 && add_long_log(files->front()))
+        continue;
       for (const fs::path& file : *files) {
         if (auto added = add({file.string()}, chosen); !added) return tl::unexpected(added.error());
       }
@@ -101,18 +102,18 @@ class FilesReader {
     }
     if (none) {
       return unreadable({paths.front()},
-                        {whole_file, "nothing in it tells of a lock", how_to_go_on});
+                        {whole_file, "nothing in it tells of a lock", no_lock_advice});
     }
-    return joined();
+    return merge();
   }
 
  private:
-  static constexpr const char* how_to_go_on =
+  static constexpr const char* no_lock_advice =
       "say what a line looks like: --line '{time} {host} .* locked {key}'; or what a word of it "
       "means: "
       "--word 'begins=acquired lock'";
 
-  struct Read {
+  struct SourceHistory {
     HistoryFile file;
     std::size_t source;
   };
@@ -121,8 +122,8 @@ class FilesReader {
     return tl::unexpected(UnreadableFile{std::move(source), std::move(error)});
   }
 
-  /// A long log by itself. False where it must be read as a whole.
-  bool add_in_brief(const fs::path& path) {
+  /// Reads a single long log without its regular holds. Returns false if it must be read in full.
+  bool add_long_log(const fs::path& path) {
     std::optional<LongLog> read = read_long_log(path);
     if (!read) return false;
     left_out_ = read->left_out;
@@ -131,11 +132,11 @@ class FilesReader {
     return true;
   }
 
-  /// `chosen`: the file was named, so that it is to hold something.
+  /// `chosen` means that the user named the file, so it is an error if the file cannot be read.
   tl::expected<void, UnreadableFile> add(SourceFile source, bool chosen) {
-    FileResult<std::string> content = read_history_content(source.path, terms_.code_page);
+    FileResult<std::string> content = read_history_content(source.path, options_.code_page);
     if (!content && !chosen) {
-      skipped(source);
+      note_skipped(source);
       return {};
     }
     if (!content) return unreadable(std::move(source), content.error());
@@ -144,53 +145,55 @@ class FilesReader {
       empty_.emplace_back(std::move(source), chosen);
       return {};
     }
-    if (const SourceFile* twin = twin_of(source)) {
+    if (const SourceFile* original = find_duplicate(source)) {
       notes_.push_back(
-          fmt::format("{} is {} once more, and was passed over", source.path, twin->path));
+          fmt::format("{} is {} once more, and was passed over", source.path, original->path));
       return {};
     }
     const FileResult<HistoryFormat> format = detect_history(source.content);
     const bool json = format && (*format == HistoryFormat::json || *format == HistoryFormat::jsonl);
     const bool history =
-        terms_.lines.empty() && format && begins_with_operation(*format, source.content);
+        options_.lines.empty() && format && begins_with_operation(*format, source.content);
     if (!history) {
-      const LogKind* kind = terms_.lines.empty() ? log_kind_of(source.content) : nullptr;
+      const LogKind* kind = options_.lines.empty() ? log_kind_of(source.content) : nullptr;
       const std::string name = name_before_rotation(source.path);
-      const bool later = kind != nullptr && namesakes_[name] > 1;  // with the files before it
-      LockLog log = later ? LockLog()
-                          : read_lock_log(source.content, terms_.lines, terms_.recording.gaps.words,
-                                          terms_.fields);
-      if (later || !log.events.empty()) {
+      const bool deferred =
+          kind != nullptr && files_per_base_name_[name] > 1;  // read in add_rotated
+      LockLog log = deferred ? LockLog()
+                             : read_lock_log(source.content, options_.lines,
+                                             options_.recording.gaps.words, options_.fields);
+      if (deferred || !log.events.empty()) {
         source.format = kind == nullptr ? std::string("a log") : std::string(kind->name);
-        if (namesakes_[name] > 1) rotated_[{name, source.format}].push_back(sources_.size());
+        if (files_per_base_name_[name] > 1)
+          rotated_[{name, source.format}].push_back(sources_.size());
         add(std::move(log), sources_.size());
         sources_.push_back(std::move(source));
         return {};
       }
     }
     const bool other_objects = !history && json && has_other_objects(source.content);
-    if (!format || !terms_.lines.empty() || other_objects) {
+    if (!format || !options_.lines.empty() || other_objects) {
       if (!chosen) {
-        skipped(source);
+        note_skipped(source);
         return {};
       }
       FileError error =
           format ? FileError{whole_file, "no line of it is as --line says"} : format.error();
-      if (other_objects && terms_.lines.empty()) {
-        error = {whole_file, "nothing in it tells of a lock", how_to_go_on};
+      if (other_objects && options_.lines.empty()) {
+        error = {whole_file, "nothing in it tells of a lock", no_lock_advice};
       } else if (const auto column = missing_history_column(source.content); column && !format) {
         error = *column;
       } else if (begins_in_lines(source.content)) {
         error = has_one_line(source.content)
                     ? FileError{whole_file, "there is one line in it, and that tells of no lock"}
-                    : FileError{whole_file, "nothing in it tells of a lock", how_to_go_on};
+                    : FileError{whole_file, "nothing in it tells of a lock", no_lock_advice};
       }
       return unreadable(std::move(source), std::move(error));
     }
-    const EdnKeys keys = terms_.recording.keyed ? EdnKeys::independent : EdnKeys::none;
+    const EdnKeys keys = options_.recording.keyed ? EdnKeys::independent : EdnKeys::none;
     FileResult<HistoryFile> file = read_operations(source.content, keys);
     if (!file) return unreadable(std::move(source), file.error());
-    if (const FileResult<void> filled = fill_gaps(*file, terms_.recording.gaps); !filled) {
+    if (const FileResult<void> filled = fill_gaps(*file, options_.recording.gaps); !filled) {
       return unreadable(std::move(source), filled.error());
     }
     source.format = name_of(*format);
@@ -200,8 +203,8 @@ class FilesReader {
     return {};
   }
 
-  /// A file that was downloaded twice, or that lies beside its own .gz.
-  const SourceFile* twin_of(const SourceFile& source) const {
+  /// Finds a duplicate: a file that was downloaded twice, or that is next to its own .gz file.
+  const SourceFile* find_duplicate(const SourceFile& source) const {
     const auto same = std::find_if(sources_.begin(), sources_.end(), [&](const SourceFile& other) {
       return other.content == source.content &&
              without_copy_mark(other.path) == without_copy_mark(source.path);
@@ -209,8 +212,9 @@ class FilesReader {
     return same == sources_.end() ? nullptr : &*same;
   }
 
-  /// Is this the log of another host than those that were read? Beside app-1.log that is app-2.log,
-  /// and not error.log; what logrotate leaves beside app.log.1 is not, either.
+  /// True if an empty file seems to be another host's log. Next to app-1.log, that is true for
+  /// app-2.log but not for error.log. It is false for the app.log that logrotate leaves next to
+  /// app.log.1.
   bool is_of_another_host(const SourceFile& empty, bool chosen,
                           const std::vector<SourceFile>& sources) const {
     const auto shape = [](std::string path) {
@@ -228,7 +232,7 @@ class FilesReader {
     return alike;
   }
 
-  void tell_empty(RecordedFiles& all) const {
+  void report_empty_files(RecordedFiles& all) const {
     for (const auto& [source, chosen] : empty_) {
       if (is_of_another_host(source, chosen, all.sources)) {
         all.file.doubts.push_back(
@@ -239,17 +243,17 @@ class FilesReader {
     }
   }
 
-  void skipped(const SourceFile& source) {
+  void note_skipped(const SourceFile& source) {
     notes_.push_back(fmt::format("{} was passed over: nothing in it tells of a lock", source.path));
   }
 
-  /// Files of one name that follow each other in time have one writer. If that is a server, what
-  /// it did with a request depends on the files before.
+  /// Files with the same base name and consecutive times are one rotated log. A server's log must
+  /// be read in sequence, because the result of a request depends on the earlier files.
   void add_rotated() {
     for (const auto& [name, files] : rotated_) {
       std::vector<LogPart> parts;
       for (const std::size_t file : files) parts.push_back({file, sources_[file].content});
-      const LogKind* kind = terms_.lines.empty() ? log_kind_of(parts.front().text) : nullptr;
+      const LogKind* kind = options_.lines.empty() ? log_kind_of(parts.front().text) : nullptr;
       if (parts.size() > 1 && put_in_sequence(parts)) {
         for (const std::size_t file : files)
           hosts_[file] = fs::path(name.first).filename().string();
@@ -290,19 +294,19 @@ class FilesReader {
   }
 
   void translate(LockEvent& event) const {
-    const std::map<std::string, std::string>& words = terms_.recording.gaps.words;
+    const std::map<std::string, std::string>& words = options_.recording.gaps.words;
     if (words.empty()) return;
     for (std::string* name : {&event.key, &event.who, &event.host}) {
       if (const auto word = words.find(*name); word != words.end()) *name = word->second;
     }
-    for (const auto& [own, known] : words) {  // "/locks/a/*" is all that begins so
+    for (const auto& [own, known] : words) {  // "/locks/a/*" matches every key with that prefix
       if (own.ends_with('*') && event.key.starts_with(own.substr(0, own.size() - 1)))
         event.key = known;
     }
   }
 
-  /// Of logs of several hosts that hold locks.
-  std::optional<ClockBound> bound_by_messages(const std::vector<SourceFile>& sources) const {
+  /// Bounds the clock skew between the hosts that hold locks, from the messages in their logs.
+  std::optional<ClockBound> clock_skew_from_messages(const std::vector<SourceFile>& sources) const {
     constexpr std::size_t most_hosts = 50;
     if (hosts_.size() < 2) return std::nullopt;
     std::set<std::string> hosts;
@@ -317,9 +321,9 @@ class FilesReader {
     return clock_bound(lines, {hosts.begin(), hosts.end()});
   }
 
-  /// web-1/app.log and web-2/app.log are told apart by their folders: by the last part of their
-  /// paths that differs. False where no two files of several folders have one name.
-  bool name_folders(const std::vector<SourceFile>& sources) {
+  /// Names the hosts of web-1/app.log and web-2/app.log after the last path component that differs.
+  /// Returns false if no two files in different directories have the same name.
+  bool name_hosts_by_directory(const std::vector<SourceFile>& sources) {
     std::map<std::string, fs::path> folders;
     fs::path one;
     fs::path other;
@@ -345,25 +349,25 @@ class FilesReader {
     return true;
   }
 
-  /// Where lines don't name their host, and there are several files, each is a host's.
+  /// If there are several files, an event without a host gets its file's name as the host.
   void name_hosts(const std::vector<SourceFile>& sources) {
     std::set<std::string> names;
     for (auto& [file, name] : hosts_) {
       if (name.empty()) name = stem_of(sources[file].path);
       names.insert(name);
     }
-    if (name_folders(sources)) names = {"", "of folders"};
+    if (name_hosts_by_directory(sources)) names = {"", "of folders"};
     if (names.size() < 2) return;
     for (LockEvent& event : log_.events) {
       if (event.host.empty()) event.host = hosts_.at(event.at.file);
     }
   }
 
-  tl::expected<RecordedFiles, UnreadableFile> joined() {
+  tl::expected<RecordedFiles, UnreadableFile> merge() {
     RecordedFiles all{.file = {}, .sources = std::move(sources_), .of_locks = histories_.empty()};
     all.left_out = left_out_;
     all.writers = all.sources.size() - continued_;
-    const auto refused = [&](const FileError& error) {
+    const auto fail = [&](const FileError& error) {
       const std::size_t file = error.at == whole_file ? 0 : error.at.file;
       return unreadable(all.sources[file], error);
     };
@@ -374,9 +378,9 @@ class FilesReader {
       for (const auto& [file, name] : hosts_) {
         hear_other_lines(log_, file, all.sources[file].content, hosts_.size() > 1);
       }
-      put_on_one_calendar(log_, names, terms_.recording.gaps.day_first);
+      put_on_one_calendar(log_, names, options_.recording.gaps.day_first);
       doubt_silent_hosts(log_, names);
-      all.clocks = bound_by_messages(all.sources);
+      all.clocks = clock_skew_from_messages(all.sources);
       if (all.clocks) {
         notes_.push_back(
             fmt::format("the clocks of the hosts {} at most {} ms apart, by messages such as {}",
@@ -384,43 +388,44 @@ class FilesReader {
                         std::chrono::ceil<std::chrono::milliseconds>(all.clocks->most).count(),
                         all.clocks->message));
       }
-      if (!terms_.reentrant) doubt_nested_holds(log_);
-      if (terms_.lines.empty()) settle_names(log_);
+      if (!options_.reentrant) doubt_nested_holds(log_);
+      if (options_.lines.empty()) settle_names(log_);
       if (hosts_.size() > 1) tell_what_cannot_meet(log_, names);
       FileResult<HistoryFile> file = lock_history(std::move(log_));
-      if (!file) return refused(file.error());
-      if (all.writers > 1) loosen_ties(*file);  // what two files tell of one instant
+      if (!file) return fail(file.error());
+      if (all.writers > 1) loosen_ties(*file);  // equal times in two files have no known order
       histories_.push_back({std::move(*file), all.sources.size()});
     }
     if (histories_.size() == 1) {
       all.file = std::move(histories_.front().file);
-    } else if (FileResult<void> put = put_together(all); !put) {
-      return refused(put.error());
+    } else if (FileResult<void> put = concatenate_histories(all); !put) {
+      return fail(put.error());
     }
     if (all.file.history.empty() && all.of_locks) {
       all.file.doubts.emplace_back(
           "the lines tell only that a lock was refused or waited for, not who had it: add the log "
           "of whoever did, or lines of lower levels such as INFO");
     } else if (all.file.history.empty()) {
-      return refused({Place{1, 1, 0}, "there is no operation in this history"});
+      return fail({Place{1, 1, 0}, "there is no operation in this history"});
     }
-    if (FileResult<void> settled = settle(all.file, terms_.recording); !settled) {
-      return refused(settled.error());
+    if (FileResult<void> settled = settle(all.file, options_.recording); !settled) {
+      return fail(settled.error());
     }
-    if (FileResult<void> calls = check_calls(all.file); !calls) return refused(calls.error());
+    if (FileResult<void> calls = check_calls(all.file); !calls) return fail(calls.error());
     all.file.notes.insert(all.file.notes.end(), notes_.begin(), notes_.end());
-    tell_empty(all);
+    report_empty_files(all);
     const auto is_other = [](const SourceFile& source) { return source.format != "a log"; };
-    if (!terms_.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
+    if (!options_.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
       all.file.notes.emplace_back("--field was not used: it is for the logs of applications");
     }
     return all;
   }
 
-  /// Processes of several files are several, whatever their numbers are.
-  FileResult<void> put_together(RecordedFiles& all) {
+  /// Concatenates the histories. Processes in different files are different, even with equal
+  /// numbers.
+  FileResult<void> concatenate_histories(RecordedFiles& all) {
     std::map<std::pair<std::size_t, std::int64_t>, std::int64_t> numbers;
-    for (Read& one : histories_) {
+    for (SourceHistory& one : histories_) {
       const bool log = one.source == all.sources.size();
       const std::string name = log ? std::string() : stem_of(all.sources[one.source].path);
       const bool timed = std::any_of(one.file.history.begin(), one.file.history.end(),
@@ -453,25 +458,26 @@ class FilesReader {
     return {};
   }
 
-  const ReadingTerms& terms_;
+  const ReadingTerms& options_;
   std::vector<SourceFile> sources_;
-  std::vector<Read> histories_;
+  std::vector<SourceHistory> histories_;
   LockLog log_;
   LeftOut left_out_;
-  std::size_t continued_ = 0;                     // files that go on where another ends
-  std::map<std::size_t, std::string> hosts_;      // of each log, by its file
-  std::map<std::string, std::size_t> namesakes_;  // how many files have a name before rotation
-  /// The files of such a name and of one format.
+  std::size_t continued_ = 0;                 // the number of files that continue a rotated log
+  std::map<std::size_t, std::string> hosts_;  // the host name of each log, by file index
+  std::map<std::string, std::size_t>
+      files_per_base_name_;  // the number of files with each base name
+  /// The file indexes for each base name and format.
   std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> rotated_;
   std::vector<std::string> notes_;
-  std::vector<std::pair<SourceFile, bool>> empty_;  // was it named?
+  std::vector<std::pair<SourceFile, bool>> empty_;  // empty files, and whether the user named each
 };
 
 }  // namespace
 
 tl::expected<RecordedFiles, UnreadableFile> read_recorded_files(
-    const std::vector<std::string>& paths, const ReadingTerms& terms) {
-  return FilesReader(terms).read(paths);
+    const std::vector<std::string>& paths, const ReadingTerms& options) {
+  return FilesReader(options).read(paths);
 }
 
 }  // namespace lockstep

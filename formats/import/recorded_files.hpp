@@ -1,6 +1,5 @@
 #pragma once
-// What was recorded of one incident, in as many files as it takes: histories, logs and folders,
-// read as one history.
+// Reads the histories, logs and directories of one incident, and merges them into one history.
 
 #include <filesystem>
 #include <optional>
@@ -17,44 +16,44 @@
 
 namespace lockstep {
 
-/// Place::file counts these.
+/// Place::file is an index into a list of these.
 struct SourceFile {
   std::string path;
-  std::string content{};  // as text, where it is text
+  std::string content{};  // decoded to UTF-8, unless the file is binary
   std::string format{};   // "CSV", "Redis MONITOR", "a log"
 };
 
 struct RecordedFiles {
   HistoryFile file;
   std::vector<SourceFile> sources;
-  bool of_locks = false;               // logs that tell of locks, and of nothing else
-  std::optional<ClockBound> clocks{};  // of the hosts, by the messages between them
-  LeftOut left_out{};                  // see ReadingTerms::in_brief
-  std::size_t writers = 1;             // of the sources: those of a rotated log have one
+  bool of_locks = false;               // all sources are lock logs, and none is a history
+  std::optional<ClockBound> clocks{};  // the clock skew, from messages between the hosts
+  LeftOut left_out{};                  // see ImportOptions::skip_regular_holds
+  std::size_t writers = 1;             // the number of sources, with a rotated log as one
 };
 
 struct ReadingTerms {
   RecordingTerms recording{};
-  std::vector<LinePattern> lines{};  // what the lines of logs look like; empty: to be found out
-  std::string code_page{};           // of text that is not in UTF-8; empty: to be found out
-  bool in_brief = false;             // holds that are nothing new may be left out, and counted
-  std::vector<OwnField> fields{};    // of logs, whose names don't tell what they mean
-  bool reentrant = false;            // a host that takes what it holds is one holder
+  std::vector<LinePattern> lines{};  // the patterns of log lines; empty: detect them
+  std::string code_page{};           // the encoding; empty: detect it
+  bool in_brief = false;             // a long log's regular holds may be only counted
+  std::vector<OwnField> fields{};    // log fields whose meaning the user gave (--field)
+  bool reentrant = false;            // a host may acquire a lock that it already holds
 };
 
-/// Why the files can't be read: which of them, and where.
+/// A file that cannot be read, and the error.
 struct UnreadableFile {
   SourceFile source;
   FileError error;
 };
 
-/// The files that stand for a folder: the history of a run of Lockstep's or Jepsen's, or else all
-/// files in it. A file stands for itself.
-FileResult<std::vector<std::filesystem::path>> files_of(const std::filesystem::path& path);
+/// Returns the files to read for a path. For the directory of a Lockstep or Jepsen run, that is its
+/// history. For another directory, it is all files in it. For a file, it is the file.
+FileResult<std::vector<std::filesystem::path>> input_files(const std::filesystem::path& path);
 
-/// Reads files and folders as one history. Times put the events of several files in order; without
-/// times, or with times that don't count from one instant, several are refused.
+/// Reads files and directories as one history, and orders the events of several files by time.
+/// Fails if one of several files has no times, or if their times have different origins.
 tl::expected<RecordedFiles, UnreadableFile> read_recorded_files(
-    const std::vector<std::string>& paths, const ReadingTerms& terms);
+    const std::vector<std::string>& paths, const ReadingTerms& options);
 
 }  // namespace lockstep

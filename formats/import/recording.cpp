@@ -19,16 +19,17 @@ namespace {
 FileResult<void> split_keys(HistoryFile& file, bool keyed) {
   if (!keyed && !values_have_keys(file.history)) return {};
   for (std::size_t i = 0; i < file.history.size(); ++i) {
-    if (!file.history[i].key.empty()) continue;  // the reader of EDN has done it
-    if (!split_key(file.history[i])) return misread(no_key(file.places[i]));
+    if (!file.history[i].key.empty()) continue;  // the EDN reader has already split it
+    if (!split_key(file.history[i])) return misread(missing_key_error(file.places[i]));
   }
   if (!keyed) add_note(file, "values are taken for [key value], as with --keyed");
   return {};
 }
 
-/// A number of milliseconds since 1970, read as nanoseconds, is 17 to 67 minutes.
-void find_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
-  if (file.east) return;  // dates
+/// Detects Unix times by their size, and converts times to nanoseconds. The guess can be wrong:
+/// Unix milliseconds, read as nanoseconds, are 17 to 67 minutes.
+void convert_time_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
+  if (file.east) return;  // the times were dates
   constexpr std::array<std::pair<std::int64_t, std::string_view>, 3> units = {
       {{1'000'000, "milliseconds"}, {1'000, "microseconds"}, {1, "nanoseconds"}}};
   const auto all_within = [&](std::int64_t least, std::int64_t most) {
@@ -37,13 +38,13 @@ void find_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
     });
   };
   std::string_view name;
-  for (const auto& [worth, called] : units) {
+  for (const auto& [unit_ns, unit_name] : units) {
     if (unit || !name.empty() ||
-        !all_within(1'000'000'000'000'000'000 / worth, 4'000'000'000'000'000'000 / worth)) {
+        !all_within(1'000'000'000'000'000'000 / unit_ns, 4'000'000'000'000'000'000 / unit_ns)) {
       continue;
     }
-    unit = worth;
-    name = called;
+    unit = unit_ns;
+    name = unit_name;
   }
   if (!unit) return;
   for (Op& op : file.history) op.time = WorldTime(Duration(nanos(op.time) * *unit));
@@ -55,20 +56,22 @@ void find_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
                              name));
 }
 
-/// The names that the model knows, each as its own meaning. The first call of one is asked about,
-/// and the first reply, for either may be the one with the value.
-std::map<std::string, std::string> own_names(const History& history, const RecordingTerms& terms) {
+/// Maps each operation name that the model knows to itself. Tests the first event of each type,
+/// because the value may be in the call or in the reply.
+std::map<std::string, std::string> names_known_to_model(const History& history,
+                                                        const RecordingTerms& options) {
   std::map<std::string, std::string> names;
-  if (!terms.is_understood) return names;
-  std::set<std::pair<std::string_view, OpType>> asked;
+  if (!options.is_understood) return names;
+  std::set<std::pair<std::string_view, OpType>> tested;
   for (const Op& op : history) {
-    if (asked.emplace(op.f, op.type).second && terms.is_understood(op)) names.emplace(op.f, op.f);
+    if (tested.emplace(op.f, op.type).second && options.is_understood(op))
+      names.emplace(op.f, op.f);
   }
   return names;
 }
 
-void name_operations(HistoryFile& file, const RecordingTerms& terms) {
-  std::map<std::string, std::string> meanings = own_names(file.history, terms);
+void canonicalize_operations(HistoryFile& file, const RecordingTerms& options) {
+  std::map<std::string, std::string> meanings = names_known_to_model(file.history, options);
   for (Op& op : file.history) {
     if (op.f == "acquire" || op.f == "release" || op.process == nemesis_process) continue;
     const auto [meaning, is_new] = meanings.try_emplace(op.f);
@@ -79,7 +82,7 @@ void name_operations(HistoryFile& file, const RecordingTerms& terms) {
   }
 }
 
-void refuse_tries(HistoryFile& file) {
+void fail_false_replies(HistoryFile& file) {
   for (Op& op : file.history) {
     if (op.type != OpType::ok || (op.f != "acquire" && op.f != "release")) continue;
     const auto* text = std::get_if<std::string>(&op.value.held);
@@ -99,7 +102,7 @@ std::optional<std::int64_t> number_in(const OpValue& value) {
   return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
 }
 
-void join_numbers(HistoryFile& file) {
+void unquote_numbers(HistoryFile& file) {
   const bool numbers = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
     return std::holds_alternative<std::int64_t>(op.value.held);
   });
@@ -112,7 +115,7 @@ void join_numbers(HistoryFile& file) {
   }
 }
 
-/// Is there a reply, and no call at all?
+/// True if the history has replies but no calls.
 bool only_replies(const History& history) {
   bool any = false;
   for (const Op& op : history) {
@@ -151,11 +154,11 @@ std::string operation_meant(std::string_view f) {
       {"acquire", "release", "renew", "read", "write", "cas", "get", "put", "append", "add"});
   std::string plain = plain_word(f);
   if (std::find(known.begin(), known.end(), plain) != known.end()) return plain;
-  const std::string_view act = lock_act_meant(f);
+  const std::string_view act = lock_operation_from_synonym(f);
   return std::string(act.empty() ? f : act);
 }
 
-std::optional<std::size_t> first_earlier(const History& history) {
+std::optional<std::size_t> first_out_of_order(const History& history) {
   std::int64_t latest = INT64_MIN;
   for (std::size_t i = 0; i < history.size(); ++i) {
     const std::int64_t time = nanos(history[i].time);
@@ -166,15 +169,15 @@ std::optional<std::size_t> first_earlier(const History& history) {
   return std::nullopt;
 }
 
-FileResult<void> settle(HistoryFile& file, const RecordingTerms& terms) {
-  if (const FileResult<void> split = split_keys(file, terms.keyed); !split) return split;
-  find_unit(file, terms.unit);
-  name_operations(file, terms);
-  refuse_tries(file);
-  join_numbers(file);
+FileResult<void> settle(HistoryFile& file, const RecordingTerms& options) {
+  if (const FileResult<void> split = split_keys(file, options.keyed); !split) return split;
+  convert_time_unit(file, options.unit);
+  canonicalize_operations(file, options);
+  fail_false_replies(file);
+  unquote_numbers(file);
   const bool replies = only_replies(file.history);
-  const std::optional<std::size_t> earlier = first_earlier(file.history);
-  if (earlier && terms.in_order) {
+  const std::optional<std::size_t> earlier = first_out_of_order(file.history);
+  if (earlier && options.sort_by_time) {
     const Place at = file.places[*earlier];
     const bool reversed = order_by_time(file);
     add_note(file, reversed ? "the newest event stands first: the file was read from its end"
@@ -183,7 +186,7 @@ FileResult<void> settle(HistoryFile& file, const RecordingTerms& terms) {
                                           to_text(at)));
   }
   if (replies) add_calls(file);
-  if (replies || (earlier && terms.in_order)) loosen_ties(file);
+  if (replies || (earlier && options.sort_by_time)) loosen_ties(file);
   for (std::size_t i = 0; i < file.history.size(); ++i) {
     file.history[i].index = static_cast<std::int64_t>(i);
   }

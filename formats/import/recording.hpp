@@ -1,7 +1,6 @@
 #pragma once
-// What people's recordings leave out or say in their own way, settled: afterwards a file keeps the
-// rules of histories (check_calls), or has a place where it breaks one. Whatever was taken for
-// something is noted in it.
+// Normalizes a recorded history. Afterward it passes check_calls, or the error has a position in
+// the file. Each assumption is added to the file's notes.
 
 #include <cstdint>
 #include <functional>
@@ -16,27 +15,28 @@ namespace lockstep {
 
 struct RecordingTerms {
   bool keyed = false;                  // values are [key value]
-  std::optional<std::int64_t> unit{};  // of times: so many nanoseconds each
-  GapTerms gaps{};                     // of each file by itself
-  bool in_order = true;                // events that stand out of the order of their times move
-  /// Whether the model takes an event as it stands. Its name is not taken for another one then.
+  std::optional<std::int64_t> unit{};  // nanoseconds per unit of time
+  GapTerms gaps{};                     // applied to each file separately
+  bool sort_by_time = true;            // sort the events by time
+  /// Returns true if the model accepts the event as it is. Its operation is then not renamed.
   std::function<bool(const Op&)> is_understood{};
 };
 
-/// - values that can't be anything but [key value] are split;
-/// - times that look like milliseconds since 1970 are taken for such;
-/// - lock and unlock are acquire and release, in whatever case, unless the model knows them;
-/// - an acquire or a release that returned false did not happen;
-/// - a number that stands as text elsewhere is the same number;
-/// - where no call is recorded at all, each reply has had its call at its own time;
-/// - times that go back put the events in their order.
-FileResult<void> settle(HistoryFile& file, const RecordingTerms& terms = {});
+/// Applies these rules:
+/// - Values that are certainly [key value] are split.
+/// - Times that look like Unix milliseconds or microseconds are converted.
+/// - Synonyms such as lock and UNLOCK become acquire and release, unless the model knows them.
+/// - An acquire or release that returned false has failed.
+/// - If the file has numeric values, a number in quotes is a number too.
+/// - If the file has no calls at all, each reply gets a call at the same time.
+/// - If times decrease, the events are sorted by time.
+FileResult<void> settle(HistoryFile& file, const RecordingTerms& options = {});
 
-/// The operation that people mean by this name; the name itself where it means nothing here.
+/// Returns the canonical name of an operation, or `f` itself if it is unknown.
 std::string operation_meant(std::string_view f);
 
-/// The first event whose time is before that of an event above it. Events without a time don't
-/// count.
-std::optional<std::size_t> first_earlier(const History& history);
+/// Returns the index of the first event whose time is earlier than a previous event's. Ignores
+/// events without a time.
+std::optional<std::size_t> first_out_of_order(const History& history);
 
 }  // namespace lockstep

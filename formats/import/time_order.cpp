@@ -9,8 +9,8 @@
 namespace lockstep {
 namespace {
 
-/// The events in another order: the place in the file of each, in the new order.
-void arrange(HistoryFile& file, const std::vector<std::size_t>& order, std::size_t first) {
+/// Reorders the events from index `first` on. `order` lists their old indexes in the new order.
+void reorder(HistoryFile& file, const std::vector<std::size_t>& order, std::size_t first) {
   History history;
   std::vector<Place> places;
   history.reserve(order.size());
@@ -34,8 +34,8 @@ bool newest_first(const History& history) {
   return rises == 0 && falls > 0;
 }
 
-/// What happened at one time, from `begin` to `end`.
-void loosen(HistoryFile& file, std::size_t begin, std::size_t end) {
+/// Reorders the events in [begin, end), which all have the same time.
+void make_concurrent(HistoryFile& file, std::size_t begin, std::size_t end) {
   struct Span {
     std::size_t first;
     std::size_t last;
@@ -58,7 +58,7 @@ void loosen(HistoryFile& file, std::size_t begin, std::size_t end) {
   for (const std::size_t i : order) ranks.push_back(rank(i));
   sort_stably(order,
               [&](std::size_t a, std::size_t b) { return ranks[a - begin] < ranks[b - begin]; });
-  arrange(file, order, begin);
+  reorder(file, order, begin);
 }
 
 }  // namespace
@@ -67,7 +67,7 @@ TimeOrder time_order_of(const History& history) {
   TimeOrder order{std::vector<std::size_t>(history.size()), newest_first(history)};
   std::iota(order.events.begin(), order.events.end(), 0);
   if (order.reversed) std::reverse(order.events.begin(), order.events.end());
-  std::vector<WorldTime> times;  // of an event without one: that of the event above it
+  std::vector<WorldTime> times;  // an event without a time gets that of the previous event
   for (const Op& op : history) {
     times.push_back(op.time == WorldTime{} && !times.empty() ? times.back() : op.time);
   }
@@ -77,7 +77,7 @@ TimeOrder time_order_of(const History& history) {
 
 bool order_by_time(HistoryFile& file) {
   const TimeOrder order = time_order_of(file.history);
-  arrange(file, order.events, 0);
+  reorder(file, order.events, 0);
   return order.reversed;
 }
 
@@ -86,7 +86,7 @@ void loosen_ties(HistoryFile& file) {
     std::size_t end = begin + 1;
     const WorldTime time = file.history[begin].time;
     while (end < file.history.size() && file.history[end].time == time) ++end;
-    if (time != WorldTime{} && end - begin > 1) loosen(file, begin, end);
+    if (time != WorldTime{} && end - begin > 1) make_concurrent(file, begin, end);
     begin = end;
   }
 }

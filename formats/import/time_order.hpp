@@ -1,23 +1,24 @@
 #pragma once
-// Events in the order of their times, where a file has them in another.
+// Sorts the events of a history by time.
 
 #include "formats/history/file.hpp"
 
 namespace lockstep {
 
-/// The places of the events in the order of their times, as order_by_time puts them.
+/// The indexes of the events, in the order that order_by_time gives them.
 struct TimeOrder {
   std::vector<std::size_t> events{};
-  bool reversed = false;  // the newest stands first
+  bool reversed = false;  // the file lists the newest event first
 };
 TimeOrder time_order_of(const History& history);
 
-/// Puts the events in the order of their times. Of equal times, and where there is none, the order
-/// of the file stays. True where the file had the newest first, and was turned round.
+/// Sorts the events by time. Events with equal times or without a time keep their order. Returns
+/// true if the file listed the newest event first, and was reversed.
 bool order_by_time(HistoryFile& file);
 
-/// What several processes did at the same time has no order: their calls come first then, and their
-/// replies last. What one process did keeps its own order. Events without a time stay.
+/// Makes the operations of different processes concurrent if their times are equal: calls move to
+/// the front, and replies to the back. Each process keeps its own order. Events without a time do
+/// not move.
 void loosen_ties(HistoryFile& file);
 
 }  // namespace lockstep

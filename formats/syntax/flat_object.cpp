@@ -1,81 +1,67 @@
 #include "formats/syntax/flat_object.hpp"
 
+#include <simdjson.h>
+
 #include <algorithm>
+#include <charconv>
+#include <string>
+
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {
 
-class FlatReader {
- public:
-  explicit FlatReader(std::string_view text) : text_(text) {}
+constexpr std::size_t max_flat_bytes = std::size_t{16} << 20;  // limits the parser's memory
+constexpr std::int64_t flat_number_limit = 1'000'000'000'000'000'000;
 
-  bool read(std::vector<FlatField>& fields) {
-    if (!eat('{')) return false;
-    do {
-      FlatField field;
-      if (!quoted(field.name) || !eat(':') || !value(field)) return false;
-      const bool twice = std::any_of(fields.begin(), fields.end(), [&](const FlatField& other) {
-        return other.name == field.name;
-      });
-      if (twice) return false;
-      fields.push_back(field);
-    } while (eat(','));
-    if (!eat('}')) return false;
-    blanks();
-    return at_ == text_.size();
-  }
-
- private:
-  void blanks() {
-    while (at_ < text_.size() && std::string_view(" \t\r\n").find(text_[at_]) != text_.npos) ++at_;
-  }
-  bool eat(char c) {
-    if (at_ < text_.size() && text_[at_] != c) blanks();
-    if (at_ == text_.size() || text_[at_] != c) return false;
-    ++at_;
-    return true;
-  }
-  bool quoted(std::string_view& out) {
-    if (!eat('"')) return false;
-    const std::size_t begin = at_;
-    while (at_ < text_.size() && text_[at_] != '"') {
-      const char c = text_[at_++];
-      if (c < ' ' || c == '\\' || c == '\x7f')
-        return false;  // and all beyond ASCII, being negative
+/// Sets the field's kind and value. Writes the digits of a number at `digits`, and advances it.
+bool read_scalar(simdjson::dom::element value, FlatField& field, char*& digits, char* digits_end) {
+  using Type = simdjson::dom::element_type;
+  switch (value.type()) {
+    case Type::STRING: field.value = value.get_string().value_unsafe(); return true;
+    case Type::INT64: {
+      field.kind = FlatField::Kind::number;
+      field.number = value.get_int64().value_unsafe();
+      const char* begin = digits;
+      digits = std::to_chars(digits, digits_end, field.number).ptr;
+      field.value = std::string_view(begin, digits);
+      return field.number > -flat_number_limit && field.number < flat_number_limit;
     }
-    out = text_.substr(begin, at_ - begin);
-    return eat('"');
-  }
-  bool value(FlatField& field) {
-    blanks();
-    if (at_ == text_.size()) return false;
-    if (text_[at_] == '"') return quoted(field.value);
-    const std::size_t begin = at_;
-    for (const std::string_view word : {"null", "true", "false"}) {
-      if (!text_.substr(at_).starts_with(word)) continue;
-      at_ += word.size();
-      field.kind = FlatField::Kind::word;
-      field.value = word;
+    case Type::BOOL:
+      field.kind = FlatField::Kind::boolean;
+      field.value = value.get_bool().value_unsafe() ? "true" : "false";
       return true;
-    }
-    if (text_[at_] == '-') ++at_;
-    const std::size_t first = at_;
-    while (at_ < text_.size() && text_[at_] >= '0' && text_[at_] <= '9') ++at_;
-    const std::size_t digits = at_ - first;
-    field.kind = FlatField::Kind::number;
-    field.value = text_.substr(begin, at_ - begin);
-    return digits > 0 && digits < 19 && (digits == 1 || text_[first] != '0') && field.value != "-0";
+    case Type::NULL_VALUE:
+      field.kind = FlatField::Kind::null;
+      field.value = "null";
+      return true;
+    default: return false;
   }
-
-  std::string_view text_;
-  std::size_t at_ = 0;
-};
+}
 
 }  // namespace
 
 bool read_flat_object(std::string_view text, std::vector<FlatField>& fields) {
   fields.clear();
-  return FlatReader(text).read(fields);
+  if (text.size() > max_flat_bytes || text.find('\\') != text.npos || !is_ascii(text)) return false;
+  thread_local simdjson::dom::parser parser;
+  thread_local std::string buffer;
+  buffer.assign(text).append(simdjson::SIMDJSON_PADDING, ' ');
+  simdjson::dom::object object;
+  if (parser.parse(buffer.data(), text.size(), /*realloc_if_needed=*/false).get(object) !=
+      simdjson::SUCCESS) {
+    return false;
+  }
+  // The parsed document does not refer to the buffer, so the buffer can now hold the numbers as
+  // text. They fit, because they came from it.
+  char* digits = buffer.data();
+  for (const auto [name, value] : object) {
+    if (std::ranges::find(fields, name, &FlatField::name) != fields.end()) return false;
+    FlatField& field = fields.emplace_back();
+    field.name = name;
+    if (!read_scalar(value, field, digits, buffer.data() + buffer.size())) return false;
+  }
+  return !fields.empty();
 }
 
 }  // namespace lockstep

@@ -1,6 +1,6 @@
 #pragma once
-// JSON objects as programs write them by the million: on one line, without objects or lists in them
-// and without escapes. All others are left to a reader that knows everything, and takes its time.
+// The fast path for the JSON objects that large histories and logs consist of. It uses simdjson.
+// Callers fall back to nlohmann::json, which is about ten times slower but reports error positions.
 
 #include <cstdint>
 #include <string_view>
@@ -9,14 +9,17 @@
 namespace lockstep {
 
 struct FlatField {
-  enum class Kind : std::uint8_t { text, number, word };  // word: null, true or false
+  enum class Kind : std::uint8_t { text, number, boolean, null };
 
   std::string_view name;
-  std::string_view value;  // without its quotes
+  std::string_view value;  // as text for every kind, without quotes
   Kind kind{};
+  std::int64_t number = 0;  // the value, if the kind is `number`
 };
 
-/// False where the object isn't flat, or no JSON. Numbers are whole, and fit into 64 bits.
+/// Reads a flat object: it is ASCII without escapes, its field names are distinct, and its values
+/// are strings, integers of up to 18 digits, booleans or null. Returns false for any other text.
+/// The views in `fields` are valid until the next call on the same thread.
 bool read_flat_object(std::string_view text, std::vector<FlatField>& fields);
 
 }  // namespace lockstep

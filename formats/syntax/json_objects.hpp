@@ -1,6 +1,5 @@
 #pragma once
-// The objects of a JSON document, one after the other, wherever its lines end: a list of them, or
-// objects that are indented.
+// Splits a JSON document into its objects, which may be in an array or span several lines.
 
 #include <cstddef>
 #include <optional>
@@ -10,46 +9,47 @@
 
 namespace lockstep {
 
-/// A part of a file that knows where it stands.
+/// A part of a file, and its position.
 struct PlacedText {
   std::string_view text;
   Place at;
 
-  /// The place of what stands so many bytes behind its beginning.
+  /// The position of the byte at `offset` in `text`.
   Place of(std::size_t offset) const;
 };
 
-/// Does an object of this text end on another line than it begins, or are they in a list?
+/// True if the objects span several lines or are in an array, so the text is not JSON Lines.
 bool is_json_document(std::string_view text);
 
 class JsonObjects {
  public:
-  /// `begin` is where the text begins, where it is a part of a longer one.
+  /// If `text` is part of a longer file, `begin` is its position there.
   explicit JsonObjects(std::string_view text, Place begin = {1, 1, 0})
       : text_(text), line_(begin.line), columns_before_(begin.column - 1), byte_(begin.byte) {}
 
-  /// Where one object tells nothing itself but has a list, its objects are meant:
-  /// {"history": [{...}, {...}]}. To be called first.
+  /// If the document only wraps an array, as in {"history": [{...}, {...}]}, moves into that array.
+  /// Call this before `next`.
   void enter_list();
 
-  /// The next object, or nothing at the end. Whether it is JSON inside is not looked at.
+  /// Returns the next object, or nothing at the end. Only matches braces, and does not validate
+  /// JSON.
   FileResult<std::optional<PlacedText>> next();
 
-  /// Behind the last object, and how much of the text that is.
+  /// The position after the last object, and its offset in the text.
   Place here() const { return Place{line_, columns_before_ + at_ - line_begin_ + 1, byte_ + at_}; }
   std::size_t at() const { return at_; }
 
  private:
-  void pass();
-  void pass_to(std::size_t end);
+  void advance();
+  void advance_to(std::size_t end);
 
   std::string_view text_;
   std::size_t at_ = 0;
   std::size_t line_;
-  std::size_t columns_before_;  // in the first line
+  std::size_t columns_before_;  // applies to the first line only
   std::size_t byte_;
   std::size_t line_begin_ = 0;
-  bool wrapped_ = false;  // the list's end is the end
+  bool wrapped_ = false;  // stop at the end of the array
 };
 
 }  // namespace lockstep

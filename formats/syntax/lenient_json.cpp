@@ -14,11 +14,11 @@ bool in_word(char c) {
          c == '$' || c == '.' || c == '+' || c == '-';
 }
 
-class Mender {
+class JsonRepairer {
  public:
-  explicit Mender(std::string_view text) : text_(text) {}
+  explicit JsonRepairer(std::string_view text) : text_(text) {}
 
-  std::string mend() {
+  std::string repair() {
     while (at_ < text_.size()) {
       const char c = text_[at_];
       if (c == '"' || c == '\'') {
@@ -97,7 +97,7 @@ class Mender {
 }  // namespace
 
 std::string lenient_json(std::string_view text) {
-  return Mender(text).mend();
+  return JsonRepairer(text).repair();
 }
 
 }  // namespace lockstep

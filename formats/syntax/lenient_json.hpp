@@ -1,13 +1,13 @@
 #pragma once
-// What programs and people write for JSON and is none: Python's and JavaScript's objects.
+// Converts almost-JSON, such as printed Python and JavaScript objects, to JSON.
 
 #include <string>
 #include <string_view>
 
 namespace lockstep {
 
-/// The same as JSON: without commas behind the last item and without comments, null for NaN,
-/// Infinity, None and undefined, true for True, "a" for 'a' and for a name without quotes.
+/// Removes comments and trailing commas. Puts double quotes around single-quoted strings and
+/// unquoted names. Replaces NaN, Infinity, None and undefined with null, and True with true.
 std::string lenient_json(std::string_view text);
 
 }  // namespace lockstep

@@ -18,7 +18,7 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-/// Nothing, or the rule below a header: ----, -+-, :--:
+/// True for a blank row, and for the rule under a header: ----, -+- or :--:
 bool is_empty(std::span<const Cell> row) {
   return std::all_of(row.begin(), row.end(), [](const Cell& cell) {
     return std::all_of(cell.text.begin(), cell.text.end(),
@@ -28,42 +28,42 @@ bool is_empty(std::span<const Cell> row) {
 
 }  // namespace
 
-void TableRows::pass() {
+void TableRows::advance() {
   if (text_[at_++] != '\n') return;
   ++line_;
   line_begin_ = at_;
 }
 
-void TableRows::plain() {
+void TableRows::read_unquoted_cell() {
   const Place at = here();
   const std::size_t begin = at_;
-  std::size_t end = at_;  // a register of its own: cells are most of the text
+  std::size_t end = at_;  // a local variable stays in a register in this hot loop
   while (end < text_.size() && text_[end] != separator_ && text_[end] != '\n') ++end;
   at_ = end;
   row_.push_back({trimmed(text_.substr(begin, at_ - begin)), at});
 }
 
-FileResult<void> TableRows::quoted() {
+FileResult<void> TableRows::read_quoted_cell() {
   const Place at = here();
-  pass();
+  advance();
   const std::size_t begin = at_;
   std::string* copy = nullptr;
   for (std::size_t from = begin; at_ < text_.size();) {
     const char c = text_[at_];
-    pass();
+    advance();
     if (c != '"') continue;
     if (at_ < text_.size() && text_[at_] == '"') {
       if (copy == nullptr) copy = &unquoted_.emplace_back();
       copy->append(text_.substr(from, at_ - from));
-      pass();
+      advance();
       from = at_;
       continue;
     }
     const std::string_view last = text_.substr(from, at_ - 1 - from);
     if (copy != nullptr) copy->append(last);
     row_.push_back({copy != nullptr ? std::string_view(*copy) : last, at});
-    while (!ends() && text_[at_] != separator_ && is_blank(text_[at_])) ++at_;
-    if (ends() || text_[at_] == separator_) return {};
+    while (!at_line_end() && text_[at_] != separator_ && is_blank(text_[at_])) ++at_;
+    if (at_line_end() || text_[at_] == separator_) return {};
     return misread(here(), "expected a comma or the line's end after the closing quote");
   }
   return misread(at, "expected a closing quote");
@@ -74,17 +74,17 @@ FileResult<void> TableRows::read_row() {
   unquoted_.clear();
   while (true) {
     const std::size_t begin = at_;
-    while (!ends() && text_[at_] == ' ' && separator_ != ' ') ++at_;
-    if (!ends() && text_[at_] == '"') {
-      if (FileResult<void> cell = quoted(); !cell) return cell;
+    while (!at_line_end() && text_[at_] == ' ' && separator_ != ' ') ++at_;
+    if (!at_line_end() && text_[at_] == '"') {
+      if (FileResult<void> cell = read_quoted_cell(); !cell) return cell;
     } else {
       at_ = begin;
-      plain();
+      read_unquoted_cell();
     }
-    if (ends()) break;
-    pass();  // the separator
+    if (at_line_end()) break;
+    advance();  // the separator
   }
-  if (at_ < text_.size()) pass();
+  if (at_ < text_.size()) advance();
   return {};
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Rows of cells (RFC 4180), as spreadsheets and databases save them.
+// Reads CSV (RFC 4180) as spreadsheets and databases export it.
 
 #include <cstddef>
 #include <deque>
@@ -13,29 +13,28 @@
 namespace lockstep {
 
 struct Cell {
-  std::string_view text;  // without its quotes and the blanks around it
+  std::string_view text;  // without quotes and surrounding spaces
   Place at;
 };
 
-/// Rows of cells, one after the other.
 class TableRows {
  public:
   explicit TableRows(std::string_view text, char separator = ',')
       : text_(text), separator_(separator) {}
 
-  /// The next row that holds more than blanks and rules (----); empty at the end. Cells last until
-  /// the next call.
+  /// Returns the next row, or an empty one at the end. Skips blank rows and horizontal rules
+  /// (----). The cells are valid until the next call.
   FileResult<std::span<const Cell>> next();
 
-  /// What comes behind the last row.
+  /// The offset after the last row that was read.
   std::size_t at() const { return at_; }
 
  private:
   Place here() const { return Place{line_, at_ - line_begin_ + 1, at_}; }
-  bool ends() const { return at_ >= text_.size() || text_[at_] == '\n'; }
-  void pass();
-  void plain();
-  FileResult<void> quoted();
+  bool at_line_end() const { return at_ >= text_.size() || text_[at_] == '\n'; }
+  void advance();
+  void read_unquoted_cell();
+  FileResult<void> read_quoted_cell();
   FileResult<void> read_row();
 
   std::string_view text_;
@@ -44,10 +43,11 @@ class TableRows {
   std::size_t line_ = 1;
   std::size_t line_begin_ = 0;
   std::vector<Cell> row_;
-  std::deque<std::string> unquoted_;  // cells in which quotes stood twice
+  std::deque<std::string> unquoted_;  // storage for cells with escaped quotes
 };
 
-/// The one of , ; tab and | that stands most often in this line, outside quotes.
+/// Returns the most frequent of comma, semicolon, tab and
+/// outside quotes in the line.
 char separator_of(std::string_view line);
 
 }  // namespace lockstep

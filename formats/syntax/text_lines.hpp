@@ -1,5 +1,5 @@
 #pragma once
-// The lines of a text, each with its place.
+// Splits a text into lines with their positions.
 
 #include <algorithm>
 #include <cstddef>
@@ -15,8 +15,8 @@ class TextLines {
  public:
   explicit TextLines(std::string_view text) : text_(text) {}
 
-  /// The next line, without its end (\n or \r\n), or nothing behind the last. Of a long run of
-  /// blank lines, it returns only the first few and the last.
+  /// Returns the next line without its \n or \r\n, or nothing at the end. From a long run of blank
+  /// lines, it returns only the first few and the last.
   std::optional<PlacedText> next() {
     if (at_ >= text_.size()) return std::nullopt;
     if (blank_run_ >= long_run) skip_to_last_blank_line();

@@ -1,4 +1,4 @@
-// toml++ itself: all that is more than a declaration to the files that read tables with it.
+// Compiles the implementation of toml++ once. Other files see only its declarations.
 #define TOML_IMPLEMENTATION
 
 #include "core/toml.hpp"

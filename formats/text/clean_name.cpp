@@ -11,8 +11,8 @@ bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/// How long the tag is that begins here, such as <b>, </span> or <br/>; 0 where none does.
-std::size_t tag_at(std::string_view text) {
+/// The length of the tag at the start of `text`, such as <b>, </span> or <br/>, or 0.
+std::size_t tag_length(std::string_view text) {
   const std::size_t name = text.substr(1).starts_with('/') ? 2 : 1;
   if (text.size() <= name || !is_letter(text[name])) return 0;
   const std::size_t end = text.find('>');
@@ -24,22 +24,22 @@ std::size_t tag_at(std::string_view text) {
 std::string without_tags(std::string_view text) {
   constexpr auto entities = std::to_array<std::pair<std::string_view, char>>(
       {{"&nbsp;", ' '}, {"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}});
-  std::string bare;
+  std::string cleaned;
   while (!text.empty()) {
-    if (const std::size_t tag = text.front() == '<' ? tag_at(text) : 0; tag > 0) {
+    if (const std::size_t tag = text.front() == '<' ? tag_length(text) : 0; tag > 0) {
       text.remove_prefix(tag);
       continue;
     }
     const auto* entity = std::find_if(entities.begin(), entities.end(),
                                       [&](const auto& one) { return text.starts_with(one.first); });
-    bare += entity == entities.end() ? text.front() : entity->second;
+    cleaned += entity == entities.end() ? text.front() : entity->second;
     text.remove_prefix(entity == entities.end() ? 1 : entity->first.size());
   }
-  return bare;
+  return cleaned;
 }
 
 std::string_view bare_name(std::string_view text, std::string& copy) {
-  if (is_bare(text)) return text;
+  if (is_clean_name(text)) return text;
   if (has_tags(text) || text.find("&nbsp;") != std::string_view::npos) {
     copy = without_tags(text);
     text = copy;
@@ -52,8 +52,8 @@ std::string_view bare_name(std::string_view text, std::string& copy) {
       continue;
     text = text.substr(mark.size(), text.size() - 2 * mark.size());
   }
-  const std::string_view bare = text.substr(0, text.find_last_not_of(" .,;") + 1);
-  return bare.empty() ? whole : bare;
+  const std::string_view cleaned = text.substr(0, text.find_last_not_of(" .,;") + 1);
+  return cleaned.empty() ? whole : cleaned;
 }
 
 }  // namespace lockstep

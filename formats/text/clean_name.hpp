@@ -1,5 +1,5 @@
 #pragma once
-// The name that a cell or a field holds, without what pages, chats and people leave around it.
+// Removes the markup and punctuation that surround a name copied from a web page or a chat.
 
 #include <algorithm>
 #include <string>
@@ -7,18 +7,18 @@
 
 namespace lockstep {
 
-/// "orders" of " orders ", "orders.", "**orders**", "<b>orders</b>&nbsp;", and of a cell with more
-/// lines or tabs behind it. `copy` holds the name where it does not stand in the text as a whole.
+/// Returns "orders" for " orders ", "orders.", "**orders**" and "<b>orders</b>&nbsp;". Drops
+/// everything after a tab or line break. The result points into `text` or into `copy`.
 std::string_view bare_name(std::string_view text, std::string& copy);
 
-/// The text without HTML's tags, where it has any that end.
+/// Removes HTML tags, and decodes the most common entities.
 std::string without_tags(std::string_view text);
 inline bool has_tags(std::string_view text) {
   return text.find("</") != std::string_view::npos || text.find("/>") != std::string_view::npos;
 }
 
-/// May there be anything to take off? Quick, for names that are read by the million.
-inline bool is_bare(std::string_view name) {
+/// A fast test that is true only if clean_name would return the name unchanged.
+inline bool is_clean_name(std::string_view name) {
   const auto edge = [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
   };

@@ -1,20 +1,25 @@
-// Each script leaves its own pattern of bytes above 0x7F.
+// uchardet detects the encodings for which it is reliable. A short log often has only a few
+// non-ASCII words, and then its other answers are often wrong. Byte patterns decide those cases.
 #include "formats/text/code_pages.hpp"
 
 #include <iconv.h>
+#include <uchardet/uchardet.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdint>
+#include <memory>
+#include <utility>
 #include <vector>
 
 #include "formats/text/unicode.hpp"
+#include "formats/text/utf8.hpp"
 
 namespace lockstep {
 namespace {
 
-constexpr std::size_t seen_bytes = 65536;
+constexpr std::size_t sample_bytes = 65536;
 
 unsigned at(std::string_view bytes, std::size_t i) {
   return i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 0U;
@@ -23,37 +28,19 @@ bool within(unsigned byte, unsigned least, unsigned most) {
   return byte >= least && byte <= most;
 }
 
-/// How long the character of UTF-8 is that begins here; 0 where none does.
-std::size_t utf8_length(std::string_view bytes, std::size_t i) {
-  const unsigned first = at(bytes, i);
-  const std::size_t size = within(first, 0xC2, 0xDF)   ? 2
-                           : within(first, 0xE0, 0xEF) ? 3
-                           : within(first, 0xF0, 0xF4) ? 4
-                                                       : 0;
-  for (std::size_t j = 1; j < size; ++j) {
-    if ((at(bytes, i + j) & 0xC0) != 0x80) return 0;
-  }
-  // Nothing is longer than it must be, and halves of UTF-16 and what is beyond it are no
-  // characters.
-  const unsigned second = at(bytes, i + 1);
-  const bool fits = (first != 0xE0 || second >= 0xA0) && (first != 0xED || second < 0xA0) &&
-                    (first != 0xF0 || second >= 0x90) && (first != 0xF4 || second < 0x90);
-  return fits ? size : 0;
-}
-
 bool is_mostly_utf8(std::string_view bytes) {
   std::size_t good = 0;
   std::size_t bad = 0;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     if (at(bytes, i) < 0x80) continue;
-    const std::size_t length = utf8_length(bytes, i);
+    const std::size_t length = utf8_sequence_length(bytes, i);
     ++(length > 0 ? good : bad);
     if (length > 0) i += length - 1;
   }
   return good >= bad;
 }
 
-/// Words of bytes above 0x7F, without what stands between them.
+/// Returns the runs of bytes above 0x7F.
 std::vector<std::string_view> high_words(std::string_view bytes) {
   std::vector<std::string_view> words;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
@@ -64,7 +51,7 @@ std::vector<std::string_view> high_words(std::string_view bytes) {
   return words;
 }
 
-/// Kana stand in every Japanese sentence.
+/// Looks for kana, which every Japanese sentence contains.
 bool is_shift_jis(std::string_view bytes) {
   std::size_t all = 0;
   std::size_t kana = 0;
@@ -80,8 +67,9 @@ bool is_shift_jis(std::string_view bytes) {
   return kana * 5 >= all;
 }
 
-/// Words of small letters, the first of which may be a capital.
-bool is_alphabet(const std::vector<std::string_view>& words, unsigned small, unsigned capital) {
+/// True if at least 90% of the words are in lower case, capitalized or in upper case. `lower` and
+/// `upper` are the first bytes of the two ranges of 32 letters.
+bool is_alphabet(const std::vector<std::string_view>& words, unsigned lower, unsigned upper) {
   std::size_t fitting = 0;
   for (const std::string_view word : words) {
     const auto is = [&](unsigned first, std::size_t from) {
@@ -90,19 +78,20 @@ bool is_alphabet(const std::vector<std::string_view>& words, unsigned small, uns
         return within(byte, first, first + 0x1F) || byte == 0xB8 || byte == 0xB3 || byte == 0xBF;
       });
     };
-    const bool begins = within(at(word, 0), capital, capital + 0x1F) || is(small, 0);
-    if (is(capital, 0) || (begins && is(small, 1))) ++fitting;
+    const bool begins = within(at(word, 0), upper, upper + 0x1F) || is(lower, 0);
+    if (is(upper, 0) || (begins && is(lower, 1))) ++fitting;
   }
   return fitting * 10 >= words.size() * 9;
 }
 
-/// Two bytes a character: Chinese, Korean, and Japanese as Unix had it.
-std::string_view of_two_bytes(std::string_view bytes) {
+/// Guesses among the double-byte encodings of Chinese, Korean and Japanese (EUC). Returns an empty
+/// name if the bytes fit none of them.
+std::string_view detect_double_byte(std::string_view bytes) {
   std::size_t all = 0;
   std::size_t kana = 0;
   std::size_t hangul = 0;
-  bool spaced = false;  // Chinese has no blanks between words
-  std::size_t low = 0;  // second bytes below 0x7F, which Big5 is full of
+  bool spaced = false;  // Korean has spaces between words, and Chinese does not
+  std::size_t low = 0;  // second bytes below 0x7F, which are common in Big5
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     const unsigned first = at(bytes, i);
     if (first < 0x80) continue;
@@ -119,15 +108,33 @@ std::string_view of_two_bytes(std::string_view bytes) {
   return hangul == all && spaced ? "CP949" : "GBK";
 }
 
-}  // namespace
+/// Returns the iconv name of uchardet's answer, or an empty name if that answer is not reliable.
+std::string_view detect_with_uchardet(std::string_view bytes) {
+  // uchardet also reports GB18030 for Big5, and ISO-8859-7 or MAC-CYRILLIC for other Cyrillic
+  // encodings. It confuses the Latin encodings with each other.
+  constexpr auto reliable = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"BIG5", "BIG5"},
+      {"EUC-JP", "EUC-JP"},
+      {"KOI8-R", "KOI8-R"},
+      {"SHIFT_JIS", "CP932"},
+      {"UHC", "CP949"},
+      {"WINDOWS-1251", "CP1251"},
+      {"WINDOWS-1253", "CP1253"},
+  });
+  const std::unique_ptr<uchardet, void (*)(uchardet_t)> detector(uchardet_new(), uchardet_delete);
+  if (uchardet_handle_data(detector.get(), bytes.data(), bytes.size()) != 0) return {};
+  uchardet_data_end(detector.get());
+  const std::string_view answer = uchardet_get_charset(detector.get());
+  for (const auto& [name, iconv_name] : reliable) {
+    if (name == answer) return iconv_name;
+  }
+  return {};
+}
 
-std::string_view likely_code_page(std::string_view bytes) {
-  bytes = bytes.substr(0, seen_bytes);
-  if (is_mostly_utf8(bytes)) return {};
+std::string_view detect_by_byte_patterns(std::string_view bytes) {
   const std::vector<std::string_view> words = high_words(bytes);
-  if (words.empty()) return {};
   std::size_t high = 0;
-  std::size_t among_latin = 0;  // "ü" in "Müller"
+  std::size_t among_latin = 0;  // bytes next to an ASCII letter, such as "ü" in "Müller"
   for (const std::string_view word : words) {
     high += word.size();
     const auto begin = static_cast<std::size_t>(word.data() - bytes.data());
@@ -136,54 +143,64 @@ std::string_view likely_code_page(std::string_view bytes) {
       among_latin += word.size();
     }
   }
-  if (high < 3) return "CP1252";  // too little to tell
+  if (high < 3) return "CP1252";  // too few bytes to decide
   if (is_shift_jis(bytes)) return "CP932";
   if (among_latin * 2 >= high) return "CP1252";
   if (is_alphabet(words, 0xE0, 0xC0)) return "CP1251";
   if (is_alphabet(words, 0xC0, 0xE0)) return "KOI8-R";
-  const std::string_view asian = of_two_bytes(bytes);
+  const std::string_view asian = detect_double_byte(bytes);
   return asian.empty() ? "CP1252" : asian;
 }
 
+}  // namespace
+
+std::string_view detect_code_page(std::string_view bytes) {
+  bytes = bytes.substr(0, sample_bytes);
+  if (is_mostly_utf8(bytes)) return {};
+  const std::string_view detected = detect_with_uchardet(bytes);
+  return detected.empty() ? detect_by_byte_patterns(bytes) : detected;
+}
+
 std::optional<std::string> from_code_page(std::string_view bytes, const std::string& name) {
-  const iconv_t table = ::iconv_open("UTF-8", name.c_str());
-  if (reinterpret_cast<std::intptr_t>(table) == -1) return std::nullopt;
+  const iconv_t converter = ::iconv_open("UTF-8", name.c_str());
+  if (reinterpret_cast<std::intptr_t>(converter) == -1) return std::nullopt;
   std::string text;
   text.reserve(bytes.size() + bytes.size() / 2);
-  std::array<char, 4096> piece{};
-  char* from = const_cast<char*>(bytes.data());  // iconv does not write there
+  std::array<char, 4096> buffer{};
+  char* from = const_cast<char*>(bytes.data());  // iconv does not modify its input
   std::size_t left = bytes.size();
   while (left > 0) {
-    char* to = piece.data();
-    std::size_t room = piece.size();
-    const std::size_t done = ::iconv(table, &from, &left, &to, &room);
-    const int problem = errno;
-    text.append(piece.data(), piece.size() - room);
-    if (done != static_cast<std::size_t>(-1) || problem == E2BIG) continue;
-    append_character(text, 0xFFFD);
+    char* to = buffer.data();
+    std::size_t room = buffer.size();
+    const std::size_t done = ::iconv(converter, &from, &left, &to, &room);
+    const int error = errno;
+    text.append(buffer.data(), buffer.size() - room);
+    if (done != static_cast<std::size_t>(-1) || error == E2BIG) continue;
+    append_code_point(text, 0xFFFD);
     ++from;
     --left;
   }
-  ::iconv_close(table);
+  ::iconv_close(converter);
   return text;
 }
 
-std::string from_windows(std::string_view bytes) {
-  // encoding.spec.whatwg.org/index-windows-1252.txt
-  static constexpr std::array<std::uint16_t, 32> upper = {
+std::string from_windows_1252(std::string_view bytes) {
+  // The code points of 0x80 to 0x9F (encoding.spec.whatwg.org/index-windows-1252.txt). All other
+  // bytes are as in Latin-1.
+  static constexpr std::array<std::uint16_t, 32> high_controls = {
       0x20AC, 0x81,   0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160,
       0x2039, 0x0152, 0x8D,   0x017D, 0x8F,   0x90,   0x2018, 0x2019, 0x201C, 0x201D, 0x2022,
       0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0x9D,   0x017E, 0x0178};
   std::string text;
   text.reserve(bytes.size() + bytes.size() / 8);
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    if (const std::size_t length = utf8_length(bytes, i); length > 0) {
+    if (const std::size_t length = utf8_sequence_length(bytes, i); length > 0) {
       text += bytes.substr(i, length);
       i += length - 1;
       continue;
     }
     const unsigned byte = at(bytes, i);
-    append_character(text, within(byte, 0x80, 0x9F) ? upper[byte - 0x80] : byte);
+    append_code_point(text, within(byte, 0x80, 0x9F) ? high_controls[byte - 0x80] : byte);
   }
   return text;
 }

@@ -1,5 +1,5 @@
 #pragma once
-// Text that was saved before UTF-8 was usual, in the code page of a country.
+// Detects and converts legacy encodings (code pages).
 
 #include <optional>
 #include <string>
@@ -7,16 +7,16 @@
 
 namespace lockstep {
 
-/// The code page that these bytes are most likely in, by iconv's name for it ("CP1251"). Empty
-/// where the text is UTF-8, but for a byte here and there.
-std::string_view likely_code_page(std::string_view bytes);
+/// Guesses the encoding from the first 64 KiB, and returns its iconv name, such as "CP1251".
+/// Returns an empty name if the text is mostly UTF-8.
+std::string_view detect_code_page(std::string_view bytes);
 
-/// The text as UTF-8, with U+FFFD for what the code page does not have. Nothing where there is no
-/// such code page on this machine.
+/// Converts to UTF-8, and replaces invalid bytes with U+FFFD. Returns nothing if iconv does not
+/// know the encoding.
 std::optional<std::string> from_code_page(std::string_view bytes, const std::string& name);
 
-/// Windows-1252, which needs no tables of the machine's: Latin-1 but for 0x80 to 0x9F. Characters
-/// that are UTF-8 already stay.
-std::string from_windows(std::string_view bytes);
+/// Converts Windows-1252 to UTF-8 without iconv. Valid UTF-8 sequences stay unchanged, because a
+/// log can mix both encodings.
+std::string from_windows_1252(std::string_view bytes);
 
 }  // namespace lockstep

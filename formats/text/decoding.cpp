@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <cstring>
 
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/code_pages.hpp"
@@ -13,30 +12,30 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
+constexpr std::string_view utf8_bom = "\xEF\xBB\xBF";
 
-enum class Order : std::uint8_t { none, little, big };
+enum class ByteOrder : std::uint8_t { none, little, big };
 
-/// By the mark, or by the zeros that Latin letters have in every other byte.
-Order utf16_order(std::string_view bytes) {
-  if (bytes.starts_with("\xFF\xFE")) return Order::little;
-  if (bytes.starts_with("\xFE\xFF")) return Order::big;
+/// Detects UTF-16 by its byte order mark, or by the zero in every other byte of Latin text.
+ByteOrder utf16_order(std::string_view bytes) {
+  if (bytes.starts_with("\xFF\xFE")) return ByteOrder::little;
+  if (bytes.starts_with("\xFE\xFF")) return ByteOrder::big;
   const std::string_view head = bytes.substr(0, 256);
   std::array<std::size_t, 2> zeros{};
   for (std::size_t i = 0; i < head.size(); ++i) zeros[i % 2] += head[i] == '\0' ? 1 : 0;
   const std::size_t most = head.size() / 2;
-  if (most < 4) return Order::none;
-  if (zeros[0] == 0 && zeros[1] * 4 > most * 3) return Order::little;
-  if (zeros[1] == 0 && zeros[0] * 4 > most * 3) return Order::big;
-  return Order::none;
+  if (most < 4) return ByteOrder::none;
+  if (zeros[0] == 0 && zeros[1] * 4 > most * 3) return ByteOrder::little;
+  if (zeros[1] == 0 && zeros[0] * 4 > most * 3) return ByteOrder::big;
+  return ByteOrder::none;
 }
 
-std::string from_utf16(std::string_view bytes, Order order) {
+std::string from_utf16(std::string_view bytes, ByteOrder order) {
   const auto unit = [&](std::size_t i) {
     const auto first = static_cast<unsigned char>(bytes[i]);
     const auto second = static_cast<unsigned char>(bytes[i + 1]);
-    return static_cast<std::uint32_t>(order == Order::little ? second << 8 | first
-                                                             : first << 8 | second);
+    return static_cast<std::uint32_t>(order == ByteOrder::little ? second << 8 | first
+                                                                 : first << 8 | second);
   };
   std::string text;
   text.reserve(bytes.size() / 2);
@@ -46,23 +45,13 @@ std::string from_utf16(std::string_view bytes, Order order) {
     if (high && unit(i + 2) >= 0xDC00 && unit(i + 2) < 0xE000) {
       point = 0x10000 + ((point - 0xD800) << 10) + (unit(i += 2) - 0xDC00);
     }
-    if (point == 0xFEFF) continue;  // the mark
-    append_character(text, point >= 0xD800 && point < 0xE000 ? 0xFFFD : point);
+    if (point == 0xFEFF) continue;  // the byte order mark
+    append_code_point(text, point >= 0xD800 && point < 0xE000 ? 0xFFFD : point);
   }
   return text;
 }
 
-bool is_ascii(std::string_view bytes) {
-  std::size_t i = 0;
-  for (std::uint64_t eight = 0; i + sizeof eight <= bytes.size(); i += sizeof eight) {
-    std::memcpy(&eight, bytes.data() + i, sizeof eight);
-    if ((eight & 0x8080808080808080u) != 0) return false;
-  }
-  return std::all_of(bytes.begin() + static_cast<std::ptrdiff_t>(i), bytes.end(),
-                     [](char c) { return static_cast<unsigned char>(c) < 0x80; });
-}
-
-/// Text has no control characters but those that lay it out; binary files do, soon.
+/// Binary files have control characters near their start. Text has only whitespace and escapes.
 bool looks_like_text(std::string_view bytes) {
   const std::string_view head = bytes.substr(0, 4096);
   return std::none_of(head.begin(), head.end(), [](char c) {
@@ -71,7 +60,7 @@ bool looks_like_text(std::string_view bytes) {
   });
 }
 
-void drop_colours(std::string& text) {
+void remove_color_codes(std::string& text) {
   std::size_t to = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] == '\x1b' && i + 1 < text.size() && text[i + 1] == '[') {
@@ -86,9 +75,9 @@ void drop_colours(std::string& text) {
   text.resize(to);
 }
 
-/// Blanks, digits and letters that look like plain ones: a no-break space, and the full width that
-/// editors of Chinese and Japanese write.
-void fold_wide(std::string& text) {
+/// Replaces special spaces, and the full-width digits, letters and colon of Chinese and Japanese
+/// editors, with ASCII. Removes invisible characters.
+void fold_lookalikes(std::string& text) {
   std::string folded;
   folded.reserve(text.size());
   for (std::string_view rest = text; !rest.empty();) {
@@ -97,19 +86,19 @@ void fold_wide(std::string& text) {
       rest.remove_prefix(1);
       continue;
     }
-    const char32_t c = take_character(rest);
+    const char32_t c = pop_code_point(rest);
     const char32_t narrow = c >= 0xFF01 && c <= 0xFF5E ? c - 0xFF01 + '!' : 0;
-    const bool blank = c == 0xA0 || c == 0x202F || c == 0x2009 || c == 0x2007 || c == 0x3000;
-    const bool counts =
+    const bool is_space = c == 0xA0 || c == 0x202F || c == 0x2009 || c == 0x2007 || c == 0x3000;
+    const bool is_alphanumeric =
         (narrow >= '0' && narrow <= ':') || ((narrow | 0x20) >= 'a' && (narrow | 0x20) <= 'z');
-    if (c == 0xFEFF || c == 0x200B || c == 0x200E || c == 0x200F) continue;  // they can't be seen
-    append_character(folded, blank ? U' ' : counts ? narrow : c);
+    if (c == 0xFEFF || c == 0x200B || c == 0x200E || c == 0x200F) continue;  // invisible
+    append_code_point(folded, is_space ? U' ' : is_alphanumeric ? narrow : c);
   }
   text = std::move(folded);
 }
 
-/// Are there accents that stand behind their letters, or parts of Hangul?
-bool has_accents_apart(std::string_view text) {
+/// A quick test for combining accents, Hangul jamo and kana voicing marks.
+bool has_combining_marks(std::string_view text) {
   for (std::size_t i = 0; i + 1 < text.size(); ++i) {
     const auto byte = [&](std::size_t j) { return static_cast<unsigned char>(text[j]); };
     if (byte(i) == 0xCC || byte(i) == 0xCD || (byte(i) == 0xE1 && byte(i + 1) >= 0x84) ||
@@ -121,25 +110,25 @@ bool has_accents_apart(std::string_view text) {
   return false;
 }
 
-bool is_plain(std::string_view line) {
+bool is_normalized(std::string_view line) {
   return is_ascii(line) && line.find('\x1b') == std::string_view::npos &&
          line.find('\0') == std::string_view::npos;
 }
 
-std::string plain_line(std::string_view line) {
+std::string normalize_line(std::string_view line) {
   std::string text(line);
   if (std::any_of(text.begin(), text.end(), [](char c) { return c > ' '; })) {
-    std::erase(text, '\0');  // what a file that was cut while it was written is filled up with
+    std::erase(text, '\0');  // a crash during a write can leave NUL bytes in a log
   }
-  if (valid_utf8(text) != text) text = from_windows(text);
-  fold_wide(text);
-  if (has_accents_apart(text)) text = composed(text);
-  drop_colours(text);
+  if (valid_utf8(text) != text) text = from_windows_1252(text);
+  fold_lookalikes(text);
+  if (has_combining_marks(text)) text = compose_accents(text);
+  remove_color_codes(text);
   return text;
 }
 
-/// ``` before and after: blanks in their place leave every line where it was.
-void blank_fences(std::string& text) {
+/// Replaces the Markdown code fence with spaces, so that line numbers stay the same.
+void erase_code_fence(std::string& text) {
   const std::size_t first = std::min(text.find('\n'), text.size());
   std::fill_n(text.begin(), first, ' ');
   const std::size_t last = text.rfind("\n```");
@@ -150,7 +139,7 @@ void blank_fences(std::string& text) {
 }  // namespace
 
 std::optional<std::string> plain_lines(std::string_view text) {
-  if (is_plain(text)) return std::nullopt;
+  if (is_normalized(text)) return std::nullopt;
   std::string plain;
   plain.reserve(text.size());
   for (std::size_t begin = 0; begin < text.size();) {
@@ -158,10 +147,10 @@ std::optional<std::string> plain_lines(std::string_view text) {
     const std::size_t end =
         blank > 0 ? begin + blank : std::min(text.find('\n', begin), text.size() - 1) + 1;
     const std::string_view line = text.substr(begin, end - begin);
-    if (blank > 0 || is_plain(line)) {
+    if (blank > 0 || is_normalized(line)) {
       plain += line;
     } else {
-      plain += plain_line(line);
+      plain += normalize_line(line);
     }
     begin = end;
   }
@@ -170,24 +159,25 @@ std::optional<std::string> plain_lines(std::string_view text) {
 
 std::optional<std::string> readable_text(std::string_view bytes, const std::string& code_page) {
   std::optional<std::string> text;
-  if (const Order order = utf16_order(bytes); order != Order::none) {
+  if (const ByteOrder order = utf16_order(bytes); order != ByteOrder::none) {
     text = from_utf16(bytes, order);
-  } else if (bytes.starts_with(utf8_mark)) {
-    text = std::string(bytes.substr(utf8_mark.size()));
+  } else if (bytes.starts_with(utf8_bom)) {
+    text = std::string(bytes.substr(utf8_bom.size()));
   } else if (const std::string_view likely =
-                 code_page.empty() && !is_ascii(bytes) ? likely_code_page(bytes) : code_page;
+                 code_page.empty() && !is_ascii(bytes) ? detect_code_page(bytes) : code_page;
              !likely.empty() && likely != "CP1252") {
     text = from_code_page(bytes, std::string(likely));
   }
-  const auto now = [&] { return text ? std::string_view(*text) : bytes; };
-  if (std::optional<std::string> plain = plain_lines(now())) text = std::move(plain);
-  if (now().find('\n') == std::string_view::npos && now().find('\r') != std::string_view::npos) {
+  const auto current = [&] { return text ? std::string_view(*text) : bytes; };
+  if (std::optional<std::string> plain = plain_lines(current())) text = std::move(plain);
+  if (current().find('\n') == std::string_view::npos &&
+      current().find('\r') != std::string_view::npos) {
     if (!text) text = std::string(bytes);
     std::replace(text->begin(), text->end(), '\r', '\n');
   }
-  if (now().starts_with("```")) {
+  if (current().starts_with("```")) {
     if (!text) text = std::string(bytes);
-    blank_fences(*text);
+    erase_code_fence(*text);
   }
   return text;
 }
@@ -195,7 +185,7 @@ std::optional<std::string> readable_text(std::string_view bytes, const std::stri
 bool begins_in_lines(std::string_view text) {
   if (!looks_like_text(text)) return false;
   text.remove_prefix(leading_blank_lines(text).bytes);
-  for (int i = 0; i < 10 && !text.empty(); ++i) {  // a title may stand above, or "OK"
+  for (int i = 0; i < 10 && !text.empty(); ++i) {  // a title or "OK" may come first
     const std::string_view line = text.substr(0, text.find('\n'));
     if (line.size() > 100'000) return false;
     if (line.find_first_of(" ,;\t") != std::string_view::npos) return true;

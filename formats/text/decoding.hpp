@@ -1,6 +1,5 @@
 #pragma once
-// Files as editors, spreadsheets and terminals save them, made plain: UTF-8 without a mark, lines
-// that end in \n.
+// Converts text from editors, spreadsheets and terminals to UTF-8 without a byte order mark.
 
 #include <optional>
 #include <string>
@@ -8,16 +7,17 @@
 
 namespace lockstep {
 
-/// The text that these bytes spell, or nothing where they are plain already. Reads UTF-8, UTF-16
-/// with or without a mark, and the code pages of formats/text/code_pages.hpp: that of this name, or
-/// else the likely one. Takes off the codes of colours (ECMA-48, SGR) and the fence that a chat
-/// puts around what was pasted. Places count in this text from then on.
+/// Returns the decoded and normalized text, or nothing if the bytes need no change. Reads UTF-8,
+/// UTF-16 with or without a byte order mark, and legacy encodings. An empty `code_page` is detected
+/// automatically. Removes ANSI color codes and a Markdown code fence around the text. Positions in
+/// errors refer to the returned text.
 std::optional<std::string> readable_text(std::string_view bytes, const std::string& code_page = {});
 
-/// The same for whole lines of a text that goes on, whose beginning was plain.
+/// Normalizes complete lines from the middle of a file whose start needed no decoding. Returns
+/// nothing if they need no change.
 std::optional<std::string> plain_lines(std::string_view text);
 
-/// Does this begin as text in lines of several words, such as a log's?
+/// True if the text starts like a log: it is not binary, and an early line has several words.
 bool begins_in_lines(std::string_view text);
 
 }  // namespace lockstep

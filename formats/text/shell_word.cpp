@@ -19,7 +19,7 @@ bool needs_no_quotes(char c) {
 bool can_be_shown(std::string_view word) {
   if (valid_utf8(word) != word) return false;
   while (!word.empty()) {
-    const char32_t c = take_character(word);
+    const char32_t c = pop_code_point(word);
     const bool control = c < 0x20 || (c >= 0x7F && c < 0xA0);
     const bool changes_layout = (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
     if (control || changes_layout) return false;

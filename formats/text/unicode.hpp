@@ -1,27 +1,30 @@
 #pragma once
-// Letters of any script: "é" is one letter whether a file has it as one character or as an "e" and
-// an accent, as macOS stores names; and a word is the same word in any case.
+// Unicode normalization, so that names and keywords compare equal however a file encodes them.
+// This uses utf8proc, which the playground does not have. Its code uses formats/text/utf8.hpp.
 
 #include <string>
 #include <string_view>
 
 namespace lockstep {
 
-/// Puts letters and the accents behind them together (the canonical composition of Unicode, NFC, of
-/// Latin, Greek, Cyrillic, kana and Hangul).
-std::string composed(std::string_view text);
+bool is_ascii(std::string_view bytes);
 
-/// The letters and digits of a word alone, small and without accents: "libere" of "Libéré".
+/// Combines each letter with the accents that follow it (the composition step of NFC). macOS, for
+/// example, stores "é" as an "e" and an accent.
+std::string compose_accents(std::string_view text);
+
+/// Returns only the letters and digits, in lower case and without accents: "Libéré" gives "libere".
 std::string plain_word(std::string_view text);
 
-/// Of the words of a protocol: letters beyond ASCII stay as they are.
+/// Converts ASCII letters to upper case, as protocol keywords need. Other bytes stay unchanged.
 inline std::string in_capitals(std::string text) {
   for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
   return text;
 }
 
-/// The next character of UTF-8, taken off the front. A byte that is none stands for itself.
-char32_t take_character(std::string_view& text);
-void append_character(std::string& text, char32_t character);
+/// Removes the first UTF-8 character from `text`, which must not be empty, and returns it. An
+/// invalid byte is read as Latin-1.
+char32_t pop_code_point(std::string_view& text);
+void append_code_point(std::string& text, char32_t code_point);
 
 }  // namespace lockstep

@@ -9,8 +9,9 @@ bool continues(std::string_view text, std::size_t i) {
   return i < text.size() && (static_cast<unsigned char>(text[i]) & 0xC0) == 0x80;
 }
 
-/// The length of the valid sequence that begins at `i`, or 0 (The Unicode Standard, table 3-7).
-std::size_t sequence_at(std::string_view text, std::size_t i) {
+}  // namespace
+
+std::size_t utf8_sequence_length(std::string_view text, std::size_t i) {
   const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(text[at]); };
   const unsigned first = byte(i);
   if (first < 0x80) return 1;
@@ -29,13 +30,11 @@ std::size_t sequence_at(std::string_view text, std::size_t i) {
   return overlong || beyond ? 0 : 4;
 }
 
-}  // namespace
-
 std::string valid_utf8(std::string_view text) {
   std::string valid;
   valid.reserve(text.size());
   for (std::size_t i = 0; i < text.size();) {
-    const std::size_t length = sequence_at(text, i);
+    const std::size_t length = utf8_sequence_length(text, i);
     if (length == 0) {
       valid += "\xEF\xBF\xBD";
       ++i;

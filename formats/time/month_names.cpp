@@ -8,7 +8,7 @@
 namespace lockstep {
 namespace {
 
-/// As plain_word has them. At least three letters of one are enough.
+/// The names are in the form that fold_word returns. A prefix of at least three letters matches.
 constexpr std::array<std::string_view, 12> months = {
     "january januar janvier enero janeiro gennaio januari stycznia января январь ocak",
     "february februar fevrier fevr febrero fevereiro febbraio februari lutego февраля февраль "
@@ -26,7 +26,7 @@ constexpr std::array<std::string_view, 12> months = {
 
 }  // namespace
 
-std::optional<int> month_named(std::string_view name) {
+std::optional<int> parse_month(std::string_view name) {
   const std::string plain = plain_word(name);
   const bool latin = !plain.empty() && static_cast<unsigned char>(plain.front()) < 0x80;
   if (plain.size() < (latin ? 3U : 6U)) return std::nullopt;

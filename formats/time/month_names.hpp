@@ -1,12 +1,13 @@
 #pragma once
-// The names of months, as logs and spreadsheets of many countries write them.
+// Month names in many languages.
 
 #include <optional>
 #include <string_view>
 
 namespace lockstep {
 
-/// 12 for "Dec", "Dezember", "déc" and "декабря", in whatever case. Nothing for other words.
-std::optional<int> month_named(std::string_view name);
+/// Returns 12 for "Dec", "Dezember", "déc" or "декабря", ignoring case, and nothing for other
+/// words.
+std::optional<int> parse_month(std::string_view name);
 
 }  // namespace lockstep

@@ -1,4 +1,5 @@
-// One cursor over the text; each form takes what it knows or leaves the cursor where it was.
+// A recursive descent parser. Each function consumes the format that it knows, or leaves the cursor
+// unchanged.
 #include "formats/time/timestamp.hpp"
 
 #include <fmt/core.h>
@@ -15,8 +16,8 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
-struct Day {
-  int year = 1972;  // a leap year: 29 February is a day of it
+struct Date {
+  int year = 1972;  // a leap year, so that February 29 is valid
   int month = 0;
   int day = 0;
   ClockDay known = ClockDay::without_year;
@@ -28,7 +29,7 @@ class Cursor {
   explicit Cursor(std::string_view text) : text_(text) {}
 
   std::size_t at() const { return at_; }
-  void back_to(std::size_t at) { at_ = at; }
+  void seek(std::size_t at) { at_ = at; }
   char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   bool eat(char c) {
     if (peek() != c || at_ == text_.size()) return false;
@@ -45,11 +46,11 @@ class Cursor {
     at_ += word.size();
     return true;
   }
-  void blanks() {
+  void skip_spaces() {
     while (eat(' ')) {
     }
   }
-  /// So many digits at least and at most.
+  /// Reads a number that has between `least` and `most` digits.
   bool number(std::size_t least, std::size_t most, int& out) {
     const std::size_t begin = at_;
     out = 0;
@@ -58,7 +59,7 @@ class Cursor {
     at_ = begin;
     return false;
   }
-  /// "Dec", "Dezember": the month's number.
+  /// Reads a month name such as "Dec" or "Dezember", if a day or a year follows it.
   bool month(int& out) {
     std::size_t end = at_;
     const auto in_word = [&] {
@@ -67,38 +68,38 @@ class Cursor {
     };
     while (end < text_.size() && end - at_ < longest_month && in_word()) ++end;
     if (end - at_ < 3 || end == text_.size()) return false;
-    const std::size_t behind = text_.find_first_not_of("., -/", end);  // a day or a year
-    const bool fits = behind != text_.npos && (is_digit(text_[behind]) || text_[behind] == 'd');
+    const std::size_t after = text_.find_first_not_of("., -/", end);
+    const bool fits = after != text_.npos && (is_digit(text_[after]) || text_[after] == 'd');
     const std::optional<int> named =
-        fits ? month_named(text_.substr(at_, end - at_)) : std::nullopt;
+        fits ? parse_month(text_.substr(at_, end - at_)) : std::nullopt;
     if (!named) return false;
     at_ = end;
     out = *named;
     return true;
   }
-  /// What stands between a day, the name of its month and its year: "4. Dezember", "4 de mayo de".
-  void between_names() {
+  /// Skips the text around a month name, as in "4. Dezember" and "4 de mayo de".
+  void skip_date_separator() {
     eat_any("./-");
-    blanks();
-    if (eat_word("de ") || eat_word("del ")) blanks();
+    skip_spaces();
+    if (eat_word("de ") || eat_word("del ")) skip_spaces();
   }
-  void weekday() {
+  void skip_weekday() {
     for (const std::string_view name : {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}) {
       if (!eat_word(name)) continue;
       eat(',');
-      blanks();
+      skip_spaces();
       return;
     }
   }
-  /// Behind a point: nanoseconds; finer digits are passed.
+  /// Reads the digits after a decimal point as nanoseconds, and ignores any further digits.
   std::int64_t fraction() {
     std::int64_t ns = 0;
-    std::int64_t worth = second / 10;
-    for (; is_digit(peek()); ++at_, worth /= 10) ns += (text_[at_] - '0') * worth;
+    std::int64_t digit_ns = second / 10;
+    for (; is_digit(peek()); ++at_, digit_ns /= 10) ns += (text_[at_] - '0') * digit_ns;
     return ns;
   }
-  /// A word of capital letters alone; nothing where it goes on with others.
-  std::string capitals() {
+  /// Reads a word in upper case. Returns an empty string unless a delimiter follows it.
+  std::string upper_case_word() {
     std::size_t end = at_;
     while (end < text_.size() && text_[end] >= 'A' && text_[end] <= 'Z') ++end;
     const bool whole = end == text_.size() ||
@@ -121,7 +122,7 @@ int full_year(int year) {
 }
 
 /// 20261204T101502 and 20261204-10:15:02
-bool packed_day(Cursor& in, Day& day) {
+bool compact_date(Cursor& in, Date& day) {
   const std::size_t begin = in.at();
   int all = 0;
   const bool fits =
@@ -131,20 +132,20 @@ bool packed_day(Cursor& in, Day& day) {
   day.day = all % 100;
   day.known = ClockDay::whole;
   if (fits && day.year > 1999 && day.year < 2100 && day.month < 13 && day.day < 32) return true;
-  in.back_to(begin);
+  in.seek(begin);
   day = {};
   return false;
 }
 
 /// 2026年12月4日, 2026년 12월 4일
-bool day_with_signs(Cursor& in, Day& day) {
+bool cjk_date(Cursor& in, Date& day) {
   const auto part = [&](std::size_t digits, int& out, std::string_view han,
                         std::string_view hangul) {
     if (!in.number(digits == 4 ? 4 : 1, digits, out) ||
         !(in.eat_word(han) || in.eat_word(hangul))) {
       return false;
     }
-    in.blanks();
+    in.skip_spaces();
     return true;
   };
   const std::size_t begin = in.at();
@@ -153,19 +154,19 @@ bool day_with_signs(Cursor& in, Day& day) {
       part(2, day.day, "日", "일")) {
     return true;
   }
-  in.back_to(begin);
+  in.seek(begin);
   day = {};
   return false;
 }
 
 /// 4 Dec 2026, 04/Dec/2026, 4. Dezember 2026, 4 de diciembre de 2026
-bool day_before_name(Cursor& in, Day& day) {
+bool day_month_name_date(Cursor& in, Date& day) {
   const std::size_t begin = in.at();
   if (in.number(1, 2, day.day) &&
       std::string_view("/.- ").find(in.peek()) != std::string_view::npos) {
-    in.between_names();
+    in.skip_date_separator();
     if (in.month(day.month)) {
-      in.between_names();
+      in.skip_date_separator();
       if (in.number(2, 4, day.year)) {
         day.year = full_year(day.year);
         day.known = ClockDay::whole;
@@ -173,14 +174,14 @@ bool day_before_name(Cursor& in, Day& day) {
       }
     }
   }
-  in.back_to(begin);
+  in.seek(begin);
   day = {};
   return false;
 }
 
 /// 2026-12-04, 2026/12/04, 04.12.2026, 5/12/24
-bool numbered_day(Cursor& in, Day& day) {
-  if (day_with_signs(in, day) || packed_day(in, day) || day_before_name(in, day)) return true;
+bool numeric_date(Cursor& in, Date& day) {
+  if (cjk_date(in, day) || compact_date(in, day) || day_month_name_date(in, day)) return true;
   const std::size_t begin = in.at();
   int first = 0;
   int second_part = 0;
@@ -208,13 +209,13 @@ bool numbered_day(Cursor& in, Day& day) {
       return true;
     }
   }
-  in.back_to(begin);
+  in.seek(begin);
   day = {};
   return false;
 }
 
-/// I0701, W1204: the level, month and day of Kubernetes' and other programs of Google's (glog).
-bool day_behind_level(Cursor& in, Day& day) {
+/// I0701, W1204: the level, month and day in glog, the log format of Kubernetes.
+bool glog_date(Cursor& in, Date& day) {
   const std::size_t begin = in.at();
   int both = 0;
   if (in.eat_any("IWEF") && in.number(4, 4, both) && in.peek() == ' ') {
@@ -222,36 +223,36 @@ bool day_behind_level(Cursor& in, Day& day) {
     day.day = both % 100;
     return true;
   }
-  in.back_to(begin);
+  in.seek(begin);
   return false;
 }
 
 /// Dec 4, 2026 and Dec  4
-bool named_day(Cursor& in, Day& day) {
+bool month_name_day_date(Cursor& in, Date& day) {
   const std::size_t begin = in.at();
   if (in.month(day.month)) {
-    in.blanks();
+    in.skip_spaces();
     if (in.number(1, 2, day.day)) {
       const std::size_t end = in.at();
       in.eat(',');
-      in.blanks();
+      in.skip_spaces();
       int year = 0;
       if (in.number(4, 4, year) && in.peek() != ':') {
         day.year = year;
         day.known = ClockDay::whole;
       } else {
-        in.back_to(end);
+        in.seek(end);
       }
       return true;
     }
   }
-  in.back_to(begin);
+  in.seek(begin);
   day = {};
   return false;
 }
 
-/// Halves of the day, before or behind the time.
-std::optional<int> half_of_day(Cursor& in) {
+/// Reads AM or PM, which may come before or after the time, and returns the hours to add.
+std::optional<int> am_pm_hours(Cursor& in) {
   for (const std::string_view morning : {"AM", "am", "a.m.", "a. m.", "上午", "午前", "오전"}) {
     if (in.eat_word(morning)) return 0;
   }
@@ -261,22 +262,23 @@ std::optional<int> half_of_day(Cursor& in) {
   return std::nullopt;
 }
 
-/// What stands between hours, minutes and seconds: ':', and behind a date also a point or a sign.
-bool between_parts(Cursor& in, bool dated) {
+/// Skips the separator of hours, minutes and seconds: a colon, a CJK unit, or after a date a
+/// period.
+bool skip_time_separator(Cursor& in, bool dated) {
   if (in.eat(':')) return true;
   const std::size_t begin = in.at();
   for (const std::string_view sign : {"时", "時", "点", "點", "分", "시", "분"}) {
     if (!in.eat_word(sign)) continue;
-    in.blanks();
+    in.skip_spaces();
     return true;
   }
   if (dated && in.eat('.') && Cursor::is_digit(in.peek())) return true;
-  in.back_to(begin);
+  in.seek(begin);
   return false;
 }
 
-/// 101502 behind a date
-bool packed_time(Cursor& in, int& hour, int& minute, int& seconds) {
+/// 101502, after a date
+bool compact_time(Cursor& in, int& hour, int& minute, int& seconds) {
   int all = 0;
   if (!in.number(6, 6, all)) return false;
   hour = all / 10000;
@@ -285,40 +287,40 @@ bool packed_time(Cursor& in, int& hour, int& minute, int& seconds) {
   return true;
 }
 
-/// 10:15, 10:15:02.118, 10:00:00 AM, 上午10:15:02, and behind a date also 10.15.02 and 101502
+/// 10:15, 10:15:02.118, 10:00:00 AM, 上午10:15:02, and after a date also 10.15.02 and 101502
 bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
   const std::size_t begin = in.at();
   const auto none = [&] {
-    in.back_to(begin);
+    in.seek(begin);
     return false;
   };
   int hour = 0;
   int minute = 0;
   int seconds = 0;
-  std::optional<int> half = half_of_day(in);
-  in.blanks();
+  std::optional<int> half = am_pm_hours(in);
+  in.skip_spaces();
   ns = 0;
-  bool to_seconds = dated && packed_time(in, hour, minute, seconds);
-  if (!to_seconds) {
-    if (!in.number(1, 2, hour) || !between_parts(in, dated) || !in.number(2, 2, minute))
+  bool has_seconds = dated && compact_time(in, hour, minute, seconds);
+  if (!has_seconds) {
+    if (!in.number(1, 2, hour) || !skip_time_separator(in, dated) || !in.number(2, 2, minute))
       return none();
-    if (between_parts(in, dated)) {
+    if (skip_time_separator(in, dated)) {
       if (!in.number(2, 2, seconds)) return none();
-      to_seconds = true;
+      has_seconds = true;
     }
   }
   std::size_t end = in.at();
-  if (to_seconds && in.eat_any(".,") && Cursor::is_digit(in.peek())) {
+  if (has_seconds && in.eat_any(".,") && Cursor::is_digit(in.peek())) {
     ns = in.fraction();
   } else {
-    in.back_to(end);
+    in.seek(end);
   }
   if (!in.eat_word("秒")) in.eat_word("초");
   end = in.at();
-  in.blanks();
-  const std::optional<int> behind = half ? std::nullopt : half_of_day(in);
-  if (behind) half = behind;
-  if (!behind && !in.eat_word("Uhr")) in.back_to(end);
+  in.skip_spaces();
+  const std::optional<int> after = half ? std::nullopt : am_pm_hours(in);
+  if (after) half = after;
+  if (!after && !in.eat_word("Uhr")) in.seek(end);
   if (half && hour == 12) hour = 0;
   hour += half.value_or(0);
   if (hour > 24 || minute > 59 || seconds > 60) return none();
@@ -326,15 +328,16 @@ bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
   return true;
 }
 
-/// CET, and IST, which is that of India, Ireland and Israel: its name stays, and no offset.
+/// Reads a zone such as CET. An ambiguous name such as IST (India, Ireland or Israel) gives no
+/// offset, and is stored in `unknown`.
 std::optional<int> named_zone(Cursor& in, std::string& unknown) {
   const std::size_t begin = in.at();
-  const std::string name = in.capitals();
-  if (const std::optional<int> east = zone_named(name)) return east;
-  if (is_doubtful_zone(name)) {
+  const std::string name = in.upper_case_word();
+  if (const std::optional<int> east = zone_offset_minutes(name)) return east;
+  if (looks_like_zone(name)) {
     unknown = name;
   } else {
-    in.back_to(begin);
+    in.seek(begin);
   }
   return std::nullopt;
 }
@@ -342,7 +345,7 @@ std::optional<int> named_zone(Cursor& in, std::string& unknown) {
 /// Z, UTC, {GMT}, +01:00, +0100, +01, CET
 std::optional<int> zone(Cursor& in, std::string& unknown) {
   const std::size_t begin = in.at();
-  in.blanks();
+  in.skip_spaces();
   const bool braced = in.eat('{');
   if (in.eat('Z') || in.eat_word("UTC") || in.eat_word("GMT")) {
     if (braced) in.eat('}');
@@ -362,12 +365,12 @@ std::optional<int> zone(Cursor& in, std::string& unknown) {
       return sign * (hours * 60 + minutes);
     }
   }
-  in.back_to(begin);
+  in.seek(begin);
   return std::nullopt;
 }
 
-/// Digits alone are an instant since 1970 in whatever unit gives a date from 2001 to 2096.
-std::optional<ClockText> epoch(std::string_view text) {
+/// Reads a Unix time, in the unit that gives a date from 2001 to 2096.
+std::optional<ClockText> parse_unix_time(std::string_view text) {
   std::size_t digits = 0;
   std::int64_t number = 0;
   while (digits < text.size() && digits < 20 && Cursor::is_digit(text[digits])) ++digits;
@@ -376,19 +379,19 @@ std::optional<ClockText> epoch(std::string_view text) {
   for (const char c : text.substr(0, digits)) number = number * 10 + (c - '0');
   for (std::size_t i = digits; i < 19; ++i) number *= 10;
   Cursor in(text);
-  in.back_to(digits);
+  in.seek(digits);
   if (digits == 10 && in.eat('.')) number += in.fraction();
-  if (digits == 10 && in.eat(',')) {  // as spreadsheets write decimals in half of Europe
+  if (digits == 10 && in.eat(',')) {  // a decimal comma, as in European spreadsheets
     const std::int64_t fraction = in.fraction();
     const bool whole = in.at() > digits + 1 && (in.at() == text.size() || in.peek() == ' ' ||
                                                 in.peek() == ';' || in.peek() == '\t');
-    if (!whole) in.back_to(digits);
+    if (!whole) in.seek(digits);
     if (whole) number += fraction;
   }
   return ClockText{number, 0, in.at()};
 }
 
-/// When a day begins, in UTC; nothing for a day that there is not.
+/// The Unix time of the start of a day in UTC, or nothing for an invalid date.
 std::optional<std::int64_t> midnight(int year, int month, int day) {
   const std::chrono::year_month_day date{std::chrono::year(year),
                                          std::chrono::month(static_cast<unsigned>(month)),
@@ -397,24 +400,24 @@ std::optional<std::int64_t> midnight(int year, int month, int day) {
   return std::chrono::sys_days(date).time_since_epoch().count() * std::int64_t{86400} * second;
 }
 
-/// Fri Dec  4 10:15:02 CET 2026, as `date` prints it: the year stands last.
-void year_behind(Cursor& in, Day& day, std::int64_t& ns) {
+/// Reads the year at the end of "Fri Dec  4 10:15:02 CET 2026", the format of `date`.
+void trailing_year(Cursor& in, Date& day, std::int64_t& ns) {
   const std::size_t end = in.at();
   int year = 0;
-  in.blanks();
+  in.skip_spaces();
   const bool is_year = in.at() > end && in.number(4, 4, year);
   const std::optional<std::int64_t> begins =
       is_year ? midnight(year, day.month, day.day) : std::nullopt;
   if (!begins) {
-    in.back_to(end);
+    in.seek(end);
     return;
   }
   ns = *begins;
   day.known = ClockDay::whole;
 }
 
-/// 2026-12-04T10:15:02.118Z and nothing behind it: what nearly all times by the million look like.
-std::optional<ClockText> plain_clock(std::string_view text) {
+/// The fast path for the most common input: 2026-12-04T10:15:02.118Z with nothing after it.
+std::optional<ClockText> parse_iso_8601(std::string_view text) {
   constexpr std::string_view form = "0000-00-00 00:00:00";
   if (text.size() < form.size() || text.size() > form.size() + 11) return std::nullopt;
   for (std::size_t i = 0; i < form.size(); ++i) {
@@ -427,9 +430,9 @@ std::optional<ClockText> plain_clock(std::string_view text) {
   std::int64_t fraction = 0;
   std::size_t at = form.size();
   if (at + 1 < text.size() && (text[at] == '.' || text[at] == ',')) {
-    std::int64_t worth = second / 10;
-    for (++at; at < text.size() && Cursor::is_digit(text[at]); ++at, worth /= 10) {
-      fraction += (text[at] - '0') * worth;
+    std::int64_t digit_ns = second / 10;
+    for (++at; at < text.size() && Cursor::is_digit(text[at]); ++at, digit_ns /= 10) {
+      fraction += (text[at] - '0') * digit_ns;
     }
   }
   const bool utc = at < text.size() && text[at] == 'Z';
@@ -447,12 +450,12 @@ std::optional<ClockText> plain_clock(std::string_view text) {
 }  // namespace
 
 std::optional<ClockText> read_clock(std::string_view text) {
-  if (std::optional<ClockText> plain = plain_clock(text)) return plain;
+  if (std::optional<ClockText> plain = parse_iso_8601(text)) return plain;
   Cursor in(text);
-  Day day;
-  in.weekday();
-  const bool numbered = numbered_day(in, day) || day_behind_level(in, day);
-  const bool named = !numbered && named_day(in, day);
+  Date day;
+  in.skip_weekday();
+  const bool numbered = numeric_date(in, day) || glog_date(in, day);
+  const bool named = !numbered && month_name_day_date(in, day);
   const bool dated = numbered || named;
   std::int64_t ns = 0;
   if (dated) {
@@ -460,18 +463,18 @@ std::optional<ClockText> read_clock(std::string_view text) {
     if (!begins) return std::nullopt;
     ns = *begins;
     if (!in.eat_any("T:-")) in.eat(',');
-    in.blanks();
-    if (in.eat_word("um ") || in.eat_word("at ")) in.blanks();
-    if (in.eat('@')) in.blanks();
+    in.skip_spaces();
+    if (in.eat_word("um ") || in.eat_word("at ")) in.skip_spaces();
+    if (in.eat('@')) in.skip_spaces();
   }
   std::int64_t since_midnight = 0;
-  if (!time_of_day(in, since_midnight, dated)) return dated ? std::nullopt : epoch(text);
+  if (!time_of_day(in, since_midnight, dated)) return dated ? std::nullopt : parse_unix_time(text);
   ClockGaps open{.order = day.order};
   if (day.order == DayOrder::open) {
     open.swap = midnight(day.year, day.day, day.month).value_or(ns) - ns;
   }
   const std::optional<int> east = zone(in, open.zone);
-  if (dated && named && day.known == ClockDay::without_year) year_behind(in, day, ns);
+  if (dated && named && day.known == ClockDay::without_year) trailing_year(in, day, ns);
   open.day = dated ? day.known : ClockDay::none;
   open.zoned = east.has_value();
   ns += since_midnight - east.value_or(0) * std::int64_t{60} * second;

@@ -8,7 +8,7 @@ namespace {
 
 struct Zone {
   std::string_view name;
-  int east;
+  int offset_minutes;
 };
 
 constexpr auto zones = std::to_array<Zone>({
@@ -24,13 +24,13 @@ constexpr auto zones = std::to_array<Zone>({
 
 }  // namespace
 
-std::optional<int> zone_named(std::string_view name) {
+std::optional<int> zone_offset_minutes(std::string_view name) {
   const auto* found =
       std::find_if(zones.begin(), zones.end(), [&](const Zone& one) { return one.name == name; });
-  return found == zones.end() ? std::nullopt : std::optional(found->east);
+  return found == zones.end() ? std::nullopt : std::optional(found->offset_minutes);
 }
 
-bool is_doubtful_zone(std::string_view name) {
+bool looks_like_zone(std::string_view name) {
   constexpr auto words = std::to_array<std::string_view>(
       {"POST", "TEST", "HOST", "REST", "LIST", "LAST", "BEST", "COST", "MUST", "JUST", "DIST"});
   const bool is_word = std::find(words.begin(), words.end(), name) != words.end();

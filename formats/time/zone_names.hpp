@@ -1,16 +1,15 @@
 #pragma once
-// The names of time zones, as logs write them behind a time.
+// Time zone abbreviations, which logs write after a time.
 
 #include <optional>
 #include <string_view>
 
 namespace lockstep {
 
-/// CET is 60: minutes east of UTC. Nothing for a name that is not known, or that several zones
-/// have.
-std::optional<int> zone_named(std::string_view name);
+/// Returns the UTC offset in minutes: 60 for CET. Returns nothing for an unknown or ambiguous name.
+std::optional<int> zone_offset_minutes(std::string_view name);
 
-/// IST and CST are names of several zones, and XYST is likely to be one.
-bool is_doubtful_zone(std::string_view name);
+/// True for a name that looks like a zone: IST and CST, which are ambiguous, or an unknown XYST.
+bool looks_like_zone(std::string_view name);
 
 }  // namespace lockstep

@@ -19,6 +19,8 @@ const std::map<std::string, std::string> dependencies = {
     {"libfmt-dev", "fmt"},
     {"liblua5.1-0-dev", "Lua51"},
     {"libprotobuf-dev", "Protobuf"},
+    {"libpugixml-dev", "pugixml"},
+    {"libsimdjson-dev", "simdjson"},
     {"libsqlite3-dev", "SQLite3"},
     {"libtomlplusplus-dev", "tomlplusplus"},
     {"nlohmann-json3-dev", "nlohmann_json"},
@@ -41,6 +43,8 @@ Names all_of(const std::string& text, const std::string& pattern) {
 
 TEST(Packages, DevInstallsTheseLibraries) {
   Names expected{"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"};
+  // CMake finds these with find_path or find_library.
+  expected.insert({"libkainjow-mustache-dev", "libuchardet-dev", "libutf8proc-dev"});
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

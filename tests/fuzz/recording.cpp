@@ -12,7 +12,7 @@ void recording(std::string_view bytes) {
     ensure(!file.error().text.empty(), "an error says what is wrong");
     return;
   }
-  ensure(!first_earlier(file->history), "events stand in the order of their times");
+  ensure(!first_out_of_order(file->history), "events stand in the order of their times");
   ensure(file->history.size() == file->places.size(), "every event has its place");
 }
 

@@ -27,11 +27,11 @@
   X(hold_table)                  \
   X(mysql_log)                   \
   X(rotated_logs)                \
-  X(own_fields)                  \
-  X(store_answers)               \
+  X(user_fields)                 \
+  X(query_results)               \
   X(text)                        \
-  X(mended_json)                 \
-  X(clock)                       \
+  X(lenient_json)                \
+  X(timestamp)                   \
   X(line_pattern)                \
   X(stream)                      \
   X(scenario)                    \

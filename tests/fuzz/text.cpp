@@ -12,7 +12,8 @@ void text(std::string_view bytes) {
     const std::optional<std::string> plain = readable_text(bytes, code_page);
     if (plain) ensure(valid_utf8(*plain) == *plain, "what was read is UTF-8");
   }
-  ensure(composed(composed(bytes)) == composed(bytes), "letters are put together once");
+  ensure(compose_accents(compose_accents(bytes)) == compose_accents(bytes),
+         "letters are put together once");
   plain_word(bytes);
   std::string copy;
   ensure(bare_name(bytes, copy).size() <= bytes.size(), "a name only loses what is around it");

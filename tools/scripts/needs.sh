@@ -16,6 +16,10 @@ libprotobuf-dev      | program | histories as Protocol Buffers
 protobuf-compiler    | program | generates the code for formats/proto/
 libboost-dev         | program | cycles among those who wait (checker/)
 zlib1g-dev           | program | histories that were gzipped
+libsimdjson-dev      | program | fast parsing of large JSON histories and logs
+libpugixml-dev       | program | logs in XML
+libuchardet-dev      | program | detects the encoding of logs
+libutf8proc-dev      | program | Unicode normalization
 libsqlite3-dev       | program | the files of campaigns
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | commands and snapshots of replicated logs as bytes

@@ -1,6 +1,6 @@
 #pragma once
-// Logs as XML: Log4j's XMLLayout (logging.apache.org/log4j/1.x/apidocs/org/apache/log4j/xml), and
-// events of Windows as its Event Viewer and wevtutil save them.
+// Reads XML logs: Log4j's XMLLayout (logging.apache.org/log4j/1.x/apidocs/org/apache/log4j/xml),
+// and Windows events as Event Viewer and wevtutil export them.
 
 #include <cstddef>
 #include <optional>
@@ -10,8 +10,10 @@
 
 namespace lockstep {
 
+/// True if the text starts with a tag, and an event starts in its first 4 KiB.
 bool are_xml_events(std::string_view text);
 
+/// Parses each event separately, because these logs often have no root element or are truncated.
 class XmlEvents {
  public:
   struct Event {
@@ -21,7 +23,7 @@ class XmlEvents {
 
   explicit XmlEvents(std::string_view text) : text_(text) {}
 
-  /// The next event, or nothing behind the last.
+  /// Returns the next event, or nothing at the end.
   std::optional<Event> next();
 
  private:

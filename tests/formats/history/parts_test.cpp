@@ -1,4 +1,4 @@
-// A history in parts is the same history, and of each lock a part ends where it is free.
+// The parts of a history contain all its events, and every lock is free at the end of a part.
 #include "formats/history/parts.hpp"
 
 #include <fmt/core.h>
@@ -14,7 +14,7 @@ class HistoryPartsOf : public ::testing::TestWithParam<const char*> {
  protected:
   void TearDown() override { std::filesystem::remove(path_); }
 
-  /// Two locks that are never free at once, until the last events.
+  /// Writes a history with two locks that are never free at the same time before its end.
   std::string written(int rounds, const std::string& last = {}) const {
     const std::string form = GetParam();
     std::string text = form == "csv" ? "time_ns,process,type,f,key\n" : form == "json" ? "[\n" : "";

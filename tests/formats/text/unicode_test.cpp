@@ -8,11 +8,11 @@ namespace lockstep {
 namespace {
 
 TEST(Letters, ALetterAndItsAccentAreOne) {
-  EXPECT_EQ(composed("Bologoe\u0301"), "Bologo\u00e9");
-  EXPECT_EQ(composed("\u0438\u0306"), "\u0439");
-  EXPECT_EQ(composed("\u304b\u3099"), "\u304c");
-  EXPECT_EQ(composed("\u1112\u1161\u11ab"), "\ud55c");
-  EXPECT_EQ(composed("plain \u00e9"), "plain \u00e9");
+  EXPECT_EQ(compose_accents("Bologoe\u0301"), "Bologo\u00e9");
+  EXPECT_EQ(compose_accents("\u0438\u0306"), "\u0439");
+  EXPECT_EQ(compose_accents("\u304b\u3099"), "\u304c");
+  EXPECT_EQ(compose_accents("\u1112\u1161\u11ab"), "\ud55c");
+  EXPECT_EQ(compose_accents("plain \u00e9"), "plain \u00e9");
   EXPECT_EQ(readable_text("cle\u0301\n"), "cl\u00e9\n");
 }
 

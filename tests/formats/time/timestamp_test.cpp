@@ -5,7 +5,7 @@
 namespace lockstep {
 namespace {
 
-/// The instant in the form in which it is told, and what it says of its zone.
+/// Parses the text, and prints the time in UTC and the offset. "..." marks unparsed text.
 std::string told(std::string_view text) {
   const std::optional<ClockText> clock = read_clock(text);
   if (!clock) return "none";

@@ -17,7 +17,9 @@ if(NOT TARGET lockstep::dependencies)
     INTERFACE_INCLUDE_DIRECTORIES ${lockstep_own}/include INTERFACE_LINK_LIBRARIES ${lockstep_fmt})
   add_library(lockstep::libraries INTERFACE IMPORTED)
   file(GLOB lockstep_libraries
-    ${lockstep_own}/libprotobuf-lite.so* ${lockstep_own}/liblua*.so* ${lockstep_own}/libz.so*)
+    ${lockstep_own}/libprotobuf-lite.so* ${lockstep_own}/liblua*.so* ${lockstep_own}/libz.so*
+    ${lockstep_own}/libpugixml.so* ${lockstep_own}/libsimdjson.so* ${lockstep_own}/libuchardet.so*
+    ${lockstep_own}/libutf8proc.so*)
   set_target_properties(lockstep::libraries PROPERTIES
     INTERFACE_LINK_LIBRARIES "${lockstep_libraries};m")
 endif()

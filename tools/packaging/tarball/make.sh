@@ -60,8 +60,8 @@ made_by=$("$compiler" --version | grep -qi clang && echo Clang || echo GNU)
 printf 'set(lockstep_made_by "%s %s")\n' "$made_by" "$("$compiler" -dumpversion | cut -d. -f1)" \
   >"$package/lockstep-made-by.cmake"
 sed -i -E 's/(tl::expected|fmt::fmt|cereal::cereal)/lockstep::dependencies/g
-  s/(protobuf::libprotobuf-lite|ZLIB::ZLIB)/lockstep::libraries/g
-  s/\/usr\/lib\/[^;"<>]*\/lib(lua[^;"<>]*|m)\.so/lockstep::libraries/g' \
+  s/(protobuf::libprotobuf-lite|ZLIB::ZLIB|pugixml::pugixml|simdjson::simdjson)/lockstep::libraries/g
+  s/\/usr\/lib\/[^;"<>]*\/lib(lua[^;"<>]*|m|uchardet|utf8proc)\.so/lockstep::libraries/g' \
   "$package"/lockstep-{checker,plugin,testing}.cmake
 if grep -nE "/usr/|$build" "$package"/*.cmake; then
   echo "these lines name folders of this machine" >&2

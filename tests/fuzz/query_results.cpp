@@ -5,7 +5,7 @@
 
 namespace lockstep::fuzz {
 
-void store_answers(std::string_view bytes) {
+void query_results(std::string_view bytes) {
   read_store_answer(bytes, [&](const LogRecord& entry, std::string_view /*fields*/) {
     ensure(entry.at.byte <= bytes.size(), "an entry stands in its file");
   });

@@ -7,7 +7,7 @@
 
 namespace lockstep::fuzz {
 
-void own_fields(std::string_view bytes) {
+void user_fields(std::string_view bytes) {
   const std::size_t end = std::min(bytes.find('\n'), bytes.size());
   const std::optional<OwnField> field = own_field(bytes.substr(0, end));
   if (!field) return;

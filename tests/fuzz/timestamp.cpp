@@ -4,7 +4,7 @@
 
 namespace lockstep::fuzz {
 
-void clock(std::string_view bytes) {
+void timestamp(std::string_view bytes) {
   const std::optional<ClockText> clock = read_clock(bytes);
   if (!clock) return;
   ensure(clock->length > 0 && clock->length <= bytes.size(), "a time has its length");

@@ -7,7 +7,7 @@
 
 namespace lockstep::fuzz {
 
-void mended_json(std::string_view bytes) {
+void lenient_json(std::string_view bytes) {
   const std::string mended = lockstep::lenient_json(bytes);
   const auto before = nlohmann::json::parse(bytes, nullptr, false);
   if (before.is_discarded()) return;
