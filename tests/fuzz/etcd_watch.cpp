@@ -1,4 +1,4 @@
-// Watches of etcd.
+// The output of an etcd watch.
 #include "tests/fuzz/log_kind.hpp"
 
 void lockstep::fuzz::etcd_watch(std::string_view bytes) {

@@ -1,4 +1,4 @@
-// What is JSON stays the same, and what is none may become so.
+// The JSON repair must not change the meaning of valid JSON.
 #include "formats/syntax/lenient_json.hpp"
 
 #include <nlohmann/json.hpp>
@@ -8,10 +8,10 @@
 namespace lockstep::fuzz {
 
 void lenient_json(std::string_view bytes) {
-  const std::string mended = lockstep::lenient_json(bytes);
+  const std::string repaired = lockstep::lenient_json(bytes);
   const auto before = nlohmann::json::parse(bytes, nullptr, false);
   if (before.is_discarded()) return;
-  ensure(nlohmann::json::parse(mended, nullptr, false) == before, "JSON stays what it was");
+  ensure(nlohmann::json::parse(repaired, nullptr, false) == before, "valid JSON is unchanged");
 }
 
 }  // namespace lockstep::fuzz

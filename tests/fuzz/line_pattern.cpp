@@ -1,4 +1,4 @@
-// Patterns of users: the first line is the pattern, the rest is a log.
+// Patterns for --line. The first line of the input is the pattern, and the rest is a log.
 #include "formats/logs/line_pattern.hpp"
 
 #include "formats/logs/lock_log.hpp"
@@ -15,7 +15,7 @@ void line_pattern(std::string_view bytes) {
   }
   const std::string_view text = bytes.substr(std::min(end + 1, bytes.size()));
   for (const LockEvent& event : read_lock_log(text, *patterns).events) {
-    ensure(event.at.byte < text.size(), "an event has its line");
+    ensure(event.at.byte < text.size(), "an event is inside the text");
   }
 }
 

@@ -1,18 +1,12 @@
-// Logs of any kind: what they tell of locks becomes a history that keeps the rules.
+// Logs in any format: their lock events form a well-formed history.
 #include "formats/logs/lock_log.hpp"
 
-#include "formats/text/decoding.hpp"
-#include "tests/fuzz/targets.hpp"
+#include "tests/fuzz/log_kind.hpp"
 
 namespace lockstep::fuzz {
 
 void lock_log(std::string_view bytes) {
-  const std::string text = readable_text(bytes).value_or(std::string(bytes));
-  const FileResult<HistoryFile> file = lock_history(read_lock_log(text));
-  if (!read_or_told(file, text)) return;
-  ensure(file->history.size() == file->places.size(), "every event has its place");
-  const FileResult<void> calls = check_calls(*file);
-  ensure(calls.has_value(), "what was read of a log keeps the rules of histories");
+  ensure_history([](std::string_view text) { return read_lock_log(text); }, bytes);
 }
 
 }  // namespace lockstep::fuzz

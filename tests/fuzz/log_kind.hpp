@@ -1,5 +1,5 @@
 #pragma once
-// Logs of one product, whether or not they begin as such.
+// The check that all fuzzers of server logs share. It bypasses the detection of the format.
 
 #include "formats/logs/lock_log.hpp"
 #include "formats/text/decoding.hpp"
@@ -7,13 +7,13 @@
 
 namespace lockstep::fuzz {
 
-/// What the reader makes of any text is a history that keeps the rules.
+/// Checks that the reader turns any text into a well-formed history or an error.
 inline void ensure_history(LockLog (*read)(std::string_view), std::string_view bytes) {
   const std::string text = readable_text(bytes).value_or(std::string(bytes));
   const FileResult<HistoryFile> file = lock_history(read(text));
   if (!read_or_told(file, text)) return;
-  ensure(file->history.size() == file->places.size(), "every event has its place");
-  ensure(check_calls(*file).has_value(), "what was read of a log keeps the rules of histories");
+  ensure(file->history.size() == file->places.size(), "every event has a position");
+  ensure(check_calls(*file).has_value(), "the history is well-formed");
 }
 
 }  // namespace lockstep::fuzz

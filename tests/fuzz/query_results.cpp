@@ -1,4 +1,4 @@
-// Answers of stores of logs: each entry has a place in the answer.
+// Query results from log stores: the position of each entry is inside the input.
 #include "formats/logs/records/query_results.hpp"
 
 #include "tests/fuzz/targets.hpp"
@@ -7,7 +7,7 @@ namespace lockstep::fuzz {
 
 void query_results(std::string_view bytes) {
   read_store_answer(bytes, [&](const LogRecord& entry, std::string_view /*fields*/) {
-    ensure(entry.at.byte <= bytes.size(), "an entry stands in its file");
+    ensure(entry.at.byte <= bytes.size(), "an entry is inside its file");
   });
 }
 

@@ -1,4 +1,4 @@
-// Histories as people have them: once settled, they keep the rules.
+// Recorded histories: after normalization, the events are sorted and have positions.
 #include "formats/import/recording.hpp"
 
 #include "formats/history/detect.hpp"
@@ -12,8 +12,8 @@ void recording(std::string_view bytes) {
     ensure(!file.error().text.empty(), "an error says what is wrong");
     return;
   }
-  ensure(!first_out_of_order(file->history), "events stand in the order of their times");
-  ensure(file->history.size() == file->places.size(), "every event has its place");
+  ensure(!first_out_of_order(file->history), "events are sorted by time");
+  ensure(file->history.size() == file->places.size(), "every event has a position");
 }
 
 }  // namespace lockstep::fuzz

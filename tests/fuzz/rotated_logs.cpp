@@ -1,4 +1,5 @@
-// A path and the parts of a log, with form feeds between: each event has its place in its own part.
+// The input is a path and the files of a rotated log, separated by form feeds. The position of each
+// event must be correct in its own file.
 #include "formats/logs/rotated_logs.hpp"
 
 #include <algorithm>
@@ -18,9 +19,9 @@ void rotated_logs(std::string_view bytes) {
   const LogKind monitor{"Redis MONITOR", is_redis_monitor, read_redis_monitor};
   for (const LockEvent& event : read_in_sequence(monitor, parts).events) {
     const std::string_view text = files.at(event.at.file).text;
-    ensure(event.at.byte <= text.size(), "an event stands in its file");
+    ensure(event.at.byte <= text.size(), "an event is inside its file");
     const auto above = std::ranges::count(text.substr(0, event.at.byte), '\n');
-    ensure(event.at.line == static_cast<std::size_t>(above) + 1, "and in its line");
+    ensure(event.at.line == static_cast<std::size_t>(above) + 1, "the line number is correct");
   }
 }
 

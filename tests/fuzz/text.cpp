@@ -1,4 +1,4 @@
-// Text of any encoding: it becomes UTF-8, also where the code page is named.
+// Text in any encoding, detected or named, is decoded to valid UTF-8.
 #include "formats/text/clean_name.hpp"
 #include "formats/text/decoding.hpp"
 #include "formats/text/unicode.hpp"
@@ -10,13 +10,13 @@ namespace lockstep::fuzz {
 void text(std::string_view bytes) {
   for (const char* code_page : {"", "CP932", "GBK", "KOI8-R"}) {
     const std::optional<std::string> plain = readable_text(bytes, code_page);
-    if (plain) ensure(valid_utf8(*plain) == *plain, "what was read is UTF-8");
+    if (plain) ensure(valid_utf8(*plain) == *plain, "the result is UTF-8");
   }
   ensure(compose_accents(compose_accents(bytes)) == compose_accents(bytes),
-         "letters are put together once");
+         "composition is idempotent");
   plain_word(bytes);
   std::string copy;
-  ensure(bare_name(bytes, copy).size() <= bytes.size(), "a name only loses what is around it");
+  ensure(bare_name(bytes, copy).size() <= bytes.size(), "cleaning never makes a name longer");
 }
 
 }  // namespace lockstep::fuzz

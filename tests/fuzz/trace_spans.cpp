@@ -1,4 +1,4 @@
-// Spans of OpenTelemetry and Jaeger.
+// OpenTelemetry and Jaeger spans.
 #include "tests/fuzz/log_kind.hpp"
 
 void lockstep::fuzz::trace_spans(std::string_view bytes) {

@@ -1,4 +1,4 @@
-// What --field says, in the first line, and an entry: a value that is found stands in the entry.
+// The first line of the input is an argument of --field, and the rest is a log entry.
 #include "formats/logs/records/user_fields.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@ void user_fields(std::string_view bytes) {
   const std::string_view entry = bytes.substr(end);
   const std::optional<std::string_view> value = value_in(entry, field->name);
   ensure(!value || (!value->empty() && entry.find(*value) < entry.size()),
-         "a value is a part of it");
+         "the value is part of the entry");
 }
 
 }  // namespace lockstep::fuzz

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "formats/history/detect.hpp"
+#include "tests/formats/golden_messages.hpp"
 
 namespace lockstep {
 namespace {
@@ -42,21 +43,19 @@ TEST(HistoryCsv, AValueIsNothingANumberAListOrText) {
 }
 
 TEST(HistoryCsv, TellsTheLineAndWhatWasExpected) {
-  EXPECT_EQ(error_of("process,type\n"), "1:1 there is no column \"f\"");
-  EXPECT_EQ(error_of("process,type,f\n0,invoke\n"), "2:1 this line has 2 cells, the header has 3");
-  EXPECT_EQ(error_of("process,type,f\n0,invoke,read\n0,fial,read\n"),
-            "3:3 type is invoke, ok, fail or info, not \"fial\"");
-  EXPECT_EQ(error_of("process,type,f\n0,invoke,\"read\n"), "2:10 expected a closing quote");
-  EXPECT_EQ(error_of("process,type,f,value\n0,invoke,cas,[1\n"),
-            "2:14 expected a list such as [1 2]");
+  GoldenMessages messages;
+  messages.expect_error_at("1:1", error_of("process,type\n"));
+  messages.expect_error_at("2:1", error_of("process,type,f\n0,invoke\n"));
+  messages.expect_error_at("3:3", error_of("process,type,f\n0,invoke,read\n0,fial,read\n"));
+  messages.expect_error_at("2:10", error_of("process,type,f\n0,invoke,\"read\n"));
+  messages.expect_error_at("2:14", error_of("process,type,f,value\n0,invoke,cas,[1\n"));
 }
 
 TEST(HistoryCsv, OtherColumnsArePassedOverAndTold) {
+  GoldenMessages messages;
   const FileResult<HistoryFile> file = read_history("process,type,f,tokn\n0,invoke,acquire,3\n");
   ASSERT_TRUE(file) << file.error().text;
-  EXPECT_EQ(
-      file->notes,
-      (std::vector<std::string>{"the column \"tokn\" was passed over; did you mean \"token\"?"}));
+  messages.expect_one_note(file->notes);
 }
 
 TEST(HistoryCsv, SpreadsheetsHaveWaysOfTheirOwn) {

@@ -6,6 +6,7 @@
 
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
+#include "tests/formats/golden_messages.hpp"
 
 namespace lockstep {
 namespace {
@@ -42,36 +43,39 @@ TEST(Detect, TheContentSaysWhichFormatItIs) {
 }
 
 TEST(Detect, NonsenseIsRefusedAtItsFirstByte) {
-  EXPECT_EQ(read_error("\n  hello"), "2:3 this is no history in any format known here");
-  EXPECT_EQ(read_error(""), "1:1 there is no history in this file: it is empty");
-  EXPECT_EQ(read_error(std::string(100, '\0')), "1:1 this is no history in any format known here");
-  EXPECT_EQ(read_error("[]"), "1:1 there is no operation in this history");
+  GoldenMessages messages;
+  messages.expect_error_at("2:3", read_error("\n  hello"));
+  messages.expect_error_at("1:1", read_error(""));
+  messages.expect_error_at("1:1", read_error(std::string(100, '\0')));
+  messages.expect_error_at("1:1", read_error("[]"));
 }
 
 TEST(Detect, AReplyBeforeItsCallIsRefusedAtItsPlace) {
-  EXPECT_EQ(read_error("[{:process 2, :type :ok, :f :acquire}\n"
-                       " {:process 2, :type :invoke, :f :acquire}]"),
-            "1:2 process 2 gets \"ok\" for acquire, but has no call that waits for a reply");
+  GoldenMessages messages;
+  messages.expect_error_at("1:2", read_error("[{:process 2, :type :ok, :f :acquire}\n"
+                                             " {:process 2, :type :invoke, :f :acquire}]"));
 }
 
 TEST(Detect, AReplyToAnotherCallIsRefused) {
-  EXPECT_EQ(read_error("{:process 2, :type :invoke, :f :acquire}\n"
-                       "{:process 2, :type :ok, :f :release}"),
-            "2:1 process 2 gets \"ok\" for release, but its call at 1:1 was acquire");
+  GoldenMessages messages;
+  messages.expect_error_at("2:1", read_error("{:process 2, :type :invoke, :f :acquire}\n"
+                                             "{:process 2, :type :ok, :f :release}"));
 }
 
 TEST(Detect, TwoCallsAtOnceAreRefused) {
-  EXPECT_EQ(read_error("{:process 2, :type :invoke, :f :acquire}\n"
-                       "{:process 2, :type :invoke, :f :release}"),
-            "2:1 process 2 calls release before its call at 1:1 has a reply");
+  GoldenMessages messages;
+  messages.expect_error_at("2:1", read_error("{:process 2, :type :invoke, :f :acquire}\n"
+                                             "{:process 2, :type :invoke, :f :release}"));
 }
 
 TEST(Detect, FilesThatCannotBeReadAreNamed) {
-  EXPECT_EQ(error_of(read_history_file("/nowhere/at/all")), " there is no such file");
-  EXPECT_EQ(error_of(read_history_file(testing::TempDir())), " this is a directory, not a file");
+  GoldenMessages messages;
+  messages.expect_error_at("", error_of(read_history_file("/nowhere/at/all")));
+  messages.expect_error_at("", error_of(read_history_file(testing::TempDir())));
 }
 
 TEST(Detect, ALargeFileOfNonsenseIsNotReadToItsEnd) {
+  GoldenMessages messages;
   const ScratchFile file("lockstep-nonsense");
   std::ofstream(file.path) << "\x07";
   std::filesystem::resize_file(file.path, 100'000'000);  // sparse
@@ -82,16 +86,15 @@ TEST(Detect, ALargeFileOfNonsenseIsNotReadToItsEnd) {
   });
   EXPECT_FALSE(content);
   EXPECT_EQ(asked, 65536u);
-  EXPECT_EQ(error_of(read_history_file(file.path)),
-            "1:1 this is no history in any format known here");
+  messages.expect_error_at("1:1", error_of(read_history_file(file.path)));
 }
 
 TEST(Detect, MoreThanTheLimitIsRefusedUnread) {
+  GoldenMessages messages;
   const ScratchFile file("lockstep-huge");
   std::ofstream(file.path) << "[";
   std::filesystem::resize_file(file.path, largest_file + 1);
-  EXPECT_EQ(error_of(read_history_file(file.path)),
-            " the file is larger than 512 MiB, the most that is read");
+  messages.expect_error_at("", error_of(read_history_file(file.path)));
 }
 
 }  // namespace

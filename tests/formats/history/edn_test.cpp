@@ -4,6 +4,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "formats/history/detect.hpp"
+#include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
 #include "tests/formats/shared_data.hpp"
 
@@ -37,13 +38,14 @@ TEST(HistoryEdn, ReadsAVectorAListAndOneMapAfterTheOther) {
 }
 
 TEST(HistoryEdn, AnIndependentKeyIsTakenFromTheValue) {
+  GoldenMessages messages;
   const std::string op = "{:process 0, :type :invoke, :f :write, :value [7 [1 2]]}";
   const auto keyed = read_history_edn(op, EdnKeys::independent);
   ASSERT_TRUE(keyed);
   EXPECT_EQ(keyed->history[0].key, "7");
   EXPECT_EQ(keyed->history[0].value, (OpValue{OpValue::List{OpValue{1}, OpValue{2}}}));
-  EXPECT_EQ(error_of("{:process 0, :type :invoke, :f :read, :value nil}", EdnKeys::independent),
-            "1:1 expected :value to be [key value]");
+  messages.expect_error_at(
+      "1:1", error_of("{:process 0, :type :invoke, :f :read, :value nil}", EdnKeys::independent));
 }
 
 TEST(HistoryEdn, ProcessesMayHaveNamesAndTimesDates) {
@@ -58,14 +60,12 @@ TEST(HistoryEdn, ProcessesMayHaveNamesAndTimesDates) {
 }
 
 TEST(HistoryEdn, ErrorsNameThePlace) {
-  EXPECT_EQ(error_of("[{:process 0, :type :ok}]"), "1:2 this operation has no :f");
-  EXPECT_EQ(error_of("[{:process 0, :type :okay, :f :read}]"),
-            "1:21 :type is :invoke, :ok, :fail or :info, not \"okay\"");
-  EXPECT_EQ(error_of("[{:process nil, :type :ok, :f :read}]"),
-            "1:12 expected :process to be a whole number, a name or :nemesis");
-  EXPECT_EQ(error_of("[1 2]"),
-            "1:2 expected an operation: a map such as {:process 0, :type :invoke, ...}");
-  EXPECT_EQ(error_of("[] 1"), "1:4 expected nothing after the history's end");
+  GoldenMessages messages;
+  messages.expect_error_at("1:2", error_of("[{:process 0, :type :ok}]"));
+  messages.expect_error_at("1:21", error_of("[{:process 0, :type :okay, :f :read}]"));
+  messages.expect_error_at("1:12", error_of("[{:process nil, :type :ok, :f :read}]"));
+  messages.expect_error_at("1:2", error_of("[1 2]"));
+  messages.expect_error_at("1:4", error_of("[] 1"));
 }
 
 TEST(HistoryEdn, EveryRecordedHistoryIsReadAndIsWellFormed) {

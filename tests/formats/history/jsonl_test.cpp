@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {
@@ -39,16 +40,18 @@ TEST(HistoryJsonl, AListWithoutHeaderIsReadToo) {
 }
 
 TEST(HistoryJsonl, ATypoIsNamedWithItsPlaceAndTheNearestName) {
+  GoldenMessages messages;
   const FileError error = error_of(R"({"process":0,"type":"invok","f":"read"})");
   EXPECT_EQ(to_text(error.at), "1:21");
-  EXPECT_EQ(error.text, "type is invoke, ok, fail or info, not \"invok\"");
-  EXPECT_EQ(error.advice, "did you mean \"invoke\"?");
+  messages.add(error.text);
+  messages.add(error.advice);
 }
 
 TEST(HistoryJsonl, AMissingFieldIsNamedWithTheOneThatIsNear) {
+  GoldenMessages messages;
   const FileError error = error_of("{\"porcess\":0,\"type\":\"invoke\",\"f\":\"read\"}");
   EXPECT_EQ(to_text(error.at), "1:2");
-  EXPECT_EQ(error.advice, "did you mean \"process\"?");
+  messages.add(error.advice);
 }
 
 TEST(HistoryJsonl, ObjectsMayBeIndentedOrInAList) {
@@ -63,16 +66,18 @@ TEST(HistoryJsonl, ObjectsMayBeIndentedOrInAList) {
 }
 
 TEST(HistoryJsonl, OtherFieldsArePassedOverAndTold) {
+  GoldenMessages messages;
   const auto file = read_history_jsonl(R"({"process":0,"type":"ok","f":"read","mood":"x"})");
   ASSERT_TRUE(file) << file.error().text;
-  EXPECT_EQ(file->notes, std::vector<std::string>{"the field \"mood\" was passed over"});
+  messages.expect_one_note(file->notes);
 }
 
 TEST(HistoryJsonl, WrongTypesAndMissingFieldsArePlaced) {
+  GoldenMessages messages;
   EXPECT_EQ(to_text(error_of("{\"process\":0,\"type\":\"invok\",\"f\":\"r\"}").at), "1:21");
   EXPECT_EQ(to_text(error_of("{\"process\":0,\"type\":\"ok\",\"f\":\"r\",\"token\":-1}").at),
             "1:42");
-  EXPECT_EQ(error_of("{\"process\":0,\"type\":\"ok\"}").text, "this operation has no field \"f\"");
+  messages.add(error_of("{\"process\":0,\"type\":\"ok\"}").text);
 }
 
 TEST(HistoryJsonl, ABrokenLineIsNamedByLineAndColumn) {
@@ -82,15 +87,16 @@ TEST(HistoryJsonl, ABrokenLineIsNamedByLineAndColumn) {
 }
 
 TEST(HistoryJsonl, AnotherSchemaVersionIsRefused) {
-  EXPECT_EQ(error_of("{\"format\":\"lockstep-history\",\"schema_version\":2}").text,
-            "this program reads schema_version 1");
+  GoldenMessages messages;
+  messages.add(error_of("{\"format\":\"lockstep-history\",\"schema_version\":2}").text);
 }
 
 TEST(HistoryJsonl, DeepNestingIsRefusedAndNotFollowed) {
+  GoldenMessages messages;
   const std::string deep =
       "{\"process\":0,\"type\":\"ok\",\"f\":\"r\",\"value\":" + std::string(100'000, '[') +
       std::string(100'000, ']') + "}";
-  EXPECT_EQ(error_of(deep).text, "value is null, a whole number, text, or a list of these");
+  messages.add(error_of(deep).text);
 }
 
 TEST(HistoryJsonl, BytesThatAreNotUtf8AreReplacedWhenWritten) {

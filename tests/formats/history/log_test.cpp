@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "formats/history/detect.hpp"
+#include "tests/formats/golden_messages.hpp"
 
 namespace lockstep {
 namespace {
@@ -56,13 +57,11 @@ TEST(HistoryLog, EveryFormThatJepsensLogHasHadIsRead) {
 }
 
 TEST(HistoryLog, TellsTheLineAndWhatWasExpected) {
+  GoldenMessages messages;
   const std::string good = "INFO  jepsen.util - 0 :invoke :read nil\n";
-  EXPECT_EQ(error_of(good + "INFO  jepsen.util - 0 :done :read nil\n"),
-            "2:23 expected :invoke, :ok, :fail or :info");
-  EXPECT_EQ(error_of(good + "INFO  jepsen.util - x :ok :read nil\n"),
-            "2:21 expected the process, a whole number or :nemesis");
-  EXPECT_EQ(error_of(good + "INFO  jepsen.util - 0 :ok\n").substr(0, 26),
-            "2:21 expected an operation");
+  messages.expect_error_at("2:23", error_of(good + "INFO  jepsen.util - 0 :done :read nil\n"));
+  messages.expect_error_at("2:21", error_of(good + "INFO  jepsen.util - x :ok :read nil\n"));
+  messages.expect_error_at("2:21", error_of(good + "INFO  jepsen.util - 0 :ok\n"));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "formats/scenario/saved_outcome.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/decoding.hpp"
+#include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {
@@ -83,11 +84,11 @@ RC_GTEST_PROP(Mutation, OfASavedOutcome, ()) {
 }
 
 TEST(Mutation, WhatItFoundStaysFound) {
+  GoldenMessages messages;
   EXPECT_EQ(read_scenario("lock. = 1").error().at, (Place{1, 7, 0}));
-  EXPECT_EQ(read_history_jsonl("{\"index\":1e999}").error().text,
-            "a number on this line is too large");
+  messages.add(read_history_jsonl("{\"index\":1e999}").error().text);
   EXPECT_EQ(read_saved_outcome("").error().at, (Place{1, 1, 0}));
-  EXPECT_EQ(read_saved_outcome("[1e999]").error().text, "a number in this file is too large");
+  messages.add(read_saved_outcome("[1e999]").error().text);
 }
 
 TEST(SavedOutcome, DigestsAndCheckpointsAreRead) {

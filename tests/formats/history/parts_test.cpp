@@ -10,23 +10,25 @@
 namespace lockstep {
 namespace {
 
-class HistoryPartsOf : public ::testing::TestWithParam<const char*> {
+class HistoryPartsTest : public ::testing::TestWithParam<const char*> {
  protected:
   void TearDown() override { std::filesystem::remove(path_); }
 
   /// Writes a history with two locks that are never free at the same time before its end.
-  std::string written(int rounds, const std::string& last = {}) const {
-    const std::string form = GetParam();
-    std::string text = form == "csv" ? "time_ns,process,type,f,key\n" : form == "json" ? "[\n" : "";
+  std::string write_history(int rounds, const std::string& last = {}) const {
+    const std::string format = GetParam();
+    std::string text = format == "csv"    ? "time_ns,process,type,f,key\n"
+                       : format == "json" ? "[\n"
+                                          : "";
     int time = 0;
     const auto add = [&](int process, const char* f, const char* key) {
       for (const char* type : {"invoke", "ok"}) {
         ++time;
-        if (form == "csv") {
+        if (format == "csv") {
           text += fmt::format("{},{},{},{},{}\n", time, process, type, f, key);
         } else {
           text += fmt::format(R"({{"time_ns":{},"process":{},"type":"{}","f":"{}","key":"{}"}}{})",
-                              time, process, type, f, key, form == "json" ? ",\n" : "\n");
+                              time, process, type, f, key, format == "json" ? ",\n" : "\n");
         }
       }
     };
@@ -38,7 +40,7 @@ class HistoryPartsOf : public ::testing::TestWithParam<const char*> {
       add(2, "release", "b");
     }
     add(1, "release", "a");
-    if (form == "json") text.replace(text.size() - 2, 2, "\n]\n");
+    if (format == "json") text.replace(text.size() - 2, 2, "\n]\n");
     std::ofstream(path_) << text << last;
     return path_;
   }
@@ -47,8 +49,8 @@ class HistoryPartsOf : public ::testing::TestWithParam<const char*> {
                       fmt::format("lockstep-parts-{}-{}", ::getpid(), GetParam());
 };
 
-TEST_P(HistoryPartsOf, ALockIsFreeWhereAPartEnds) {
-  HistoryParts parts(written(60'000), 1000);
+TEST_P(HistoryPartsTest, EveryLockIsFreeAtTheEndOfAPart) {
+  HistoryParts parts(write_history(60'000), 1000);
   std::size_t events = 0;
   std::size_t count = 0;
   while (true) {
@@ -70,12 +72,13 @@ TEST_P(HistoryPartsOf, ALockIsFreeWhereAPartEnds) {
   EXPECT_GT(count, 1u);
 }
 
-TEST_P(HistoryPartsOf, WhereNothingTellsWhenALockIsFreeTheWholeIsNeeded) {
-  HistoryParts parts(written(1, std::string(GetParam()) == "csv" ? "1,7,ok,release,a\n" : "x\n"));
+TEST_P(HistoryPartsTest, FailsIfTheHistoryCannotBeSplit) {
+  HistoryParts parts(
+      write_history(1, std::string(GetParam()) == "csv" ? "1,7,ok,release,a\n" : "x\n"));
   EXPECT_FALSE(parts.next());
 }
 
-INSTANTIATE_TEST_SUITE_P(Form, HistoryPartsOf, ::testing::Values("jsonl", "csv", "json"),
+INSTANTIATE_TEST_SUITE_P(Form, HistoryPartsTest, ::testing::Values("jsonl", "csv", "json"),
                          [](const auto& tested) { return std::string(tested.param); });
 
 }  // namespace

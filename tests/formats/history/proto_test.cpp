@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {
@@ -28,15 +29,17 @@ RC_GTEST_PROP(HistoryProto, AFileCutWithinARecordIsRefusedAtThatRecord, ()) {
   const auto file = read_history_proto(std::string_view(bytes).substr(0, cut));
   RC_ASSERT(!file.has_value());
   RC_ASSERT(file.error().at.byte == last);
-  RC_ASSERT(file.error().advice == "the file was cut short");
+  RC_ASSERT(!file.error().advice.empty());
 }
 
 TEST(HistoryProto, ACutNamesTheByteAndWhatIsMissing) {
+  GoldenMessages messages;
   const std::string bytes = write_history_proto({Op{.f = "acquire"}});
   const auto file = read_history_proto(std::string_view(bytes).substr(0, bytes.size() - 3));
   ASSERT_FALSE(file);
   EXPECT_EQ(to_text(file.error().at), "byte 21");
-  EXPECT_EQ(file.error().text, "a record of 11 bytes begins here, but only 8 bytes follow");
+  messages.add(file.error().text);
+  messages.add(file.error().advice);
 }
 
 TEST(HistoryProto, GarbageIsRefusedAtItsByte) {
@@ -51,11 +54,12 @@ TEST(HistoryProto, GarbageIsRefusedAtItsByte) {
 }
 
 TEST(HistoryProto, AnOperationWithoutTypeIsRefused) {
+  GoldenMessages messages;
   const auto file = read_history_proto(write_history_proto({}) + std::string("\x03\x2a\x01"
                                                                              "a",
                                                                              4));
   ASSERT_FALSE(file);
-  EXPECT_EQ(file.error().text, "expected this operation to have a type");
+  messages.add(file.error().text);
 }
 
 RC_GTEST_PROP(HistoryProto, AnyBytesEndInAHistoryOrAnError, (const std::string& tail)) {

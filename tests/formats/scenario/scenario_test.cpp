@@ -7,6 +7,7 @@
 
 #include "formats/scenario/fields.hpp"
 #include "formats/scenario/toml.hpp"
+#include "tests/formats/golden_messages.hpp"
 #include "tests/formats/random_data.hpp"
 
 namespace lockstep {
@@ -63,48 +64,46 @@ TEST(ScenarioToml, PlacesOfValuesAreKept) {
 }
 
 TEST(ScenarioToml, ErrorsNameThePlace) {
-  EXPECT_EQ(error_of("clients = 3"), "1:1 a scenario names its lock; add a line: lock = \"...\"");
-  EXPECT_EQ(error_after_lock("cleints = 3"),
-            "2:1 a scenario has no \"cleints\"; did you mean \"clients\"?");
-  EXPECT_EQ(error_after_lock("clients = \"3\""), "2:11 clients is a whole number");
-  EXPECT_EQ(error_after_lock("clients = 0"), "2:11 clients is at least 1");
-  EXPECT_EQ(error_after_lock("duration = 60"),
-            "2:12 duration is a length of time with its unit, such as \"250ms\" or \"10s\"");
-  EXPECT_EQ(error_after_lock("duration = \"-60s\""),
-            "2:12 duration is no negative length of time: \"-60s\"");
-  EXPECT_EQ(error_after_lock("resource = \"RP9\""),
-            "2:12 resource is one of \"RP0\", \"RP1\", \"RP2\", \"RP3\", \"RP4\"");
-  EXPECT_EQ(error_after_lock("seed = -1"), "2:8 seed is a whole number from 0 up");
-  EXPECT_EQ(error_after_lock("schema_version = 2"), "2:18 this program reads schema_version 1");
-  EXPECT_EQ(error_after_lock("[network]\nlatency_min = \"2s\""),
-            "3:15 latency_min is no longer than latency_max");
+  GoldenMessages messages;
+  messages.expect_error_at("1:1", error_of("clients = 3"));
+  messages.expect_error_at("2:1", error_after_lock("cleints = 3"));
+  messages.expect_error_at("2:11", error_after_lock("clients = \"3\""));
+  messages.expect_error_at("2:11", error_after_lock("clients = 0"));
+  messages.expect_error_at("2:12", error_after_lock("duration = 60"));
+  messages.expect_error_at("2:12", error_after_lock("duration = \"-60s\""));
+  messages.expect_error_at("2:12", error_after_lock("resource = \"RP9\""));
+  messages.expect_error_at("2:8", error_after_lock("seed = -1"));
+  messages.expect_error_at("2:18", error_after_lock("schema_version = 2"));
+  messages.expect_error_at("3:15", error_after_lock("[network]\nlatency_min = \"2s\""));
 }
 
 TEST(ScenarioToml, WhatIsNotTomlIsPlaced) {
+  GoldenMessages messages;
   const std::string error = error_after_lock("clients = \n");
   EXPECT_EQ(error.substr(0, error.find(':')), "2");
-  EXPECT_NE(error.find("this is not TOML"), std::string::npos);
+  // The rest of the message comes from toml++, and depends on its version.
+  const std::string message = error.substr(error.find(' ') + 1);
+  messages.add(message.substr(0, message.find(':')));
 }
 
 TEST(ScenarioToml, FaultsAreChecked) {
-  EXPECT_EQ(error_after_lock("[[faults]]\nat = \"1s\""), "2:1 a fault names its kind");
-  EXPECT_EQ(error_after_lock("[[faults]]\nkind = \"x\"\nat = \"1s\"\nstep = \"granted\""),
-            "4:6 a fault strikes `at` an instant or at a `step`; leave one of the two out");
-  EXPECT_EQ(error_after_lock("[[faults]]\nkind = \"x\"\nafter = \"1s\""),
-            "4:9 after says nothing without a step; add a line: step = \"granted\"");
-  EXPECT_EQ(error_after_lock("faults = [\"gc-pause\"]"), "2:11 each fault is a table: [[faults]]");
+  GoldenMessages messages;
+  messages.expect_error_at("2:1", error_after_lock("[[faults]]\nat = \"1s\""));
+  messages.expect_error_at(
+      "4:6", error_after_lock("[[faults]]\nkind = \"x\"\nat = \"1s\"\nstep = \"granted\""));
+  messages.expect_error_at("4:9", error_after_lock("[[faults]]\nkind = \"x\"\nafter = \"1s\""));
+  messages.expect_error_at("2:11", error_after_lock("faults = [\"gc-pause\"]"));
 }
 
 TEST(ScenarioToml, SettingsAreCheckedAgainstTheParametersOfTheirOwner) {
+  GoldenMessages messages;
   EXPECT_EQ(setting_error("lease = \"10s\""), "");
-  EXPECT_EQ(setting_error("lease = \"-10s\""), "3:9 lease can't be negative: \"-10s\"");
-  EXPECT_EQ(setting_error("leese = \"10s\""),
-            "3:1 the lock a has no setting \"leese\"; did you mean \"lease\"?");
-  EXPECT_EQ(setting_error("lease = 10"),
-            "3:9 lease is a length of time with its unit, such as \"250ms\" or \"10s\"");
-  EXPECT_EQ(setting_error("retry = \"true\""), "3:9 retry is true or false, without quotes");
-  EXPECT_EQ(setting_error("tries = -3"), "3:9 tries is a whole number from 0 up, not \"-3\"");
-  EXPECT_EQ(setting_error("tries = 1.5"), "3:9 tries is true, false, a whole number or text");
+  messages.expect_error_at("3:9", setting_error("lease = \"-10s\""));
+  messages.expect_error_at("3:1", setting_error("leese = \"10s\""));
+  messages.expect_error_at("3:9", setting_error("lease = 10"));
+  messages.expect_error_at("3:9", setting_error("retry = \"true\""));
+  messages.expect_error_at("3:9", setting_error("tries = -3"));
+  messages.expect_error_at("3:9", setting_error("tries = 1.5"));
 }
 
 TEST(ScenarioSchema, TheFileInDocsIsTheOneThatTheTableGives) {

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "tests/formats/golden_messages.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -43,25 +45,27 @@ TEST(Edn, ATagIsDroppedAndItsValueKept) {
 }
 
 TEST(Edn, ErrorsNameThePlace) {
-  EXPECT_EQ(read("[1 2"), "1:5 expected ']', which ends what began at 1:1");
-  EXPECT_EQ(read("{:a\n 1 :b}"), "2:4 this key of a map has no value");
-  EXPECT_EQ(read("\n  \"abc"), "2:3 this text has no closing quote");
-  EXPECT_EQ(read("\"a\\q\""), "1:3 expected one of \\n \\t \\r \\b \\f \\\" \\\\ or \\u0000");
-  EXPECT_EQ(read("12x"), "1:1 \"12x\" is no number");
-  EXPECT_EQ(read("[1 )"), "1:4 expected an EDN value, not ')'");
-  EXPECT_EQ(read("\x01"), "1:1 expected an EDN value, not the byte 0x01");
-  EXPECT_EQ(read("#_"), "1:1 expected a value after #_");
-  EXPECT_EQ(read("# {}"), "1:1 expected #{, #_ or a tag after '#'");
+  GoldenMessages messages;
+  messages.expect_error_at("1:5", read("[1 2"));
+  messages.expect_error_at("2:4", read("{:a\n 1 :b}"));
+  messages.expect_error_at("2:3", read("\n  \"abc"));
+  messages.expect_error_at("1:3", read("\"a\\q\""));
+  messages.expect_error_at("1:1", read("12x"));
+  messages.expect_error_at("1:4", read("[1 )"));
+  messages.expect_error_at("1:1", read("\x01"));
+  messages.expect_error_at("1:1", read("#_"));
+  messages.expect_error_at("1:1", read("# {}"));
 }
 
 TEST(Edn, NestingIsLimited) {
-  EXPECT_EQ(read(std::string(1'000'000, '[')), "1:101 values are nested deeper than 100 levels");
+  GoldenMessages messages;
+  messages.expect_error_at("1:101", read(std::string(1'000'000, '[')));
   std::string tags;
   for (int i = 0; i < 1000; ++i) tags += "#a ";
-  EXPECT_EQ(read(tags + "1"), "1:301 values are nested deeper than 100 levels");
+  messages.expect_error_at("1:301", read(tags + "1"));
   std::string discards;
   for (int i = 0; i < 1000; ++i) discards += "#_";
-  EXPECT_EQ(read(discards), "1:201 #_ stands too deep here");
+  messages.expect_error_at("1:201", read(discards));
 }
 
 RC_GTEST_PROP(Edn, AnyBytesEndInAValueOrAnError, (const std::vector<std::uint8_t>& pick)) {

@@ -15,7 +15,7 @@ std::string utf16(std::string_view text, bool little, bool mark) {
   return bytes;
 }
 
-TEST(ReadableText, PlainTextStaysAsItIs) {
+TEST(Decoding, NormalizedUtf8IsUnchanged) {
   EXPECT_FALSE(readable_text("process,type,f\n0,invoke,acquire\n"));
   EXPECT_FALSE(
       readable_text("Gr\xC3\xB6\xC3\x9F"
@@ -23,7 +23,7 @@ TEST(ReadableText, PlainTextStaysAsItIs) {
   EXPECT_FALSE(readable_text(""));
 }
 
-TEST(ReadableText, EveryEncodingOfAnEditorIsRead) {
+TEST(Decoding, ReadsUtf8Utf16AndWindows1252) {
   const std::string text = "process,type,f\n0,invoke,acquire\n";
   EXPECT_EQ(readable_text("\xEF\xBB\xBF" + text), text);
   for (const bool little : {true, false}) {
@@ -32,13 +32,13 @@ TEST(ReadableText, EveryEncodingOfAnEditorIsRead) {
   EXPECT_EQ(readable_text("M\xFCller \x80\n"), "M\xC3\xBCller \xE2\x82\xAC\n");
 }
 
-TEST(ReadableText, WhatTerminalsAndChatsAddIsTakenOff) {
+TEST(Decoding, RemovesColorCodesAndCodeFences) {
   EXPECT_EQ(readable_text("\x1b[32mINFO\x1b[0m locked\n"), "INFO locked\n");
   EXPECT_EQ(readable_text("a\rb\r"), "a\nb\n");
   EXPECT_EQ(readable_text("```log\na b\n```\n"), "      \na b\n    ");
 }
 
-TEST(ReadableText, LinesOfWordsBeginALog) {
+TEST(Decoding, ALogStartsWithLinesOfWords) {
   EXPECT_TRUE(begins_in_lines("10:15:02 api-1 locked orders\n"));
   EXPECT_FALSE(begins_in_lines("hello"));
   EXPECT_FALSE(begins_in_lines(std::string_view("\0 \0", 3)));

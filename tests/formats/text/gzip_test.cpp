@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <zlib.h>
 
+#include "tests/formats/golden_messages.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -35,9 +37,9 @@ TEST(Gzip, ReadsOneMemberAfterTheOther) {
 }
 
 TEST(Gzip, RefusesWhatIsCutDamagedOrTooMuch) {
+  GoldenMessages messages;
   const std::string whole = packed("a history of some length, a history of some length");
-  EXPECT_EQ(gunzip(whole.substr(0, whole.size() - 9), plenty).error().text,
-            "the compressed file ends too early");
+  messages.add(gunzip(whole.substr(0, whole.size() - 9), plenty).error().text);
   std::string damaged = whole;
   damaged[whole.size() / 2] = static_cast<char>(damaged[whole.size() / 2] ^ 0x55);
   EXPECT_FALSE(gunzip(damaged, plenty));

@@ -6,14 +6,14 @@ namespace lockstep {
 namespace {
 
 /// Parses the text, and prints the time in UTC and the offset. "..." marks unparsed text.
-std::string told(std::string_view text) {
+std::string reformatted(std::string_view text) {
   const std::optional<ClockText> clock = read_clock(text);
   if (!clock) return "none";
   return clock_text(clock->ns) + (clock->east ? " " + std::to_string(*clock->east) : "") +
          (clock->length == text.size() ? "" : "...");
 }
 
-TEST(ClockText, OneInstantHasManyForms) {
+TEST(ClockText, ParsesOneTimeInManyFormats) {
   const std::string instant = "2026-12-04 10:15:02.118";
   for (const std::string_view text :
        {"2026-12-04T10:15:02.118", "2026-12-04 10:15:02,118", "2026/12/04 10:15:02.118",
@@ -21,35 +21,35 @@ TEST(ClockText, OneInstantHasManyForms) {
         "20261204T101502.118", "20261204-10:15:02.118", "2026-12-04-10.15.02.118",
         "4. Dezember 2026 um 10:15:02,118", "4 de diciembre de 2026 10:15:02,118",
         "4 déc. 2026 10:15:02.118", "2026年12月4日 10:15:02.118"}) {
-    EXPECT_EQ(told(text).substr(0, instant.size()), instant) << text;
+    EXPECT_EQ(reformatted(text).substr(0, instant.size()), instant) << text;
   }
 }
 
-TEST(ClockText, TheZoneIsTakenOffAndKept) {
-  EXPECT_EQ(told("2026-12-04T10:15:02Z"), "2026-12-04 10:15:02.000 0");
-  EXPECT_EQ(told("2026-12-04T10:15:02+05:30"), "2026-12-04 04:45:02.000 330");
-  EXPECT_EQ(told("2025-06-23 13:09:51,120{GMT}"), "2025-06-23 13:09:51.120 0");
+TEST(ClockText, ConvertsToUtcAndKeepsTheOffset) {
+  EXPECT_EQ(reformatted("2026-12-04T10:15:02Z"), "2026-12-04 10:15:02.000 0");
+  EXPECT_EQ(reformatted("2026-12-04T10:15:02+05:30"), "2026-12-04 04:45:02.000 330");
+  EXPECT_EQ(reformatted("2025-06-23 13:09:51,120{GMT}"), "2025-06-23 13:09:51.120 0");
   EXPECT_EQ(clock_text(read_clock("2026-12-04T10:15:02-0800").value_or(ClockText{}).ns, -480),
             "2026-12-04 10:15:02.000");
 }
 
-TEST(ClockText, WithoutAYearOrADayThereIsOneAllTheSame) {
-  EXPECT_EQ(told("Dec  4 10:15:02"), "1972-12-04 10:15:02.000");
-  EXPECT_EQ(told("Fri Dec  4 10:15:02 CET 2026"), "2026-12-04 09:15:02.000 60");
-  EXPECT_EQ(told("I0701 11:11:17.801300 1 leader"), "1972-07-01 11:11:17.801300...");
-  EXPECT_EQ(told("10:15:02.118"), "1970-01-01 10:15:02.118");
-  EXPECT_EQ(told("5/12/24 10:00:00 PM UTC"), "2024-05-12 22:00:00.000 0");
+TEST(ClockText, AMissingYearOrDateGetsADefault) {
+  EXPECT_EQ(reformatted("Dec  4 10:15:02"), "1972-12-04 10:15:02.000");
+  EXPECT_EQ(reformatted("Fri Dec  4 10:15:02 CET 2026"), "2026-12-04 09:15:02.000 60");
+  EXPECT_EQ(reformatted("I0701 11:11:17.801300 1 leader"), "1972-07-01 11:11:17.801300...");
+  EXPECT_EQ(reformatted("10:15:02.118"), "1970-01-01 10:15:02.118");
+  EXPECT_EQ(reformatted("5/12/24 10:00:00 PM UTC"), "2024-05-12 22:00:00.000 0");
 }
 
-TEST(ClockText, TheHalfOfTheDayMayStandBeforeTheTime) {
-  EXPECT_EQ(told("2026年12月4日 下午3时15分02秒"), "2026-12-04 15:15:02.000");
-  EXPECT_EQ(told("2026-12-04 오후 3:15:02"), "2026-12-04 15:15:02.000");
+TEST(ClockText, AmOrPmMayPrecedeTheTime) {
+  EXPECT_EQ(reformatted("2026年12月4日 下午3时15分02秒"), "2026-12-04 15:15:02.000");
+  EXPECT_EQ(reformatted("2026-12-04 오후 3:15:02"), "2026-12-04 15:15:02.000");
 }
 
-TEST(ClockText, OtherNumbersAreNoTimes) {
+TEST(ClockText, RejectsOtherNumbers) {
   for (const std::string_view text :
        {"", "42", "12:7x", "2026-13-04 10:15", "25:99", "api-1", "1.5"}) {
-    EXPECT_EQ(told(text), "none") << text;
+    EXPECT_EQ(reformatted(text), "none") << text;
   }
 }
 
