@@ -79,12 +79,12 @@ class FilesReader {
 
   tl::expected<RecordedFiles, UnreadableFile> read(const std::vector<std::string>& paths) {
     for (const std::string& path : paths) {
-      for (const fs::path& file : input_files(path).value_or(std::vector<fs::path>())) {
+      for (const fs::path& file : files_of(path).value_or(std::vector<fs::path>())) {
         ++files_per_base_name_[name_before_rotation(file.string())];
       }
     }
     for (const std::string& path : paths) {
-      const FileResult<std::vector<fs::path>> files = input_files(path);
+      const FileResult<std::vector<fs::path>> files = files_of(path);
       if (!files) return unreadable({path}, files.error());
       const bool chosen = files->size() == 1;
       if (options_.in_brief && chosen && paths.size() == 1 && add_long_log(files->front()))

@@ -49,7 +49,7 @@ struct UnreadableFile {
 
 /// Returns the files to read for a path. For the directory of a Lockstep or Jepsen run, that is its
 /// history. For another directory, it is all files in it. For a file, it is the file.
-FileResult<std::vector<std::filesystem::path>> input_files(const std::filesystem::path& path);
+FileResult<std::vector<std::filesystem::path>> files_of(const std::filesystem::path& path);
 
 /// Reads files and directories as one history, and orders the events of several files by time.
 /// Fails if one of several files has no times, or if their times have different origins.

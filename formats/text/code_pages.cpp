@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cerrno>
 #include <cstdint>
 #include <memory>
@@ -121,6 +122,13 @@ std::string_view detect_with_uchardet(std::string_view bytes) {
       {"WINDOWS-1251", "CP1251"},
       {"WINDOWS-1253", "CP1253"},
   });
+  // With fewer distinct non-ASCII bytes, it also reports KOI8-R for CP1251 and GBK.
+  constexpr std::size_t min_distinct_bytes = 16;
+  std::bitset<128> seen;
+  for (const unsigned char byte : bytes) {
+    if (byte >= 0x80) seen.set(byte - 0x80);
+  }
+  if (seen.count() < min_distinct_bytes) return {};
   const std::unique_ptr<uchardet, void (*)(uchardet_t)> detector(uchardet_new(), uchardet_delete);
   if (uchardet_handle_data(detector.get(), bytes.data(), bytes.size()) != 0) return {};
   uchardet_data_end(detector.get());
