@@ -1,4 +1,4 @@
-// What --field says, in the first line, and an entry: a value that is found stands in the entry.
+// The first line of the input is an argument of --field, and the rest is a log entry.
 #include "formats/logs/records/user_fields.hpp"
 
 #include <algorithm>
@@ -7,14 +7,14 @@
 
 namespace lockstep::fuzz {
 
-void own_fields(std::string_view bytes) {
+void user_fields(std::string_view bytes) {
   const std::size_t end = std::min(bytes.find('\n'), bytes.size());
   const std::optional<OwnField> field = own_field(bytes.substr(0, end));
   if (!field) return;
   const std::string_view entry = bytes.substr(end);
   const std::optional<std::string_view> value = value_in(entry, field->name);
   ensure(!value || (!value->empty() && entry.find(*value) < entry.size()),
-         "a value is a part of it");
+         "the value is part of the entry");
 }
 
 }  // namespace lockstep::fuzz
