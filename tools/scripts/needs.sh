@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# What Lockstep needs of Debian, and how a verb of ./dev gets it. Sourced by ./dev.
+# The Debian packages that Lockstep needs, and their installation. Sourced by ./dev.
 
 # Every Debian package the project uses: name | the sets that need it | what it is for.
-# A verb installs its own sets only, so that `run` never waits for test tools.
+# A command installs only its own sets, so that `run` never waits for test tools.
 packages() {
   cat <<'END'
 g++                  | program | compiles Lockstep
@@ -14,26 +14,27 @@ nlohmann-json3-dev   | program | JSON: outcomes and histories
 libtomlplusplus-dev  | program | TOML: scenarios
 libprotobuf-dev      | program | histories as Protocol Buffers
 protobuf-compiler    | program | generates the code for formats/proto/
-libboost-dev         | program | cycles among those who wait (checker/)
-zlib1g-dev           | program | histories that were gzipped
+libboost-dev         | program | finds deadlock cycles (checker/)
+zlib1g-dev           | program | reads gzipped histories
 libsimdjson-dev      | program | fast parsing of large JSON histories and logs
 libpugixml-dev       | program | logs in XML
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
-libsqlite3-dev       | program | the files of campaigns
+libsqlite3-dev       | program | campaign files
 libexpected-dev      | program | Result<T>
-libcereal-dev        | program | commands and snapshots of replicated logs as bytes
+libcereal-dev        | program | serializes replicated logs and messages between processes
 libkainjow-mustache-dev | program | templates of HTML pages
 libmimalloc-dev      | program | a faster malloc for programs that run many scenarios
 liblua5.1-0-dev      | program | runs the EVAL scripts of the simulated Redis, as Redis does
 libgtest-dev         | tests   | the test framework
 libgmock-dev         | tests   | its matchers
-librapidcheck-dev    | tests   | laws as properties over random inputs
-sqlite3              | tests   | reads the file of a campaign as the manual shows it
-curl                 | tests   | what action.yml downloads with
-redis-server         | tests   | the real Redis: a node like any other, and what the simulated one is compared with
-python3-redis        | tests   | a lock library as it is shipped, run as it is
-python3-lockfile     | tests   | one that was added with one file, as a test does again
+librapidcheck-dev    | tests   | property-based tests
+sqlite3              | tests   | runs the manual's queries on a campaign file
+curl                 | tests   | action.yml downloads with it
+redis-server         | tests   | the real Redis, as a node and for comparison with the simulated one
+python3-redis        | tests   | an unmodified lock library
+python3-lockfile     | tests   | the library that a test adds with one file
+python3              | tests   | lists the skipped tests
 procps               | tests   | ps and pgrep, which must work in a simulated node
 iproute2             | tests   | ss, which must work there too
 postgresql           | real    | the real PostgreSQL that the simulated one is compared with
@@ -44,44 +45,46 @@ default-jre-headless | real    | runs ZooKeeper
 pgbouncer            | real    | the real pooler that the simulated one is compared with
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
 golang-go            | real    | builds the example worker in Go
-golang-github-gomodule-redigo-dev | real | its client of Redis
+golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java
 openmpi-bin          | real    | mpirun: a campaign over its ranks
 parallel             | real    | GNU parallel: a campaign over its jobs
 doxygen              | docs    | makes the API reference
-debootstrap          | deb     | makes the clean root that the packages are tried in
+debootstrap          | deb     | creates the clean chroot that tests the packages
 dpkg-dev             | deb     | finds what the packages depend on
-file                 | deb     | tells cpack which files are programs
-patchelf             | deb     | tells the command in the tarball where its libraries are
+file                 | deb     | cpack finds executables with it
+patchelf             | deb     | sets the library path of the command in the tarball
 libgtest-dev         | deb     | goes into the tarball, for the tests of new projects
-chromium             | browser | shows timelines to the tests that drive them
-firefox-esr          | browser | shows the playground to them, too
+chromium             | browser | runs the browser tests
+firefox-esr          | browser | runs the playground's tests too
 nodejs               | browser | runs those tests
-npm                  | npm     | installs what drives the browser (tests/browser/package.json)
+npm                  | npm     | installs the browser driver (tests/browser/package.json)
 graphviz             | browser | draws the graphs that are exported
 libxml2-utils        | browser | reads JUnit's XML
 libbenchmark-dev     | bench   | measures time per operation
-libsimgrid-dev       | bench   | the simulator that ours is measured beside
+libsimgrid-dev       | bench   | the simulator that benchmarks compare with
 clang-19             | clang   | the second compiler
 clang-19             | playground | compiles for browsers
 lld-19               | playground | links for browsers
 wasi-libc            | playground | the C library of WebAssembly
 libc++-19-dev-wasm32 | playground | its C++ library
-libc++abi-19-dev-wasm32 | playground | what that stands on
-libclang-rt-19-dev-wasm32 | playground | its arithmetic of 128 bits
+libc++abi-19-dev-wasm32 | playground | its C++ runtime
+libclang-rt-19-dev-wasm32 | playground | 128-bit arithmetic
 dpkg-dev             | playground | unpacks the source of Lua
 libclang-rt-19-dev   | fuzz    | libFuzzer and its sanitizers
-clang-format-19      | format  | one layout for all
-clang-tidy-19        | lint    | static checks, those for coroutines among them
+g++-aarch64-linux-gnu | arm64  | the cross compiler
+qemu-user            | arm64   | runs the cross build
+clang-format-19      | format  | formats C++
+clang-tidy-19        | lint    | static checks of C++
 python3              | lint    | runs clang-tidy and caches its results
-git                  | new     | tells the files that are new since the last release
+git                  | new     | finds the files that the linters check
 shellcheck           | shell   | checks new shell scripts
 nodejs               | scripts | runs ESLint and TypeScript on new JavaScript
 flake8               | python  | checks new Python
 mypy                 | python  | checks its types
 nodejs               | library | runs the lock libraries of npm
 END
-  # And what each file of data/libraries/ says that it needs.
+  # Each file in data/libraries/ names its own packages.
   sed -n 's/^[#\/ ]*Install: debian //p' "$root"/data/libraries/*.* "$root"/data/libraries/services/* |
     tr ' ' '\n' | sort -u | sed 's/$/ | library | a lock library, or its server/'
 }
@@ -95,7 +98,7 @@ packages_in() {
   done < <(packages)
 }
 
-# Of "name|why" rows on stdin, those whose package is not installed: one dpkg-query for all.
+# Filters "name|why" rows on stdin, and keeps those whose package is not installed.
 missing() {
   local rows installed row
   mapfile -t rows
@@ -109,15 +112,15 @@ as_root() {
   if [[ $(id -u) == 0 ]]; then "$@"; else sudo "$@"; fi
 }
 
-# What apt has to say goes to a log: a person needs it only when it fails.
+# apt's output goes to a log, because it matters only after a failure.
 apt() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300 "$@" \
     >>"$root/build/apt.log" 2>&1 </dev/null
 }
 
-# dpkg waits for the disk after each file, so that a power cut can't leave an empty one in the place
-# of one that worked (dpkg(1), --force-unsafe-io). Where nothing is replaced, once at the end will do,
-# and a machine of CI is thrown away. Fails at once where apt's lists lack a package.
+# dpkg syncs after each file, so that a power loss cannot replace a working file with an empty one
+# (dpkg(1), --force-unsafe-io). If nothing is replaced, or on a disposable CI machine, one sync at
+# the end is enough. This fails at once if apt's lists lack a package.
 apt_install() {
   local plan
   plan=$(apt-get -s install --no-install-recommends "$@" 2>>"$root/build/apt.log") || return
@@ -137,7 +140,7 @@ cannot_install() {
 # Refreshes apt's lists only when they do not know a package, or name a file that is gone.
 install() {
   local row names=("${@%%|*}")
-  say "Installing with apt-get (its words go to build/apt.log):"
+  say "Installing with apt-get (log: build/apt.log):"
   for row in "$@"; do printf '  %-20s %s\n' "${row%%|*}" "${row#*|}" >&2; done
   [[ $(id -u) == 0 ]] || command -v sudo >/dev/null ||
     cannot_install "this needs root, and there is no sudo" "${names[@]}"
@@ -150,7 +153,7 @@ install() {
     cannot_install "packages are missing, and apt-get cannot install them" "${names[@]}"
 }
 
-# need <set>...: after this the packages of these sets are there, or the script has ended.
+# need <set>...: installs the packages of these sets, or ends the script.
 need() {
   local lacking
   if ! command -v dpkg-query >/dev/null; then
@@ -159,7 +162,7 @@ need() {
   fi
   mapfile -t lacking < <(packages_in "$@" | missing)
   [[ ${#lacking[@]} -gt 0 ]] || return 0
-  # Two verbs may run at once, as in CI. apt-get waits for dpkg's lock, but not for that of its lists.
+  # Two commands may run at once, as in CI. apt-get waits for dpkg's lock, but not for its lists.
   mkdir -p "$root/build"
   {
     flock 9
@@ -167,9 +170,10 @@ need() {
     [[ ${#lacking[@]} == 0 ]] || install "${lacking[@]}" 9>&-
   } 9>"$root/build/apt.lock"
 }
+
 do_doctor() {
   local set row state
-  for set in program tests real browser playground library bench docs deb clang fuzz format lint new shell scripts \
+  for set in program tests real browser playground library bench docs deb clang arm64 fuzz format lint new shell scripts \
     python; do
     printf '%s\n' "$(purpose_of "$set")"
     while IFS= read -r row; do
@@ -199,10 +203,11 @@ purpose_of() {
     docs) echo "The API reference (./dev docs)" ;;
     deb) echo "The packages (./dev package)" ;;
     clang) echo "The second compiler (./dev test --preset clang, ./dev digests)" ;;
+    arm64) echo "The cross build (./dev arm64)" ;;
     fuzz) echo "The fuzzers (./dev fuzz)" ;;
     format) echo "The layout (./dev format)" ;;
     lint) echo "The static checks (./dev lint)" ;;
-    new) echo "The checks of new files (./dev lint --new)" ;;
+    new) echo "The checks of new files (./dev lint)" ;;
     shell) echo "... of new shell scripts" ;;
     scripts) echo "... of new JavaScript" ;;
     python) echo "... of new Python" ;;

@@ -1,5 +1,5 @@
-# What the libraries in the tarball stand on is in the tarball, too: lib/lockstep/. Included by
-# lockstep-config.cmake, which looks for the system's where this file is missing.
+# Defines targets for the libraries that the tarball bundles in lib/lockstep/. lockstep-config.cmake
+# includes this file if it exists, and otherwise finds the system's libraries.
 include(${CMAKE_CURRENT_LIST_DIR}/lockstep-made-by.cmake)
 string(REGEX MATCH "^[0-9]+" lockstep_compiler "${CMAKE_CXX_COMPILER_VERSION}")
 set(lockstep_compiler "${CMAKE_CXX_COMPILER_ID} ${lockstep_compiler}")
@@ -10,7 +10,7 @@ endif()
 
 get_filename_component(lockstep_own ${CMAKE_CURRENT_LIST_DIR}/../../lockstep ABSOLUTE)
 if(NOT TARGET lockstep::dependencies)
-  # For whoever includes our headers, and for whoever links our libraries besides.
+  # The public headers need `dependencies`. Linking the static libraries also needs `libraries`.
   add_library(lockstep::dependencies INTERFACE IMPORTED)
   file(GLOB lockstep_fmt ${lockstep_own}/libfmt.so*)
   set_target_properties(lockstep::dependencies PROPERTIES
@@ -24,7 +24,7 @@ if(NOT TARGET lockstep::dependencies)
     INTERFACE_LINK_LIBRARIES "${lockstep_libraries};m")
 endif()
 
-# The system's GoogleTest, where it has one.
+# The system's GoogleTest is preferred to the bundled one.
 find_package(GTest QUIET)
 if(NOT GTest_FOUND AND NOT TARGET GTest::gtest_main)
   find_package(Threads REQUIRED)

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Makes a tarball that runs from wherever it is unpacked, on Linux with the glibc of this machine or a
-# newer one: make.sh BUILD FOLDER. It holds what `cmake --install` does, and in lib/lockstep/ the
-# libraries that all this stands on.
+# make.sh BUILD FOLDER: makes a relocatable tarball for Linux with this machine's glibc or a newer
+# one. It contains the installed files, and their shared libraries in lib/lockstep/.
 set -euo pipefail
 shopt -s inherit_errexit
 build=$1
@@ -15,19 +14,19 @@ trap 'rm -rf "$work"' EXIT
 tree=$work/$name
 own=$tree/lib/lockstep
 
-# The loader looks into lib/lockstep first, then where systems keep their libraries, and into
-# lib/lockstep/else last. So libstdc++ and libgcc_s are the system's where it has them: a plug-in of a
-# newer compiler needs the newer ones, and they run older programs.
+# The loader searches lib/lockstep, then the system's directories, and then lib/lockstep/else. So the
+# system's libstdc++ and libgcc_s win: a plugin from a newer compiler needs them, and they are
+# backward compatible.
 search="\$ORIGIN/../lib/lockstep:/usr/lib/$(uname -m)-linux-gnu:/usr/lib64:/usr/lib"
 search+=":\$ORIGIN/../lib/lockstep/else"
 
-# glibc is the one thing that a system must have.
+# Lists a program's shared libraries, except for glibc, which the system must provide.
 libraries_of() {
   ldd "$1" | sed -n 's/.* => \(\/[^ ]*\) .*/\1/p' |
     grep -vE '/(libc|libm|libdl|libpthread|librt|ld-linux.*)\.so'
 }
 
-# headers_of <package> <folder>: the headers of a Debian package, for those who build against ours.
+# headers_of <package> <folder>: copies the headers of a Debian package, for users' projects.
 headers_of() {
   local file
   mkdir -p "$2"
@@ -52,8 +51,8 @@ for library in gtest gtest_main; do
   install -m 644 "$("$compiler" -print-file-name="lib$library.a")" "$own/gtest/lib/"
 done
 
-# CMake's files name the libraries by what they are called on this machine; in the tarball they are two
-# targets, which dependencies.cmake makes.
+# The exported CMake files name this machine's libraries. In the tarball, two targets from
+# dependencies.cmake replace those names.
 package=$(dirname "$(find "$tree/lib" -name lockstep-config.cmake)")
 install -m 644 "$here/dependencies.cmake" "$package/lockstep-dependencies.cmake"
 made_by=$("$compiler" --version | grep -qi clang && echo Clang || echo GNU)
@@ -68,7 +67,7 @@ if grep -nE "/usr/|$build" "$package"/*.cmake; then
   exit 1
 fi
 
-# Whose work travels along, and on what terms.
+# Include the license of each bundled library.
 for file in "$own"/*.so* "$own"/else/*; do
   dpkg -S "*/$(uname -m)-linux-gnu/$(basename "$file")" 2>/dev/null | sed 's/:.*//' || true
 done | sort -u | cat - <(printf '%s\n' libfmt-dev libexpected-dev libcereal-dev libgtest-dev) |

@@ -1,5 +1,5 @@
-// What ESLint looks for. Undefined names are left to the type check (types.js), which knows what a
-// browser, Node and the other scripts of a page have.
+// The rules of ESLint. The type check (types.js) finds undefined names, because it knows the globals
+// of browsers, of Node.js and of a page's other scripts.
 import js from "@eslint/js";
 
 export default [
@@ -9,7 +9,7 @@ export default [
     rules: {
       ...js.configs.recommended.rules,
       "no-undef": "off",
-      // The scripts of a page share what stands at their top level.
+      // The scripts of a page share their top-level declarations.
       "no-unused-vars": ["error", { vars: "local" }],
       "no-var": "error",
       "prefer-const": "error",

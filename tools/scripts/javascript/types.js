@@ -1,5 +1,5 @@
-// types.js FILE...: TypeScript's strict check of scripts as they are, by their JSDoc. The other
-// scripts of a folder are read too, for what they declare, but only the named files are judged.
+// types.js FILE...: runs TypeScript's strict check on scripts, using their JSDoc. It reads the
+// declarations of the other scripts in a directory, but reports findings only in the named files.
 import { spawnSync } from "node:child_process";
 import {
   copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync,
@@ -68,7 +68,7 @@ function findings(folder, files) {
   const tsc = spawnSync(join(here, "node_modules/.bin/tsc"), ["-p", config, "--pretty", "false"],
     { encoding: "utf8" });
   if (tsc.error) throw tsc.error;
-  // A finding begins with "path(line,column): "; what is indented below belongs to it.
+  // A finding begins with "path(line,column): "; indented lines continue it.
   const told = tsc.stdout.split(/\n(?=\S)/).map((one) => one.trimEnd()).filter((one) => one !== "");
   if (tsc.status !== 0 && told.length === 0) throw new Error(`tsc failed: ${tsc.stderr}`);
   return told.filter((one) => {
