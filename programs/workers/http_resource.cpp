@@ -3,109 +3,179 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
+#include <boost/asio/buffer.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 #include <charconv>
+#include <limits>
 #include <optional>
+#include <string_view>
+#include <utility>
 
 namespace lockstep::workers {
 namespace {
 
-constexpr std::size_t longest_body = 64;  // a number and some spaces
+namespace http = boost::beast::http;
+using HttpParser = http::request_parser<http::string_body>;
 
-std::string in_small_letters(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
+/// The response waits for a body of up to this size, which is enough for a number and some spaces.
+constexpr std::size_t max_awaited_body = 64;
+constexpr std::string_view bad_request = "400 Bad Request";
+constexpr std::string_view resource_usage = "GET or PUT a whole number, with its length\n";
 
-std::string_view without_spaces(std::string_view text) {
-  const auto begin = std::min(text.find_first_not_of(" \t\r\n"), text.size());
-  text.remove_prefix(begin);
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
+struct ParsedRequest {
+  ResourceRequest request{};
+  std::optional<std::uint64_t> if_match{};
+  bool closes_connection = false;
+  std::string error_response{};  // empty for valid requests
+};
 
-/// What stands behind "\nname:" in a head; empty when it isn't there.
-std::string_view header(std::string_view head, std::string_view small_head, std::string_view name) {
-  const std::size_t at = small_head.find(fmt::format("\n{}:", name));
-  if (at == std::string_view::npos) return {};
-  const std::size_t from = at + name.size() + 2;
-  return without_spaces(head.substr(from, head.find('\n', from) - from));
-}
-
+/// Accepts whitespace around the number, and the double quotes of an ETag.
 template <class Number>
-std::optional<Number> number_in(std::string_view text) {
-  if (text.starts_with('"') && text.ends_with('"') && text.size() > 1) {  // as an ETag has it
+std::optional<Number> parse_http_number(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+  text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  if (text.size() > 1 && text.starts_with('"') && text.ends_with('"')) {
     text = text.substr(1, text.size() - 2);
   }
   Number number{};
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = read.ec == std::errc() && read.ptr == text.data() + text.size();
-  return whole && !text.empty() ? std::optional(number) : std::nullopt;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
 }
 
-std::string response(std::string_view status, std::string_view headers, std::string_view body) {
+std::string http_response(std::string_view status, std::string_view body,
+                          std::string_view headers = {}) {
   return fmt::format("HTTP/1.1 {}\r\nContent-Type: text/plain\r\n{}Content-Length: {}\r\n\r\n{}",
                      status, headers, body.size(), body);
 }
 
+/// "counter" for the target "/counter?attempt=2".
+std::string resource_name(std::string target) {
+  target.erase(std::min(target.find('?'), target.size()));
+  return target.erase(0, target.find_first_not_of('/'));
+}
+
+/// The parser must have the whole header. It may lack a part of the body.
+ParsedRequest interpret_request(const HttpParser& parser) {
+  const auto& message = parser.get();
+  ParsedRequest parsed{.closes_connection = !parser.keep_alive()};
+  parsed.request.resource = resource_name(std::string(message.target()));
+  const auto reject = [&](std::string_view status, std::string_view body) {
+    parsed.error_response = http_response(status, body);
+    return parsed;
+  };
+  const auto number_in_header = [&](const char* name) {
+    return parse_http_number<std::uint64_t>(std::string(message[name]));
+  };
+
+  if (!message[http::field::transfer_encoding].empty()) {
+    return reject("411 Length Required", resource_usage);
+  }
+  const bool write = message.method() == http::verb::put || message.method() == http::verb::post;
+  if (!write && message.method() != http::verb::get) {
+    return reject("405 Method Not Allowed", resource_usage);
+  }
+  const auto value =
+      parser.is_done() ? parse_http_number<std::int64_t>(message.body()) : std::nullopt;
+  if (write && !value) return reject(bad_request, resource_usage);
+  const auto token = number_in_header("Fencing-Token");
+  if (!token && message.count("Fencing-Token") > 0) {
+    return reject(bad_request, "Fencing-Token must be a non-negative integer, such as 7\n");
+  }
+  parsed.if_match = number_in_header("If-Match");
+  // "*" matches every version (RFC 9110, 13.1.1), so it is the same as no header.
+  if (!parsed.if_match && message.count("If-Match") > 0 && message["If-Match"] != "*") {
+    return reject(bad_request, "If-Match must be one ETag of this resource, such as \"3\"\n");
+  }
+  parsed.request.write = write;
+  parsed.request.value = value.value_or(0);
+  parsed.request.token = token.value_or(0);
+  return parsed;
+}
+
 }  // namespace
 
-Frame HttpResource::take(std::string& bytes) {
-  const std::size_t end = bytes.find("\r\n\r\n");
-  if (end == std::string::npos) return {};
-  const std::string head = bytes.substr(0, end + 2);
-  const std::string small_head = in_small_letters(head);
-  const auto length = header(head, small_head, "content-length");
-  const std::size_t size = number_in<std::size_t>(length).value_or(0);
-  if (size <= longest_body && bytes.size() < end + 4 + size) return {};
-  const std::string body = bytes.substr(end + 4, std::min(size, longest_body));
-  bytes.erase(0, end + 4 + size);
+/// Splits the bytes of a connection into requests.
+class HttpResource::RequestReader {
+ public:
+  /// Consumes `bytes` up to the end of the next request. Returns nothing if more bytes are needed.
+  /// A request with a long or chunked body is returned as soon as its header is complete, and later
+  /// calls discard the rest of that body.
+  std::optional<ParsedRequest> next(std::string& bytes) {
+    while (!failed_ && !bytes.empty()) {
+      if (!parser_ || parser_->is_done()) begin_request();
+      boost::beast::error_code error;
+      bytes.erase(0, parser_->put(boost::asio::buffer(bytes), error));
+      if (error && error != http::error::need_more) {
+        failed_ = true;
+        return ParsedRequest{.closes_connection = true,
+                             .error_response = http_response(bad_request, resource_usage)};
+      }
+      if (!returned_ && can_answer(*parser_)) {
+        returned_ = true;
+        return interpret_request(*parser_);
+      }
+      if (!parser_->is_done()) break;
+    }
+    if (failed_) bytes.clear();
+    return std::nullopt;
+  }
 
-  Asked asked;
-  // PHP reads to the end of the connection, whatever length it was told.
-  const std::string_view wish = header(small_head, small_head, "connection");
-  asked.last = wish == "close" || (wish != "keep-alive" && small_head.find(" http/1.0\r\n") < end);
-  ResourceRequest& request = asked.request;
-  const std::size_t space = head.find(' ');
-  const std::string method = head.substr(0, space);
-  std::string path = head.substr(space + 1, head.find(' ', space + 1) - space - 1);
-  path.erase(0, std::min(path.find_first_not_of('/'), path.size()));
-  request.resource = path;
-  request.write = method == "PUT" || method == "POST";
-  request.token = number_in<std::uint64_t>(header(head, small_head, "fencing-token")).value_or(0);
-  const auto if_match = number_in<std::uint64_t>(header(head, small_head, "if-match"));
-  const auto value = number_in<std::int64_t>(without_spaces(body));
-  if (!request.write && method != "GET") asked.wrong = "405 Method Not Allowed";
-  if (!header(head, small_head, "transfer-encoding").empty()) asked.wrong = "411 Length Required";
-  if (request.write && !value && asked.wrong.empty()) asked.wrong = "400 Bad Request";
-  request.value = value.value_or(0);
-  if (!asked.wrong.empty()) {
-    request = ResourceRequest();
-    request.resource = path;
-  } else if (WorkerSession* const session = session_()) {
-    log_.add(request, if_match, {session->process(), session->open_holds(), open_, thread_});
+ private:
+  void begin_request() {
+    parser_.emplace();
+    parser_->eager(true);
+    parser_->header_limit(std::numeric_limits<std::uint32_t>::max());
+    returned_ = false;
+  }
+
+  static bool can_answer(const HttpParser& parser) {
+    if (!parser.is_header_done()) return false;
+    return parser.is_done() || parser.chunked() ||
+           parser.content_length().value_or(0) > max_awaited_body;
+  }
+
+  std::optional<HttpParser> parser_;
+  bool returned_ = false;  // `next` has returned the request that is being parsed
+  bool failed_ = false;    // after a syntax error, the start of the next request is unknown
+};
+
+HttpResource::HttpResource(std::function<WorkerSession*()> session, ResourceLog& log)
+    : session_(std::move(session)), log_(log), reader_(std::make_unique<RequestReader>()) {}
+
+HttpResource::~HttpResource() = default;
+
+Frame HttpResource::take(std::string& bytes) {
+  std::optional<ParsedRequest> parsed = reader_->next(bytes);
+  if (!parsed) return {};
+  ResourceRequest& request = parsed->request;
+  WorkerSession* const session = session_();
+  if (session != nullptr && parsed->error_response.empty()) {
+    log_.add(request, parsed->if_match,
+             {session->process(), session->open_holds(), open_, thread_});
     session->begin_request(request);
   }
-  Frame frame = make_frame(request);
-  asked_.push_back(std::move(asked));
-  return frame;
+  pending_.push_back({request, parsed->closes_connection, std::move(parsed->error_response)});
+  return make_frame(request);
 }
 
 std::string HttpResource::bytes_of(const Frame& frame) {
   const auto* answer = content_of<ResourceAnswer>(frame);
-  if (answer == nullptr || asked_.empty()) return {};
-  const Asked asked = std::move(asked_.front());
-  asked_.pop_front();
-  is_over_ = asked.last;
-  if (!asked.wrong.empty()) {
-    return response(asked.wrong, {}, "GET or PUT a whole number, with its length\n");
+  if (answer == nullptr || pending_.empty()) return {};
+  const PendingRequest pending = std::move(pending_.front());
+  pending_.pop_front();
+  // PHP reads to the end of the connection, whatever Content-Length says.
+  is_over_ = pending.closes_connection;
+  if (!pending.error_response.empty()) return pending.error_response;
+  WorkerSession* const session = session_();
+  if (session != nullptr && pending.request.section != 0) {
+    log_.answer(pending.request, *answer);
+    session->end_request(pending.request, *answer);
   }
-  if (WorkerSession* const session = session_(); session != nullptr && asked.request.section != 0) {
-    log_.answer(asked.request, *answer);
-    session->end_request(asked.request, *answer);
-  }
-  if (!answer->accepted) return response("409 Conflict", {}, answer->refusal + "\n");
-  return response("200 OK", fmt::format("ETag: \"{}\"\r\n", answer->version),
-                  fmt::format("{}", answer->value));
+  if (!answer->accepted) return http_response("409 Conflict", answer->refusal + "\n");
+  return http_response("200 OK", fmt::format("{}", answer->value),
+                       fmt::format("ETag: \"{}\"\r\n", answer->version));
 }
 
 }  // namespace lockstep::workers

@@ -1,8 +1,9 @@
 #pragma once
 // The protected resource as a worker sees it: http://resource/<name>, whose body is a number. GET
-// reads it, PUT writes it; a fencing token goes into the header Fencing-Token, the version that was
-// read into If-Match.
+// reads it and PUT writes it. The Fencing-Token header carries the fencing token, and If-Match
+// carries the version that a write is based on.
 
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -14,29 +15,33 @@
 
 namespace lockstep::workers {
 
-/// One connection of a worker: HTTP/1.1 (RFC 9112), without chunks.
+/// Translates one HTTP/1.1 connection of a worker to and from the messages of the resource.
 class HttpResource final : public programs::Codec {
  public:
-  /// `session` returns that of the node's current process, or null if there is none.
-  HttpResource(std::function<WorkerSession*()> session, ResourceLog& log)
-      : session_(std::move(session)), log_(log) {}
+  /// `session` returns the session of the node's current process, or null if there is none.
+  HttpResource(std::function<WorkerSession*()> session, ResourceLog& log);
+  ~HttpResource() override;
 
+  /// An invalid request becomes a plain read, so that its error takes one round trip, too.
   Frame take(std::string& bytes) override;
   std::string bytes_of(const Frame& frame) override;
   void set_sender(std::uint64_t thread) override { thread_ = thread; }
   bool is_over() const override { return is_over_; }
 
  private:
-  struct Asked {
+  class RequestReader;  // keeps Boost.Beast out of this header
+
+  struct PendingRequest {
     ResourceRequest request;
-    bool last = false;  // it wants the connection to end with the answer
-    std::string wrong;  // what the worker is told instead of an answer: "405 Method Not Allowed"
+    bool closes_connection = false;
+    std::string error_response;  // sent instead of the resource's answer; empty for valid requests
   };
 
   std::function<WorkerSession*()> session_;
   ResourceLog& log_;
+  std::unique_ptr<RequestReader> reader_;
   std::shared_ptr<void> open_ = std::make_shared<bool>();  // the log sees when this is destroyed
-  std::deque<Asked> asked_;                                // and not answered yet
+  std::deque<PendingRequest> pending_;                     // oldest first
   std::uint64_t thread_ = 0;
   bool is_over_ = false;
 };
