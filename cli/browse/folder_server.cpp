@@ -1,16 +1,16 @@
-// The one file that knows Boost.Beast, which is slow to compile.
+// Boost.Beast is slow to compile, so the header does not include it.
 #include "cli/browse/folder_server.hpp"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/empty_body.hpp>
-#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/http/write.hpp>
 #include <chrono>
@@ -31,9 +31,6 @@ namespace beast = boost::beast;
 namespace fs = std::filesystem;
 namespace http = boost::beast::http;
 using asio::ip::tcp;
-using Executor = asio::io_context::executor_type;
-using Socket = asio::basic_stream_socket<tcp, Executor>;
-using Timer = asio::steady_timer::rebind_executor<Executor>::other;
 using Request = http::request<http::empty_body>;
 using Response = http::response<http::string_body>;
 
@@ -155,75 +152,51 @@ Response refusal() {
 }
 
 /// One connection: request, answer, and again, until the other side goes or says nothing more.
-/// Beast's own streams and their reading would double what this file costs the compiler.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(Socket socket, std::string folder, std::string host)
-      : socket_(std::move(socket)),
-        patience_(socket_.get_executor()),
-        folder_(std::move(folder)),
-        host_(std::move(host)) {}
+  Session(tcp::socket socket, std::string folder, std::string host)
+      : stream_(std::move(socket)), folder_(std::move(folder)), host_(std::move(host)) {}
 
   void read() {
-    parser_.emplace();
-    parser_->eager(true);
-    be_patient();
-    parse();
+    request_ = {};
+    response_ = {};
+    stream_.expires_after(timeout);
+    http::async_read(stream_, buffer_, request_,
+                     [self = shared_from_this()](beast::error_code error, std::size_t) {
+                       self->on_read(error);
+                     });
   }
 
  private:
-  /// A request has half a minute, and so has each piece of an answer.
-  void be_patient() {
-    patience_.expires_after(std::chrono::seconds(30));
-    patience_.async_wait([self = weak_from_this()](beast::error_code error) {
-      if (const auto waiting = self.lock(); waiting && !error) waiting->socket_.close(error);
-    });
+  static constexpr std::chrono::seconds timeout{30};
+  /// A large response gets extra time, because the client may be behind a slow SSH tunnel.
+  static constexpr std::size_t min_bytes_per_second = 10'000;
+
+  void on_read(beast::error_code error) {
+    if (!error) return write(response_to(request_, folder_, host_));
+    const bool is_http_error =
+        error.category() == make_error_code(http::error::bad_method).category();
+    const bool client_left =
+        error == http::error::end_of_stream || error == http::error::partial_message;
+    if (is_http_error && !client_left) write(refusal());
   }
 
-  void parse() {
-    beast::error_code problem = http::error::need_more;
-    if (!came_.empty()) came_.erase(0, parser_->put(asio::buffer(came_), problem));
-    if (parser_->is_done()) return answer(response_to(parser_->get(), folder_, host_));
-    if (problem && problem != http::error::need_more) return answer(refusal());
-    socket_.async_read_some(asio::buffer(piece_),
-                            [self = shared_from_this()](beast::error_code error, std::size_t size) {
-                              self->came_.append(self->piece_.data(), size);
-                              if (!error) self->parse();
-                            });
+  void write(Response response) {
+    response_ = std::move(response);
+    stream_.expires_after(timeout +
+                          std::chrono::seconds(response_.body().size() / min_bytes_per_second));
+    http::async_write(stream_, response_,
+                      [self = shared_from_this()](beast::error_code error, std::size_t) {
+                        if (!error && self->response_.keep_alive()) self->read();
+                      });
   }
 
-  void answer(Response response) {
-    std::ostringstream head;
-    head << response.base();
-    head_ = head.str();
-    body_ = std::move(response.body());
-    write(0, response.keep_alive());
-  }
-
-  void write(std::size_t sent, bool more) {
-    if (sent == head_.size() + body_.size()) {
-      std::string().swap(body_);
-      if (more) read();
-      return;
-    }
-    be_patient();
-    const std::array rest{asio::buffer(head_) + sent,
-                          asio::buffer(body_) + (sent - std::min(sent, head_.size()))};
-    socket_.async_write_some(
-        rest, [self = shared_from_this(), sent, more](beast::error_code error, std::size_t size) {
-          if (!error) self->write(sent + size, more);
-        });
-  }
-
-  Socket socket_;
-  Timer patience_;
+  beast::tcp_stream stream_;
   std::string folder_;
   std::string host_;
-  std::array<char, 4096> piece_{};
-  std::string came_;  // and is not parsed yet
-  std::optional<http::request_parser<http::empty_body>> parser_;
-  std::string head_;  // of the answer that is on its way
-  std::string body_;
+  beast::flat_buffer buffer_;
+  Request request_;
+  Response response_;
 };
 
 }  // namespace
@@ -262,7 +235,7 @@ struct FolderServer::Open {
       : folder(std::move(folder_)), acceptor(context, at), signals(context, SIGINT, SIGTERM) {}
 
   void accept() {
-    acceptor.async_accept([this](beast::error_code error, Socket socket) {
+    acceptor.async_accept([this](beast::error_code error, tcp::socket socket) {
       if (!error) std::make_shared<Session>(std::move(socket), folder, host())->read();
       if (acceptor.is_open()) accept();
     });
@@ -271,8 +244,8 @@ struct FolderServer::Open {
 
   std::string folder;
   asio::io_context context{1};
-  asio::basic_socket_acceptor<tcp, Executor> acceptor;
-  asio::basic_signal_set<Executor> signals;
+  tcp::acceptor acceptor;
+  asio::signal_set signals;
 };
 
 FolderServer::FolderServer(std::unique_ptr<Open> open) : open_(std::move(open)) {}
