@@ -25,6 +25,27 @@ constexpr std::string_view gave_up = "[gave up] ";
 constexpr std::string_view diverged = "[diverged] ";
 constexpr std::string_view program_error = "[program error] ";  // the run went on
 
+// The line that stores DrawSettings. It is part of the file format and must never be reworded,
+// because --resume and merge compare it with the line in older files.
+constexpr std::string_view strategy_key = "# drawn by ";
+constexpr std::string_view faults_key = "; faults: ";
+constexpr std::string_view fault_every_key = "; one every ";
+constexpr std::string_view empty_fault_list = "none";
+
+std::string write_draw_settings(const DrawSettings& settings) {
+  const std::string faults = fmt::format("{}", fmt::join(settings.faults, ", "));
+  return fmt::format("{}{}{}{}{}{}\n", strategy_key, settings.strategy, faults_key,
+                     settings.faults.empty() ? empty_fault_list : std::string_view(faults),
+                     fault_every_key, settings.fault_every);
+}
+
+/// Removes the text before `separator` from `text` and returns it. Also removes the separator.
+std::string_view take_until(std::string_view& text, std::string_view separator) {
+  const std::string_view field = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(field.size() + separator.size(), text.size()));
+  return field;
+}
+
 std::string end_of(const RunDone& run) {
   if (!run.gave_up.empty()) return std::string(gave_up) + run.gave_up;
   if (!run.diverged.empty()) return std::string(diverged) + run.diverged;
@@ -147,21 +168,25 @@ void count(SweepResult& result, const RunRow& run, Digest& digest) {
 
 }  // namespace
 
-bool draws_faults(const CampaignHead& head) {
-  // The first line of the settings is a part of the file's format: campaign_head writes it.
-  return head.settings.substr(0, head.settings.find('\n')).find("; faults: none;") ==
-         std::string::npos;
+std::optional<DrawSettings> read_draw_settings(const CampaignHead& head) {
+  std::string_view text = head.settings;
+  std::string_view line = take_until(text, "\n");
+  if (!take_until(line, strategy_key).empty()) return std::nullopt;
+  DrawSettings settings;
+  settings.strategy = take_until(line, faults_key);
+  std::string_view faults = take_until(line, fault_every_key);
+  if (line.empty()) return std::nullopt;
+  settings.fault_every = line;
+  if (faults == empty_fault_list) return settings;
+  while (!faults.empty()) settings.faults.emplace_back(take_until(faults, ", "));
+  return settings;
 }
 
 CampaignHead campaign_head(const DrawOptions& options, const std::string& strategy,
                            std::uint64_t planned) {
   CampaignHead head;
   head.build = build_identity();
-  head.settings =
-      fmt::format("# drawn by {}; faults: {}; one every {}\n", strategy,
-                  options.faults.empty() ? std::string("none")
-                                         : fmt::format("{}", fmt::join(options.faults, ", ")),
-                  to_text(options.fault_every));
+  head.settings = write_draw_settings({strategy, options.faults, to_text(options.fault_every)});
   if (draws_usual_trials(options) && !options.given.empty()) {
     head.settings += fmt::format("# as given: {}\n", fmt::join(options.given, ", "));
   }

@@ -1,6 +1,7 @@
 #pragma once
 // Between a sweep and the rows of a campaign.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,8 +16,17 @@ namespace lockstep {
 CampaignHead campaign_head(const DrawOptions& options, const std::string& strategy,
                            std::uint64_t planned);
 
-/// Whether the campaign with that head has any kinds of faults to draw from.
-bool draws_faults(const CampaignHead& head);
+/// How a campaign generates its runs. The first line of CampaignHead::settings stores these fields.
+struct DrawSettings {
+  std::string strategy{};
+  std::vector<std::string> faults{};  // empty if the campaign generates no faults
+  std::string fault_every{};          // "15 s"
+
+  friend bool operator==(const DrawSettings&, const DrawSettings&) = default;
+};
+
+/// Returns nothing if the head was not written by `campaign_head`.
+std::optional<DrawSettings> read_draw_settings(const CampaignHead& head);
 
 /// For SweepOptions::note: what a row needs of the whole Outcome.
 std::string pattern_note(const Outcome& outcome);

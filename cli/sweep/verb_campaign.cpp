@@ -14,8 +14,8 @@
 #include "formats/text/shell_word.hpp"
 #include "harness/campaign/merge.hpp"
 #include "harness/shrink.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/sweep_text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -67,7 +67,8 @@ FinishedSweep sweep_of(const Content& content) {
   }
   const std::string& settings = content.head.settings;
   sweep.drawn = settings.substr(2, settings.find('\n') - 2);
-  sweep.drew_faults = draws_faults(content.head);
+  const std::optional<DrawSettings> draw_settings = read_draw_settings(content.head);
+  sweep.drew_faults = !draw_settings || !draw_settings->faults.empty();
   return sweep;
 }
 
