@@ -15,7 +15,7 @@ extern char** environ;
 namespace lockstep {
 namespace {
 
-/// The words of $BROWSER, or xdg-open. No shell reads them.
+/// Splits $BROWSER at whitespace, without a shell. The default is xdg-open.
 std::vector<std::string> browser_command() {
   const char* wanted = std::getenv("BROWSER");
   std::istringstream text(wanted != nullptr && *wanted != '\0' ? wanted : "xdg-open");

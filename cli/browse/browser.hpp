@@ -1,14 +1,14 @@
 #pragma once
-// The user's browser.
+// Opens pages in the user's browser.
 
 #include <string>
 
 namespace lockstep {
 
-/// Starts it with a page, by $BROWSER or xdg-open, and does not wait for it. False: there is none.
+/// Starts $BROWSER or xdg-open, and does not wait for it. Returns false if it cannot be started.
 bool open_browser(const std::string& url);
 
-/// A file of this machine, as a browser takes it.
+/// The percent-encoded file:// URL of an absolute path.
 std::string file_url(const std::string& path);
 
 }  // namespace lockstep

@@ -56,17 +56,17 @@ std::string steps_markdown(const Outcome& outcome) {
 
 }  // namespace
 
-std::string result_before(const Taught& shown) {
+std::string result_before(const LessonRuns& shown) {
   if (shown.lesson.scenario.empty()) return shown.lesson.lock + ": " + cost(shown.before) + ".";
   return "Violated: " + listed_or_nothing(violated(shown.before)) + ".";
 }
 
-std::string result_after(const Taught& shown) {
+std::string result_after(const LessonRuns& shown) {
   if (shown.lesson.scenario.empty()) return shown.lesson.instead + ": " + cost(*shown.after) + ".";
   return "With it, the same run violates: " + listed_or_nothing(violated(*shown.after)) + ".";
 }
 
-std::string lesson_text(const Taught& shown, const std::string& folder) {
+std::string lesson_text(const LessonRuns& shown, const std::string& folder) {
   const Lesson& lesson = shown.lesson;
   std::string text = fmt::format("{}\n\n{}\n\n{}\n\n", lesson.title, wrapped(lesson.text, 0),
                                  wrapped(shown.story, 0));
@@ -79,7 +79,7 @@ std::string lesson_text(const Taught& shown, const std::string& folder) {
   return text + fmt::format("try it yourself: {}\n", lesson.command);
 }
 
-std::string lesson_json(const Taught& shown, const std::string& folder) {
+std::string lesson_json(const LessonRuns& shown, const std::string& folder) {
   const Lesson& lesson = shown.lesson;
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "lesson").field("name", lesson.name);
@@ -93,7 +93,7 @@ std::string lesson_json(const Taught& shown, const std::string& folder) {
   return json.text() + "\n";
 }
 
-std::string lesson_markdown(const Taught& shown) {
+std::string lesson_markdown(const LessonRuns& shown) {
   const Lesson& lesson = shown.lesson;
   std::string page = fmt::format("# {}\n\n{}\n\n", lesson.title, wrapped(lesson.text, 0));
   page += fmt::format("    lockstep lesson {}\n\n", lesson.name);

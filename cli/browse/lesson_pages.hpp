@@ -1,5 +1,5 @@
 #pragma once
-// A lesson with its two runs, told: on a terminal, as JSON, as HTML and as a page of docs/lessons.
+// Renders a lesson and its two runs as terminal text, JSON, HTML and a page of docs/lessons.
 
 #include <memory>
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace lockstep {
 
-struct Taught {
+struct LessonRuns {
   const Lesson& lesson;
   std::string story;
   std::string fix;
@@ -20,25 +20,25 @@ struct Taught {
   std::shared_ptr<const Outcome> after;
 };
 
-/// What the two runs came to, a sentence each.
-std::string result_before(const Taught& shown);
-std::string result_after(const Taught& shown);
+/// One sentence about the result of the run before the fix, or after it.
+std::string result_before(const LessonRuns& runs);
+std::string result_after(const LessonRuns& runs);
 
-/// `folder`: where its files are kept.
-std::string lesson_text(const Taught& shown, const std::string& folder);
-std::string lesson_json(const Taught& shown, const std::string& folder);
-/// What the pages of its first run say beside it.
-reports::Background background_of(const Taught& shown);
-/// The index.html of that folder: the question, the picture, the fix, and links to broken.html and
-/// fixed.html. `home`: a page that lists all lessons, and `playground`: that page; empty: there is
-/// none.
-std::string lesson_html(const Taught& shown, const std::string& home = {},
+/// `folder` is the directory that the lesson's files are saved to.
+std::string lesson_text(const LessonRuns& runs, const std::string& folder);
+std::string lesson_json(const LessonRuns& runs, const std::string& folder);
+/// The context that the pages of the first run show.
+reports::Background background_of(const LessonRuns& runs);
+/// The lesson's index.html: the question, the timeline, the fix, and links to broken.html and
+/// fixed.html. `home` and `playground` are the URLs of the lesson index and the playground. An
+/// empty URL omits the link.
+std::string lesson_html(const LessonRuns& runs, const std::string& home = {},
                         const std::string& playground = {});
-/// That page, whose lessons stand in folders beside it.
+/// The HTML index of all lessons. It links to one subdirectory for each lesson.
 std::string lesson_index();
-/// Its page of docs/lessons.
-std::string lesson_markdown(const Taught& shown);
-/// The page that lists all of them.
+/// The lesson's page in docs/lessons.
+std::string lesson_markdown(const LessonRuns& runs);
+/// The index page of docs/lessons.
 std::string lesson_list();
 
 }  // namespace lockstep

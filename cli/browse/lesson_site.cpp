@@ -1,4 +1,4 @@
-// Lessons as pages for a browser: what is asked, what happens, what helps, and what to try.
+// The HTML pages of lessons: the question, the failure, the fix, and a command to try.
 #include <fmt/core.h>
 
 #include "cli/browse/lesson_pages.hpp"
@@ -22,20 +22,20 @@ std::string link(const char* file, const std::string& text) {
 
 }  // namespace
 
-reports::Background background_of(const Taught& shown) {
-  const bool fixed = !shown.lesson.scenario.empty();
-  return {.title = shown.lesson.title,
-          .bug = shown.bug,
-          .source = shown.source,
-          .mended = shown.after,
-          .remedy = fixed ? "With the fix" : "With " + shown.lesson.instead};
+reports::Background background_of(const LessonRuns& runs) {
+  const bool fixed = !runs.lesson.scenario.empty();
+  return {.title = runs.lesson.title,
+          .bug = runs.bug,
+          .source = runs.source,
+          .mended = runs.after,
+          .remedy = fixed ? "With the fix" : "With " + runs.lesson.instead};
 }
 
-std::string lesson_html(const Taught& shown, const std::string& home,
+std::string lesson_html(const LessonRuns& runs, const std::string& home,
                         const std::string& playground) {
-  const Lesson& lesson = shown.lesson;
-  const reports::Background background = background_of(shown);
-  const reports::RunSummaryView tale(shown.before, background);
+  const Lesson& lesson = runs.lesson;
+  const reports::Background background = background_of(runs);
+  const reports::RunSummaryView summary(runs.before, background);
   std::string page = reports::page_begin(escaped(lesson.title), reports::PageMay::run_scripts) +
                      "<style>\n" + reports::run_summary_style() + "</style>\n" + style +
                      "</head>\n<body>\n<main>\n<p class=\"origin\"><b>Lockstep</b> ";
@@ -44,14 +44,14 @@ std::string lesson_html(const Taught& shown, const std::string& home,
       "<span>After {}</span></p>\n<h1>{}</h1>\n<p class=\"lead\">{}</p>\n<h2>What do you "
       "think?</h2>\n"
       "<p class=\"ask\">{}</p>\n<h2>What happens</h2>\n",
-      escaped(shown.source), escaped(lesson.title), escaped(lesson.text), escaped(lesson.question));
-  page += tale.lead() + tale.drawn() + "<p>" + escaped(shown.story) + "</p>\n" +
-          link("broken.html", result_before(shown));
+      escaped(runs.source), escaped(lesson.title), escaped(lesson.text), escaped(lesson.question));
+  page += summary.lead() + summary.drawn() + "<p>" + escaped(runs.story) + "</p>\n" +
+          link("broken.html", result_before(runs));
   page +=
       fmt::format("<details><summary>The answer</summary>\n<p class=\"ask\">{}</p>\n</details>\n",
                   escaped(lesson.answer));
-  page += fmt::format("<h2>What helps</h2>\n<p>{}</p>\n", escaped(shown.fix)) +
-          link("fixed.html", result_after(shown));
+  page += fmt::format("<h2>What helps</h2>\n<p>{}</p>\n", escaped(runs.fix)) +
+          link("fixed.html", result_after(runs));
   page += "<h2>Try it yourself</h2>\n";
   if (!playground.empty() && !lesson.scenario.empty()) {
     page += fmt::format(

@@ -1,15 +1,16 @@
 #pragma once
-// Where the playground stands, which is a page and no part of the command.
+// Finds the playground, which is an HTML file outside the executable.
 
 #include <filesystem>
 #include <string>
 
 namespace lockstep {
 
-/// Beside the command of that path, as it was installed or built. Empty: it was not built with it.
+/// Looks next to `program`, in its install prefix or build tree. Empty if the playground was not
+/// built.
 std::filesystem::path playground_page(const std::filesystem::path& program);
-/// Beside the command that runs.
+/// Looks next to the running executable.
 std::filesystem::path playground_page();
-std::string content_of(const std::filesystem::path& page);
+std::string read_page(const std::filesystem::path& page);
 
 }  // namespace lockstep

@@ -60,19 +60,19 @@ Checked<Scenario> scenario_of(const Lesson& lesson, const std::string& lock) {
   return options->base;
 }
 
-Checked<Taught> taught(const Lesson& lesson) {
+Checked<LessonRuns> taught(const Lesson& lesson) {
   if (lesson.scenario.empty()) {
     const Checked<Scenario> before = scenario_of(lesson, lesson.lock);
     if (!before) return complain(before.error());
     const Checked<Scenario> after = scenario_of(lesson, lesson.instead);
     if (!after) return complain(after.error());
-    return Taught{lesson,
-                  lesson.story,
-                  lesson.fix,
-                  lesson.source,
-                  {},
-                  timed_run(*before, true).outcome,
-                  std::make_shared<const Outcome>(timed_run(*after, true).outcome)};
+    return LessonRuns{lesson,
+                      lesson.story,
+                      lesson.fix,
+                      lesson.source,
+                      {},
+                      timed_run(*before, true).outcome,
+                      std::make_shared<const Outcome>(timed_run(*after, true).outcome)};
   }
   const NamedScenario* broken = find_named_scenario(lesson.scenario);
   const NamedScenario* fixed = find_named_scenario(lesson.scenario + "-fixed");
@@ -81,19 +81,19 @@ Checked<Taught> taught(const Lesson& lesson) {
                        "lesson " + lesson.name);
   }
   const ScenarioAbout& about = broken->about;
-  Taught shown{lesson,
-               about.story,
-               about.fix,
-               about.source,
-               about.bug,
-               timed_run(broken->scenario, true).outcome,
-               std::make_shared<const Outcome>(timed_run(fixed->scenario, true).outcome)};
+  LessonRuns shown{lesson,
+                   about.story,
+                   about.fix,
+                   about.source,
+                   about.bug,
+                   timed_run(broken->scenario, true).outcome,
+                   std::make_shared<const Outcome>(timed_run(fixed->scenario, true).outcome)};
   shown.before.kept_for = about.violates;
   add_counterfactuals(shown.before, fixed);
   return shown;
 }
 
-std::vector<OutputFile> files_of(const Taught& shown, const std::string& home = {},
+std::vector<OutputFile> files_of(const LessonRuns& shown, const std::string& home = {},
                                  const std::string& playground = {}) {
   reports::Background before = background_of(shown);
   before.question = shown.lesson.question;
@@ -113,9 +113,9 @@ Checked<ExitCode> write_site(const LessonRequest& request, VerbContext context) 
   if (const Checked<void> ok = check_output(folder); !ok) return complain(ok.error());
   std::vector<OutputFile> pages = {{"index.html", lesson_index()}};
   const std::filesystem::path playground = playground_page();
-  if (!playground.empty()) pages.push_back({"playground.html", content_of(playground)});
+  if (!playground.empty()) pages.push_back({"playground.html", read_page(playground)});
   for (const Lesson& one : all_lessons()) {
-    const Checked<Taught> shown = taught(one);
+    const Checked<LessonRuns> shown = taught(one);
     if (!shown) return complain(shown.error());
     const auto kept = write_output(
         folder + "/" + one.name,
@@ -150,7 +150,7 @@ Checked<ExitCode> lesson(const LessonRequest& request, VerbContext context) {
   if (!request.markdown) {
     if (const Checked<void> ok = check_output(folder); !ok) return complain(ok.error());
   }
-  const Checked<Taught> shown = taught(**known);
+  const Checked<LessonRuns> shown = taught(**known);
   if (!shown) return complain(shown.error());
   if (request.markdown) {
     context.terminal.out << lesson_markdown(*shown);

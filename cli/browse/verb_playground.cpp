@@ -1,5 +1,5 @@
-// lockstep playground: the page with the simulator in it, which is built and installed beside the
-// command and needs neither.
+// lockstep playground: opens or saves a self-contained HTML page that runs the simulator. The page
+// is built and installed next to the executable.
 #include <filesystem>
 
 #include "cli/browse/browser.hpp"
@@ -23,7 +23,7 @@ Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext 
                      "in the sources of Lockstep, build it first: ./dev playground"});
   }
   if (!request.file.empty()) {
-    if (const auto written = write_whole_file(request.file, content_of(page)); !written) {
+    if (const auto written = write_whole_file(request.file, read_page(page)); !written) {
       return complain(written.error());
     }
     page = fs::absolute(request.file);

@@ -1,6 +1,6 @@
 #pragma once
-// Very large histories of locks are judged part by part, and what is fine is let go of: what is
-// left is told as any other history.
+// Checks a very large lock history part by part, and discards the parts without a violation. The
+// remaining events are reported like any other history.
 
 #include <optional>
 
@@ -8,10 +8,10 @@
 
 namespace lockstep {
 
-/// Nothing where the request or the file needs the whole history at once, and for files of less
-/// than `least` bytes.
+/// Returns nothing if the request or the file needs the whole history at once, or if the file has
+/// fewer than `min_size` bytes.
 std::optional<CheckCase> check_in_parts(const CheckRequest& request, const Model* model,
                                         const Terms& terms,
-                                        std::uintmax_t least = std::uintmax_t{64} << 20);
+                                        std::uintmax_t min_size = std::uintmax_t{64} << 20);
 
 }  // namespace lockstep

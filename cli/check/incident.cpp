@@ -14,16 +14,16 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_others = 5;
-constexpr std::size_t widest_line = 140;
+constexpr std::size_t max_other_overlaps = 5;
+constexpr std::size_t max_quoted_width = 140;
 
-/// Times as the files tell them; the day only where there are several.
-class Times {
+/// Formats times as the files write them. Shows the date only if the history spans several days.
+class TimeFormatter {
  public:
-  explicit Times(const CheckCase& checked)
-      : timed_(are_told(checked)),
+  explicit TimeFormatter(const CheckCase& checked)
+      : timed_(has_timestamps(checked)),
         dated_(checked.file().east.has_value()),
-        east_(checked.file().east.value_or(0)) {
+        utc_offset_minutes_(checked.file().east.value_or(0)) {
     if (!dated_) return;
     if (checked.running) {
       one_day_ = day_of(checked.running->first) == day_of(checked.running->last);
@@ -35,8 +35,7 @@ class Times {
     one_day_ = day_of(first->time) == day_of(last->time);
   }
 
-  /// Do the files tell any?
-  static bool are_told(const CheckCase& checked) {
+  static bool has_timestamps(const CheckCase& checked) {
     if (const auto& all = checked.running) {
       return all->first != WorldTime{} || all->last != WorldTime{};
     }
@@ -48,11 +47,11 @@ class Times {
 
   std::string operator()(WorldTime at) const {
     if (!dated_) return length(at - WorldTime{});
-    const std::string text = clock_text(nanos(at), east_);
-    const bool no_day = text.starts_with("1970-01-0");  // times of day, beyond midnight
+    const std::string text = clock_text(nanos(at), utc_offset_minutes_);
+    const bool no_day = text.starts_with("1970-01-0");  // the files have only times of day
     if (one_day_ || no_day) return text.substr(text.find(' ') + 1);
     return text.starts_with("1972-") || text.starts_with("1973-") ? text.substr(5)
-                                                                  : text;  // the file says no year
+                                                                  : text;  // the files have no year
   }
 
   /// "0.7 s", "12 ms"
@@ -63,24 +62,26 @@ class Times {
   }
 
  private:
-  std::string day_of(WorldTime at) const { return clock_text(nanos(at), east_).substr(0, 10); }
+  std::string day_of(WorldTime at) const {
+    return clock_text(nanos(at), utc_offset_minutes_).substr(0, 10);
+  }
 
   bool timed_;
   bool dated_;
-  int east_;  // minutes east of UTC
+  int utc_offset_minutes_;  // minutes east of UTC
   bool one_day_ = false;
 };
 
-std::string lock_named(const std::string& key) {
+std::string lock_label(const std::string& key) {
   return key.empty() ? "the lock" : reports::printable(key);
 }
 
-bool is_unseen(const Operation& release) {
+bool is_inferred_release(const Operation& release) {
   return release.invoked->error == unseen_release;
 }
 
-/// The line that stands there; of a file that was not kept, from the disk.
-std::string line_of(const SourceFile& source, const Place& at) {
+/// Returns the source line at `at`. Reads it from disk if the file's content was not kept.
+std::string source_line(const SourceFile& source, const Place& at) {
   std::string line;
   if (source.content.empty()) {
     std::ifstream file(source.path, std::ios::binary);
@@ -93,35 +94,36 @@ std::string line_of(const SourceFile& source, const Place& at) {
   return line;
 }
 
-class Teller {
+class IncidentPrinter {
  public:
-  Teller(const Incident& incident, std::ostream& out)
+  IncidentPrinter(const Incident& incident, std::ostream& out)
       : incident_(incident), times_(incident.checked), out_(out) {}
 
-  void tell() {
-    std::vector<Overlap> worst = incident_.holdings.overlaps;
-    if (worst.empty()) {
-      nobody();
+  void print() {
+    std::vector<Overlap> overlaps = incident_.holdings.overlaps;
+    if (overlaps.empty()) {
+      print_no_overlap();
       return;
     }
-    sort_stably(worst, [](const Overlap& a, const Overlap& b) { return a.length() > b.length(); });
-    if (const std::vector<std::string> open = incident_.unsettled(); !open.empty()) {
-      doubts(open);
+    sort_stably(overlaps,
+                [](const Overlap& a, const Overlap& b) { return a.length() > b.length(); });
+    if (const std::vector<std::string> open = incident_.ambiguities(); !open.empty()) {
+      print_ambiguities(open);
       out_ << "as the files stand, ";
     } else if (!incident_.decided() && incident_.skew == 0ns) {
       out_ << "too close to tell: the files have one time for both, and by the order of their "
               "lines\n";
     } else if (!incident_.decided()) {
       out_ << fmt::format("too close to tell: clocks may be {} apart, and by the files\n",
-                          Times::length(incident_.skew.value_or(0ns)));
+                          TimeFormatter::length(incident_.skew.value_or(0ns)));
     }
-    out_ << sentence(worst.front()) << "\n";
-    evidence(worst.front());
-    if (worst.size() == 1) return;
+    out_ << describe_overlap(overlaps.front()) << "\n";
+    print_evidence(overlaps.front());
+    if (overlaps.size() == 1) return;
     out_ << fmt::format("  that was the longest of {} times\n",
-                        reports::grouped(worst.size() + incident_.holdings.unlisted));
-    for (std::size_t i = 1; i < std::min(worst.size(), most_others + 1); ++i) {
-      out_ << "  " << sentence(worst[i]) << "\n";
+                        reports::grouped(overlaps.size() + incident_.holdings.unlisted));
+    for (std::size_t i = 1; i < std::min(overlaps.size(), max_other_overlaps + 1); ++i) {
+      out_ << "  " << describe_overlap(overlaps[i]) << "\n";
     }
   }
 
@@ -130,10 +132,10 @@ class Teller {
     return reports::printable(owner_of(incident_.operations[operation]));
   }
 
-  std::string sentence(const Overlap& one) const {
+  std::string describe_overlap(const Overlap& one) const {
     std::string text = fmt::format("{} and {} both held {}", owner(one.earlier), owner(one.later),
-                                   lock_named(one.key));
-    if (times_.are_known()) text += span(one);
+                                   lock_label(one.key));
+    if (times_.are_known()) text += describe_span(one);
     if (one.key.empty() && incident_.checked.recorded.of_locks) {
       text += "; no line names the lock, so all are taken for one";
     }
@@ -141,14 +143,14 @@ class Teller {
   }
 
   /// " from 10:15:02.300 to 10:15:03.000 (0.7 s)"
-  std::string span(const Overlap& one) const {
+  std::string describe_span(const Overlap& one) const {
     if (!one.ended) return fmt::format(" from {} to the end of the record", times_(one.from));
-    const bool unseen = is_unseen(incident_.operations[*one.ended]);
-    if (!unseen || one.length() > 0ns) {
+    const bool inferred = is_inferred_release(incident_.operations[*one.ended]);
+    if (!inferred || one.length() > 0ns) {
       return fmt::format(" from {} to {} ({}{})", times_(one.from), times_(one.to),
-                         Times::length(one.length()), unseen ? " at least" : "");
+                         TimeFormatter::length(one.length()), inferred ? " at least" : "");
     }
-    const bool known = one.other && !is_unseen(incident_.operations[*one.other]);
+    const bool known = one.other && !is_inferred_release(incident_.operations[*one.other]);
     const std::string other =
         known ? fmt::format("{} let go at {}, but ", owner(*one.other),
                             times_(incident_.operations[*one.other].invoked->time))
@@ -157,20 +159,20 @@ class Teller {
                        owner(*one.ended));
   }
 
-  void evidence(const Overlap& one) {
-    line(*incident_.operations[one.earlier].completed, "took it");
-    line(*incident_.operations[one.later].completed, "took it");
+  void print_evidence(const Overlap& one) {
+    print_event(*incident_.operations[one.earlier].completed, "took it");
+    print_event(*incident_.operations[one.later].completed, "took it");
     if (!one.ended) return;
     const Operation& end = incident_.operations[*one.ended];
-    if (!is_unseen(end)) {
-      line(*end.invoked, "let it go");
+    if (!is_inferred_release(end)) {
+      print_event(*end.invoked, "let it go");
     } else if (one.length() > 0ns) {
-      line(*end.invoked, "is last known to hold it, and never said that it let go");
+      print_event(*end.invoked, "is last known to hold it, and never said that it let go");
     }
   }
 
-  /// When, who, what, and the line that says so.
-  void line(const Op& op, std::string_view what) {
+  /// Prints the time, owner and action of an event, and quotes its source line.
+  void print_event(const Op& op, std::string_view what) {
     const HistoryFile& file = incident_.checked.file();
     const Place at = file.places[static_cast<std::size_t>(&op - file.history.data())];
     const SourceFile& source = incident_.checked.recorded.sources[at.file];
@@ -179,22 +181,22 @@ class Teller {
     out_ << fmt::format("  {}{} {}, {}:{}\n", when, reports::printable(who), what,
                         reports::printable(source.path), to_text(at));
     if (at.line == 0) return;
-    const std::string text = line_of(source, at);
-    if (text.size() < 3) return;  // the brace with which an object begins
-    const bool cut = text.size() > widest_line;
-    out_ << fmt::format("      {}{}\n", reports::printable(text.substr(0, widest_line)),
+    const std::string text = source_line(source, at);
+    if (text.size() < 3) return;  // only the opening brace of an object
+    const bool cut = text.size() > max_quoted_width;
+    out_ << fmt::format("      {}{}\n", reports::printable(text.substr(0, max_quoted_width)),
                         cut ? "..." : "");
   }
 
-  /// None are seen to, but what the files leave open may hide it.
-  void doubts(const std::vector<std::string>& doubts) {
+  /// Prints why the files cannot answer the question.
+  void print_ambiguities(const std::vector<std::string>& reasons) {
     out_ << "it can't be told whether two held a lock at once\n";
-    for (const std::string& doubt : doubts) out_ << "  " << reports::printable(doubt) << "\n";
+    for (const std::string& reason : reasons) out_ << "  " << reports::printable(reason) << "\n";
   }
 
-  void nobody() {
+  void print_no_overlap() {
     if (!incident_.checked.file().doubts.empty()) {
-      doubts(incident_.checked.file().doubts);
+      print_ambiguities(incident_.checked.file().doubts);
       return;
     }
     const Holdings& all = incident_.holdings;
@@ -202,30 +204,31 @@ class Teller {
     const std::string near =
         !closest ? std::string()
                  : fmt::format("{} let go of {} at {}, {} before {} had it",
-                               owner(closest->release), lock_named(closest->key),
+                               owner(closest->release), lock_label(closest->key),
                                times_(incident_.operations[closest->release].invoked->time),
-                               Times::length(closest->gap), owner(closest->acquire));
+                               TimeFormatter::length(closest->gap), owner(closest->acquire));
     if (!incident_.decided()) {
       const Duration skew = incident_.skew.value_or(0ns);
-      const std::string why = skew == 0ns ? "the files have one time for both"
-                                          : "clocks may be " + Times::length(skew) + " apart";
+      const std::string why = skew == 0ns
+                                  ? "the files have one time for both"
+                                  : "clocks may be " + TimeFormatter::length(skew) + " apart";
       out_ << fmt::format("too close to tell: {}, and\n  {}\n", why, near);
       return;
     }
     out_ << fmt::format("no two held a lock at once: {} of {}\n",
-                        reports::counted(all.holds + incident_.checked.passed.holds, "hold"),
-                        reports::counted(all.locks + incident_.checked.passed.locks, "lock"));
+                        reports::counted(all.holds + incident_.checked.discarded.holds, "hold"),
+                        reports::counted(all.locks + incident_.checked.discarded.locks, "lock"));
     if (closest && times_.are_known()) out_ << fmt::format("  the closest: {}\n", near);
   }
 
   const Incident& incident_;
-  Times times_;
+  TimeFormatter times_;
   std::ostream& out_;
 };
 
 }  // namespace
 
-std::vector<std::string> Incident::unsettled() const {
+std::vector<std::string> Incident::ambiguities() const {
   const HistoryFile& file = checked.file();
   const bool shared = checked.model.name.ends_with("semaphore");
   const auto file_of = [&](std::size_t operation) {
@@ -249,22 +252,22 @@ std::vector<std::string> Incident::unsettled() const {
 
 bool Incident::decided() const {
   if (holdings.overlaps.empty() && !checked.file().doubts.empty()) return false;
-  if (!unsettled().empty()) return false;
+  if (!ambiguities().empty()) return false;
   return !skew || decided_within(holdings, operations, *skew, checked.same_clock());
 }
 
 bool is_incident(const CheckCase& checked) {
   const bool dated = checked.file().east.has_value();
-  const bool of_locks =
+  const bool only_locks =
       std::all_of(checked.file().history.begin(), checked.file().history.end(), [](const Op& op) {
         return op.process == nemesis_process || op.f == "acquire" || op.f == "release";
       });
-  return of_locks && (dated || checked.recorded.of_locks ||
-                      (checked.request.model.empty() && Times::are_told(checked)));
+  return only_locks && (dated || checked.recorded.of_locks ||
+                        (checked.request.model.empty() && TimeFormatter::has_timestamps(checked)));
 }
 
-void tell_incident(const Incident& incident, std::ostream& out) {
-  Teller(incident, out).tell();
+void print_incident(const Incident& incident, std::ostream& out) {
+  IncidentPrinter(incident, out).print();
 }
 
 void write_overlaps(JsonWriter& json, const Incident& incident) {

@@ -1,6 +1,6 @@
 #pragma once
-// The answer to "did two hold it at once?" in the words of an incident: who, which lock, from when
-// to when in the times of the files, and by which lines.
+// Answers "did two clients hold the lock at once?" as an incident report: the owners, the lock, the
+// start and end in the files' own times, and the source lines.
 
 #include "checker/overlaps.hpp"
 #include "cli/check/input.hpp"
@@ -15,19 +15,19 @@ struct Incident {
   Holdings holdings;
   std::optional<Duration> skew{};
 
-  /// False where clocks may differ by more than what the verdict rests on, or where the files leave
-  /// open what it rests on.
+  /// False if the result depends on a time difference within the clock skew, or on something that
+  /// the files leave ambiguous.
   bool decided() const;
-  /// Why none of the overlaps is certain; nothing where one is.
-  std::vector<std::string> unsettled() const;
+  /// The reasons why no overlap is certain. Empty if at least one overlap is certain.
+  std::vector<std::string> ambiguities() const;
 };
 
-/// The files tell when things happened, and of locks alone.
+/// Whether the history has only lock operations, and times that an incident report can quote.
 bool is_incident(const CheckCase& checked);
 
-void tell_incident(const Incident& incident, std::ostream& out);
+void print_incident(const Incident& incident, std::ostream& out);
 
-/// "overlaps": each with its owners, times and lines.
+/// Writes the "overlaps" array: the owners, times and source lines of each overlap.
 void write_overlaps(JsonWriter& json, const Incident& incident);
 
 }  // namespace lockstep

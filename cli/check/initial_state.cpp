@@ -12,7 +12,7 @@
 namespace lockstep {
 namespace {
 
-/// Registers have values; all else that is judged here is held.
+/// Registers start with a value. The other models start with a holder, or free.
 bool has_values(const Model& model) {
   return model.name == "register" || model.name == "cas-register" || model.name == "kv";
 }
@@ -21,8 +21,9 @@ bool is_lock(const Model& model) {
   return model.name.ends_with("mutex") || model.name == "lease";
 }
 
-/// Tries the values that a key was seen with, one after the other, until one explains its history.
-std::map<std::string, OpValue> likely_beginnings(const CheckCase& checked, Terms terms) {
+/// For each key, tries its observed values in turn as the initial value, until one explains its
+/// history.
+std::map<std::string, OpValue> infer_initial_values(const CheckCase& checked, Terms terms) {
   terms.witness = terms.core = false;
   auto possible = possible_beginnings(checked.file().history);
   std::map<std::string, OpValue> chosen;
@@ -43,7 +44,7 @@ std::map<std::string, OpValue> likely_beginnings(const CheckCase& checked, Terms
       if (next > values->second.size()) continue;
       more = true;
       if (next == values->second.size()) {
-        chosen.erase(finding.key);  // as it is judged without --initial
+        chosen.erase(finding.key);  // no value fits, so check it as without --initial
       } else {
         chosen[finding.key] = values->second[next];
       }
@@ -54,7 +55,7 @@ std::map<std::string, OpValue> likely_beginnings(const CheckCase& checked, Terms
 
 }  // namespace
 
-Checked<void> settle_beginning(CheckCase& checked, const Terms& terms) {
+Checked<void> apply_initial_state(CheckCase& checked, const Terms& terms) {
   if (!checked.request.initial) return {};
   const std::string& initial = *checked.request.initial;
   HistoryFile& file = checked.recorded.file;
@@ -76,7 +77,7 @@ Checked<void> settle_beginning(CheckCase& checked, const Terms& terms) {
     begin_with(file, each_key(file.history, number ? OpValue{*number} : OpValue{initial}));
     return {};
   }
-  const std::map<std::string, OpValue> chosen = likely_beginnings(checked, terms);
+  const std::map<std::string, OpValue> chosen = infer_initial_values(checked, terms);
   begin_with(file, chosen);
   for (const auto& [key, value] : chosen) {
     if (file.notes.size() > 20) break;
@@ -86,7 +87,7 @@ Checked<void> settle_beginning(CheckCase& checked, const Terms& terms) {
   return {};
 }
 
-std::string hint_of_beginning(const CheckCase& checked, const Judgement& judgement) {
+std::string initial_state_hint(const CheckCase& checked, const Judgement& judgement) {
   if (judgement.status != Status::violated || checked.request.initial) return {};
   if (is_lock(checked.model)) {
     if (!may_begin_held(checked.file().history)) return {};

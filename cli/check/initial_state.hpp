@@ -1,5 +1,5 @@
 #pragma once
-// --initial: what was so when the recording began.
+// Implements --initial: the state at the start of the recording.
 
 #include <string>
 
@@ -7,11 +7,11 @@
 
 namespace lockstep {
 
-/// Puts what --initial says before the history: a value of registers, or who held a lock. Of
-/// "unknown" registers begin with whatever explains their history, if anything does.
-Checked<void> settle_beginning(CheckCase& checked, const Terms& terms);
+/// Prepends the initial state to the history: the registers' value, or a lock's holder. With
+/// "unknown", each register starts with a value that explains its history, if there is one.
+Checked<void> apply_initial_state(CheckCase& checked, const Terms& terms);
 
-/// What to try where a violation may come from what was so before the recording; else nothing.
-std::string hint_of_beginning(const CheckCase& checked, const Judgement& judgement);
+/// Suggests --initial if the state before the recording may explain a violation. Otherwise empty.
+std::string initial_state_hint(const CheckCase& checked, const Judgement& judgement);
 
 }  // namespace lockstep

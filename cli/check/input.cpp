@@ -11,8 +11,8 @@
 namespace lockstep {
 namespace {
 
-/// The patterns of --line; of @FILE those in the file.
-Checked<std::vector<LinePattern>> lines_of(const CheckRequest& request) {
+/// Parses the --line patterns. A value of the form @FILE names a file with one pattern per line.
+Checked<std::vector<LinePattern>> line_patterns_of(const CheckRequest& request) {
   std::vector<std::string> texts;
   for (const std::string& text : request.lines) {
     if (!text.starts_with('@')) {
@@ -34,8 +34,8 @@ Checked<std::vector<LinePattern>> lines_of(const CheckRequest& request) {
   return std::move(*patterns);
 }
 
-/// --dates and --word.
-Checked<GapTerms> gaps_of(const CheckRequest& request) {
+/// Parses --dates and --word.
+Checked<GapTerms> gap_terms_of(const CheckRequest& request) {
   GapTerms terms;
   if (request.dates) {
     if (*request.dates != "day-first" && *request.dates != "month-first") {
@@ -71,24 +71,24 @@ Checked<std::vector<OwnField>> own_fields_of(const CheckRequest& request) {
   return fields;
 }
 
-bool is_of_locks(const Op& op) {
+bool is_lock_event(const Op& op) {
   return op.process == nemesis_process || op.f == "acquire" || op.f == "release";
 }
 
-/// What is judged where nobody said: the locks, if the history knows any. What it tells of
-/// registers beside them is left out, and told.
-Checked<const Model*> model_for(HistoryFile& file) {
-  const auto other = std::find_if_not(file.history.begin(), file.history.end(), is_of_locks);
+/// Chooses the model if there is no --model: owner-mutex, if the history has lock operations.
+/// Removes all other operations from `file`, and adds a note about that.
+Checked<const Model*> default_model_for(HistoryFile& file) {
+  const auto other = std::find_if_not(file.history.begin(), file.history.end(), is_lock_event);
   if (other == file.history.end()) return find_model("owner-mutex");
   const bool locks = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
-    return op.process != nemesis_process && is_of_locks(op);
+    return op.process != nemesis_process && is_lock_event(op);
   });
   if (locks) {
     add_note(file,
              fmt::format("only acquire and release are judged; for {} add --model", other->f));
     HistoryFile rest;
     for (std::size_t i = 0; i < file.history.size(); ++i) {
-      if (!is_of_locks(file.history[i])) continue;
+      if (!is_lock_event(file.history[i])) continue;
       rest.history.push_back(std::move(file.history[i]));
       rest.places.push_back(file.places[i]);
     }
@@ -105,8 +105,8 @@ Checked<const Model*> model_for(HistoryFile& file) {
                                  compares ? "cas-" : ""));
 }
 
-/// Does the model read this event, as a history by itself?
-bool reads(const Model& model, const Op& op) {
+/// Whether the model accepts a history that consists of only this operation.
+bool model_accepts(const Model& model, const Op& op) {
   History alone{op, op};
   alone[0].type = OpType::invoke;
   alone[1].type = OpType::ok;
@@ -115,32 +115,32 @@ bool reads(const Model& model, const Op& op) {
          model.check(*operations, {.permits = 1, .witness = false, .core = false}).has_value();
 }
 
-/// A plug-in's model may have "enter" or "lock" for operations of its own. One that reads any name
-/// does not show by that which it knows.
+/// A plugin's model may have its own operation names, such as "enter" or "lock". A model that
+/// accepts every name does not count as understanding any of them.
 std::function<bool(const Op&)> understood_by(const Model* model) {
   if (model == nullptr) return {};
   return [model](const Op& op) {
     Op nameless = op;
     nameless.f = "?";
-    return reads(*model, op) && !reads(*model, nameless);
+    return model_accepts(*model, op) && !model_accepts(*model, nameless);
   };
 }
 
-/// The models take 0 for no token, but a counter that began anew gives it, too.
-void tell_lacking_tokens(HistoryFile& file) {
+/// The models interpret 0 as "no token", but a counter that was reset also returns 0.
+void note_missing_tokens(HistoryFile& file) {
   const auto operations = operations_of(file.history);
   if (!operations) return;
-  const auto lacking =
+  const auto missing =
       std::count_if(operations->begin(), operations->end(), [](const Operation& one) {
         return one.outcome() == OpType::ok && one.f() == "acquire" && one.token() == 0;
       });
-  if (lacking == 0) return;
+  if (missing == 0) return;
   add_note(file, fmt::format("{} came back without a token, or with 0, which is taken for none: "
                              "only the other tokens are compared",
-                             reports::counted(static_cast<std::uint64_t>(lacking), "acquire")));
+                             reports::counted(static_cast<std::uint64_t>(missing), "acquire")));
 }
 
-/// Is nothing asked of the files but whether two held a lock at once?
+/// Whether the request only asks if two clients held a lock at once.
 bool can_be_brief(const CheckRequest& request, const Model* model) {
   return request.exports.empty() && request.output.empty() && request.lines.empty() &&
          request.words.empty() && request.fields.empty() && request.encoding.empty() &&
@@ -176,8 +176,8 @@ std::string CheckCase::formats() const {
   return reports::listed(formats);
 }
 
-tl::unexpected<Complaint> CheckCase::refused(const HistoryError& error,
-                                             const std::string& advice) const {
+tl::unexpected<Complaint> CheckCase::error_at(const HistoryError& error,
+                                              const std::string& advice) const {
   const Place at = file().places[error.position];
   return bad_file(recorded.sources[at.file].path, {}, FileError{at, error.text, advice});
 }
@@ -226,10 +226,10 @@ Checked<Terms> terms_of(const CheckRequest& request, const Model& model) {
 
 Checked<std::optional<std::int64_t>> time_unit_of(const CheckRequest& request) {
   if (!request.time_unit) return std::nullopt;
-  for (const auto& [name, worth] :
+  for (const auto& [name, nanoseconds] :
        {std::pair("ns", std::int64_t{1}), std::pair("us", std::int64_t{1'000}),
         std::pair("ms", std::int64_t{1'000'000}), std::pair("s", std::int64_t{1'000'000'000})}) {
-    if (*request.time_unit == name) return std::optional(worth);
+    if (*request.time_unit == name) return std::optional(nanoseconds);
   }
   return wrong_usage("times are in ns, us, ms or s", "--time-unit " + *request.time_unit);
 }
@@ -244,12 +244,13 @@ Checked<std::optional<Duration>> skew_of(const CheckRequest& request) {
   return std::optional(skew);
 }
 
-Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, bool all) {
-  Checked<std::vector<LinePattern>> lines = lines_of(request);
+Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model,
+                                    bool keep_all_events) {
+  Checked<std::vector<LinePattern>> lines = line_patterns_of(request);
   if (!lines) return complain(lines.error());
   const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
   if (!unit) return complain(unit.error());
-  const Checked<GapTerms> gaps = gaps_of(request);
+  const Checked<GapTerms> gaps = gap_terms_of(request);
   if (!gaps) return complain(gaps.error());
   const Checked<std::vector<OwnField>> fields = own_fields_of(request);
   if (!fields) return complain(fields.error());
@@ -259,7 +260,7 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
                                          .is_understood = understood_by(model)},
                            .lines = std::move(*lines),
                            .code_page = request.encoding,
-                           .in_brief = !all && can_be_brief(request, model),
+                           .in_brief = !keep_all_events && can_be_brief(request, model),
                            .fields = *fields,
                            .reentrant = model != nullptr && model->name.starts_with("reentrant")};
   auto recorded = read_recorded_files(request.files, terms);
@@ -268,7 +269,7 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
     return bad_file(why.source.path, why.source.content, why.error);
   }
   if (model == nullptr) {
-    const Checked<const Model*> guessed = model_for(recorded->file);
+    const Checked<const Model*> guessed = default_model_for(recorded->file);
     if (!guessed) return complain(guessed.error());
     model = *guessed;
   }
@@ -277,10 +278,10 @@ Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, b
                     {whole_file, "a lease is judged by times, and this history has none",
                      "record when each call and each reply was, or judge it as owner-mutex"});
   }
-  if (model->name.ends_with("fenced-mutex")) tell_lacking_tokens(recorded->file);
+  if (model->name.ends_with("fenced-mutex")) note_missing_tokens(recorded->file);
   const LeftOut& left_out = recorded->left_out;
-  const Passed passed{left_out.events, left_out.operations, left_out.holds};
-  return CheckCase{request, *model, std::move(*recorded), passed, {}};
+  const DiscardedCounts discarded{left_out.events, left_out.operations, left_out.holds};
+  return CheckCase{request, *model, std::move(*recorded), discarded, {}};
 }
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
 #pragma once
-// What `lockstep check` is given: files of any kind, and what the options say of them.
+// The input of `lockstep check`: files in any format, and the options that describe them.
 
 #include <optional>
 #include <string>
@@ -14,9 +14,9 @@
 
 namespace lockstep {
 
-/// How much was judged already, found to be fine, and let go of (cli/check/in_parts.hpp). Of
-/// processes and locks those that the rest does not have.
-struct Passed {
+/// Counts of what was checked, had no violation, and was discarded (cli/check/in_parts.hpp).
+/// `processes` and `locks` count only those that the remaining history does not contain.
+struct DiscardedCounts {
   std::size_t events = 0;
   std::size_t operations = 0;
   std::size_t holds = 0;
@@ -24,41 +24,42 @@ struct Passed {
   std::size_t locks = 0;
 };
 
-/// A history under judgement, with what its messages need.
+/// A history to check, with the context that messages about it need.
 struct CheckCase {
   const CheckRequest& request;
   const Model& model;
   RecordedFiles recorded;
-  Passed passed{};
-  std::optional<RunningAnswer> running{};  // it was judged while it was read
+  DiscardedCounts discarded{};
+  std::optional<RunningAnswer> running{};  // set if it was checked while it was read
 
   const HistoryFile& file() const { return recorded.file; }
-  /// "12:7", or "app-1.log:12:7" where there are several files.
+  /// "12:7", or "app-1.log:12:7" if there are several files.
   std::string where(const Place& at) const;
-  /// The files by their names as they were typed.
+  /// The file names, as the user typed them.
   std::string names() const;
-  /// "CSV"; of several files each format once.
+  /// The distinct formats of the files, such as "CSV".
   std::string formats() const;
-  /// The error at this place of the history.
-  tl::unexpected<Complaint> refused(const HistoryError& error, const std::string& advice) const;
+  /// Converts an error in the history to an error at its position in the source file.
+  tl::unexpected<Complaint> error_at(const HistoryError& error, const std::string& advice) const;
 
   SameClock same_clock() const;
 };
 
-/// What else the judgement goes by; a semaphore is not judged by a guess.
+/// Parses the model's parameters. A semaphore requires --permits, which is never guessed.
 Checked<Terms> terms_of(const CheckRequest& request, const Model& model);
 
-/// Reads all files, or one as it grows. Without --model, what tells of locks alone is a lock with
-/// owners. `all`: all that they tell is wanted, and not the answer alone.
-Checked<CheckCase> open_check(const CheckRequest& request, const Model* model, bool all);
+/// Reads all files. If `model` is null, a history with lock operations is checked as owner-mutex.
+/// With `keep_all_events`, the readers keep the events that the answer does not need, too.
+Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model,
+                                    bool keep_all_events);
 
-/// The model that was asked for; null where none was.
+/// The model that --model names, or null without that option.
 Checked<const Model*> chosen_model(const CheckRequest& request);
 
-/// --time-unit, in nanoseconds.
+/// Parses --time-unit, and returns the unit in nanoseconds.
 Checked<std::optional<std::int64_t>> time_unit_of(const CheckRequest& request);
 
-/// --clock-skew.
+/// Parses --clock-skew.
 Checked<std::optional<Duration>> skew_of(const CheckRequest& request);
 
 }  // namespace lockstep

@@ -1,5 +1,6 @@
 #pragma once
-// What `lockstep check` takes. CLI11 is slow to compile: for command_line.cpp alone.
+// The options of `lockstep check`. Only command_line.cpp includes this, because CLI11 is slow to
+// compile.
 
 #include "cli/command_options.hpp"
 #include "cli/export_option.hpp"

@@ -1,4 +1,4 @@
-// Certain holds are drawn as what clients believed.
+// The timeline draws each certain hold as a client's belief that it holds the lock.
 #include "cli/check/page.hpp"
 
 #include <fmt/core.h>
@@ -18,17 +18,18 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_holds = 2000;  // that a person finds their way among
+constexpr std::size_t max_drawn_holds = 2000;  // a timeline with more is unreadable
 
 struct DrawnHold {
   std::string key;
   const Operation* acquire;
-  const Operation* release;  // null: it held to the end
+  const Operation* release;  // null if it was never released
 
   WorldTime from() const { return acquire->completed->time; }
 };
 
-/// All holds, or, of very many, those nearest to the worst moment.
+/// Returns all holds or, if there are too many, those nearest to the longest overlap. Sets `all` to
+/// the total number of holds.
 std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all) {
   std::vector<DrawnHold> holds;
   for (const auto& [key, indices] : partitions_of(incident.operations)) {
@@ -42,7 +43,7 @@ std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all)
     }
   }
   all = holds.size();
-  if (all > most_holds) {
+  if (all > max_drawn_holds) {
     const auto worst = std::max_element(
         incident.holdings.overlaps.begin(), incident.holdings.overlaps.end(),
         [](const Overlap& a, const Overlap& b) { return a.length() < b.length(); });
@@ -50,12 +51,12 @@ std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all)
     const auto distance = [&](const DrawnHold& hold) {
       return std::max(hold.from() - middle, middle - hold.from());
     };
-    std::nth_element(holds.begin(), holds.begin() + most_holds, holds.end(),
+    std::nth_element(holds.begin(), holds.begin() + max_drawn_holds, holds.end(),
                      [&](const DrawnHold& a, const DrawnHold& b) {
                        return std::pair(distance(a), a.acquire->call) <
                               std::pair(distance(b), b.acquire->call);
                      });
-    holds.resize(most_holds);
+    holds.resize(max_drawn_holds);
   }
   std::sort(holds.begin(), holds.end(), [](const DrawnHold& a, const DrawnHold& b) {
     return std::pair(a.from(), a.acquire->call) < std::pair(b.from(), b.acquire->call);
@@ -63,7 +64,7 @@ std::vector<DrawnHold> holds_to_draw(const Incident& incident, std::size_t& all)
   return holds;
 }
 
-/// Some services know a process by another name each time that it gets a lock.
+/// Some services give a process a new owner name for each acquisition.
 bool have_many_names(const std::vector<DrawnHold>& holds) {
   std::set<std::string> owners;
   std::set<std::int64_t> processes;
@@ -76,24 +77,24 @@ bool have_many_names(const std::vector<DrawnHold>& holds) {
 
 Record record_of(const std::vector<DrawnHold>& holds, WorldTime begins) {
   Record record;
-  std::map<std::string, std::int64_t> people;
+  std::map<std::string, std::int64_t> process_numbers;
   const bool by_process = have_many_names(holds);
-  const auto moved = [&](WorldTime at) { return std::max(WorldTime{}, WorldTime(at - begins)); };
+  const auto relative = [&](WorldTime at) { return std::max(WorldTime{}, WorldTime(at - begins)); };
   for (const DrawnHold& hold : holds) {
     const std::string owner = by_process ? fmt::format("process {}", hold.acquire->process())
                                          : reports::printable(owner_of(*hold.acquire));
-    const auto next = static_cast<std::int64_t>(people.size());
-    const auto [person, is_new] = people.try_emplace(owner, next);
+    const auto next = static_cast<std::int64_t>(process_numbers.size());
+    const auto [entry, is_new] = process_numbers.try_emplace(owner, next);
     if (is_new) record.processes.push_back(owner);
-    Belief belief{.process = person->second,
+    Belief belief{.process = entry->second,
                   .lock = hold.key.empty() ? "the lock" : reports::printable(hold.key),
                   .owner = owner,
                   .token = hold.acquire->token(),
                   .section = record.beliefs.size() + 1,
-                  .from = moved(hold.from())};
+                  .from = relative(hold.from())};
     record.ended_at = std::max(record.ended_at, belief.from);
     if (hold.release != nullptr) {
-      belief.to = std::max(belief.from, moved(hold.release->invoked->time));
+      belief.to = std::max(belief.from, relative(hold.release->invoked->time));
       belief.end = BeliefEnd::released;
       record.ended_at = std::max(record.ended_at, belief.to);
     }
@@ -104,46 +105,46 @@ Record record_of(const std::vector<DrawnHold>& holds, WorldTime begins) {
   return record;
 }
 
-/// The judgement of the recording, with the evidence that the picture is made of.
+/// Converts the result of the check to a Verdict with the evidence that the timeline draws.
 Verdict verdict_of(const Outcome& outcome, const Judgement& judgement) {
   const Case judged{.scenario = outcome.scenario, .record = outcome.record, .claims = {}};
   Verdict verdict = find_property("belief-exclusion")->judge(judged);
   verdict.property = "belief-exclusion";
   if (verdict.status == judgement.status) return verdict;
-  Verdict told;
-  told.property = "linearizable";
-  told.status = judgement.status;
+  Verdict overall;
+  overall.property = "linearizable";
+  overall.status = judgement.status;
   const auto finding =
       std::find_if(judgement.findings.begin(), judgement.findings.end(),
                    [&](const Finding& one) { return one.status == judgement.status; });
-  if (finding != judgement.findings.end()) told.explanation = finding->explanation;
-  return told;
+  if (finding != judgement.findings.end()) overall.explanation = finding->explanation;
+  return overall;
 }
 
 }  // namespace
 
-std::vector<OutputFile> check_files(const Incident& incident, const Judgement& judgement,
-                                    const std::string& words, const std::string& command) {
+std::vector<OutputFile> check_page_files(const Incident& incident, const Judgement& judgement,
+                                         const std::string& summary, const std::string& command) {
   const HistoryFile& file = incident.checked.file();
   std::size_t all = 0;
   const std::vector<DrawnHold> holds = holds_to_draw(incident, all);
-  reports::RecordingTold told{.names = incident.checked.names(),
-                              .answer = words.substr(0, words.find('\n')),
+  reports::RecordingTold view{.names = incident.checked.names(),
+                              .answer = summary.substr(0, summary.find('\n')),
                               .notes = file.notes,
-                              .words = words,
+                              .words = summary,
                               .command = command};
-  // A browser's numbers are exact up to 2^53, and an instant since 1970 is above that.
+  // JavaScript numbers are exact only up to 2^53, and nanoseconds since 1970 exceed that.
   const WorldTime begins = !file.east || holds.empty() ? WorldTime{} : holds.front().from();
-  if (file.east) told.begins = clock_text(nanos(begins), *file.east);
+  if (file.east) view.begins = clock_text(nanos(begins), *file.east);
   if (all > holds.size()) {
-    told.notes.push_back(fmt::format("{} of {} are drawn, those nearest to the answer",
+    view.notes.push_back(fmt::format("{} of {} are drawn, those nearest to the answer",
                                      reports::grouped(holds.size()),
                                      reports::counted(all, "hold")));
   }
-  told.outcome.record = record_of(holds, begins);
-  told.outcome.scenario.lock = "recording";
-  told.outcome.verdicts.push_back(verdict_of(told.outcome, judgement));
-  return {{"timeline.html", reports::recording_page(told)},
+  view.outcome.record = record_of(holds, begins);
+  view.outcome.scenario.lock = "recording";
+  view.outcome.verdicts.push_back(verdict_of(view.outcome, judgement));
+  return {{"timeline.html", reports::recording_page(view)},
           {"history.jsonl", write_history_jsonl(file.history)}};
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// -o of `lockstep check`: the recording on the page that runs have.
+// Implements `lockstep check -o`: shows a recorded history on the same page as a simulated run.
 
 #include <string>
 #include <vector>
@@ -10,9 +10,10 @@
 
 namespace lockstep {
 
-/// timeline.html, and the recording itself as history.jsonl, settled: `lockstep check` of the
-/// folder needs no options. `words` is what was said of it, `command` what was typed.
-std::vector<OutputFile> check_files(const Incident& incident, const Judgement& judgement,
-                                    const std::string& words, const std::string& command);
+/// Returns timeline.html and history.jsonl. That history is normalized, so `lockstep check` needs
+/// no options for the directory. `summary` is the text output, and `command` is what the user
+/// typed.
+std::vector<OutputFile> check_page_files(const Incident& incident, const Judgement& judgement,
+                                         const std::string& summary, const std::string& command);
 
 }  // namespace lockstep

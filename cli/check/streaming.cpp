@@ -14,12 +14,12 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t piece_size = std::size_t{1} << 18;  // its events fit into a processor's cache
+constexpr std::size_t piece_size = std::size_t{1} << 18;  // its events fit into the CPU cache
 
-/// What the operations of a file are called, and mean.
-class LockActs {
+/// The names that a file uses for acquire and release.
+class LockOperationNames {
  public:
-  /// Nothing for operations that are not of locks, and for a second name of one act.
+  /// Returns nothing if `f` is not a lock operation, or is a second name for one of the two.
   std::optional<bool> is_acquire(const std::string& f) {
     for (const bool acquire : {false, true}) {
       if (names_.at(acquire ? 1 : 0) == f) return acquire;
@@ -37,7 +37,7 @@ class LockActs {
   std::array<std::string, 2> names_{};
 };
 
-/// A value that says nothing of its event: neither its lock, nor that it failed.
+/// Whether the value can be ignored: it neither names a lock nor reports a failure.
 bool is_plain(const OpValue& value) {
   if (const auto* text = std::get_if<std::string>(&value.held)) {
     const char first = text->empty() ? '0' : text->front();
@@ -47,9 +47,9 @@ bool is_plain(const OpValue& value) {
   return !std::holds_alternative<OpValue::List>(value.held);
 }
 
-class RunningCheck {
+class StreamingCheck {
  public:
-  /// False where the history must be read as a whole.
+  /// Returns false if the history must be read as a whole instead.
   bool read(const std::string& path) {
     std::ifstream in(path, std::ios::binary);
     std::string piece;
@@ -57,7 +57,7 @@ class RunningCheck {
       piece.resize(piece_size);
       in.read(piece.data(), static_cast<std::streamsize>(piece.size()));
       piece.resize(static_cast<std::size_t>(in.gcount()));
-      if (!(piece.empty() ? stream_.end() : stream_.add(piece)) || !judge()) return false;
+      if (!(piece.empty() ? stream_.end() : stream_.add(piece)) || !consume_events()) return false;
     } while (!piece.empty());
     std::optional<RunningAnswer> answer = holds_.end();
     if (!answer) return false;
@@ -65,28 +65,31 @@ class RunningCheck {
     return true;
   }
 
-  /// The history that the answer is about, settled as the whole would have been.
-  bool tell(CheckCase& checked, const RecordingTerms& terms) {
+  /// Fills `checked` with the operations that the answer refers to, normalized as the whole history
+  /// would have been. Returns false if the history must be read as a whole instead.
+  bool fill_case(CheckCase& checked, const RecordingTerms& terms) {
     HistoryFile& file = checked.recorded.file;
     file.notes = std::move(stream_.file().notes);
     file.east = stream_.file().east;
     for (const ToldOperation& one : answer_.told) {
       for (const OpType type : {OpType::invoke, OpType::ok}) {
         Op op{.time = one.time, .process = one.process, .type = type};
-        op.f = acts_.name(!one.release);
+        op.f = operation_names_.name(!one.release);
         op.key = one.lock;
         op.owner = one.owner;
         file.history.push_back(std::move(op));
       }
     }
-    if (!answer_.holdings.overlaps.empty()) places_of_told(checked.request.files.front());
+    if (!answer_.holdings.overlaps.empty())
+      locate_reported_operations(checked.request.files.front());
     file.places.resize(file.history.size());
     for (std::size_t i = 0; i < places_.size(); ++i) {
       file.places[2 * i] = file.places[2 * i + 1] = places_[i];
     }
-    const bool other_names = acts_.name(true) != "acquire" || acts_.name(false) != "release";
-    if (other_names && answer_.told.size() < 2) return false;  // a note for each
-    if (!settle(file, terms) || !put_in_unit(file, terms.unit)) return false;
+    const bool other_names =
+        operation_names_.name(true) != "acquire" || operation_names_.name(false) != "release";
+    if (other_names && answer_.told.size() < 2) return false;  // each name needs a note
+    if (!settle(file, terms) || !rescale_times(file, terms.unit)) return false;
     checked.running = std::move(answer_);
     return true;
   }
@@ -94,12 +97,12 @@ class RunningCheck {
   HistoryFormat format() const { return stream_.format().value_or(HistoryFormat::jsonl); }
 
  private:
-  bool judge() {
+  bool consume_events() {
     HistoryFile& file = stream_.file();
     for (std::size_t i = 0; i < file.history.size(); ++i) {
       const Op& op = file.history[i];
       if (op.process == nemesis_process || !is_plain(op.value)) return false;
-      const std::optional<bool> acquire = acts_.is_acquire(op.f);
+      const std::optional<bool> acquire = operation_names_.is_acquire(op.f);
       if (!acquire || !holds_.add(op, *acquire, file.places[i].byte)) return false;
     }
     file.history.clear();
@@ -107,13 +110,14 @@ class RunningCheck {
     return true;
   }
 
-  /// Lines are counted only where the answer names some.
-  void places_of_told(const std::string& path) {
+  /// Converts byte offsets to lines and columns. This second pass runs only if the output quotes
+  /// lines.
+  void locate_reported_operations(const std::string& path) {
     std::map<std::size_t, Place> places;
     for (const ToldOperation& one : answer_.told) places.emplace(one.at, Place{});
     std::ifstream in(path, std::ios::binary);
     std::string piece(piece_size, '\0');
-    Place at{1, 1, 0};  // of what comes next
+    Place at{1, 1, 0};  // the start of the next piece
     std::size_t line_begin = 0;
     for (auto next = places.begin(); next != places.end();) {
       in.read(piece.data(), static_cast<std::streamsize>(piece.size()));
@@ -135,18 +139,18 @@ class RunningCheck {
     for (const ToldOperation& one : answer_.told) places_.push_back(places.at(one.at));
   }
 
-  /// Where settle has found times to be in another unit, lengths are, too.
-  bool put_in_unit(const HistoryFile& file, std::optional<std::int64_t> asked) {
+  /// If normalization has changed the unit of the times, scales the times in the answer, too.
+  bool rescale_times(const HistoryFile& file, std::optional<std::int64_t> requested_unit) {
     const auto timed =
         std::find_if(answer_.told.begin(), answer_.told.end(),
                      [](const ToldOperation& one) { return one.time != WorldTime{}; });
     if (timed == answer_.told.end()) return true;
     const auto place = static_cast<std::size_t>(timed - answer_.told.begin());
     const std::int64_t unit = nanos(file.history[2 * place].time) / nanos(timed->time);
-    const bool found = file.east && !stream_.file().east && !asked;
+    const bool found = file.east && !stream_.file().east && !requested_unit;
     if (found && (nanos(answer_.first) < 1'000'000'000'000'000'000 / unit ||
                   nanos(answer_.last) >= 4'000'000'000'000'000'000 / unit)) {
-      return false;  // by these times alone it looked like that
+      return false;  // the guessed unit does not fit the whole history
     }
     const auto scale = [&](auto& time) {
       time = std::remove_reference_t<decltype(time)>(time * unit);
@@ -164,7 +168,7 @@ class RunningCheck {
   }
 
   HistoryStream stream_{EdnKeys::none, true};
-  LockActs acts_;
+  LockOperationNames operation_names_;
   RunningHolds holds_{[](std::int64_t a, std::int64_t b) { return a == b; }};
   RunningAnswer answer_{};
   std::vector<Place> places_{};
@@ -172,7 +176,7 @@ class RunningCheck {
 
 }  // namespace
 
-std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uintmax_t least) {
+std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uintmax_t min_size) {
   std::error_code problem;
   const std::string& path = request.files.front();
   const bool plain = request.files.size() == 1 && request.exports.empty() &&
@@ -181,7 +185,7 @@ std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uint
                      !request.initial && !request.key && !request.keyed && !request.witness &&
                      !request.dates;
   if (!plain || !std::filesystem::is_regular_file(path, problem)) return std::nullopt;
-  if (std::filesystem::file_size(path, problem) < least) return std::nullopt;
+  if (std::filesystem::file_size(path, problem) < min_size) return std::nullopt;
   std::string beginning(65536, '\0');
   std::ifstream in(path, std::ios::binary);
   in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
@@ -192,19 +196,19 @@ std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uint
 }
 
 std::optional<CheckCase> check_while_reading(const CheckRequest& request, const Model* model,
-                                             std::uintmax_t least) {
+                                             std::uintmax_t min_size) {
   if (model == nullptr) model = find_model("owner-mutex");
   const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
   if (model->name != "owner-mutex" || !unit) return std::nullopt;
-  const std::optional<PlainHistory> plain = plain_history(request, least);
+  const std::optional<PlainHistory> plain = plain_history(request, min_size);
   if (!plain || !begins_with_operation(plain->format, plain->beginning)) return std::nullopt;
-  RunningCheck running;
+  StreamingCheck running;
   if (!running.read(request.files.front())) return std::nullopt;
   CheckCase checked{request, *model, {}, {}, {}};
-  if (!running.tell(checked, {.unit = *unit})) return std::nullopt;
+  if (!running.fill_case(checked, {.unit = *unit})) return std::nullopt;
   checked.recorded.sources.push_back(
       {request.files.front(), {}, std::string(name_of(running.format()))});
-  // Of what is no incident, more is told than who held at once.
+  // If the history is not an incident, the output needs more than the overlaps.
   const bool violated = checked.running && !checked.running->holdings.overlaps.empty();
   if (violated && !is_incident(checked)) return std::nullopt;
   return checked;

@@ -1,5 +1,5 @@
 #pragma once
-// Histories of locks are judged while they are read: they take no memory, and no second look.
+// Checks a lock history while it is read, without keeping its events in memory.
 
 #include <cstdint>
 #include <optional>
@@ -10,18 +10,19 @@
 
 namespace lockstep {
 
-/// The beginning of a history in plain UTF-8, of which the request asks nothing that needs all of
-/// it at once.
+/// The format and the first bytes of a history file in plain UTF-8.
 struct PlainHistory {
   HistoryFormat format{};
   std::string beginning{};
 };
 
-/// Nothing for all others, and for files of less than `least` bytes.
-std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uintmax_t least);
+/// Returns nothing if the request needs the whole history at once, if the file is not plain UTF-8,
+/// or if it has fewer than `min_size` bytes.
+std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uintmax_t min_size);
 
-/// What is told of the history, with CheckCase::running; nothing where it must be read as a whole.
+/// Returns the operations to report, with CheckCase::running set. Returns nothing if the history
+/// must be read as a whole instead.
 std::optional<CheckCase> check_while_reading(const CheckRequest& request, const Model* model,
-                                             std::uintmax_t least = std::uintmax_t{1} << 20);
+                                             std::uintmax_t min_size = std::uintmax_t{1} << 20);
 
 }  // namespace lockstep

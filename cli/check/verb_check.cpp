@@ -1,4 +1,4 @@
-// lockstep check: judges a history that anything may have recorded.
+// lockstep check: checks logs and histories that any system may have recorded.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -6,13 +6,13 @@
 #include <sstream>
 
 #include "checker/model.hpp"
+#include "cli/check/follow_check.hpp"
 #include "cli/check/in_parts.hpp"
 #include "cli/check/incident.hpp"
 #include "cli/check/initial_state.hpp"
 #include "cli/check/order_graph.hpp"
 #include "cli/check/page.hpp"
 #include "cli/check/streaming.hpp"
-#include "cli/check/while_written.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history/edn.hpp"
@@ -23,7 +23,7 @@
 namespace lockstep {
 namespace {
 
-/// In the order of appearance.
+/// The first 1000 distinct keys, in order of appearance.
 std::vector<std::string> keys_of(const Operations& operations) {
   std::vector<std::string> keys;
   for (const Operation& operation : operations) {
@@ -35,7 +35,7 @@ std::vector<std::string> keys_of(const Operations& operations) {
   return keys;
 }
 
-/// Leaves the operations on the key that was asked for.
+/// Keeps only the operations on the key that --key names.
 Checked<void> choose_key(Operations& operations, const std::vector<std::string>& keys,
                          const CheckRequest& request) {
   if (!request.key) return {};
@@ -46,7 +46,7 @@ Checked<void> choose_key(Operations& operations, const std::vector<std::string>&
                      "--key " + *request.key, near);
 }
 
-/// What helps when a model meets the operations of another sort of object.
+/// The advice to give if the model finds operations of another kind of object.
 std::string one_key_at_a_time(const std::vector<std::string>& keys) {
   if (keys.size() < 2) return {};
   std::string advice = "judge one object at a time:";
@@ -60,20 +60,20 @@ std::string where(const CheckCase& checked, std::size_t position) {
   return checked.where(checked.file().places[position]);
 }
 
-/// What the operation came to: "holds nothing new" is for the model to say, this is the record.
-std::string line_of(const CheckCase& checked, const Operation& operation) {
+/// Formats an operation as it was recorded. The model's explanation says what it means.
+std::string format_operation(const CheckCase& checked, const Operation& operation) {
   const bool returned = operation.completed != nullptr;
   const std::size_t call = operation.call;
-  const Op& told = returned ? *operation.completed : *operation.invoked;
-  const std::size_t place = static_cast<std::size_t>(&told - checked.file().history.data());
+  const Op& last_event = returned ? *operation.completed : *operation.invoked;
+  const std::size_t place = static_cast<std::size_t>(&last_event - checked.file().history.data());
   const std::string line = fmt::format(
-      "    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}", to_text(told.time),
+      "    {:>10}  process {:<4} {} {:<7} called at {}, {} at {}", to_text(last_event.time),
       operation.process(), operation.f(), name_of(operation.outcome()), where(checked, call),
       returned ? "returned" : "never returned; last seen", where(checked, place));
   return reports::printable(line) + "\n";
 }
 
-std::string_view sentence(Status status) {
+std::string_view status_text(Status status) {
   switch (status) {
     case Status::holds: return "linearizable";
     case Status::violated: return "not linearizable";
@@ -82,12 +82,12 @@ std::string_view sentence(Status status) {
   return "?";
 }
 
-void tell_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
-                  VerbContext context) {
+void print_finding(const CheckCase& checked, const Operations& operations, const Finding& finding,
+                   VerbContext context) {
   std::ostream& out = context.terminal.out;
   if (!finding.key.empty()) out << fmt::format("  key {}\n", reports::printable(finding.key));
   out << fmt::format("  {}\n", reports::printable(finding.explanation));
-  for (const std::size_t i : finding.conflict) out << line_of(checked, operations[i]);
+  for (const std::size_t i : finding.conflict) out << format_operation(checked, operations[i]);
   if (!finding.cycle.empty())
     out << "  each must come before the next, and the last before the first:\n";
   for (const OrderStep& step : finding.cycle) {
@@ -96,19 +96,19 @@ void tell_finding(const CheckCase& checked, const Operations& operations, const 
   if (finding.core.empty() || finding.core == finding.conflict) return;
   out << fmt::format("  {} cannot be ordered, and without any one of them the rest can:\n",
                      finding.core.size() == 1 ? "this" : "these");
-  for (const std::size_t i : finding.core) out << line_of(checked, operations[i]);
+  for (const std::size_t i : finding.core) out << format_operation(checked, operations[i]);
 }
 
-void tell_witness(const CheckCase& checked, const Operations& operations, const Finding& finding,
-                  VerbContext context) {
+void print_witness(const CheckCase& checked, const Operations& operations, const Finding& finding,
+                   VerbContext context) {
   std::ostream& out = context.terminal.out;
   out << fmt::format("  {}{}in this order:\n",
                      finding.key.empty() ? "" : "key " + reports::printable(finding.key),
                      finding.key.empty() ? "" : ", ");
-  for (const std::size_t i : finding.order) out << line_of(checked, operations[i]);
+  for (const std::size_t i : finding.order) out << format_operation(checked, operations[i]);
 }
 
-/// How much the whole history was.
+/// The size of the whole history, including the discarded parts.
 struct Totals {
   std::size_t events;
   std::size_t operations;
@@ -123,32 +123,32 @@ Totals totals_of(const Incident& incident, const Judgement& judgement) {
   }
   std::set<std::int64_t> processes;
   for (const Operation& operation : incident.operations) processes.insert(operation.process());
-  const Passed& passed = checked.passed;
-  return {checked.file().history.size() + passed.events,
-          incident.operations.size() + passed.operations, processes.size() + passed.processes,
-          judgement.findings.size() + passed.locks};
+  const DiscardedCounts& discarded = checked.discarded;
+  return {checked.file().history.size() + discarded.events,
+          incident.operations.size() + discarded.operations, processes.size() + discarded.processes,
+          judgement.findings.size() + discarded.locks};
 }
 
 constexpr std::string_view none_succeeded =
     "no operation is known to have succeeded, so this says nothing of the lock or the data";
 
-/// What failed, or may never have happened, can be ordered whatever the lock did.
-bool shows_nothing(const Incident& incident) {
+/// Operations that failed, or may never have happened, are linearizable whatever the lock did.
+bool nothing_succeeded(const Incident& incident) {
   const CheckCase& checked = incident.checked;
   if (checked.running) return checked.running->locks == 0;
-  return checked.passed.operations == 0 &&
+  return checked.discarded.operations == 0 &&
          std::ranges::none_of(incident.operations,
                               [](const Operation& one) { return one.outcome() == OpType::ok; });
 }
 
-void tell(const Incident& incident, const Judgement& judgement, VerbContext context) {
+void print_result(const Incident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
-  // Without a hold, too, a doubt says why there is no answer.
+  // An ambiguity explains why there is no answer, even if the history has no hold.
   const bool answered = incident.holdings.holds > 0 || !checked.file().doubts.empty();
-  if (answered) tell_incident(incident, context.terminal.out);
+  if (answered) print_incident(incident, context.terminal.out);
   std::ostream& out = context.terminal.out;
-  out << context.terminal.paint(sentence(judgement.status), judgement.status)
+  out << context.terminal.paint(status_text(judgement.status), judgement.status)
       << fmt::format("  as {}: {}\n", checked.model.name, reports::printable(checked.names()));
   using reports::counted;
   const Totals all = totals_of(incident, judgement);
@@ -160,18 +160,18 @@ void tell(const Incident& incident, const Judgement& judgement, VerbContext cont
   for (const std::string& note : checked.file().notes) {
     out << fmt::format("  {}\n", reports::printable(note));
   }
-  if (shows_nothing(incident)) out << fmt::format("  {}\n", none_succeeded);
-  if (const std::string hint = hint_of_beginning(checked, judgement); !hint.empty()) {
+  if (nothing_succeeded(incident)) out << fmt::format("  {}\n", none_succeeded);
+  if (const std::string hint = initial_state_hint(checked, judgement); !hint.empty()) {
     out << fmt::format("  {}\n", reports::printable(hint));
   }
   if (answered && !incident.holdings.overlaps.empty()) return;
   for (const Finding& finding : judgement.findings) {
     if (finding.status == Status::holds) {
-      if (checked.request.witness) tell_witness(checked, operations, finding, context);
+      if (checked.request.witness) print_witness(checked, operations, finding, context);
       continue;
     }
-    if (answered && !checked.file().doubts.empty()) continue;  // they say why
-    tell_finding(checked, operations, finding, context);
+    if (answered && !checked.file().doubts.empty()) continue;  // already explained
+    print_finding(checked, operations, finding, context);
   }
 }
 
@@ -200,7 +200,7 @@ void write_step(JsonWriter& json, const CheckCase& checked, const Operations& op
   json.end();
 }
 
-void tell_json(const Incident& incident, const Judgement& judgement, VerbContext context) {
+void print_result_json(const Incident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   JsonWriter json;
@@ -230,10 +230,10 @@ void tell_json(const Incident& incident, const Judgement& judgement, VerbContext
   }
   json.end();
   std::vector<std::string> notes = checked.file().doubts;
-  const std::vector<std::string> open = incident.unsettled();
-  notes.insert(notes.begin(), open.begin(), open.end());
+  const std::vector<std::string> ambiguities = incident.ambiguities();
+  notes.insert(notes.begin(), ambiguities.begin(), ambiguities.end());
   notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());
-  if (shows_nothing(incident)) notes.emplace_back(none_succeeded);
+  if (nothing_succeeded(incident)) notes.emplace_back(none_succeeded);
   json.field("notes", notes);
   write_overlaps(json, incident);
   json.end();
@@ -249,7 +249,8 @@ ExitCode code_of(Status status) {
   return ExitCode::internal;
 }
 
-/// Of a history there are two: the circle that cannot be ordered, and the history itself.
+/// A history has two exports: the cycle of operations that cannot be ordered, and the history
+/// itself.
 Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
   auto exports = exports_of(request.exports, Told::run, request.output);
   if (!exports) return exports;
@@ -262,21 +263,21 @@ Checked<std::vector<Export>> check_exports(const CheckRequest& request) {
   return exports;
 }
 
-/// Draws the recording: -o.
-Checked<void> keep(const Incident& incident, const Judgement& judgement,
-                   const std::vector<OutputFile>& exported, VerbContext context) {
+/// Writes the output directory of -o.
+Checked<void> write_check_output(const Incident& incident, const Judgement& judgement,
+                                 const std::vector<OutputFile>& exported, VerbContext context) {
   if (incident.holdings.holds == 0) {
     return wrong_usage("a page shows who held a lock, and here nobody did",
                        "-o " + incident.checked.request.output,
                        "leave out -o for the verdict in words");
   }
-  std::ostringstream words;
-  Terminal paper{.out = words, .err = words};
-  tell(incident, judgement, {.terminal = paper});
+  std::ostringstream summary;
+  Terminal plain_terminal{.out = summary, .err = summary};
+  print_result(incident, judgement, {.terminal = plain_terminal});
   std::string command = context.command("check");
   for (const std::string& file : incident.checked.request.files) command += " " + shell_path(file);
   const std::string& folder = incident.checked.request.output;
-  std::vector<OutputFile> files = check_files(incident, judgement, words.str(), command);
+  std::vector<OutputFile> files = check_page_files(incident, judgement, summary.str(), command);
   files.insert(files.end(), exported.begin(), exported.end());
   Checked<void> written = write_output(folder, files);
   if (written && !context.terminal.quiet)
@@ -284,7 +285,7 @@ Checked<void> keep(const Incident& incident, const Judgement& judgement,
   return written;
 }
 
-bool tells_whole_seconds(const CheckCase& checked) {
+bool has_second_resolution(const CheckCase& checked) {
   const bool timed = std::ranges::any_of(checked.file().history,
                                          [](const Op& op) { return op.time != WorldTime{}; });
   return timed && std::ranges::all_of(checked.file().history, [](const Op& op) {
@@ -292,9 +293,9 @@ bool tells_whole_seconds(const CheckCase& checked) {
          });
 }
 
-/// Did another host take the lock in the very second, or minute, in which it was let go? Of
-/// handovers that only counts between files, each of which has its lines in order.
-bool meets_in_one_instant(const Incident& incident) {
+/// Whether another host acquired the lock at the same timestamp at which it was released. A
+/// handover counts only if there are several writers, because one writer's lines are in order.
+bool has_same_instant_handover(const Incident& incident) {
   const Holdings& all = incident.holdings;
   if (!all.overlaps.empty()) {
     return std::ranges::all_of(all.overlaps, [](const Overlap& one) {
@@ -305,18 +306,18 @@ bool meets_in_one_instant(const Incident& incident) {
          all.closest->gap == Duration::zero();
 }
 
-/// Judges, tells and writes.
-Checked<ExitCode> judge(const CheckCase& checked, const Terms& terms,
-                        const std::vector<Export>& exports, std::optional<Duration> skew,
-                        VerbContext context) {
+/// Checks the history, writes the requested files and prints the result.
+Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
+                                   const std::vector<Export>& exports, std::optional<Duration> skew,
+                                   VerbContext context) {
   auto operations = operations_of(checked.file().history);
-  if (!operations) return checked.refused(operations.error(), {});
+  if (!operations) return checked.error_at(operations.error(), {});
   const std::vector<std::string> keys = keys_of(*operations);
   if (const Checked<void> chosen = choose_key(*operations, keys, checked.request); !chosen) {
     return complain(chosen.error());
   }
   Judged judged = checked.model.check(*operations, terms);
-  if (!judged) return checked.refused(judged.error(), one_key_at_a_time(keys));
+  if (!judged) return checked.error_at(judged.error(), one_key_at_a_time(keys));
   const auto exported = write_exports(exports, [&](const Report& report) {
     return report.name == "graphviz" ? order_graph(*judged, *operations)
                                      : write_history_edn(checked.file().history);
@@ -328,29 +329,29 @@ Checked<ExitCode> judge(const CheckCase& checked, const Terms& terms,
   Incident incident{checked, *operations, {}, skew};
   if (skew || !checked.request.output.empty() || is_incident(checked)) {
     incident.holdings = holdings_of(*operations, checked.same_clock());
-    // Nobody can tell what came first where two hosts wrote down the same second.
-    if (!skew && meets_in_one_instant(incident) && tells_whole_seconds(checked)) {
+    // If two hosts logged the same second, the order of their events is unknown.
+    if (!skew && has_same_instant_handover(incident) && has_second_resolution(checked)) {
       incident.skew = Duration::zero();
     }
   }
   if (!incident.decided()) judged->status = Status::unknown;
   if (!checked.request.output.empty()) {
-    const Checked<void> kept = keep(incident, *judged, *exported, context);
-    if (!kept) return complain(kept.error());
+    const Checked<void> saved = write_check_output(incident, *judged, *exported, context);
+    if (!saved) return complain(saved.error());
   }
-  (context.json ? tell_json : tell)(incident, *judged, context);
+  (context.json ? print_result_json : print_result)(incident, *judged, context);
   return code_of(judged->status);
 }
 
-/// What was judged while it was read.
-ExitCode tell_running(const CheckCase& checked, VerbContext context) {
+/// Prints the result for a history that was checked while it was read.
+ExitCode print_streamed_result(const CheckCase& checked, VerbContext context) {
   const Operations operations = operations_of(checked.file().history).value_or(Operations{});
   const Holdings& holdings = checked.running->holdings;
   Incident incident{checked, operations, {}};
   if (is_incident(checked)) incident.holdings = holdings;
   const Judgement judgement{.status = holdings.overlaps.empty() ? Status::holds : Status::violated,
                             .findings = {}};
-  tell(incident, judgement, context);
+  print_result(incident, judgement, context);
   return code_of(judgement.status);
 }
 
@@ -382,17 +383,17 @@ Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context) {
   }
   if (!context.json && !request.follow) {
     const std::optional<CheckCase> running = check_while_reading(request, *model);
-    if (running) return tell_running(*running, context);
-    const std::optional<CheckCase> parted = check_in_parts(request, *model, *terms);
-    if (parted) return judge(*parted, *terms, *exports, *skew, context);
+    if (running) return print_streamed_result(*running, context);
+    const std::optional<CheckCase> in_parts = check_in_parts(request, *model, *terms);
+    if (in_parts) return check_and_report(*in_parts, *terms, *exports, *skew, context);
   }
   Checked<CheckCase> checked = request.follow ? follow_check(request, **model, *terms)
-                                              : open_check(request, *model, context.json);
+                                              : read_check_input(request, *model, context.json);
   if (!checked) return complain(checked.error());
-  if (const Checked<void> begun = settle_beginning(*checked, *terms); !begun) {
+  if (const Checked<void> begun = apply_initial_state(*checked, *terms); !begun) {
     return complain(begun.error());
   }
-  return judge(*checked, *terms, *exports, *skew, context);
+  return check_and_report(*checked, *terms, *exports, *skew, context);
 }
 
 }  // namespace lockstep

@@ -43,19 +43,19 @@ void add_codes(const MatrixCell& cell, std::set<std::string>& codes) {
 
 }  // namespace
 
-std::string matrix_key(const std::vector<MatrixCell>& cells) {
-  std::string key = "\nColumns:\n";
+std::string matrix_legend(const std::vector<MatrixCell>& cells) {
+  std::string legend = "\nColumns:\n";
   for (const MatrixColumn& column : matrix_columns()) {
     if (std::ranges::find(cells, column.code, &MatrixCell::fault) == cells.end()) continue;
-    key += fmt::format("  {:<5} {}\n", column.code, column.summary);
+    legend += fmt::format("  {:<5} {}\n", column.code, column.summary);
   }
   std::set<std::string> codes;
   for (const MatrixCell& cell : cells) add_codes(cell, codes);
-  key += "Cells:\n";
+  legend += "Cells:\n";
   for (const auto& [code, meaning] : cell_codes) {
-    if (codes.contains(std::string(code))) key += fmt::format("  {:<5} {}\n", code, meaning);
+    if (codes.contains(std::string(code))) legend += fmt::format("  {:<5} {}\n", code, meaning);
   }
-  return cells.empty() ? "" : key;
+  return cells.empty() ? "" : legend;
 }
 
 }  // namespace lockstep

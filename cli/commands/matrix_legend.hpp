@@ -1,5 +1,5 @@
 #pragma once
-// What the codes of the matrix mean, for the terminal. docs/verdicts.md has all of them.
+// Explains the codes of the matrix in the terminal. docs/verdicts.md lists all codes.
 
 #include <string>
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace lockstep {
 
-/// A line for each column of these cells, and for each code that stands in one.
-std::string matrix_key(const std::vector<MatrixCell>& cells);
+/// One line for each column and each code that occurs in `cells`.
+std::string matrix_legend(const std::vector<MatrixCell>& cells);
 
 }  // namespace lockstep

@@ -252,7 +252,7 @@ Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext contex
   if (context.json) {
     terminal.out << json;
   } else {
-    if (!terminal.quiet) terminal.out << matrix_key(cells);
+    if (!terminal.quiet) terminal.out << matrix_legend(cells);
     tell_differences(cells, interrupted, terminal);
   }
   return code_of(cells, interrupted);

@@ -1,4 +1,4 @@
-// lockstep run: one scenario, judged.
+// lockstep run: runs one scenario and checks the result.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -10,27 +10,29 @@
 #include "harness/plug_in.hpp"
 #include "programs/workers/worker_lock.hpp"
 #include "reports/export/outcome_json.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 
 namespace {
 
-constexpr std::uint64_t most_events = 1'000'000;  // of a run that is run again for its messages
+constexpr std::uint64_t max_traced_events =
+    1'000'000;  // a longer run is not repeated for its trace
 
-/// The story of a violation is told from the messages, too, which a run keeps only when asked.
+/// Repeats a failing run with tracing on, because the explanation of a violation needs its
+/// messages.
 void add_trace(TimedOutcome& timed, const Bounds& bounds) {
   Outcome& outcome = timed.outcome;
   const bool kept = !outcome.trace.entries.empty();
   if (kept || code_of(outcome, false) != ExitCode::violation) return;
-  if (outcome.stats.events > most_events || needs_plug_in(outcome.scenario)) return;
+  if (outcome.stats.events > max_traced_events || needs_plug_in(outcome.scenario)) return;
   outcome = timed_run(outcome.scenario, true, bounds).outcome;
 }
 
-/// The exit code goes by what the lock promises, which is not always what a saved scenario is
-/// about.
-std::string why_this_code(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
+/// Explains a surprising exit code. The code depends on the lock's guarantees, and a saved scenario
+/// may be about another property.
+std::string explain_exit_code(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
   const auto all_are = [&](Status status, const std::vector<std::string>& properties) {
     return std::ranges::all_of(properties, [&](const std::string& property) {
       return std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
@@ -74,9 +76,9 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   add_trace(timed, bounds_of(request.scenario));
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
   if (saved != nullptr) timed.outcome.kept_for = saved->about.violates;
-  const bool told = saved != nullptr && (keep || !exports->empty());
+  const bool needs_background = saved != nullptr && (keep || !exports->empty());
   const reports::Background background =
-      told ? background_of(timed.outcome, *saved) : reports::Background();
+      needs_background ? background_of(timed.outcome, *saved) : reports::Background();
   const auto exported = write_exports(
       *exports, [&](const Report& report) { return written(report, timed.outcome, background); });
   if (!exported) return complain(exported.error());
@@ -102,7 +104,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
     if (keep) text.replay = context.command("replay", request.output);
     terminal.out << reports::tell(timed.outcome, text);
     if (saved != nullptr && saved->scenario == scenario && !expected) {
-      const std::string why = why_this_code(*saved, timed.outcome, code);
+      const std::string why = explain_exit_code(*saved, timed.outcome, code);
       if (!why.empty()) terminal.out << "\n" << reports::wrapped(why, 0) << "\n";
     }
   }

@@ -13,7 +13,7 @@
 namespace lockstep {
 namespace {
 
-[[noreturn]] void refuse(std::string_view file, const std::string& what) {
+[[noreturn]] void throw_invalid_file(std::string_view file, const std::string& what) {
   throw std::runtime_error(fmt::format("data/scenarios/{}: {}", file, what));
 }
 
@@ -25,7 +25,7 @@ NamedScenario named(std::string name, const scenarios::File& file, const SavedSc
   scenario.about = saved.about;
   Checked<Scenario> checked =
       checked_scenario(std::string(file.name), file.text, fixed ? saved.fixed : saved.broken);
-  if (!checked) refuse(file.name, checked.error().where + ": " + checked.error().what);
+  if (!checked) throw_invalid_file(file.name, checked.error().where + ": " + checked.error().what);
   scenario.scenario = std::move(*checked);
   return scenario;
 }
@@ -34,18 +34,18 @@ std::string name_of(const scenarios::File& file) {
   return std::string(file.name.substr(0, file.name.rfind('.')));
 }
 
-/// A bug and its sibling. A file is read when it is first asked for: all of them take longer than
-/// most runs.
-const std::array<NamedScenario, 2>& pair_in(const scenarios::File& file) {
+/// Returns a bug's scenario and its fixed version. Each file is parsed on first use, because
+/// parsing all of them takes longer than most runs.
+const std::array<NamedScenario, 2>& bug_and_fix_in(const scenarios::File& file) {
   static std::mutex mutex;
-  static std::map<std::string_view, std::array<NamedScenario, 2>> read;
+  static std::map<std::string_view, std::array<NamedScenario, 2>> cache;
   const std::lock_guard guard(mutex);
-  if (const auto known = read.find(file.name); known != read.end()) return known->second;
+  if (const auto known = cache.find(file.name); known != cache.end()) return known->second;
   const FileResult<SavedScenario> saved = read_saved_scenario(file.text);
-  if (!saved) refuse(file.name, to_text(saved.error().at) + ": " + saved.error().text);
+  if (!saved) throw_invalid_file(file.name, to_text(saved.error().at) + ": " + saved.error().text);
   std::array pair{named(name_of(file), file, *saved, false),
                   named(name_of(file) + "-fixed", file, *saved, true)};
-  return read[file.name] = std::move(pair);
+  return cache[file.name] = std::move(pair);
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ const std::vector<NamedScenario>& named_scenarios() {
   static const std::vector<NamedScenario> all = [] {
     std::vector<NamedScenario> pairs;
     for (const scenarios::File& file : scenarios::files) {
-      for (const NamedScenario& one : pair_in(file)) pairs.push_back(one);
+      for (const NamedScenario& one : bug_and_fix_in(file)) pairs.push_back(one);
     }
     return pairs;
   }();
@@ -70,7 +70,7 @@ const std::vector<NamedScenario>& named_scenarios() {
 const NamedScenario* find_named_scenario(std::string_view name) {
   for (const scenarios::File& file : scenarios::files) {
     if (!name.starts_with(name_of(file))) continue;
-    for (const NamedScenario& one : pair_in(file)) {
+    for (const NamedScenario& one : bug_and_fix_in(file)) {
       if (one.name == name) return &one;
     }
   }
@@ -79,7 +79,7 @@ const NamedScenario* find_named_scenario(std::string_view name) {
 
 const NamedScenario* known_bug_of(const Scenario& scenario) {
   for (const scenarios::File& file : scenarios::files) {
-    const NamedScenario& bug = pair_in(file).front();
+    const NamedScenario& bug = bug_and_fix_in(file).front();
     if (bug.scenario == scenario) return &bug;
   }
   return nullptr;

@@ -21,11 +21,13 @@ using reports::LibraryResult;
 using reports::LibraryRow;
 using workers::Library;
 
-/// What lets two in when nothing happens is one matter, and not one for each fault.
-bool is_for_maintainers(const LibraryRow& row, const LibraryCell& cell) {
-  const auto calm = std::ranges::find(row.cells, "none", &LibraryCell::fault);
-  const bool calm_fails = calm != row.cells.end() && calm->result > LibraryResult::excludes;
-  return cell.answerable == reports::Answerable::library && (!calm_fails || cell.fault == "none");
+/// A library that already fails without faults gets one report, instead of one for each fault.
+bool needs_maintainer_report(const LibraryRow& row, const LibraryCell& cell) {
+  const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
+  const bool fails_without_faults =
+      no_fault != row.cells.end() && no_fault->result > LibraryResult::excludes;
+  return cell.answerable == reports::Answerable::library &&
+         (!fails_without_faults || cell.fault == "none");
 }
 
 reports::ReportedProgram program_of(const Library& library) {
@@ -43,18 +45,18 @@ std::vector<OutputFile> library_files(reports::LibraryTable& table,
                                       const std::vector<const LibraryTrial*>& trials,
                                       unsigned workers) {
   const std::size_t columns = trials.size();
-  std::vector<std::size_t> shown;
+  std::vector<std::size_t> failing;
   for (std::size_t i = 0; i < table.rows.size() * columns; ++i) {
     const LibraryCell& cell = table.rows[i / columns].cells[i % columns];
-    if (cell.result > LibraryResult::excludes) shown.push_back(i);
+    if (cell.result > LibraryResult::excludes) failing.push_back(i);
   }
-  std::vector<std::vector<OutputFile>> files(shown.size());
-  spread(workers, shown.size(), [&](std::size_t i) {
-    const std::size_t column = shown[i] % columns;
-    const Library& library = *libraries[shown[i] / columns];
-    LibraryRow& row = table.rows[shown[i] / columns];
+  std::vector<std::vector<OutputFile>> files(failing.size());
+  spread(workers, failing.size(), [&](std::size_t i) {
+    const std::size_t column = failing[i] % columns;
+    const Library& library = *libraries[failing[i] / columns];
+    LibraryRow& row = table.rows[failing[i] / columns];
     LibraryCell& cell = row.cells[column];
-    const Scenario scenario = trial_of(library, *trials[column], cell.seed);
+    const Scenario scenario = trial_scenario(library, *trials[column], cell.seed);
     const Outcome outcome = run(scenario, RunOptions{.trace = true});
     const std::string name = fmt::format("{}.{}", library.name, cell.fault);
     cell.story = "cell." + name + ".html";
@@ -62,14 +64,14 @@ std::vector<OutputFile> library_files(reports::LibraryTable& table,
         .title = fmt::format("{} {}: {}", row.title, row.version, table.columns[column].heading)};
     files[i] = {{cell.story, timeline_page(outcome, about)},
                 {"cell." + name + ".toml", write_scenario(scenario)}};
-    if (!is_for_maintainers(row, cell)) return;
+    if (!needs_maintainer_report(row, cell)) return;
     cell.report = "report." + name + ".md";
     files[i].push_back({cell.report, library_report(row, table.columns[column], cell,
                                                     program_of(library), outcome)});
   });
   std::vector<OutputFile> all;
-  for (std::vector<OutputFile>& of_cell : files)
-    std::ranges::move(of_cell, std::back_inserter(all));
+  for (std::vector<OutputFile>& cell_files : files)
+    std::ranges::move(cell_files, std::back_inserter(all));
   return all;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// What `lockstep libraries -o` keeps of the cells that show something.
+// The files that `lockstep libraries -o` writes for failing cells.
 
 #include <vector>
 
@@ -10,9 +10,9 @@
 
 namespace lockstep {
 
-/// The story and the scenario of each such cell and, where the library can mend it, a report for
-/// its maintainers. The rows of the table are in the order of the libraries, their cells in that of
-/// the trials; the cells are told the names of their files.
+/// Returns a timeline and a scenario for each failing cell, and a report for the maintainers if the
+/// library can fix the failure. Stores the file names in the cells. The table's rows must be in the
+/// order of `libraries`, and its columns in the order of `trials`.
 std::vector<OutputFile> library_files(reports::LibraryTable& table,
                                       const std::vector<const workers::Library*>& libraries,
                                       const std::vector<const LibraryTrial*>& trials,

@@ -22,25 +22,26 @@ bool is_version(const std::string& text) {
   });
 }
 
-/// "redis-semaphore@5.5.0" of "redis-semaphore@5.8.0"; the name may have an @ of its own.
+/// Turns "redis-semaphore@5.8.0" into "redis-semaphore@5.5.0". The name itself may contain an @.
 std::string with_version(const std::string& package, const std::string& version) {
   return package.substr(0, package.rfind('@') + 1) + version;
 }
 
-/// The program, which names the other version, beside what it needs of the folder that it is from.
-std::string copied(const workers::Library& library, const std::string& version,
-                   const fs::path& folder) {
+/// Copies the library's program and its support files to `folder`, and changes the version that the
+/// program names. Returns the path of the copy.
+std::string copy_with_version(const workers::Library& library, const std::string& version,
+                              const fs::path& folder) {
   const fs::path from = fs::path(library.file).parent_path();
   std::ostringstream program;
   program << std::ifstream(library.file, std::ios::binary).rdbuf();
   std::string text = program.str();
   const std::string& package = library.npm.front();
   text.replace(text.find(package), package.size(), with_version(package, version));
-  std::error_code there;
-  const auto anew = fs::copy_options::overwrite_existing | fs::copy_options::recursive;
-  fs::create_directories(folder, there);
-  fs::copy(from / "services", folder / "services", anew, there);
-  fs::copy(from / "worker.mjs", folder, anew, there);
+  std::error_code ignored;
+  const auto overwrite = fs::copy_options::overwrite_existing | fs::copy_options::recursive;
+  fs::create_directories(folder, ignored);
+  fs::copy(from / "services", folder / "services", overwrite, ignored);
+  fs::copy(from / "worker.mjs", folder, overwrite, ignored);
   std::string file = (folder / folder.filename()).string() + ".mjs";
   std::ofstream(file, std::ios::binary) << text;
   return file;
@@ -58,7 +59,7 @@ Checked<workers::Library> other_version(const workers::Library& library,
   if (!is_version(version)) return wrong_usage("this is no version", where, "such as 5.5.0");
   const fs::path folder =
       fs::path(library.build_directory()) / "against" / (library.name + "@" + version);
-  const std::string file = copied(library, version, folder.lexically_normal());
+  const std::string file = copy_with_version(library, version, folder.lexically_normal());
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
   Result<workers::Library> other = workers::library_in(text.str(), file);

@@ -1,5 +1,5 @@
 #pragma once
-// Another version of a library, to be compared with the one that is installed.
+// Implements --against: another version of a library, to compare with the installed one.
 
 #include <string>
 
@@ -8,8 +8,8 @@
 
 namespace lockstep {
 
-/// The same program with another version of its first npm package, in a folder of its own. Installs
-/// it with npm, unless that was done before.
+/// Returns the same program with another version of its first npm package, in its own directory.
+/// Installs that version with npm on first use.
 Checked<workers::Library> other_version(const workers::Library& library,
                                         const std::string& version);
 

@@ -14,13 +14,13 @@ using reports::LibraryResult;
 using reports::LibraryRow;
 using reports::LibraryTable;
 
-struct Word {
+struct CellLabel {
   LibraryResult result;
-  std::string_view word;
+  std::string_view label;
   std::string_view meaning;
 };
 
-constexpr Word cell_words[] = {
+constexpr CellLabel cell_labels[] = {
     {LibraryResult::excludes, "ok", "excluded in all runs"},
     {LibraryResult::stands_still, "stuck", "nobody gets the lock any more"},
     {LibraryResult::two_held, "two", "two held at once, and no update was lost"},
@@ -28,7 +28,7 @@ constexpr Word cell_words[] = {
     {LibraryResult::undecided, "?", "the run could not be judged"},
 };
 
-bool has_fault_of_its_own(const LibraryCell& cell) {
+bool is_library_bug(const LibraryCell& cell) {
   return cell.result > LibraryResult::excludes && cell.answerable == reports::Answerable::library;
 }
 
@@ -37,15 +37,15 @@ bool any_cell(const LibraryTable& table, const auto& condition) {
       table.rows, [&](const LibraryRow& row) { return std::ranges::any_of(row.cells, condition); });
 }
 
-std::string short_word(const LibraryCell& cell) {
-  const auto* const known = std::ranges::find(cell_words, cell.result, &Word::result);
-  if (known == std::end(cell_words)) return {};
-  return std::string(known->word) + (has_fault_of_its_own(cell) ? "!" : "");
+std::string label_of(const LibraryCell& cell) {
+  const auto* const known = std::ranges::find(cell_labels, cell.result, &CellLabel::result);
+  if (known == std::end(cell_labels)) return {};
+  return std::string(known->label) + (is_library_bug(cell) ? "!" : "");
 }
 
 }  // namespace
 
-void tell_faults(const LibraryTable& table, Terminal& terminal) {
+void print_table_header(const LibraryTable& table, Terminal& terminal) {
   terminal.out << fmt::format("{:<22}", "");
   for (const reports::LibraryColumn& column : table.columns) {
     terminal.out << fmt::format(" {:<8}", column.code);
@@ -53,13 +53,12 @@ void tell_faults(const LibraryTable& table, Terminal& terminal) {
   terminal.out << "\n" << std::flush;
 }
 
-void tell_library(const LibraryRow& row, Terminal& terminal) {
+void print_library_row(const LibraryRow& row, Terminal& terminal) {
   terminal.out << fmt::format("{:<22}", reports::printable(row.name));
   for (const LibraryCell& cell : row.cells) {
-    const std::string word = fmt::format(" {:<8}", short_word(cell));
-    const bool wrong = cell.result > LibraryResult::excludes;
-    terminal.out << (wrong ? terminal.paint(word, has_fault_of_its_own(cell) ? "1;31" : "31")
-                           : word);
+    const std::string label = fmt::format(" {:<8}", label_of(cell));
+    const bool failed = cell.result > LibraryResult::excludes;
+    terminal.out << (failed ? terminal.paint(label, is_library_bug(cell) ? "1;31" : "31") : label);
   }
   if (!row.missing.empty()) {
     terminal.out << " not run: it needs " << reports::printable(reports::listed(row.missing))
@@ -68,14 +67,14 @@ void tell_library(const LibraryRow& row, Terminal& terminal) {
   terminal.out << "\n" << std::flush;
 }
 
-void tell_meaning(const LibraryTable& table, Terminal& terminal) {
+void print_table_legend(const LibraryTable& table, Terminal& terminal) {
   terminal.out << "\n";
-  for (const Word& word : cell_words) {
-    if (any_cell(table, [&](const LibraryCell& cell) { return cell.result == word.result; })) {
-      terminal.out << fmt::format("  {:<6} {}\n", word.word, word.meaning);
+  for (const CellLabel& label : cell_labels) {
+    if (any_cell(table, [&](const LibraryCell& cell) { return cell.result == label.result; })) {
+      terminal.out << fmt::format("  {:<6} {}\n", label.label, label.meaning);
     }
   }
-  if (any_cell(table, has_fault_of_its_own)) {
+  if (any_cell(table, is_library_bug)) {
     terminal.out
         << "  !      the library can prevent it; elsewhere only its user or the service can\n";
   }

@@ -1,15 +1,15 @@
 #pragma once
-// The table of `lockstep libraries` on the terminal: a line each, and what its words mean.
+// Prints the table of `lockstep libraries`: one row for each library, and a legend.
 
 #include "cli/support/terminal.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 
-void tell_faults(const reports::LibraryTable& table, Terminal& terminal);
-void tell_library(const reports::LibraryRow& row, Terminal& terminal);
+void print_table_header(const reports::LibraryTable& table, Terminal& terminal);
+void print_library_row(const reports::LibraryRow& row, Terminal& terminal);
 
-/// Of the words that the table has, no others.
-void tell_meaning(const reports::LibraryTable& table, Terminal& terminal);
+/// Explains only the labels that occur in the table.
+void print_table_legend(const reports::LibraryTable& table, Terminal& terminal);
 
 }  // namespace lockstep

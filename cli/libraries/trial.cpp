@@ -12,18 +12,19 @@ using reports::Answerable;
 using reports::LibraryResult;
 using workers::Lifetime;
 
-constexpr Duration library_lease = 10s;  // of all programs in data/libraries/
+constexpr Duration library_lease = 10s;  // used by all programs in data/libraries/
 constexpr int short_work = 2;            // seconds
 
-/// Whoever hears of its loss while it works may yet finish first, so the runs differ: 12 to 14 s in
-/// the usual three, and the lease is over in all.
+/// Seconds of work that outlast the lease: 12 to 14 for the three default seeds. The length varies,
+/// because a client that is notified of a lost lock may still finish its work first.
 int long_work(std::uint64_t seed) {
   constexpr int longest = 15;
   return longest - static_cast<int>(seed % 5);
 }
 
-/// Strikes while a client works under the lock: one of its first holds, at any moment of it.
-Fault in_hold(std::string kind, std::vector<std::string> targets, Duration lasts, Random& random) {
+/// A fault at a random time during one of a client's first two holds.
+Fault fault_during_hold(std::string kind, std::vector<std::string> targets, Duration lasts,
+                        Random& random) {
   Fault fault;
   fault.kind = std::move(kind);
   fault.targets = std::move(targets);
@@ -34,35 +35,37 @@ Fault in_hold(std::string kind, std::vector<std::string> targets, Duration lasts
   return fault;
 }
 
-void aim_nothing(Scenario&, Random&) {}
+void add_no_fault(Scenario&, Random&) {}
 
-void aim_pause(Scenario& scenario, Random& random) {
-  scenario.faults.push_back(in_hold("gc-pause", {"self"}, library_lease * 3 / 2, random));
+void add_client_pause(Scenario& scenario, Random& random) {
+  scenario.faults.push_back(fault_during_hold("gc-pause", {"self"}, library_lease * 3 / 2, random));
 }
 
-void aim_jump(Scenario& scenario, Random& random) {
-  Fault fault = in_hold("clock-jump", node_names(scenario).servers, {}, random);
+void add_server_clock_jump(Scenario& scenario, Random& random) {
+  Fault fault = fault_during_hold("clock-jump", node_names(scenario).servers, {}, random);
   fault.amount = library_lease.count();
   scenario.faults.push_back(std::move(fault));
 }
 
-void restart(Scenario& scenario, Random& random) {
-  scenario.faults.push_back(in_hold("crash", node_names(scenario).servers, 500ms, random));
+void add_server_restart(Scenario& scenario, Random& random) {
+  scenario.faults.push_back(
+      fault_during_hold("crash", node_names(scenario).servers, 500ms, random));
 }
 
-void empty_disk(Scenario& scenario, Random& random) {
-  scenario.faults.push_back(in_hold("state-loss", node_names(scenario).servers, 500ms, random));
+void add_server_state_loss(Scenario& scenario, Random& random) {
+  scenario.faults.push_back(
+      fault_during_hold("state-loss", node_names(scenario).servers, 500ms, random));
 }
 
-void aim_cut(Scenario& scenario, Random& random) {
-  Fault fault = in_hold("partition", {"self"}, library_lease * 3 / 2, random);
+void add_client_partition(Scenario& scenario, Random& random) {
+  Fault fault = fault_during_hold("partition", {"self"}, library_lease * 3 / 2, random);
   for (const std::string& server : node_names(scenario).servers) fault.targets.push_back(server);
   fault.detail = "pair";
   scenario.faults.push_back(std::move(fault));
 }
 
-/// For the whole run: a fifth of the packets lost, the others up to 300 ms late.
-void bad_network(Scenario& scenario, Random&) {
+/// For the whole run, drops 20% of the packets and delays the others by up to 300 ms.
+void add_loss_and_delay(Scenario& scenario, Random&) {
   const NodeNames names = node_names(scenario);
   for (const std::string& client : names.clients) {
     for (const std::string& server : names.servers) {
@@ -79,43 +82,43 @@ void bad_network(Scenario& scenario, Random&) {
   }
 }
 
-void aim_crash(Scenario& scenario, Random& random) {
-  scenario.faults.push_back(in_hold("crash", {"self"}, 1s, random));
+void add_client_crash(Scenario& scenario, Random& random) {
+  scenario.faults.push_back(fault_during_hold("crash", {"self"}, 1s, random));
 }
 
-Remedy of_library(Lifetime) {
+Remedy library_bug_remedy(Lifetime) {
   return {Answerable::library, "other libraries exclude here"};
 }
-Remedy of_nobody(Lifetime) {
+Remedy pause_remedy(Lifetime) {
   return {Answerable::nobody,
           "who stands still can't see that the lock is lost: have the resource refuse old fencing "
           "tokens"};
 }
-Remedy of_work(Lifetime lifetime) {
-  if (lifetime != Lifetime::lease) return of_library(lifetime);
+Remedy long_work_remedy(Lifetime lifetime) {
+  if (lifetime != Lifetime::lease) return library_bug_remedy(lifetime);
   return {Answerable::user, "ask for a lease that is longer than the work, or extend it meanwhile"};
 }
-Remedy of_clock(Lifetime) {
+Remedy clock_jump_remedy(Lifetime) {
   return {Answerable::service,
           "this server ends leases by its wall clock: let NTP slew it, and never step it"};
 }
-Remedy of_restart(Lifetime lifetime) {
-  if (lifetime != Lifetime::connection) return of_library(lifetime);
+Remedy restart_remedy(Lifetime lifetime) {
+  if (lifetime != Lifetime::connection) return library_bug_remedy(lifetime);
   return {Answerable::user,
           "the lock ended with the connection: write in the transaction or by the "
           "connection that holds it"};
 }
-Remedy of_disk(Lifetime) {
+Remedy state_loss_remedy(Lifetime) {
   return {Answerable::service, "the lock was on that disk alone: use several servers"};
 }
-Remedy of_cut(Lifetime lifetime) {
-  if (lifetime == Lifetime::lease) return of_library(lifetime);
+Remedy partition_remedy(Lifetime lifetime) {
+  if (lifetime == Lifetime::lease) return library_bug_remedy(lifetime);
   return {Answerable::library,
           "its clock could tell it when the lock ends: it has to say so before that"};
 }
 
-Remedy of_crash(Lifetime lifetime) {
-  if (lifetime != Lifetime::nothing) return of_library(lifetime);
+Remedy crash_remedy(Lifetime lifetime) {
+  if (lifetime != Lifetime::nothing) return library_bug_remedy(lifetime);
   return {Answerable::library,
           "what a dead holder left has to be removed by hand: other libraries' locks end by "
           "themselves"};
@@ -125,15 +128,20 @@ Remedy of_crash(Lifetime lifetime) {
 
 const std::vector<LibraryTrial>& library_trials() {
   static const std::vector<LibraryTrial> trials{
-      {"none", "nothing happens", false, false, aim_nothing, of_library},
-      {"pause", "the holder stands still for 15 s", false, false, aim_pause, of_nobody},
-      {"work", "the work takes longer than the lease", false, true, aim_nothing, of_work},
-      {"clock", "the server's clock jumps 10 s ahead", true, false, aim_jump, of_clock},
-      {"restart", "the server is killed, and starts again", true, true, restart, of_restart},
-      {"disk", "the server comes back with an empty disk", true, true, empty_disk, of_disk},
-      {"cut", "the holder can't reach the server for 15 s", true, true, aim_cut, of_cut},
-      {"network", "messages are lost or late", true, false, bad_network, of_library},
-      {"crash", "the holder is killed, and starts again", false, false, aim_crash, of_crash}};
+      {"none", "nothing happens", false, false, add_no_fault, library_bug_remedy},
+      {"pause", "the holder stands still for 15 s", false, false, add_client_pause, pause_remedy},
+      {"work", "the work takes longer than the lease", false, true, add_no_fault, long_work_remedy},
+      {"clock", "the server's clock jumps 10 s ahead", true, false, add_server_clock_jump,
+       clock_jump_remedy},
+      {"restart", "the server is killed, and starts again", true, true, add_server_restart,
+       restart_remedy},
+      {"disk", "the server comes back with an empty disk", true, true, add_server_state_loss,
+       state_loss_remedy},
+      {"cut", "the holder can't reach the server for 15 s", true, true, add_client_partition,
+       partition_remedy},
+      {"network", "messages are lost or late", true, false, add_loss_and_delay, library_bug_remedy},
+      {"crash", "the holder is killed, and starts again", false, false, add_client_crash,
+       crash_remedy}};
   return trials;
 }
 
@@ -143,8 +151,9 @@ const LibraryTrial* find_library_trial(std::string_view code) {
   return at == trials.end() ? nullptr : &*at;
 }
 
-Scenario trial_of(const workers::Library& library, const LibraryTrial& trial, std::uint64_t seed) {
-  // Where nobody renews a lease, long work is a trial of its own.
+Scenario trial_scenario(const workers::Library& library, const LibraryTrial& trial,
+                        std::uint64_t seed) {
+  // If the library does not renew its lease, only the "work" trial uses long work.
   const bool renewed = library.lifetime != Lifetime::lease;
   const bool is_long = trial.outlasts_lease && (renewed || !trial.needs_service);
   Scenario scenario;
@@ -157,7 +166,7 @@ Scenario trial_of(const workers::Library& library, const LibraryTrial& trial, st
   scenario.seed = seed;
   fill_defaults(scenario);
   Random random(seed, "library");
-  trial.aim(scenario, random);
+  trial.add_faults(scenario, random);
   return scenario;
 }
 
@@ -170,8 +179,8 @@ const Verdict* violated_verdict(const Outcome& outcome, std::string_view propert
   return nullptr;
 }
 
-/// Who held the lock as somebody else was given it.
-const Belief* first_loser(const Record& record) {
+/// The first hold during which another client acquired the same lock; null if there is none.
+const Belief* first_displaced_hold(const Record& record) {
   for (const Belief& late : record.beliefs) {
     for (const Belief& early : record.beliefs) {
       const bool rivals = early.process != late.process && early.lock == late.lock;
@@ -188,14 +197,15 @@ bool wrote_between(const Record& record, std::int64_t process, WorldTime from, W
   });
 }
 
-/// Before it wrote what it shouldn't have, afterwards, or not at all.
-std::string_view when_told(const Record& record, const Belief& loser) {
-  if (loser.end == BeliefEnd::crashed) return "in time";  // its program ended by that
-  if (loser.end == BeliefEnd::told) {
-    return wrote_between(record, loser.process, loser.from, loser.to) ? "late" : "in time";
+/// When the client learned that it had lost the lock: before it wrote, afterwards, or never.
+std::string_view loss_notification(const Record& record, const Belief& displaced) {
+  if (displaced.end == BeliefEnd::crashed) return "in time";  // the loss ended its program
+  if (displaced.end == BeliefEnd::told) {
+    return wrote_between(record, displaced.process, displaced.from, displaced.to) ? "late"
+                                                                                  : "in time";
   }
-  const auto answer = std::ranges::find_if(record.history, [&loser](const Op& op) {
-    return op.process == loser.process && op.f == "release" && op.time >= loser.to &&
+  const auto answer = std::ranges::find_if(record.history, [&displaced](const Op& op) {
+    return op.process == displaced.process && op.f == "release" && op.time >= displaced.to &&
            op.type != OpType::invoke;
   });
   return answer != record.history.end() && answer->type == OpType::fail ? "late" : "never";
@@ -203,7 +213,7 @@ std::string_view when_told(const Record& record, const Belief& loser) {
 
 }  // namespace
 
-reports::LibraryCell judged(const Outcome& outcome) {
+reports::LibraryCell cell_for_outcome(const Outcome& outcome) {
   reports::LibraryCell cell;
   cell.seed = outcome.scenario.seed;
   if (!outcome.gave_up.empty() || !outcome.failure.empty()) {
@@ -218,15 +228,15 @@ reports::LibraryCell judged(const Outcome& outcome) {
   }
   const Verdict* const two = violated_verdict(outcome, "belief-exclusion");
   const Verdict* const lost = violated_verdict(outcome, "no-lost-update");
-  const Verdict* const still = violated_verdict(outcome, "deadlock-freedom");
+  const Verdict* const stuck = violated_verdict(outcome, "deadlock-freedom");
   cell.result = lost    ? LibraryResult::update_lost
                 : two   ? LibraryResult::two_held
-                : still ? LibraryResult::stands_still
+                : stuck ? LibraryResult::stands_still
                         : LibraryResult::excludes;
-  const Verdict* const worst = two ? two : lost ? lost : still;
+  const Verdict* const worst = two ? two : lost ? lost : stuck;
   if (worst) cell.sentence = worst->explanation;
-  if (const Belief* loser = first_loser(outcome.record)) {
-    cell.told = when_told(outcome.record, *loser);
+  if (const Belief* displaced = first_displaced_hold(outcome.record)) {
+    cell.told = loss_notification(outcome.record, *displaced);
   }
   return cell;
 }

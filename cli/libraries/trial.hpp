@@ -1,6 +1,6 @@
 #pragma once
-// What a published lock library is tried with: each trial is a column of the table, and aims its
-// fault at a client that holds the lock.
+// The trials that test a published lock library. Each trial is a column of the table, and injects
+// its fault while a client holds the lock.
 
 #include <cstdint>
 #include <string_view>
@@ -13,28 +13,29 @@
 
 namespace lockstep {
 
-/// Who could have helped it, and how.
+/// Who can prevent a failure, and how.
 struct Remedy {
   reports::Answerable answerable{};
   std::string_view text;
 };
 
 struct LibraryTrial {
-  std::string_view code;     // as it is typed: "pause"
-  std::string_view heading;  // "a client stands still for 15 s"
+  std::string_view code;     // the name for --faults: "pause"
+  std::string_view heading;  // the column's heading
   bool needs_service = false;
-  bool outlasts_lease = false;  // the work does, where somebody puts the lease's end off
-  void (*aim)(Scenario& scenario, Random& random) = nullptr;
+  bool outlasts_lease = false;  // uses long work if the library renews its lease
+  void (*add_faults)(Scenario& scenario, Random& random) = nullptr;
   Remedy (*remedy)(workers::Lifetime lifetime) = nullptr;
 };
 const std::vector<LibraryTrial>& library_trials();
-/// Null when there is none of that code.
+/// Returns null for an unknown code.
 const LibraryTrial* find_library_trial(std::string_view code);
 
-/// The run of one seed: a pure function of these three.
-Scenario trial_of(const workers::Library& library, const LibraryTrial& trial, std::uint64_t seed);
+/// The scenario for one seed. It depends only on the arguments.
+Scenario trial_scenario(const workers::Library& library, const LibraryTrial& trial,
+                        std::uint64_t seed);
 
-/// What that run showed: the cell's result, when the loser was told, and the sentence.
-reports::LibraryCell judged(const Outcome& outcome);
+/// Converts a run to a cell: the result, its explanation, and when the client learned of its loss.
+reports::LibraryCell cell_for_outcome(const Outcome& outcome);
 
 }  // namespace lockstep

@@ -1,4 +1,4 @@
-// lockstep libraries: published lock libraries, each under every fault.
+// lockstep libraries: tests published lock libraries under each fault.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,8 +22,8 @@
 #include "harness/run.hpp"
 #include "programs/program.hpp"
 #include "reports/html/libraries_page.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -39,13 +39,13 @@ using reports::LibraryRow;
 using reports::LibraryTable;
 using workers::Library;
 
-template <class Thing, class Name>
-Checked<std::vector<const Thing*>> chosen(const std::vector<Thing>& all, Name name,
-                                          const std::vector<std::string>& wanted,
-                                          std::string_view what) {
-  std::vector<const Thing*> found;
+template <class Item, class Name>
+Checked<std::vector<const Item*>> select_by_name(const std::vector<Item>& all, Name name,
+                                                 const std::vector<std::string>& wanted,
+                                                 std::string_view what) {
+  std::vector<const Item*> found;
   std::vector<std::string> known;
-  for (const Thing& each : all) {
+  for (const Item& each : all) {
     const std::string own(std::invoke(name, each));
     known.push_back(own);
     if (wanted.empty() || std::ranges::find(wanted, own) != wanted.end()) found.push_back(&each);
@@ -60,7 +60,7 @@ Checked<std::vector<const Thing*>> chosen(const std::vector<Thing>& all, Name na
   return found;
 }
 
-/// Libraries are called as they call themselves, too: "diskcache" for diskcache-lock.
+/// Accepts a library's own title as an alias: "diskcache" for diskcache-lock.
 std::vector<std::string> file_names_of(std::vector<std::string> words,
                                        const std::vector<Library>& all) {
   for (std::string& word : words) {
@@ -94,21 +94,21 @@ LibraryTable empty_table(const Libraries& libraries, const Trials& trials) {
                    {}};
     row.service.resize(std::min(row.service.find(".sh"), row.service.size()));
     for (const LibraryTrial* trial : trials) {
-      const LibraryTrial& it = *trial;
-      row.cells.push_back({.fault = std::string(it.code)});
+      row.cells.push_back({.fault = std::string(trial->code)});
     }
     table.rows.push_back(std::move(row));
   }
   return table;
 }
 
-/// One seed after the other, until one shows that an update is lost: nothing is worse.
-LibraryCell measured(const Library& library, const LibraryTrial& trial,
-                     const LibrariesRequest& request, const std::atomic<bool>& stop) {
+/// Returns the worst result of several seeds. Stops at a lost update, because nothing is worse.
+LibraryCell measure_cell(const Library& library, const LibraryTrial& trial,
+                         const LibrariesRequest& request, const std::atomic<bool>& stop) {
   LibraryCell worst;
   std::uint64_t runs = 0;
   for (std::uint64_t i = 0; i < request.runs && !stop; ++i) {
-    const LibraryCell cell = judged(run(trial_of(library, trial, request.seed + i)));
+    const LibraryCell cell =
+        cell_for_outcome(run(trial_scenario(library, trial, request.seed + i)));
     ++runs;
     if (cell.result == LibraryResult::undecided || cell.result > worst.result) worst = cell;
     if (cell.result == LibraryResult::undecided || cell.result == LibraryResult::update_lost) break;
@@ -118,18 +118,18 @@ LibraryCell measured(const Library& library, const LibraryTrial& trial,
   const Remedy remedy = trial.remedy(library.lifetime);
   worst.answerable = remedy.answerable;
   worst.remedy = remedy.text;
-  const bool of_service = remedy.answerable == reports::Answerable::service;
-  // An update may be lost all the same: whoever looked just before the news wrote just after it.
+  const bool is_service_issue = remedy.answerable == reports::Answerable::service;
+  // A notification cannot prevent every lost update: it may arrive between a check and the write.
   const bool would_help = worst.told == "in time" && worst.result == LibraryResult::two_held;
-  if (would_help && !of_service) {
+  if (would_help && !is_service_issue) {
     worst.answerable = reports::Answerable::user;
     worst.remedy = "the library said so in time: look before each write";
   }
   const std::string folder = library.file.substr(0, library.file.rfind('/'));
-  const bool usual = folder == default_folder();
-  worst.again = fmt::format("lockstep libraries {}{} --faults {} --seed {} --runs 1",
-                            shell_word(library.name), usual ? "" : " --in " + shell_word(folder),
-                            trial.code, worst.seed);
+  const bool is_default_folder = folder == default_folder();
+  worst.again = fmt::format(
+      "lockstep libraries {}{} --faults {} --seed {} --runs 1", shell_word(library.name),
+      is_default_folder ? "" : " --in " + shell_word(folder), trial.code, worst.seed);
   return worst;
 }
 
@@ -161,8 +161,8 @@ std::string json_of(const LibraryTable& table) {
   return json.text() + "\n";
 }
 
-/// How many cells are done, in a line that changes.
-struct Counter {
+/// A progress line that counts the finished cells.
+struct CellProgress {
   Terminal& terminal;
   std::size_t all;
   void show(std::size_t done) const {
@@ -173,18 +173,18 @@ struct Counter {
   }
 };
 
-/// What lets two in when nothing happens is not to be blamed on what does.
-void settle_blame(LibraryRow& row) {
-  const auto calm = std::ranges::find(row.cells, "none", &LibraryCell::fault);
-  if (calm == row.cells.end() || calm->result <= LibraryResult::excludes) return;
+/// If a library fails without faults, attributes all of its failures to the library.
+void attribute_failures(LibraryRow& row) {
+  const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
+  if (no_fault == row.cells.end() || no_fault->result <= LibraryResult::excludes) return;
   for (LibraryCell& cell : row.cells) {
     cell.answerable = reports::Answerable::library;
     if (cell.fault != "none") cell.remedy = "it lets two in when nothing happens, too";
   }
 }
 
-/// One cell and one seed: the run itself, told as `run` tells it.
-ExitCode tell_run(const Scenario& scenario, VerbContext context) {
+/// Runs one seed of one cell, and prints it as `lockstep run` does.
+ExitCode print_single_run(const Scenario& scenario, VerbContext context) {
   const Outcome outcome = run(scenario, RunOptions{.trace = true});
   context.terminal.out << reports::tell(outcome, {.colour = context.terminal.colours_on_out()});
   return code_of(outcome, false);
@@ -212,7 +212,7 @@ ExitCode code_of(const LibraryTable& table) {
   return code;
 }
 
-/// What is to be done, and until when.
+/// The cells to measure, and the deadline.
 struct Job {
   const Libraries& libraries;
   const Trials& trials;
@@ -222,12 +222,12 @@ struct Job {
   bool is_over() const { return interrupted || Clock::now() >= end; }
 };
 
-/// Fills the table cell by cell, and tells each row as it is done.
-void fill(LibraryTable& table, const Job& job, Terminal& terminal, bool silent) {
+/// Measures the cells in parallel, and prints the rows in order as they finish.
+void measure_table(LibraryTable& table, const Job& job, Terminal& terminal, bool silent) {
   const std::size_t columns = job.trials.size();
-  const Counter progress{terminal, table.rows.size() * columns};
-  std::vector<std::size_t> open(table.rows.size(), columns);
-  std::size_t told = 0;
+  const CellProgress progress{terminal, table.rows.size() * columns};
+  std::vector<std::size_t> unfinished(table.rows.size(), columns);
+  std::size_t printed = 0;
   std::size_t done = 0;
   std::mutex mutex;
   spread(static_cast<unsigned>(job.request.workers), progress.all, [&](std::size_t i) {
@@ -237,21 +237,21 @@ void fill(LibraryTable& table, const Job& job, Terminal& terminal, bool silent) 
     const bool applies = !trial.needs_service || library.service != "none";
     LibraryCell cell;
     if (row.missing.empty() && applies && !job.is_over()) {
-      cell = measured(library, trial, job.request, job.interrupted);
+      cell = measure_cell(library, trial, job.request, job.interrupted);
     }
     const std::lock_guard guard(mutex);
     if (cell.runs > 0) row.cells[i % columns] = std::move(cell);
-    --open[i / columns];
+    --unfinished[i / columns];
     progress.show(++done);
-    for (; told < open.size() && open[told] == 0; ++told) {
-      settle_blame(table.rows[told]);
-      if (!silent) tell_library(table.rows[told], terminal);
+    for (; printed < unfinished.size() && unfinished[printed] == 0; ++printed) {
+      attribute_failures(table.rows[printed]);
+      if (!silent) print_library_row(table.rows[printed], terminal);
     }
   });
   table.interrupted = job.is_over();
 }
 
-Checked<void> keep(LibraryTable& table, const Job& job) {
+Checked<void> write_table_files(LibraryTable& table, const Job& job) {
   std::vector<OutputFile> files =
       library_files(table, job.libraries, job.trials, static_cast<unsigned>(job.request.workers));
   files.push_back({"index.html", libraries_page(table)});
@@ -260,13 +260,14 @@ Checked<void> keep(LibraryTable& table, const Job& job) {
   return write_output(job.request.output, files);
 }
 
-/// One run is asked for, and not a table.
+/// Whether the request is for a single run instead of a table.
 bool is_one_run(const Job& job) {
   return job.request.runs == 1 && job.request.output.empty() && job.libraries.size() == 1 &&
          job.trials.size() == 1 && installed(*job.libraries.front()).missing.empty();
 }
 
-/// Else a server would find the files of the run before, and tell of another run than its seed's.
+/// Each node needs a private disk. Otherwise a server would find the files of the previous run, and
+/// the result would not depend on the seed alone.
 Checked<void> check_disks(const std::vector<const Library*>& libraries) {
   const auto is_run = [](const Library* library) { return installed(*library).missing.empty(); };
   if (std::ranges::none_of(libraries, is_run)) return {};
@@ -294,7 +295,8 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
                          ? "run this from the folder of Lockstep's sources, or say --in DIR"
                          : "docs/libraries.md has what the first lines of a file say"});
   }
-  auto libraries = chosen(*all, &Library::name, file_names_of(request.names, *all), "library");
+  auto libraries =
+      select_by_name(*all, &Library::name, file_names_of(request.names, *all), "library");
   if (!libraries) return complain(libraries.error());
   Library other;
   if (request.against) {
@@ -306,7 +308,8 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
     other = std::move(*made);
     libraries->push_back(&other);
   }
-  const auto trials = chosen(library_trials(), &LibraryTrial::code, request.faults, "fault");
+  const auto trials =
+      select_by_name(library_trials(), &LibraryTrial::code, request.faults, "fault");
   if (!trials) return complain(trials.error());
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
@@ -320,17 +323,18 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
     job.end = Clock::now() + *budget;
   }
   if (!context.json && is_one_run(job)) {
-    return tell_run(trial_of(*libraries->front(), *trials->front(), request.seed), context);
+    return print_single_run(trial_scenario(*libraries->front(), *trials->front(), request.seed),
+                            context);
   }
   Terminal& terminal = context.terminal;
   LibraryTable table = empty_table(*libraries, *trials);
   table.command = command_of(request);
-  if (!context.json) tell_faults(table, terminal);
-  fill(table, job, terminal, context.json);
-  if (!context.json) tell_meaning(table, terminal);
+  if (!context.json) print_table_header(table, terminal);
+  measure_table(table, job, terminal, context.json);
+  if (!context.json) print_table_legend(table, terminal);
   if (!request.output.empty()) {
-    const Checked<void> kept = keep(table, job);
-    if (!kept) return complain(kept.error());
+    const Checked<void> saved = write_table_files(table, job);
+    if (!saved) return complain(saved.error());
     if (!terminal.quiet)
       terminal.err << "kept in " << reports::printable(request.output) << ": open index.html\n";
   }

@@ -1,4 +1,4 @@
-// A safety envelope as a page: where it is safe in a sentence, then the picture.
+// The HTML page of a safety envelope: one sentence about the safe range, and a chart.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 
 #include "cli/output/envelope_files.hpp"
 #include "reports/html/html.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/violation_words.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -19,26 +19,26 @@ constexpr int top_margin = 20;
 constexpr int chart_width = 800;
 constexpr int chart_height = 480;
 
-/// A column as rectangles, one a stretch, and a title that a pointer shows.
-std::string bars_of(const EnvelopeReport& report, std::size_t place) {
+/// Draws a column as one rectangle for each stretch, with a tooltip.
+std::string bars_of(const EnvelopeReport& report, std::size_t index) {
   const Envelope& envelope = report.envelope;
-  const EnvelopeColumn& column = envelope.columns[place];
+  const EnvelopeColumn& column = envelope.columns[index];
   const Axis& axis = envelope.y;
   const double width =
       static_cast<double>(chart_width) / static_cast<double>(report.options.columns);
-  const double x = left_margin + width * static_cast<double>(place);
+  const double x = left_margin + width * static_cast<double>(index);
   const auto height_of = [&](std::int64_t y) {
     return chart_height * static_cast<double>(y - axis.low) /
            static_cast<double>(axis.high - axis.low);
   };
-  const auto bar = [&](std::string_view sort, double from, double to) {
+  const auto bar = [&](std::string_view css_class, double from, double to) {
     return fmt::format(R"(<rect class="{}" x="{:.2f}" y="{:.2f}" width="{:.2f}" height="{:.2f}"/>)",
-                       sort, x, top_margin + chart_height - to, width, to - from);
+                       css_class, x, top_margin + chart_height - to, width, to - from);
   };
   std::string text = "<g><title>" + reports::escaped(line_of(envelope, column)) + "</title>" +
                      bar("between", 0, chart_height);
   for (const Stretch& stretch : column.stretches) {
-    // A point alone is drawn two units high, so that it is seen.
+    // A single point is drawn two units high, so that it is visible.
     const double from = std::max(0.0, height_of(stretch.from) - 1);
     const double to = std::min<double>(chart_height, height_of(stretch.to) + 1);
     text += bar(name_of(stretch.state), from, to);
@@ -67,7 +67,7 @@ constexpr const char* envelope_style =
     "9aa0a6}"
     ".undecided{fill:url(#undecided)}pre{overflow:auto;background:var(--wash);padding:.7rem}";
 
-// What tells the areas apart for those who do not see the colours.
+// Fill patterns distinguish the areas for readers who cannot see the colors.
 constexpr const char* svg_patterns =
     "<defs><pattern id=\"unsafe\" width=\"8\" height=\"8\" patternUnits=\"userSpaceOnUse\">"
     "<path d=\"M0 0h8v8h-8z\" fill=\"#c8503c\"/><path d=\"M-1 9L9 -1M-1 1L1 -1M7 9L9 7\" "
@@ -83,15 +83,15 @@ struct Line {
   EnvelopeLine at;
 };
 
-/// By how much more than x the safe side of the line is, at its widest; none: the line does not run
-/// beside the one where both are alike, as it does for a pause and a lease.
+/// The largest distance between x and the safe side of the boundary. Returns nothing unless the
+/// boundary runs close to the diagonal y = x, as it does for a pause and a lease.
 std::optional<std::int64_t> margin_of(const Envelope& envelope, const std::vector<Line>& lines,
                                       std::int64_t step) {
   constexpr std::int64_t steps_apart = 4;
   std::int64_t least = std::numeric_limits<std::int64_t>::max();
   std::int64_t most = 0;
   for (const Line& line : lines) {
-    if (envelope.x.told(line.x) != envelope.y.told(line.x)) return std::nullopt;  // other units
+    if (envelope.x.told(line.x) != envelope.y.told(line.x)) return std::nullopt;  // different units
     const std::int64_t apart = std::abs(line.at.safe - line.x);
     least = std::min(least, apart);
     most = std::max(most, apart);
@@ -130,18 +130,18 @@ std::string lead_of(const EnvelopeReport& report) {
   const bool above = lines.front().at.safe > lines.front().at.unsafe;
   const std::int64_t step =
       (envelope.y.high - envelope.y.low) / std::max<std::int64_t>(report.options.steps, 1);
-  // A rule speaks of all points, so it takes a verdict of each.
+  // A general rule is stated only if every point was decided.
   if (const auto margin = margin_of(envelope, lines, step); margin && !open) {
     return fmt::format("Safe where the {} is {} than the {}, by {} or more.", y,
                        above ? "longer" : "shorter", x, envelope.y.told(*margin));
   }
-  const auto told = [&](const Line& line) {
+  const auto safe_range = [&](const Line& line) {
     return fmt::format("{} {}", above ? "from" : "up to", envelope.y.told(line.at.safe));
   };
   std::string text = fmt::format("With {} at {}, safe {} of {}", x,
-                                 envelope.x.told(lines.front().x), told(lines.front()), y);
+                                 envelope.x.told(lines.front().x), safe_range(lines.front()), y);
   if (lines.size() > 1) {
-    text += fmt::format("; at {}, {}", envelope.x.told(lines.back().x), told(lines.back()));
+    text += fmt::format("; at {}, {}", envelope.x.told(lines.back().x), safe_range(lines.back()));
   }
   return text + (open ? ". Not every point was decided." : ".");
 }

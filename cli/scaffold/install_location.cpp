@@ -11,11 +11,11 @@ namespace lockstep {
 
 namespace fs = std::filesystem;
 
-std::vector<std::string> steps_to_be_found(const std::string& program,
-                                           const std::string& search_path) {
+std::vector<std::string> setup_commands(const std::string& program,
+                                        const std::string& search_path) {
   std::vector<std::string> steps;
   fs::path folder = fs::path(program).parent_path();
-  if (fs::exists(folder / "cmake_install.cmake")) {  // a build tree: CMake wrote this into it
+  if (fs::exists(folder / "cmake_install.cmake")) {  // only a build tree has this file
     const fs::path prefix = folder / "prefix";
     steps.push_back(fmt::format("cmake --install {} --prefix {}", shell_word(folder.string()),
                                 shell_word(prefix.string())));
@@ -27,11 +27,11 @@ std::vector<std::string> steps_to_be_found(const std::string& program,
   return steps;
 }
 
-std::vector<std::string> steps_to_be_found() {
+std::vector<std::string> setup_commands() {
   std::error_code failed;
   const char* search_path = std::getenv("PATH");
-  return steps_to_be_found(fs::read_symlink("/proc/self/exe", failed).string(),
-                           search_path == nullptr ? "" : search_path);
+  return setup_commands(fs::read_symlink("/proc/self/exe", failed).string(),
+                        search_path == nullptr ? "" : search_path);
 }
 
 }  // namespace lockstep

@@ -1,18 +1,17 @@
 #pragma once
-// How a new project finds Lockstep when the command does not stand in PATH: in the tree that it was
-// built in, or in a folder of somebody's choice.
+// Helps a new project find Lockstep if the executable is not in PATH, but in its build tree or in a
+// custom directory.
 
 #include <string>
 #include <vector>
 
 namespace lockstep {
 
-/// The commands to type before a project is configured; none where Lockstep is in PATH, from where
-/// CMake's find_package finds it, too. `program` is the path of the command.
-std::vector<std::string> steps_to_be_found(const std::string& program,
-                                           const std::string& search_path);
+/// The commands to run before configuring a project. Empty if Lockstep is in PATH, because CMake's
+/// find_package then finds it, too. `program` is the path of the executable.
+std::vector<std::string> setup_commands(const std::string& program, const std::string& search_path);
 
-/// Of the program that runs.
-std::vector<std::string> steps_to_be_found();
+/// The same for the running executable and the current PATH.
+std::vector<std::string> setup_commands();
 
 }  // namespace lockstep

@@ -67,7 +67,7 @@ void tell(const NewRequest& request, const std::string& folder,
   std::string library = "lib" + files.front().name;
   library.replace(library.rfind('.'), std::string::npos, ".so");
   terminal.out << "\n";
-  for (const std::string& step : steps_to_be_found()) terminal.out << "  " << step << "\n";
+  for (const std::string& step : setup_commands()) terminal.out << "  " << step << "\n";
   terminal.out << fmt::format("  cd {}\n  cmake -B build && cmake --build build\n",
                               shell_path(folder));
   if (request.what == "lock") {

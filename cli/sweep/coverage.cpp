@@ -8,14 +8,14 @@
 namespace lockstep {
 namespace {
 
-std::string why_nobody_took_over(const Scenario& base, const Backend& backend) {
+std::string why_no_takeover(const Scenario& base, const Backend& backend) {
   const Settings& work = base.workload_settings;
   if (base.lock_settings.contains(backend.lease) && work.contains("patience")) {
     const Duration lease = base.lock_settings.duration(backend.lease);
-    const Duration patience = work.duration("patience");
-    if (patience < lease) {
+    const Duration acquire_timeout = work.duration("patience");
+    if (acquire_timeout < lease) {
       return fmt::format("who waits gives up after {}, before a lease of {} ends; set patience={}s",
-                         to_text(patience), to_text(lease),
+                         to_text(acquire_timeout), to_text(lease),
                          std::chrono::ceil<std::chrono::seconds>(lease * 3).count());
     }
   }
@@ -24,7 +24,7 @@ std::string why_nobody_took_over(const Scenario& base, const Backend& backend) {
 
 }  // namespace
 
-std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
+std::vector<std::string> coverage_gaps(const FinishedSweep& sweep) {
   std::vector<std::string> gaps;
   const SweepResult& result = sweep.result;
   const Scenario& base = sweep.options.base;
@@ -37,9 +37,9 @@ std::vector<std::string> gaps_of(const FinishedSweep& sweep) {
         "holder's own deadline, too)");
   }
   if (result.takeovers == 0) {
-    gaps.push_back("nobody took over from a holder that had lost the lock: " +
-                   (result.given_up > 0 ? "runs gave up before their end"
-                                        : why_nobody_took_over(base, *backend)));
+    gaps.push_back(
+        "nobody took over from a holder that had lost the lock: " +
+        (result.given_up > 0 ? "runs gave up before their end" : why_no_takeover(base, *backend)));
   }
   if (backend->claims.readers && result.shared_holds == 0) {
     gaps.emplace_back("nobody read: the lock was only taken for writing");

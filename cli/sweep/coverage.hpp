@@ -1,5 +1,5 @@
 #pragma once
-// What a sweep did not test: a lock that passed may break there.
+// Finds what a sweep did not test. A lock that passed may still fail there.
 
 #include <string>
 #include <vector>
@@ -8,8 +8,8 @@
 
 namespace lockstep {
 
-/// Sentences, such as "nobody read: the lock was only taken for writing".
-/// Empty for runs that a campaign's file held already, in part: it does not tell of these.
-std::vector<std::string> gaps_of(const FinishedSweep& sweep);
+/// Returns one sentence for each untested situation. Empty for a resumed campaign, because its file
+/// does not store the counts that this needs.
+std::vector<std::string> coverage_gaps(const FinishedSweep& sweep);
 
 }  // namespace lockstep

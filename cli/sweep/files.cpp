@@ -150,7 +150,7 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
   summary.overlapping_runs = result.overlapping_runs;
   summary.with_faults = has_faults(sweep);
   summary.untested = untested(sweep);
-  if (summary.untested.empty()) summary.gaps = gaps_of(sweep);
+  if (summary.untested.empty()) summary.gaps = coverage_gaps(sweep);
   summary.interrupted = result.interrupted;
   summary.simulated = result.simulated;
   summary.wall = sweep.wall;

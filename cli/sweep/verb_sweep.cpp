@@ -22,8 +22,8 @@
 #include "harness/search/default_faults.hpp"
 #include "harness/sweep.hpp"
 #include "programs/workers/command.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/sweep_text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -48,7 +48,7 @@ std::string json_of(const FinishedSweep& sweep) {
   json.field("runs", result.runs).field("interrupted", result.interrupted);
   json.field("overlapping_runs", result.overlapping_runs);
   if (const std::string why = untested(sweep); !why.empty()) json.field("untested", why);
-  json.field("not_tested", gaps_of(sweep));
+  json.field("not_tested", coverage_gaps(sweep));
   json.field("failures", result.failures);
   if (result.first_failure_seed) {
     json.field("first_failure_seed", *result.first_failure_seed);

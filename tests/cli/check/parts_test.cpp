@@ -45,9 +45,9 @@ TEST_F(CheckParts, WhatIsFineIsCountedAndLetGoOf) {
   const CheckRequest request = request_for(history(150'000, false));
   const auto parted = check_in_parts(request, nullptr, {}, 0);
   if (!parted) FAIL() << "it was not judged in parts";
-  EXPECT_GT(parted->passed.events, 0u);
-  EXPECT_EQ(parted->passed.events + parted->file().history.size(), 600'000u);
-  EXPECT_EQ(parted->passed.locks, 0u);  // the rest has the only one
+  EXPECT_GT(parted->discarded.events, 0u);
+  EXPECT_EQ(parted->discarded.events + parted->file().history.size(), 600'000u);
+  EXPECT_EQ(parted->discarded.locks, 0u);  // the rest has the only one
   EXPECT_TRUE(std::ranges::is_sorted(parted->file().history, {}, &Op::time));
 }
 
@@ -55,7 +55,7 @@ TEST_F(CheckParts, WhereTwoHeldAtOnceStays) {
   const CheckRequest request = request_for(history(150'000, true));
   const auto parted = check_in_parts(request, nullptr, {}, 0);
   if (!parted) FAIL() << "it was not judged in parts";
-  EXPECT_EQ(parted->passed.events + parted->file().history.size(), 600'008u);
+  EXPECT_EQ(parted->discarded.events + parted->file().history.size(), 600'008u);
   EXPECT_EQ(parted->file().history.back().process, 8);
 }
 

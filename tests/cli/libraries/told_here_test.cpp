@@ -43,7 +43,7 @@ Scenario told_here(Duration work) {
 }
 
 reports::LibraryResult result_of(const Scenario& scenario) {
-  return judged(run(scenario)).result;
+  return cell_for_outcome(run(scenario)).result;
 }
 
 class ToldHere : public testing::Test {
@@ -66,8 +66,8 @@ TEST_F(ToldHere, EachTrialOfLibrariesEndsAsItDoesWithTheRealOne) {
       Scenario told = told_here(trial.code == "work" ? 15s : 2s);
       told.seed = seed;
       Random random(seed, "library");
-      trial.aim(told, random);
-      EXPECT_EQ(result_of(told), result_of(trial_of(library, trial, seed)))
+      trial.add_faults(told, random);
+      EXPECT_EQ(result_of(told), result_of(trial_scenario(library, trial, seed)))
           << trial.code << ", seed " << seed;
     }
   }

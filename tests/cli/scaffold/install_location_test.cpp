@@ -14,19 +14,19 @@ TEST_F(StepsToBeFound, LeadOutOfABuildTreeIntoAFolder) {
   file("cmake_install.cmake", "");
   const std::string program = path("lockstep");
   const std::string tree = std::filesystem::path(program).parent_path();
-  EXPECT_THAT(steps_to_be_found(program, "/usr/bin"),
+  EXPECT_THAT(setup_commands(program, "/usr/bin"),
               ElementsAre("cmake --install " + tree + " --prefix " + tree + "/prefix",
                           "export PATH=" + tree + "/prefix/bin:\"$PATH\""));
 }
 
 TEST_F(StepsToBeFound, PutAFolderIntoPath) {
-  EXPECT_THAT(steps_to_be_found("/home/me/my tools/bin/lockstep", "/usr/bin:/bin"),
+  EXPECT_THAT(setup_commands("/home/me/my tools/bin/lockstep", "/usr/bin:/bin"),
               ElementsAre("export PATH='/home/me/my tools/bin':\"$PATH\""));
 }
 
 TEST_F(StepsToBeFound, AreNoneForWhatIsInPath) {
   for (const std::string program : {"/usr/bin/lockstep", "/opt/lockstep/bin/lockstep"}) {
-    EXPECT_THAT(steps_to_be_found(program, "/usr/bin:/opt/lockstep/bin"), IsEmpty()) << program;
+    EXPECT_THAT(setup_commands(program, "/usr/bin:/opt/lockstep/bin"), IsEmpty()) << program;
   }
 }
 

@@ -1,4 +1,4 @@
-#include "cli/check/while_written.hpp"
+#include "cli/check/follow_check.hpp"
 
 #include <algorithm>
 
@@ -8,21 +8,21 @@
 namespace lockstep {
 namespace {
 
-/// The operations as they were after so many events.
-Operations after(const Operations& all, std::size_t events, const History& history) {
-  Operations early;
+/// The operations as they were known after the first `events` events.
+Operations operations_in_prefix(const Operations& all, std::size_t events, const History& history) {
+  Operations prefix;
   for (const Operation& one : all) {
     if (one.call >= events) break;
-    early.push_back(one);
-    const Op* behind = history.data() + events;
-    if (one.completed == nullptr || one.completed < behind) continue;
-    early.back().completed = nullptr;
-    early.back().ret = forever;
+    prefix.push_back(one);
+    const Op* prefix_end = history.data() + events;
+    if (one.completed == nullptr || one.completed < prefix_end) continue;
+    prefix.back().completed = nullptr;
+    prefix.back().ret = forever;
   }
-  return early;
+  return prefix;
 }
 
-/// Of so many events, how many it takes to see the violation, if there is one.
+/// If the first `events` events have a violation, returns how many of them are needed to see it.
 std::optional<std::size_t> violated_after(const Model& model, const Terms& terms,
                                           const Operations& operations, std::size_t events) {
   const Judged judged = model.check(operations, terms);
@@ -34,7 +34,7 @@ std::optional<std::size_t> violated_after(const Model& model, const Terms& terms
   return events;
 }
 
-/// The fewest events with which there is a violation; nothing where all of them have none.
+/// The length of the shortest prefix with a violation. Returns nothing if the history has none.
 std::optional<std::size_t> first_violation(const CheckRequest& request, const Model& model,
                                            const Terms& terms, const History& history) {
   auto operations = operations_of(history);
@@ -46,21 +46,23 @@ std::optional<std::size_t> first_violation(const CheckRequest& request, const Mo
   quick.witness = quick.core = false;
   const auto events = violated_after(model, quick, *operations, history.size());
   if (!events) return std::nullopt;
-  // An operation that failed after that may have helped until then: find where nothing does.
+  // An operation that fails later is still pending in a prefix, and may make it linearizable.
+  // Bisect for the first prefix that no pending operation can explain.
   const auto violated = [&](std::size_t count) {
-    return violated_after(model, quick, after(*operations, count, history), count).has_value();
+    return violated_after(model, quick, operations_in_prefix(*operations, count, history), count)
+        .has_value();
   };
-  std::size_t least = *events;
-  std::size_t most = violated(least) ? least : history.size();
-  while (least < most) {
-    const std::size_t middle = least + (most - least) / 2;
+  std::size_t low = *events;
+  std::size_t high = violated(low) ? low : history.size();
+  while (low < high) {
+    const std::size_t middle = low + (high - low) / 2;
     if (violated(middle)) {
-      most = middle;
+      high = middle;
     } else {
-      least = middle + 1;
+      low = middle + 1;
     }
   }
-  return most;
+  return high;
 }
 
 }  // namespace
