@@ -30,13 +30,17 @@ inline Ran lockstep_with(const std::vector<std::string>& args) {
   return ran;
 }
 
+/// The directory that ScratchFolder creates for the running test.
+inline std::filesystem::path scratch_folder() {
+  const auto* test = testing::UnitTest::GetInstance()->current_test_info();
+  return std::filesystem::path(testing::TempDir()) /
+         (std::string("lockstep-") + test->test_suite_name() + "-" + test->name());
+}
+
 /// A folder of its own for each test, gone when the test ends.
 class ScratchFolder : public testing::Test {
  protected:
-  ScratchFolder() {
-    const auto* test = testing::UnitTest::GetInstance()->current_test_info();
-    folder_ = std::filesystem::path(testing::TempDir()) /
-              (std::string("lockstep-") + test->test_suite_name() + "-" + test->name());
+  ScratchFolder() : folder_(scratch_folder()) {
     std::filesystem::remove_all(folder_);
     std::filesystem::create_directories(folder_);
   }

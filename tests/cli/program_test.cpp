@@ -1,7 +1,8 @@
-// A program of the user's stands where a lock's name can.
+// A user's program is accepted wherever the name of a lock is.
 
 #include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 #include "tests/programs/host_support.hpp"
 
 namespace lockstep {
@@ -31,7 +32,7 @@ TEST_F(Program, IsRunSavedAndReplayed) {
   EXPECT_EQ(lockstep_with({"replay", path("out")}).code, ExitCode::met);
 }
 
-TEST_F(Program, ThatIsReplayedInAnotherEnvironmentIsToldWhatItDependsOn) {
+TEST_F(Program, ADivergedReplayNamesTheEnvironmentVariable) {
   const std::string worker = file("worker.sh", "sleep \"$GEM_PATH\"\n" + std::string(both_at_once));
   ::setenv("GEM_PATH", "1", 1);
   lockstep_with({"run", worker, "--service", "none", "-o", path("loose"), "-q"});
@@ -45,7 +46,7 @@ TEST_F(Program, ThatIsReplayedInAnotherEnvironmentIsToldWhatItDependsOn) {
   EXPECT_EQ(fixed.code, ExitCode::met) << fixed.out << fixed.err;
 }
 
-TEST_F(Program, IsKeptInCi) {
+TEST_F(Program, CanBeCheckedInCi) {
   const std::string worker = file("worker.sh", both_at_once);
   const std::string checks =
       file("lockstep.json", R"({"checks": [{"name": "two", "expect": "violation", "runs": 2,
@@ -64,13 +65,13 @@ TEST_F(Program, ANewOneComesWithItsChecks) {
                                   "      - run: lockstep ci --junit lockstep.xml\n"));
 }
 
-TEST_F(Program, AServiceIsForProgramsAlone) {
+TEST_F(Program, OnlyProgramsAcceptAService) {
   const Ran ran = lockstep_with({"run", "redis-setpx", "--service", "redis:5"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("redis-setpx brings its own service"));
+  expect_cli_golden("run/service_for_builtin_lock", ran.err);
 }
 
-TEST_F(Program, ThatCannotStartEndsItsSweepSoonAndUndecided) {
+TEST_F(Program, AFailureToStartEndsTheSweepEarlyAsUndecided) {
   const std::string worker = file("worker.sh", "echo no such module >&2; exit 1\n");
   const Ran ran = lockstep_with({"sweep", worker, "--workers", "1", "-q"});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;

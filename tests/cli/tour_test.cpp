@@ -1,5 +1,6 @@
 // The verbs that show what there is.
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -20,15 +21,21 @@ TEST(List, AVerboseTableShowsClaimsAndParameters) {
   const Ran ran = lockstep_with({"list", "locks", "--verbose"});
   EXPECT_THAT(ran.out, HasSubstr("--set lease="));
   EXPECT_THAT(ran.out, HasSubstr("claims    no two hold it at once"));
-  EXPECT_THAT(ran.out, testing::Not(HasSubstr("gc-pause")));
+  const nlohmann::json listed = run_json({"list", "locks"});
+  std::vector<std::string> tables;
+  for (const auto& item : listed.items()) {
+    if (item.value().is_array()) tables.push_back(item.key());
+  }
+  EXPECT_THAT(tables, ElementsAre("locks"));
+  EXPECT_LE(ran.out.size() + lockstep_with({"list", "faults", "-v"}).out.size(),
+            lockstep_with({"list", "-v"}).out.size());
   EXPECT_EQ(lockstep_with({"list", "lock", "-v"}).out, ran.out);
 }
 
 TEST(List, AMistypedTableGetsTheNearestOne) {
   const Ran ran = lockstep_with({"list", "fualts"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_EQ(ran.err,
-            "error: there is nothing called \"fualts\" to list\n  did you mean \"faults\"?\n");
+  expect_cli_golden("list/unknown_table", ran.err);
 }
 
 TEST(List, JsonNamesDefaults) {

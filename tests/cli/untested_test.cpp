@@ -1,22 +1,23 @@
-// What was cut short, left out or only measured is told so by every verb, and is no pass.
+// Every command reports what was cut short, skipped or only measured, and never counts it as a
+// pass.
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 using Untested = ScratchFolder;
 
 TEST_F(Untested, ARunThatWasCutShortDoesNotSayThatNothingIsLost) {
   lockstep_with({"run", "redis-setpx", "--faults", "gc-pause", "--seed", "2", "--swarm",
                  "--max-events", "600", "-o", path("cut")});
   const std::string page = content(path("cut/timeline.html"));
-  EXPECT_THAT(page, HasSubstr("harm may have followed"));
-  EXPECT_THAT(page, Not(HasSubstr("nothing is lost")));
+  expect_cli_golden("pages/cut_short",
+                    visible_text(substrings_between(page, "<header>", "</header>").at(0)));
 }
 
-TEST_F(Untested, ASweepGivesNoRateAndNoOtherReasonWhereRunsGaveUp) {
+TEST_F(Untested, ASweepReportsRunsThatGaveUpInsteadOfARate) {
   const Ran some = lockstep_with(
       {"sweep", "etcd-mutex", "--faults", "gc-pause", "--runs", "30", "--max-events", "1200"});
   EXPECT_THAT(some.out, testing::ContainsRegex("first at seed [0-9]+; [0-9]+ undecided"));
@@ -26,29 +27,27 @@ TEST_F(Untested, ASweepGivesNoRateAndNoOtherReasonWhereRunsGaveUp) {
   EXPECT_THAT(all.out, HasSubstr("held in 0 of 10 runs"));
 }
 
-TEST_F(Untested, TheSweepsPageNamesItsGapsAndSaysOfNoFigureThatItNeverHappened) {
+TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {
   lockstep_with({"sweep", "redis-setnx", "--faults", "gc-pause", "--runs", "5", "--no-shrink", "-o",
                  path("sweep")});
   const std::string page = content(path("sweep/index.html"));
-  EXPECT_THAT(page, HasSubstr("Not tested: nobody took over"));
-  EXPECT_THAT(page, HasSubstr("belief-exclusion"));
-  EXPECT_THAT(page, Not(testing::ContainsRegex("loss-detection|bounded-wait")));
+  expect_cli_golden("sweep/page", mask_numbers(visible_text(page)));
 }
 
-TEST_F(Untested, VersusTellsAFigureAsAFigure) {
+TEST_F(Untested, VersusLabelsAMetricAsAMetric) {
   const Ran ran = lockstep_with({"versus", "redis-fence-atomic", "redis-fence-atomic:resource=RP2",
                                  "--faults", "gc-pause", "-o", path("vs")});
   EXPECT_THAT(ran.out, testing::ContainsRegex("loss-detection +figure +figure"));
   EXPECT_THAT(content(path("vs/versus.html")), HasSubstr("loss-detection</code></th><td>client-"));
 }
 
-TEST_F(Untested, VersusWarnsOfAFaultThatNeverStruck) {
+TEST_F(Untested, VersusWarnsOfAFaultThatWasNeverInjected) {
   const Ran ran = lockstep_with(
       {"versus", "redis-setpx", "pg-xact", "--faults", "gc-pause", "--duration", "1s"});
   EXPECT_THAT(ran.out, HasSubstr("warning  B  the fault gc-pause never struck"));
 }
 
-TEST_F(Untested, AnEnvelopeIsNotSafeByAFigureNorUnderAPauseThatItsRunsCutShort) {
+TEST_F(Untested, AnEnvelopeIsUndecidedForAMetricOrAPauseLongerThanTheRun) {
   const auto drawn = [](const std::string& flag) {
     return lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
                           "--columns", "2", "--seeds", "2", flag});
@@ -62,7 +61,7 @@ TEST_F(Untested, AnEnvelopeIsNotSafeByAFigureNorUnderAPauseThatItsRunsCutShort) 
   }
 }
 
-TEST_F(Untested, AMatrixOfNoCellIsUndecided) {
+TEST_F(Untested, AMatrixWithoutCellsIsUndecided) {
   EXPECT_EQ(
       lockstep_with({"matrix", "--locks", "redis-setpx", "--faults", "G", "--quiet-only"}).code,
       ExitCode::undecided);

@@ -1,5 +1,6 @@
 #include "cli/output/envelope_files.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -9,27 +10,27 @@ using testing::HasSubstr;
 TEST(Usage, AMistypedVerbGetsTheNearestOne) {
   const Ran ran = lockstep_with({"chekc", "file"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_EQ(ran.err, "error: there is no verb \"chekc\"\n  did you mean \"check\"?\n");
+  expect_cli_golden("usage/unknown_command", ran.err);
   EXPECT_EQ(ran.out, "");
 }
 
 TEST(Usage, AMistypedFlagGetsTheNearestOneEvenIfItWasRequired) {
   const Ran ran = lockstep_with({"check", "file", "--modle", "mutex"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_EQ(ran.err, "error: check takes no --modle\n  did you mean \"--model\"?\n");
+  expect_cli_golden("usage/unknown_flag", ran.err);
 }
 
 TEST(Usage, WhatIsLackingIsNamed) {
   const Ran ran = lockstep_with({"check"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_EQ(ran.err, "error: FILE is required\n  see: lockstep check --help\n");
+  expect_cli_golden("usage/missing_argument", ran.err);
 }
 
 TEST(Usage, ASecondServiceIsRefusedInsteadOfReplacingTheFirst) {
   for (const char* second : {"--service=none", "--set=service=none"}) {
     const Ran ran = lockstep_with({"run", "./worker.py", "--service", "redis", second});
     EXPECT_EQ(ran.code, ExitCode::usage);
-    EXPECT_THAT(ran.err, HasSubstr("--service is given more than once"));
+    expect_cli_golden("usage/second_service", first_line(ran.err));
   }
 }
 
@@ -53,18 +54,16 @@ TEST(Usage, TheHelpOfTheWholeNamesTheProgramOnce) {
 }
 
 TEST(Usage, ACountOutOfItsRangeIsToldInWholeNumbers) {
-  EXPECT_EQ(lockstep_with({"sweep", "redis-setpx", "--runs", "0"}).err,
-            "error: --runs: takes a whole number from 1 to 1000000000000, not \"0\"\n"
-            "  see: lockstep sweep --help\n");
   const Ran crowd = lockstep_with({"sweep", "redis-setpx", "--workers", "9999999"});
   EXPECT_EQ(crowd.code, ExitCode::usage);
-  EXPECT_THAT(crowd.err, HasSubstr("from 1 to 1024, not \"9999999\""));
+  expect_cli_golden("usage/count_out_of_range",
+                    lockstep_with({"sweep", "redis-setpx", "--runs", "0"}).err + crowd.err);
 }
 
 TEST(Usage, AnOutputFolderWithoutANameIsRefusedAsNothingWouldBeKept) {
   const Ran ran = lockstep_with({"run", "redis-setpx", "-o", ""});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("names a folder"));
+  expect_cli_golden("usage/empty_directory_name", ran.err);
 }
 
 TEST(Usage, AFileWithoutANameIsRefusedAsNothingWouldBeWritten) {
@@ -74,18 +73,19 @@ TEST(Usage, AFileWithoutANameIsRefusedAsNothingWouldBeWritten) {
       {"sweep", "redis-setpx", "--export", "junit=", "-o", "out/of-nobody"},
       {"ci", "--junit", ""},
       {"merge", "", "a.sqlite"}};
+  std::string errors;
   for (const std::vector<std::string>& words : all) {
     const Ran ran = lockstep_with(words);
     EXPECT_EQ(ran.code, ExitCode::usage) << words.front() << " " << words[2];
-    EXPECT_THAT(ran.err, testing::AnyOf(HasSubstr("names a file, not \"\""),
-                                        HasSubstr("name a file: --export junit=junit.xml")));
+    errors += ran.err;
   }
+  expect_cli_golden("usage/empty_file_names", errors);
 }
 
 TEST(Usage, AListByCommasIsOneWordAndNamesSomething) {
   const Ran none = lockstep_with({"sweep", "redis-setpx", "--faults", ",", "--runs", "2"});
   EXPECT_EQ(none.code, ExitCode::usage);
-  EXPECT_THAT(none.err, HasSubstr("--faults: takes names by commas, not \",\""));
+  expect_cli_golden("usage/empty_list", none.err);
   const Ran before = lockstep_with({"sweep", "--faults", "gc-pause,crash", "--faults=clock-jump",
                                     "redis-setpx", "--runs", "2", "--json", "-q"});
   EXPECT_THAT(before.out, HasSubstr("\"lock\": \"redis-setpx\""));
@@ -99,14 +99,14 @@ TEST(Usage, OneIsNotMany) {
 }
 
 TEST(Usage, ANumberIsToldAsItWasTyped) {
-  EXPECT_THAT(lockstep_with({"run", "redis-setpx", "--clients", "99999999999999"}).err,
-              HasSubstr("takes 1 to 10000, not 99999999999999"));
+  expect_cli_golden("usage/huge_number",
+                    lockstep_with({"run", "redis-setpx", "--clients", "99999999999999"}).err);
 }
 
 TEST(Usage, ASettingThatNoServerTakesIsRefusedBeforeAnythingRuns) {
   const Ran ran = lockstep_with({"run", "redis-setpx", "--set", "persistence=tape"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("persistence is one of none, rdb, aof, not \"tape\""));
+  expect_cli_golden("usage/invalid_choice", ran.err);
 }
 
 TEST(Usage, ADeploymentThatNobodyHasIsRefused) {
@@ -114,11 +114,13 @@ TEST(Usage, ADeploymentThatNobodyHasIsRefused) {
                                                      {"redis-failover", "replicas=100000"},
                                                      {"redis-failover", "sentinels=100000"},
                                                      {"sem-counter", "permits=0"}};
+  std::string errors;
   for (const auto& [lock, setting] : odd) {
     const Ran ran = lockstep_with({"run", lock, "--set", setting});
     EXPECT_EQ(ran.code, ExitCode::usage) << setting;
-    EXPECT_THAT(ran.err, HasSubstr(" is from ")) << setting;
+    errors += ran.err;
   }
+  expect_cli_golden("usage/settings_out_of_range", errors);
 }
 
 TEST(Usage, VersionSaysWhichProgramThisIs) {
@@ -131,7 +133,7 @@ TEST(Usage, AnEnvelopeNeedsTwoDifferentNumbers) {
   const Ran ran =
       lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "pause=1s..2s"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, testing::HasSubstr("both axes are the same number"));
+  expect_cli_golden("usage/equal_axes", ran.err);
 }
 
 TEST(Usage, AnInterruptedEnvelopeIsDrawnWhereItWasMeasured) {

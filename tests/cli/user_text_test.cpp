@@ -1,12 +1,12 @@
 // Text from the user never becomes a command or a line of its own, and messages use its names.
 #include "cli/support/workflow_filter.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 class UserText : public ScratchFolder {
  protected:
@@ -55,8 +55,11 @@ TEST_F(UserText, InAPathIsNeverPrintedRaw) {
     const Ran ran = lockstep_with(command);
     const std::string all = ran.out + ran.err;
     EXPECT_THAT(all, HasSubstr("::error::")) << command.front();
-    EXPECT_THAT(all, Not(HasSubstr("\n::error::"))) << command.front();
-    EXPECT_THAT(all, Not(HasSubstr("\x1b"))) << command.front();
+    // Messages use C escapes, and suggested commands use the shell's octal escapes.
+    const std::size_t escaped = count_occurrences(all, "\\n::error::\\x1b[2J") +
+                                count_occurrences(all, "\\012::error::\\033[2J");
+    EXPECT_EQ(count_occurrences(all, "::error::"), escaped) << all;
+    EXPECT_EQ(count_occurrences(all, "[2J"), escaped) << all;
   }
 }
 
@@ -67,8 +70,8 @@ TEST_F(UserText, InAHistoryIsNeverPrintedRaw) {
     history += std::string("{") + event + R"(,"f":"acquire","key":"k\n::error::"})" + "\n";
   }
   const std::string text = check_says(history, {"--model", "owner-mutex"});
-  EXPECT_THAT(text, HasSubstr("key k\\n::error::"));
-  EXPECT_THAT(text, Not(HasSubstr("\n::error::")));
+  EXPECT_THAT(text, HasSubstr("k\\n::error::"));
+  EXPECT_EQ(count_occurrences(text, "::error::"), count_occurrences(text, "k\\n::error::"));
 }
 
 TEST(WorkflowFilter, DefusesCommandsAtTheStartOfALineUnlessItIsBypassed) {

@@ -7,12 +7,12 @@
 
 #include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 std::string page_named(const std::string& name) {
   std::ostringstream page;
@@ -25,8 +25,11 @@ class LessonPage : public testing::TestWithParam<Lesson> {};
 TEST_P(LessonPage, IsWhatTheLessonMakes) {
   const Ran ran = lockstep_with({"lesson", GetParam().name, "--markdown"});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(ran.out, Not(HasSubstr("Violated: nothing")));
   EXPECT_EQ(page_named(GetParam().name), ran.out) << "stale: ./dev lessons";
+  if (GetParam().scenario.empty()) return;  // it compares costs, and has no violation
+  const std::string folder = testing::TempDir() + "/lockstep-lesson-" + GetParam().name;
+  EXPECT_GT(run_json({"lesson", GetParam().name, "-o", folder}).at("violated").size(), 0U);
+  std::filesystem::remove_all(folder);
 }
 
 TEST_P(LessonPage, SaysWhatToTryWithACommandThatRuns) {

@@ -8,12 +8,12 @@
 
 #include "cli/browse/folder_server.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 using testing::StartsWith;
 
 class OpenFolder : public ScratchFolder {
@@ -61,8 +61,8 @@ TEST_F(OpenFolder, AFolderWithoutItsLastSlashLeadsToTheOneWithIt) {
 }
 
 TEST_F(OpenFolder, ListsWhatIsThereWhereThereIsNoIndex) {
-  EXPECT_THAT(get("/").body, HasSubstr("href=\"timeline.html\""));
-  EXPECT_THAT(get("/").body, Not(HasSubstr("hidden")));
+  EXPECT_THAT(substrings_between(get("/").body, "href=\"", "\""),
+              testing::ElementsAre("deep/", "link.txt", "timeline.html"));
   file("served/index.html", "mine");
   EXPECT_EQ(get("/").body, "mine");
 }
@@ -74,7 +74,7 @@ TEST_F(OpenFolder, NothingOutsideOfTheFolderIsNamedByAnyPath) {
         "/..\\secret.txt", "/timeline.html%00", "/%", "/%zz", "secret.txt", ""}) {
     const Served served = get(target);
     EXPECT_GE(served.status, 400u) << target;
-    EXPECT_THAT(served.body, Not(HasSubstr("secret"))) << target;
+    EXPECT_THAT(served.body, testing::AnyOf(get("/absent").body, get("no path").body)) << target;
   }
   EXPECT_GE(get(path("secret.txt")).status, 400u);
 }

@@ -1,4 +1,4 @@
-// playground: finds the page beside the command, and names it so that any browser takes it.
+// lockstep playground finds its page next to the executable, and gives browsers a valid URL.
 #include "cli/browse/browser.hpp"
 #include "cli/browse/playground_location.hpp"
 #include "tests/cli/driver.hpp"

@@ -4,6 +4,7 @@
 #include "cli/check/follow.hpp"
 #include "formats/history/proto.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -37,19 +38,22 @@ TEST_F(Check, AnExportWithoutAFileNameGoesIntoTheOutputDirectory) {
 
 TEST_F(Check, AHistoryInWhichNothingSucceededIsSaidToShowNothing) {
   const std::string call = "{:process 0 :type :invoke :f :acquire}\n";
-  EXPECT_THAT(check(file("failed.edn", call + "{:process 0 :type :fail :f :acquire}")).out,
-              HasSubstr("says nothing"));
-  EXPECT_THAT(check(file("open.edn", call)).out, HasSubstr("says nothing"));
-  EXPECT_THAT(check(file("held.edn", call + "{:process 0 :type :ok :f :acquire}")).out,
-              testing::Not(HasSubstr("says nothing")));
+  const auto notes = [&](const std::string& history) {
+    return run_json({"check", "--model", "owner-mutex", file("h.edn", history)}).at("notes");
+  };
+  const std::string failed = call + "{:process 0 :type :fail :f :acquire}";
+  EXPECT_EQ(notes(failed).size(), 1U);
+  EXPECT_EQ(notes(call), notes(failed));
+  EXPECT_EQ(notes(call + "{:process 0 :type :ok :f :acquire}").size(), 0U);
+  expect_cli_golden("check/nothing_succeeded", check(file("failed.edn", failed)).out);
 }
 
 TEST_F(Check, WhatIsAssumedBeforeTheRecordingIsNamedInTheCounts) {
   const std::string name = file("h.edn",
                                 "{:process 0 :type :invoke :f :read}\n"
                                 "{:process 0 :type :ok :f :read :value 3}");
-  EXPECT_THAT(lockstep_with({"check", "--model", "register", "--initial", "3", name}).out,
-              HasSubstr("the counts include 1 operation for what was so before"));
+  expect_cli_golden("check/initial_value",
+                    lockstep_with({"check", "--model", "register", "--initial", "3", name}).out);
 }
 
 TEST_F(Check, TwoHoldersAreAViolationNamedWithTheirPlaces) {
@@ -59,8 +63,7 @@ TEST_F(Check, TwoHoldersAreAViolationNamedWithTheirPlaces) {
                              "{:process 7 :type :invoke :f :acquire}\n"
                              "{:process 7 :type :ok :f :acquire}\n"));
   EXPECT_EQ(ran.code, ExitCode::violation);
-  EXPECT_THAT(ran.out, testing::StartsWith("not linearizable"));
-  EXPECT_THAT(ran.out, HasSubstr("called at 3:1, returned at 4:1"));
+  expect_cli_golden("check/two_holders", ran.out);
 }
 
 TEST_F(Check, ASearchThatRunsOutOfStepsIsUndecided) {
@@ -74,7 +77,7 @@ TEST_F(Check, ASearchThatRunsOutOfStepsIsUndecided) {
   const Ran ran =
       lockstep_with({"check", "--model", "register", "--steps", "2", file("h.edn", history)});
   EXPECT_EQ(ran.code, ExitCode::undecided);
-  EXPECT_THAT(ran.out, testing::StartsWith("undecided"));
+  expect_cli_golden("check/out_of_steps", ran.out);
 }
 
 TEST_F(Check, JsonHoldsTheConflict) {
@@ -92,9 +95,7 @@ TEST_F(Check, JsonHoldsTheConflict) {
 TEST_F(Check, AnUnknownModelGetsTheNearestOne) {
   const Ran ran = check(file("h.edn", "[]"), "owner-mutx");
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_EQ(ran.err,
-            "error: there is no model \"owner-mutx\"\n  --model owner-mutx\n"
-            "  did you mean \"owner-mutex\"?\n");
+  expect_cli_golden("check/unknown_model", ran.err);
 }
 
 TEST_F(Check, AReplyBeforeItsCallIsShownInItsLine) {
@@ -104,14 +105,7 @@ TEST_F(Check, AReplyBeforeItsCallIsShownInItsLine) {
   const Ran ran = check(name);
   EXPECT_EQ(ran.code, ExitCode::bad_file);
   EXPECT_EQ(ran.out, "");
-  EXPECT_EQ(ran.err,
-            "error: process 1 gets \"ok\" for acquire, but has no call that waits for a reply\n  " +
-                name +
-                ":2:2\n"
-                "      2 |  {:process 1 :type :ok :f :acquire}]\n"
-                "        |  ^\n"
-                "  every ok, fail and info comes after the invoke of the same process that it "
-                "answers\n");
+  expect_cli_golden("check/reply_before_call", ran.err);
 }
 
 TEST_F(Check, ATruncatedProtoIsRefusedAtItsByte) {
@@ -119,8 +113,7 @@ TEST_F(Check, ATruncatedProtoIsRefusedAtItsByte) {
   const std::string name = file("h.pb", bytes.substr(0, bytes.size() - 1));
   const Ran ran = check(name);
   EXPECT_EQ(ran.code, ExitCode::bad_file);
-  EXPECT_EQ(ran.err, "error: a record of 11 bytes begins here, but only 10 bytes follow\n  " +
-                         name + ", byte 21\n  the file was cut short\n");
+  expect_cli_golden("check/truncated_proto", ran.err);
 }
 
 TEST_F(Check, AHundredMegabytesOfGarbageAreRefusedWithOneMessage) {
@@ -144,7 +137,7 @@ TEST_F(Check, AHundredMegabytesOfGarbageAreRefusedWithOneMessage) {
 TEST_F(Check, AMissingFileIsNamed) {
   const Ran ran = check(path("absent.edn"));
   EXPECT_EQ(ran.code, ExitCode::bad_file);
-  EXPECT_EQ(ran.err, "error: there is no such file\n  " + path("absent.edn") + "\n");
+  expect_cli_golden("check/missing_file", ran.err);
 }
 
 TEST_F(Check, AnOperationThatTheModelDoesNotKnowIsPlaced) {
@@ -179,7 +172,7 @@ TEST_F(Check, ASemaphoreIsAskedForItsPermits) {
   EXPECT_EQ(with({"--permits", "2"}).code, ExitCode::met);
   EXPECT_EQ(with({"--permits", "1"}).code, ExitCode::violation);
   EXPECT_EQ(with({}).code, ExitCode::usage);
-  EXPECT_THAT(with({}).err, HasSubstr("how many permits"));
+  EXPECT_THAT(with({}).err, HasSubstr("--permits"));
 }
 
 TEST_F(Check, ALeaseMayBeGivenByTheCaller) {
@@ -208,7 +201,7 @@ TEST_F(Check, AWitnessIsShownOnRequest) {
     more.insert(more.begin(), {"check", "--model", "owner-mutex", name});
     return lockstep_with(more);
   };
-  EXPECT_THAT(with({}).out, testing::Not(HasSubstr("in this order")));
+  expect_cli_golden("check/without_witness", with({}).out);
   const std::string out = with({"--witness"}).out;
   EXPECT_LT(out.find("process 1    release"), out.find("process 0    acquire"));
   EXPECT_THAT(with({"--witness", "--json"}).out, HasSubstr("\"order\""));
@@ -232,7 +225,7 @@ TEST_F(Check, ACircleOfTwoHoldsIsToldStepByStep) {
                                 "{:process 7 :type :invoke :f :acquire}\n"
                                 "{:process 7 :type :ok :f :acquire}\n"
                                 "{:process 0 :type :invoke :f :release}\n");
-  EXPECT_THAT(check(name).out, HasSubstr("each must come before the next"));
+  expect_cli_golden("check/cycle", check(name).out);
   const Ran json = lockstep_with({"check", "--json", "--model", "owner-mutex", name});
   EXPECT_THAT(json.out, HasSubstr("\"order\": \"hold\""));
   EXPECT_THAT(json.out, HasSubstr("\"order\": \"real-time\""));

@@ -1,11 +1,11 @@
-// "Did two hold it at once?", asked of logs after an incident.
+// Checks whether two hosts held a lock at once, from their logs after an incident.
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::StartsWith;
 
 class CheckIncident : public ScratchFolder {
  protected:
@@ -20,22 +20,18 @@ class CheckIncident : public ScratchFolder {
   }
 };
 
-TEST_F(CheckIncident, TwoHostsThatHeldAtOnceAreToldWithTheirTimesAndLines) {
+TEST_F(CheckIncident, ReportsAnOverlapWithItsTimesAndSourceLines) {
   const std::string one = log_of("api-1", "02.118", "03.000");
   const std::string two = log_of("api-2", "02.300", "03.400");
   const Ran ran = check({one, two});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, StartsWith("api-1 and api-2 both held orders from 10:15:02.300 to "
-                                  "10:15:03.000 (0.7 s)\n"));
-  EXPECT_THAT(ran.out, HasSubstr("api-1 let it go, " + one + ":2:1\n"));
-  EXPECT_THAT(ran.out, HasSubstr("2026-12-04 10:15:02.300 INFO locks - acquired lock orders"));
+  expect_cli_golden("check/overlap", ran.out);
 }
 
-TEST_F(CheckIncident, OneAfterTheOtherIsNoOverlap) {
+TEST_F(CheckIncident, ConsecutiveHoldsDoNotOverlap) {
   const Ran ran = check({log_of("api-1", "02.000", "03.000"), log_of("api-2", "03.005", "04.000")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(ran.out, StartsWith("no two held a lock at once: 2 holds of 1 lock\n"));
-  EXPECT_THAT(ran.out, HasSubstr("5 ms before api-2 had it"));
+  expect_cli_golden("check/no_overlap", ran.out);
 }
 
 TEST_F(CheckIncident, WithinTheSkewOfTheClocksNothingIsDecided) {
@@ -49,7 +45,7 @@ TEST_F(CheckIncident, WithinTheSkewOfTheClocksNothingIsDecided) {
   EXPECT_EQ(check({"--clock-skew", "soon", one, over}).code, ExitCode::usage);
 }
 
-TEST_F(CheckIncident, WhatTwoHostsWroteDownInOneSecondHasNoOrder) {
+TEST_F(CheckIncident, EventsOfTwoHostsInTheSameSecondAreUnordered) {
   const auto log = [&](const std::string& host, const std::string& from, const std::string& to) {
     return file(host + ".log", "2026-12-04 10:15:" + from + " acquired lock orders\n" +
                                    "2026-12-04 10:15:" + to + " released lock orders\n");
@@ -57,7 +53,7 @@ TEST_F(CheckIncident, WhatTwoHostsWroteDownInOneSecondHasNoOrder) {
   const std::string one = log("api-1", "02", "03");
   const Ran at_once = check({one, log("api-2", "03", "04")});
   EXPECT_EQ(at_once.code, ExitCode::undecided) << at_once.out;
-  EXPECT_THAT(at_once.out, StartsWith("too close to tell: the files have one time for both"));
+  expect_cli_golden("check/same_second", at_once.out);
   EXPECT_EQ(check({one, log("api-2", "04", "05")}).code, ExitCode::met);
 }
 
@@ -79,19 +75,22 @@ TEST_F(CheckIncident, ALogWithItsNewestLineFirstGetsTheVerdictOfTheSameLogInOrde
             ExitCode::met);
   EXPECT_EQ(both_ways({"1 [w1] acquired", "1 [w1] released", "2 [w2] acquired", "2 [w2] released"}),
             ExitCode::met);
-  // Sorted by falling times, with equal ones as they came.
+  // Sorted by descending time. Lines with equal times keep their original order.
   EXPECT_EQ(verdict({"2 [w2] acquired", "2 [w2] released", "1 [w1] acquired", "1 [w1] released"}),
             ExitCode::met);
 }
 
-TEST_F(CheckIncident, AGrantWhoseTokenIsZeroIsToldAsOneThatWasNotCompared) {
+TEST_F(CheckIncident, NotesThatATokenOfZeroIsNotCompared) {
   const std::string rows =
       "process,type,f,token\n1,invoke,acquire,\n1,ok,acquire,5\n1,invoke,release,\n"
       "1,ok,release,\n2,invoke,acquire,\n2,ok,acquire,";
-  const std::string told = "1 acquire came back without a token, or with 0";
-  EXPECT_THAT(check({"-m", "fenced-mutex", file("zero.csv", rows + "0\n")}).out, HasSubstr(told));
-  EXPECT_THAT(check({"-m", "fenced-mutex", file("six.csv", rows + "6\n")}).out,
-              testing::Not(HasSubstr("without a token")));
+  const auto notes = [&](const std::string& token) {
+    return run_json({"check", "-m", "fenced-mutex", file("h.csv", rows + token + "\n")})
+        .at("notes");
+  };
+  EXPECT_EQ(notes("0").size(), notes("6").size() + 1);
+  expect_cli_golden("check/token_zero",
+                    check({"-m", "fenced-mutex", file("zero.csv", rows + "0\n")}).out);
 }
 
 TEST_F(CheckIncident, MessagesBetweenHostsSayHowFarTheirClocksAreApart) {
@@ -108,12 +107,12 @@ TEST_F(CheckIncident, MessagesBetweenHostsSayHowFarTheirClocksAreApart) {
       "2026-12-04 10:15:01.035 sent reply 7f3a-02\n";
   const Ran near = check({one, log("api-2", "03.005", "04.000", messages)});
   EXPECT_EQ(near.code, ExitCode::undecided) << near.out;
-  EXPECT_THAT(near.out, HasSubstr("the clocks of the hosts differ, and are at most 15 ms apart"));
+  expect_cli_golden("check/skew_from_messages", near.out);
   EXPECT_EQ(check({one, log("api-2", "03.020", "04.000", messages)}).code, ExitCode::met);
   EXPECT_EQ(check({one, log("api-2", "02.900", "04.000", messages)}).code, ExitCode::violation);
 }
 
-TEST_F(CheckIncident, APatternReadsWhatNoWordTells) {
+TEST_F(CheckIncident, APatternReadsALogWithoutKeywords) {
   const std::string log = file("own.txt",
                                "10:15:02 alpha +++ orders\n10:15:03 beta +++ orders\n"
                                "10:15:04 alpha --- orders\n10:15:05 beta --- orders\n");
@@ -121,13 +120,13 @@ TEST_F(CheckIncident, APatternReadsWhatNoWordTells) {
   const Ran ran = check(
       {log, "--line", "take: {time} {who} +++ {key}", "--line", "release: {time} {who} --- {key}"});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, StartsWith("alpha and beta both held orders from 10:15:03.000"));
+  expect_cli_golden("check/line_patterns", ran.out);
   const std::string kept = file("patterns",
                                 "# how our scheduler logs\n"
                                 "take: {time} {who} +++ {key}\n"
                                 "release: {time} {who} --- {key}\n");
   EXPECT_EQ(check({log, "--line", "@" + kept}).out.substr(0, 40), ran.out.substr(0, 40));
-  EXPECT_THAT(check({log, "--line", "{when} locked {key}"}).err, HasSubstr("{when} is not known"));
+  expect_cli_golden("check/unknown_placeholder", check({log, "--line", "{when} locked {key}"}).err);
 }
 
 TEST_F(CheckIncident, AFolderIsReadAsItsFiles) {
@@ -136,10 +135,10 @@ TEST_F(CheckIncident, AFolderIsReadAsItsFiles) {
   file("notes.txt", "nothing of interest in here\n");
   const Ran ran = check({path("")});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("notes.txt was passed over"));
+  EXPECT_THAT(ran.out, HasSubstr("notes.txt"));
 }
 
-TEST_F(CheckIncident, OfARunInSeveralFormsOneCounts) {
+TEST_F(CheckIncident, ARunSavedInSeveralFormatsIsReadOnce) {
   const std::string held =
       "{:process 0 :type :invoke :f :acquire}\n{:process 0 :type :ok :f :acquire}\n";
   std::filesystem::create_directories(path("store/etcd/20261204T101502"));
@@ -147,20 +146,22 @@ TEST_F(CheckIncident, OfARunInSeveralFormsOneCounts) {
   file("store/etcd/20261204T101502/history.txt", "0\t:invoke\t:acquire\tnil\n");
   const Ran one = check({path("store")});
   EXPECT_EQ(one.code, ExitCode::met) << one.err;
-  EXPECT_THAT(one.out, HasSubstr("2 events in EDN"));
+  const nlohmann::json result = run_json({"check", path("store")});
+  EXPECT_EQ(result.at("events"), 2);
+  EXPECT_EQ(result.at("format"), "EDN");
   std::filesystem::create_directories(path("store/etcd/20261205T101502"));
   file("store/etcd/20261205T101502/history.edn", held);
-  EXPECT_THAT(check({path("store")}).err, HasSubstr("several runs"));
+  expect_cli_golden("check/several_runs", check({path("store")}).err);
 }
 
-TEST_F(CheckIncident, JsonHoldsTheOverlaps) {
+TEST_F(CheckIncident, JsonContainsTheOverlaps) {
   const Ran ran =
       check({"--json", log_of("api-1", "02.118", "03.000"), log_of("api-2", "02.300", "03.400")});
   EXPECT_THAT(ran.out, HasSubstr("\"later\": \"api-2\""));
   EXPECT_THAT(ran.out, HasSubstr("\"from_ns\": 1796379302300000000"));
 }
 
-TEST_F(CheckIncident, WhatIsNoLockNeedsAModel) {
+TEST_F(CheckIncident, AHistoryWithoutLocksNeedsAModel) {
   const std::string reads = file("h.csv", "process,type,f\n0,invoke,read\n0,ok,read\n");
   const Ran ran = check({reads});
   EXPECT_EQ(ran.code, ExitCode::usage);

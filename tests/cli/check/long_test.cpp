@@ -1,4 +1,4 @@
-// What is judged while it is read is told word for word as if it had been looked at as a whole.
+// A file that is checked while it is read gives exactly the same output as one that is read whole.
 #include <fmt/core.h>
 
 #include <array>
@@ -10,28 +10,28 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t long_enough = std::size_t{1}
-                                    << 20;  // shorter files are read as a whole anyway
+// Smaller files are always read whole.
+constexpr std::size_t min_streamed_size = std::size_t{1} << 20;
 
-/// Clients of a few locks, which mostly do as they should.
+/// Generates logs and histories of clients that use a few locks, and rarely misbehave.
 class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> {
  protected:
   struct Client {
     std::size_t lock = 0;
-    bool has = false;
+    bool holds = false;
     bool asked = false;
   };
 
-  /// One time in so many.
-  bool rarely(std::uint64_t often) { return random_.below(often) == 0; }
+  /// True with a probability of 1 in `period`.
+  bool rarely(std::uint64_t period) { return random_.below(period) == 0; }
   bool lock_is_free(std::size_t lock) const {
     return std::none_of(clients_.begin(), clients_.end(),
-                        [&](const Client& one) { return one.has && one.lock == lock; });
+                        [&](const Client& one) { return one.holds && one.lock == lock; });
   }
 
-  /// `line` takes the time, the number of a client, and its words.
-  std::string logged(std::string text, std::string_view line) {
-    const std::uint64_t often = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
+  /// Appends lines to `text`. `line` is a format string for the time, the client and the message.
+  std::string generate_log(std::string text, std::string_view line) {
+    const std::uint64_t period = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
     const bool says_releasing = GetParam() % 2 == 0;
     const auto put = [&](std::size_t client, const std::string& words) {
       now_ += static_cast<std::int64_t>(random_.below(4));
@@ -39,21 +39,21 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
                                            now_ / 1000 % 60, now_ % 1000);
       text += fmt::format(fmt::runtime(line), time, client, words);
     };
-    while (text.size() < long_enough) {
+    while (text.size() < min_streamed_size) {
       const std::size_t number = random_.below(clients_.size());
       Client& client = clients_[number];
       const std::string lock = fmt::format("lock-{}", client.lock);
       if (rarely(20)) put(number, "goes on with its work");
-      if (client.has) {
-        client.has = false;
-        if (rarely(often)) continue;  // it never says so
+      if (client.holds) {
+        client.holds = false;
+        if (rarely(period)) continue;  // the release is not logged
         if (says_releasing) put(number, "releasing lock " + lock);
         put(number, "released lock " + lock);
       } else if (client.asked) {
-        const bool granted = lock_is_free(client.lock) || rarely(often);
+        const bool granted = lock_is_free(client.lock) || rarely(period);
         if (!granted && !rarely(10)) continue;
         put(number, (granted ? "acquired lock " : "failed to acquire lock ") + lock);
-        client.has = granted;
+        client.holds = granted;
         client.asked = false;
       } else {
         client.lock = random_.below(3);
@@ -64,12 +64,12 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
     return text;
   }
 
-  void expect_the_same(const std::string& path) {
-    const Ran running = lockstep_with({"check", path});
+  void expect_same_as_whole(const std::string& path) {
+    const Ran streamed = lockstep_with({"check", path});
     const Ran whole = lockstep_with({"check", path, "--word", "nothing=nothing"});
-    EXPECT_EQ(running.out, whole.out);
-    EXPECT_EQ(running.err, whole.err);
-    EXPECT_EQ(running.code, whole.code);
+    EXPECT_EQ(streamed.out, whole.out);
+    EXPECT_EQ(streamed.err, whole.err);
+    EXPECT_EQ(streamed.code, whole.code);
   }
 
   Random random_{static_cast<std::uint64_t>(GetParam()), "what clients do"};
@@ -77,27 +77,27 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
   std::int64_t now_ = 0;
 };
 
-TEST_P(CheckLong, AHistoryIsToldAsItWouldBeAsAWhole) {
-  const std::uint64_t often = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
+TEST_P(CheckLong, AStreamedHistoryGivesTheSameOutput) {
+  const std::uint64_t period = GetParam() % 3 == 0 ? 1'000'000'000 : 5'000;
   std::string text = "time_ns,process,type,f,key,owner\n";
   const auto put = [&](std::size_t client, const char* type, const char* f) {
     now_ += static_cast<std::int64_t>(random_.below(4)) * 500'000;
     text += fmt::format("{},{},{},{},lock-{},{}\n", now_, client, type, f, clients_[client].lock,
                         GetParam() % 2 == 0 ? fmt::format("client-{}", client) : "");
   };
-  while (text.size() < long_enough) {
+  while (text.size() < min_streamed_size) {
     const std::size_t number = random_.below(clients_.size());
     Client& client = clients_[number];
-    if (client.has) {
+    if (client.holds) {
       put(number, "invoke", "release");
-      const bool fails = rarely(often);
-      put(number, fails ? "fail" : rarely(often) ? "info" : "ok", "release");
-      client.has = fails;
+      const bool fails = rarely(period);
+      put(number, fails ? "fail" : rarely(period) ? "info" : "ok", "release");
+      client.holds = fails;
     } else if (client.asked) {
-      const bool granted = lock_is_free(client.lock) || rarely(often);
+      const bool granted = lock_is_free(client.lock) || rarely(period);
       if (!granted && !rarely(10)) continue;
       put(number, granted ? "ok" : "fail", "acquire");
-      client.has = granted;
+      client.holds = granted;
       client.asked = false;
     } else {
       client.lock = random_.below(3);
@@ -105,38 +105,38 @@ TEST_P(CheckLong, AHistoryIsToldAsItWouldBeAsAWhole) {
       client.asked = true;
     }
   }
-  expect_the_same(file("history.csv", text));
+  expect_same_as_whole(file("history.csv", text));
 }
 
-TEST_P(CheckLong, ALogIsToldAsItWouldBeAsAWhole) {
-  expect_the_same(file("app.log", logged("", "{} INFO  [worker-{}] shop.Jobs - {}\n")));
+TEST_P(CheckLong, AStreamedLogGivesTheSameOutput) {
+  expect_same_as_whole(file("app.log", generate_log("", "{} INFO  [worker-{}] shop.Jobs - {}\n")));
 }
 
-TEST_P(CheckLong, ATableOfEventsIsReadPieceByPieceAndToldAsItWouldBeAsAWhole) {
+TEST_P(CheckLong, AStreamedCsvExportGivesTheSameOutput) {
   const std::string path =
-      file("export.csv", logged("time,host,message\n", "{},worker-{},\"{}\"\n"));
+      file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\"\n"));
   if (GetParam() % 3 == 0) {
     EXPECT_TRUE(read_long_log(path).has_value());
   }
-  expect_the_same(path);
+  expect_same_as_whole(path);
 }
 
-TEST_P(CheckLong, AListOfEventsIsReadPieceByPieceAndToldAsItWouldBeAsAWhole) {
-  std::string list =
-      logged("[", GetParam() % 2 == 0 ? R"({{"time": "{}", "host": "worker-{}", "message": "{}"}},)"
-                                      : "\n  {{\n    \"time\": \"{}\",\n    \"host\": "
-                                        "\"worker-{}\",\n    \"message\": \"{}\"\n  }},");
+TEST_P(CheckLong, AStreamedJsonExportGivesTheSameOutput) {
+  std::string list = generate_log(
+      "[", GetParam() % 2 == 0 ? R"({{"time": "{}", "host": "worker-{}", "message": "{}"}},)"
+                               : "\n  {{\n    \"time\": \"{}\",\n    \"host\": "
+                                 "\"worker-{}\",\n    \"message\": \"{}\"\n  }},");
   list.back() = ']';
   const std::string path = file("export.json", list);
   if (GetParam() % 3 == 0) {
     EXPECT_TRUE(read_long_log(path).has_value());
   }
-  expect_the_same(path);
+  expect_same_as_whole(path);
 }
 
 TEST_P(CheckLong, ATableWhoseCellsHaveSeveralLinesIsReadAsAWhole) {
   EXPECT_FALSE(read_long_log(
-      file("export.csv", logged("time,host,message\n", "{},worker-{},\"{}\nat last\"\n"))));
+      file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\nat last\"\n"))));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seed, CheckLong, testing::Range(1, 13));

@@ -1,15 +1,16 @@
-// Whoever never says that it let go of a lock may hold it still.
+// A client that never logs a release may still hold the lock.
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::StartsWith;
 
 class CheckOpenEnd : public ScratchFolder {
  protected:
-  /// It takes the lock at 10:15:02, and its last line is of something else.
+  /// A log that acquires the lock at 10:15:02, and ends with an unrelated line at the second
+  /// `last`.
   std::string hung(const std::string& last) {
     return file("hung.log", "2026-12-04 10:15:02 acquired lock orders\n2026-12-04 10:15:" + last +
                                 " 90% of the orders are done\n");
@@ -24,43 +25,38 @@ class CheckOpenEnd : public ScratchFolder {
 TEST_F(CheckOpenEnd, AHoldLastsUntilItsOwnersLastLineOfAnyKind) {
   const Ran ran = lockstep_with({"check", hung("50"), next()});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
-  EXPECT_THAT(ran.out,
-              StartsWith("hung and next both held orders from 10:15:40.000 to 10:15:50.000 "
-                         "(10 s at least)\n"));
-  EXPECT_THAT(ran.out, HasSubstr("hung is last known to hold it, and never said that it let go"));
+  expect_cli_golden("check/never_released", ran.out);
 }
 
-TEST_F(CheckOpenEnd, AnotherThatTakesTheLockBehindThatIsADoubt) {
+TEST_F(CheckOpenEnd, AnAcquireAfterTheHoldersLastLineIsUndecided) {
   const Ran ran = lockstep_with({"check", hung("30"), next()});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("hung never said that it let go of orders; its last line is at "
-                                 "2026-12-04 10:15:30.000"));
-  EXPECT_THAT(lockstep_with({"check", "--json", hung("30"), next()}).out,
-              HasSubstr("\"hung never said that it let go of orders"));
+  expect_cli_golden("check/acquired_after_last_line", ran.out);
+  const nlohmann::json result = run_json({"check", hung("30"), next()});
+  EXPECT_THAT(ran.out, HasSubstr(result.at("notes").at(0).get<std::string>()));
 }
 
-TEST_F(CheckOpenEnd, WhereNobodyElseTakesItThereIsNone) {
+TEST_F(CheckOpenEnd, AMissingReleasePassesIfNoOtherClientAcquires) {
   EXPECT_EQ(lockstep_with({"check", hung("30")}).code, ExitCode::met);
 }
 
-TEST_F(CheckOpenEnd, AReleaseWhoseAcquireWasRotatedAwayIsADoubt) {
+TEST_F(CheckOpenEnd, AReleaseWhoseAcquireWasRotatedAwayIsUndecided) {
   const Ran ran = lockstep_with({"check", file("rotated.log",
                                                "2026-12-04 10:15:05 b acquired lock orders\n"
                                                "2026-12-04 10:15:30 a released lock orders\n"
                                                "2026-12-04 10:15:40 b released lock orders\n")});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("no line says when a took orders"));
-  EXPECT_THAT(ran.out, testing::Not(HasSubstr("process 0")));
+  expect_cli_golden("check/acquire_rotated_away", ran.out);
 }
 
-TEST_F(CheckOpenEnd, WhereNoLineNamesTheLockTheAnswerSaysSo) {
+TEST_F(CheckOpenEnd, ReportsThatNoLineNamesTheLock) {
   const Ran ran = lockstep_with({"check", file("nameless.log",
                                                "2026-12-04 10:15:02 host=a lock acquired\n"
                                                "2026-12-04 10:15:05 host=b lock acquired\n"
                                                "2026-12-04 10:15:08 host=a lock released\n"
                                                "2026-12-04 10:15:09 host=b lock released\n")});
   EXPECT_EQ(ran.code, ExitCode::violation);
-  EXPECT_THAT(ran.out.substr(0, ran.out.find('\n')), HasSubstr("no line names the lock"));
+  expect_cli_golden("check/unnamed_lock", first_line(ran.out));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// A history that is judged in parts is told as if it had been judged as a whole.
+// Checking a history in parts keeps its violations and its total counts.
 #include "cli/check/in_parts.hpp"
 
 #include <fmt/core.h>
@@ -12,7 +12,7 @@ namespace {
 
 class CheckParts : public ScratchFolder {
  protected:
-  /// Process after process holds the lock; in the end two at once, where that is wanted.
+  /// Three processes take turns with the lock. With `two_at_once`, two more overlap at the end.
   std::string history(int rounds, bool two_at_once) const {
     std::string text = "time_ns,process,type,f,key\n";
     int time = 0;
@@ -41,25 +41,25 @@ class CheckParts : public ScratchFolder {
   }
 };
 
-TEST_F(CheckParts, WhatIsFineIsCountedAndLetGoOf) {
+TEST_F(CheckParts, CountsAndDiscardsPartsWithoutAViolation) {
   const CheckRequest request = request_for(history(150'000, false));
-  const auto parted = check_in_parts(request, nullptr, {}, 0);
-  if (!parted) FAIL() << "it was not judged in parts";
-  EXPECT_GT(parted->discarded.events, 0u);
-  EXPECT_EQ(parted->discarded.events + parted->file().history.size(), 600'000u);
-  EXPECT_EQ(parted->discarded.locks, 0u);  // the rest has the only one
-  EXPECT_TRUE(std::ranges::is_sorted(parted->file().history, {}, &Op::time));
+  const auto checked = check_in_parts(request, nullptr, {}, 0);
+  if (!checked) FAIL() << "it was not checked in parts";
+  EXPECT_GT(checked->discarded.events, 0u);
+  EXPECT_EQ(checked->discarded.events + checked->file().history.size(), 600'000u);
+  EXPECT_EQ(checked->discarded.locks, 0u);  // the remaining events contain the only lock
+  EXPECT_TRUE(std::ranges::is_sorted(checked->file().history, {}, &Op::time));
 }
 
-TEST_F(CheckParts, WhereTwoHeldAtOnceStays) {
+TEST_F(CheckParts, KeepsAPartWithAnOverlap) {
   const CheckRequest request = request_for(history(150'000, true));
-  const auto parted = check_in_parts(request, nullptr, {}, 0);
-  if (!parted) FAIL() << "it was not judged in parts";
-  EXPECT_EQ(parted->discarded.events + parted->file().history.size(), 600'008u);
-  EXPECT_EQ(parted->file().history.back().process, 8);
+  const auto checked = check_in_parts(request, nullptr, {}, 0);
+  if (!checked) FAIL() << "it was not checked in parts";
+  EXPECT_EQ(checked->discarded.events + checked->file().history.size(), 600'008u);
+  EXPECT_EQ(checked->file().history.back().process, 8);
 }
 
-TEST_F(CheckParts, OptionsThatNeedTheWholeHaveIt) {
+TEST_F(CheckParts, IsNotUsedIfAnOptionNeedsTheWholeHistory) {
   CheckRequest request = request_for(history(10, false));
   EXPECT_TRUE(check_in_parts(request, nullptr, {}, 0));
   request.clock_skew = "1ms";

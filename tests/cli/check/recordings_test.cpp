@@ -1,8 +1,9 @@
-// One small recording of each kind that people bring: in tests/data/recordings/two_held two hold a
-// lock at once, in one_held they never do. No option is needed for any of them.
+// One small sample of each supported format, checked without options. Two clients hold a lock at
+// once in tests/data/recordings/two_held, and never in one_held.
 #include <algorithm>
 
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -22,11 +23,13 @@ std::vector<std::string> recordings() {
 
 class Recordings : public testing::TestWithParam<std::string> {};
 
-TEST_P(Recordings, TellWhetherTwoHeldAtOnce) {
+TEST_P(Recordings, GetTheExpectedResultWithoutOptions) {
   const bool two = GetParam().find("two_held") != std::string::npos;
   const Ran ran = lockstep_with({"check", GetParam()});
   EXPECT_EQ(ran.code, two ? ExitCode::violation : ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, testing::HasSubstr(two ? " both held " : "no two held a lock at once"));
+  const nlohmann::json result = run_json({"check", GetParam()});
+  EXPECT_EQ(result.at("overlaps").empty(), !two);
+  EXPECT_GT(result.at("operations"), 0);
 }
 
 std::string test_name(const testing::TestParamInfo<std::string>& file) {
@@ -39,11 +42,11 @@ INSTANTIATE_TEST_SUITE_P(Of, Recordings, testing::ValuesIn(recordings()), test_n
 
 using JepsensConsole = ScratchFolder;
 
-TEST_F(JepsensConsole, IsReadAsItsLogIs) {
+TEST_F(JepsensConsole, IsReadLikeItsLogFile) {
   const std::string head = "INFO [2026-12-04 10:15:02,118] jepsen worker 1 - jepsen.util ";
   std::string text;
-  for (const char* told : {"1\t:invoke", "1\t:ok", "2\t:invoke", "2\t:ok"}) {
-    text += head + told + "\t:acquire\tnil\n";
+  for (const char* event : {"1\t:invoke", "1\t:ok", "2\t:invoke", "2\t:ok"}) {
+    text += head + event + "\t:acquire\tnil\n";
   }
   EXPECT_EQ(lockstep_with({"check", file("console.log", text)}).code, ExitCode::violation);
 }

@@ -1,5 +1,6 @@
-// Files that tell the time each in its own way are put on one calendar, or it is said why not.
+// Files with different timestamp formats are put on one timeline, or the output says why not.
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -8,7 +9,7 @@ using testing::HasSubstr;
 
 class CheckTimes : public ScratchFolder {
  protected:
-  /// One file holds the lock between these two times.
+  /// A log that holds the lock between two times.
   std::string held(const std::string& name, const std::string& from, const std::string& to) {
     return file(name + ".log", from + " acquired lock orders\n" + to + " released lock orders\n");
   }
@@ -19,25 +20,25 @@ TEST_F(CheckTimes, AYearThatIsMissingIsThatOfTheOtherFiles) {
   const Ran ran =
       lockstep_with({"check", held("sys", "Dec  4 10:15:02", "Dec  4 10:15:20"), iso()});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("sys.log names no year: it is taken for 2026, as in the others"));
+  expect_cli_golden("check/missing_year", ran.out);
 }
 
 TEST_F(CheckTimes, ADayThatIsMissingIsThatOfTheOtherFiles) {
   const Ran ran = lockstep_with({"check", held("short", "10:15:02", "10:15:20"), iso()});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("short.log names no day: it is taken for 2026-12-04"));
+  expect_cli_golden("check/missing_date", ran.out);
 }
 
-TEST_F(CheckTimes, WhereTheOthersTellOfSeveralDaysItIsADoubt) {
+TEST_F(CheckTimes, AMissingDayIsUndecidedIfOtherFilesSpanSeveralDays) {
   const Ran ran = lockstep_with({"check", held("short", "10:15:02", "10:15:20"),
                                  file("other.log",
                                       "2026-12-01 09:00:00 acquired lock mail\n"
                                       "2026-12-04 12:00:00 released lock mail\n")});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("short.log names no day, and the other files tell of several"));
+  expect_cli_golden("check/missing_date_among_several", ran.out);
 }
 
-TEST_F(CheckTimes, TimesOfDayGoOnBehindMidnight) {
+TEST_F(CheckTimes, TimesOfDayContinuePastMidnight) {
   const std::string one = held("one", "23:59:50", "00:00:10");
   EXPECT_EQ(lockstep_with({"check", one, held("two", "23:59:55", "00:00:20")}).code,
             ExitCode::violation);
@@ -56,49 +57,50 @@ TEST_F(CheckTimes, ZonesAreKnownByTheirNames) {
       held("ist", "2026-12-04 15:45:02 IST INFO", "2026-12-04 15:45:20 IST INFO");
   const Ran ran = lockstep_with({"check", ist, utc});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
-  EXPECT_THAT(ran.out, HasSubstr("how far IST is from UTC is not known"));
+  expect_cli_golden("check/ambiguous_zone", ran.out);
   EXPECT_EQ(lockstep_with({"check", ist}).code, ExitCode::met);
 }
 
-TEST_F(CheckTimes, AFileWithoutAZoneBesideOneWithItIsTakenForUtc) {
+TEST_F(CheckTimes, AMissingZoneIsUtcIfOtherFilesHaveOne) {
   const Ran ran =
       lockstep_with({"check", held("z", "2026-12-04T10:15:02Z", "2026-12-04T10:15:04Z"), iso()});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("iso.log names no time zone, and others do"));
+  expect_cli_golden("check/missing_zone", ran.out);
 }
 
-TEST_F(CheckTimes, AFileThatMayBeOfTheSameTimeInAnotherZoneIsADoubt) {
+TEST_F(CheckTimes, AFileThatWouldOverlapInAnotherZoneIsUndecided) {
   const Ran ran =
       lockstep_with({"check", held("z", "2026-12-04T09:15:02Z", "2026-12-04T09:15:20Z"), iso()});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("in another zone it may be of the same"));
+  expect_cli_golden("check/possibly_other_zone", ran.out);
 }
 
-TEST_F(CheckTimes, WhichIsTheMonthIsSettledByWhatStandsBesideIt) {
+TEST_F(CheckTimes, OtherDatesDecideTheOrderOfDayAndMonth) {
   const Ran near =
       lockstep_with({"check", held("dm", "04/12/2026 10:15:02", "04/12/2026 10:15:20"), iso()});
   EXPECT_EQ(near.code, ExitCode::violation) << near.out << near.err;
-  EXPECT_THAT(near.out, HasSubstr("dm.log: the day is taken to stand first in its dates"));
-  const Ran told = lockstep_with({"check", held("md", "12/04/2026 10:15:02", "12/13/2026 10:15:20"),
-                                  held("dm", "04/12/2026 10:15:05", "13/12/2026 10:15:06")});
+  expect_cli_golden("check/day_first", near.out);
+  const Ran unambiguous =
+      lockstep_with({"check", held("md", "12/04/2026 10:15:02", "12/13/2026 10:15:20"),
+                     held("dm", "04/12/2026 10:15:05", "13/12/2026 10:15:06")});
   const Ran alike =
       lockstep_with({"check", held("dm", "04/12/2026 10:15:02", "04/12/2026 10:15:20"),
                      held("md", "12/04/2026 10:15:05", "12/04/2026 10:15:06")});
-  EXPECT_EQ(alike.code, ExitCode::undecided)
-      << alike.out;  // who knows that each has its own order?
-  EXPECT_THAT(told.out, HasSubstr("from 2026-12-04 10:15:05.000 to 2026-12-13 10:15:06.000"));
+  // Nothing shows that these two files order day and month differently.
+  EXPECT_EQ(alike.code, ExitCode::undecided) << alike.out;
+  expect_cli_golden("check/mixed_date_orders", first_line(unambiguous.out));
 }
 
-TEST_F(CheckTimes, TheOptionSaysWhetherTheDayStandsFirst) {
+TEST_F(CheckTimes, TheDatesOptionSetsTheOrderOfDayAndMonth) {
   const std::string slashes = held("slashes", "04/12/2026 10:15:02", "04/12/2026 10:15:20");
-  EXPECT_THAT(lockstep_with({"check", slashes}).out, HasSubstr("else add --dates"));
+  EXPECT_THAT(lockstep_with({"check", slashes}).out, HasSubstr("--dates"));
   const std::string april = held("april", "2026-04-12 10:15:05", "2026-04-12 10:15:25");
   EXPECT_EQ(lockstep_with({"check", slashes, april}).code, ExitCode::violation);
   EXPECT_EQ(lockstep_with({"check", slashes, april, "--dates", "day-first"}).code, ExitCode::met);
   EXPECT_EQ(lockstep_with({"check", slashes, "--dates", "dmy"}).code, ExitCode::usage);
 }
 
-TEST_F(CheckTimes, WordsOfTheFilesCanBeExplained) {
+TEST_F(CheckTimes, TheWordOptionDefinesUnknownKeywords) {
   const std::string log = file("own.log",
                                "2026-12-04 10:15:02 [a] zark orders\n"
                                "2026-12-04 10:15:03 [b] zark orders\n"
@@ -108,8 +110,8 @@ TEST_F(CheckTimes, WordsOfTheFilesCanBeExplained) {
       lockstep_with({"check", log, "--word", "zark=acquired", "--word", "unzip=released"});
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   EXPECT_EQ(lockstep_with({"check", log, "--word", "zark"}).code, ExitCode::usage);
-  EXPECT_THAT(lockstep_with({"check", log, "--encoding", "klingon"}).err,
-              HasSubstr("the encoding \"klingon\" is not known here"));
+  expect_cli_golden("check/unknown_encoding",
+                    lockstep_with({"check", log, "--encoding", "klingon"}).err);
 }
 
 }  // namespace

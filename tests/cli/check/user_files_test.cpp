@@ -1,5 +1,5 @@
-// Files as people bring them, each with the verdict that is right. The collection itself lies
-// beside the project; where it is absent, the test says so.
+// Files like those of real users, each with its expected result. The files are outside the
+// repository, and the test is skipped if they are missing.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -10,17 +10,17 @@
 namespace lockstep {
 namespace {
 
-struct Brought {
-  std::string words;  // behind `lockstep check --model`; the last is the file
-  ExitCode right;
-  std::string says{};  // with it, in the answer or in the refusal
+struct UserFile {
+  std::string arguments;  // after `lockstep check --model`; the last one is the file
+  ExitCode code;
+  std::string output_part{};  // expected in the result or in the error
 };
 
-const std::vector<Brought>& brought() {
+const std::vector<UserFile>& user_files() {
   constexpr ExitCode good = ExitCode::met;
   constexpr ExitCode bad = ExitCode::violation;
   constexpr ExitCode no = ExitCode::bad_file;
-  static const std::vector<Brought> all = {
+  static const std::vector<UserFile> all = {
       {"owner-mutex 01-two-hosts-joined.jsonl", bad},
       {"cas-register --keyed 03-keyed.log", good},
       {"register 04-number-and-text.jsonl", good},
@@ -64,28 +64,28 @@ const std::vector<Brought>& brought() {
   return all;
 }
 
-class BroughtFiles : public testing::TestWithParam<Brought> {};
+class UserFiles : public testing::TestWithParam<UserFile> {};
 
-TEST_P(BroughtFiles, GetTheirVerdict) {
+TEST_P(UserFiles, GetTheExpectedResult) {
   const std::filesystem::path folder =
       std::filesystem::path(LOCKSTEP_SHARED_DIR) / "cases" / "histories";
   if (!std::filesystem::exists(folder)) GTEST_SKIP() << "absent: " << folder;
   std::vector<std::string> words = {"check", "--model"};
-  std::istringstream in(GetParam().words);
+  std::istringstream in(GetParam().arguments);
   for (std::string word; in >> word;) words.push_back(word);
   words.back() = (folder / words.back()).string();
   const Ran ran = lockstep_with(words);
-  EXPECT_EQ(ran.code, GetParam().right) << ran.out << ran.err;
-  EXPECT_THAT(ran.out + ran.err, testing::HasSubstr(GetParam().says));
+  EXPECT_EQ(ran.code, GetParam().code) << ran.out << ran.err;
+  EXPECT_THAT(ran.out + ran.err, testing::HasSubstr(GetParam().output_part));
 }
 
-std::string test_name(const testing::TestParamInfo<Brought>& one) {
-  std::string name = one.param.words;
+std::string test_name(const testing::TestParamInfo<UserFile>& one) {
+  std::string name = one.param.arguments;
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
   return name;
 }
 
-INSTANTIATE_TEST_SUITE_P(Of, BroughtFiles, testing::ValuesIn(brought()), test_name);
+INSTANTIATE_TEST_SUITE_P(Of, UserFiles, testing::ValuesIn(user_files()), test_name);
 
 }  // namespace
 }  // namespace lockstep

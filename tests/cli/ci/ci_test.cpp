@@ -2,6 +2,7 @@
 #include <map>
 
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -87,8 +88,7 @@ TEST_F(Ci, WhatIsInTheCorpusIsNeverReplaced) {
 TEST_F(Ci, WhatNoCheckReplaysIsNamed) {
   std::filesystem::create_directories(path("corpus/gone"));
   const Ran ran = lockstep_with({"ci", checks(check("pause", "violation")), "-q"});
-  EXPECT_EQ(ran.err, "warning: " + path("corpus/gone") +
-                         " is not replayed: it belongs to no check that expects safe\n");
+  expect_cli_golden("ci/unused_corpus", ran.err);
 }
 
 TEST_F(Ci, FaultsThatMeetNoHoldAreNoPass) {
@@ -133,8 +133,11 @@ TEST_F(Ci, FailFastEndsAtTheFirstOfTheCorpus) {
   const Ran ran = lockstep_with({"ci", checks(check("pause", "safe")), "-q", "--fail-fast"});
   EXPECT_EQ(ran.code, ExitCode::violation);
   EXPECT_THAT(ran.out, testing::StartsWith("FAIL     pause/a.toml"));
-  EXPECT_EQ(ran.out.find("FAIL", 1), std::string::npos) << ran.out;
-  EXPECT_EQ(ran.out.find("PASS"), std::string::npos) << ran.out;
+  const nlohmann::json result = run_json({"ci", path("lockstep.json"), "-q", "--fail-fast"});
+  EXPECT_THAT(field_of_each(result.at("checks"), "name"),
+              testing::ElementsAre("pause/a.toml", "pause"));
+  EXPECT_EQ(result.at("checks").at(1).at("runs"), 0);
+  EXPECT_EQ(result.at("checks").at(1).at("undecided"), true);
 }
 
 TEST_F(Ci, WhatDoesNotBreakThoughItShouldIsAFailure) {
@@ -200,17 +203,13 @@ TEST_F(Ci, ABadFileOfTheCorpusFailsAlone) {
 }
 
 TEST_F(Ci, ErrorsPointIntoTheFile) {
-  EXPECT_THAT(error_of("{\"name\": \"a\", \"lock\": \"redis-setpz\", \"expect\": \"safe\"}"),
-              testing::AllOf(HasSubstr("there is no lock \"redis-setpz\""), HasSubstr(":2:23"),
-                             HasSubstr("did you mean \"redis-setpx\"?")));
-  EXPECT_THAT(error_of(check("a", "safe", ", \"settings\": {\"leese\": \"1s\"}")),
-              testing::AllOf(HasSubstr("\"leese\""), HasSubstr("lockstep.json:2:")));
-  EXPECT_THAT(error_of(check("a", "maybe")), HasSubstr("expect is \"safe\" or \"violation\""));
-  EXPECT_THAT(error_of(check("a", "safe", ", \"fautls\": []")),
-              HasSubstr("did you mean \"faults\""));
-  EXPECT_THAT(error_of(check("../a", "safe")), HasSubstr("a folder is named after it"));
-  EXPECT_THAT(error_of(check("a", "safe") + ",\n" + check("a", "safe")), HasSubstr(":3:"));
-  EXPECT_THAT(error_of("oops"), HasSubstr("this is not JSON"));
+  expect_cli_golden(
+      "ci/file_errors",
+      error_of("{\"name\": \"a\", \"lock\": \"redis-setpz\", \"expect\": \"safe\"}") +
+          error_of(check("a", "safe", ", \"settings\": {\"leese\": \"1s\"}")) +
+          error_of(check("a", "maybe")) + error_of(check("a", "safe", ", \"fautls\": []")) +
+          error_of(check("../a", "safe")) +
+          error_of(check("a", "safe") + ",\n" + check("a", "safe")) + error_of("oops"));
   EXPECT_EQ(lockstep_with({"ci", path("absent.json")}).code, ExitCode::bad_file);
 }
 

@@ -1,21 +1,21 @@
-// Runs whose first reading misleads (tests/data/stories). What each story says is compared with
-// what the record and the trace of its run have.
+// Runs whose cause is easy to misread (tests/data/stories). The times and names in each explanation
+// are compared with the run's record, and its wording with a golden file.
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"
 #include "harness/run.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 #include "tests/reports/true_story.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 class MisleadingRun : public ScratchFolder {
  protected:
-  /// What `lockstep run` was given, once more with its trace. Its story has to be true.
+  /// Runs `lockstep run`, repeats the run with tracing, and checks its story against the record.
   void run_as(std::vector<std::string> words) {
     words.insert(words.begin(), "run");
     words.insert(words.end(), {"-o", path("out")});
@@ -31,75 +31,77 @@ class MisleadingRun : public ScratchFolder {
     run_as({std::string(LOCKSTEP_SOURCE_DIR) + "/tests/data/stories/" + name + ".toml"});
   }
 
-  std::string said_of(const std::string& property) const {
+  std::string explanation_of(const std::string& property) const {
     const auto verdict = std::ranges::find(outcome.verdicts, property, &Verdict::property);
     return verdict == outcome.verdicts.end() ? "" : verdict->explanation;
   }
-  /// The first grant that ended so.
+  /// The first event of the service with that change.
   ServiceEvent first(GrantChange change) const {
     const auto event = std::ranges::find(outcome.record.service, change, &ServiceEvent::change);
     return event == outcome.record.service.end() ? ServiceEvent() : *event;
   }
   static std::string at(WorldTime time) { return to_text(time) + " s"; }
+  void expect_story(const std::string& name) const {
+    expect_cli_golden("stories/" + name, story.headline + "\n" + story.why);
+  }
 
   Outcome outcome;
   reports::Story story;
 };
 
-TEST_F(MisleadingRun, AGrantWithoutAnExpiryIsNotBlamedOnItsHoldersIgnorance) {
+TEST_F(MisleadingRun, BlamesTheMissingExpiryAndNotTheHolder) {
   run_as({"redis-setnx-expire", "--faults", "usual", "--swarm", "--seed", "16"});
   EXPECT_EQ(story.assumption, reports::Assumption::left_behind_ends);
-  EXPECT_THAT(story.why, HasSubstr("it has no expiry"));
+  expect_story("no_expiry");
 }
 
-TEST_F(MisleadingRun, ALeaseIsNotSaidToRunOutWhenSomebodyFindsItOverMuchLater) {
+TEST_F(MisleadingRun, DistinguishesAnExpiryFromItsLaterDiscovery) {
   run_as({"row-ttl-txntime", "--faults", "usual", "--swarm", "--seed", "1"});
-  EXPECT_THAT(story.why, HasSubstr("client-3 found its lease of 16.813 s over at " +
-                                   at(first(GrantChange::expired).at)));
+  EXPECT_THAT(story.why, HasSubstr(at(first(GrantChange::expired).at)));
+  expect_story("expiry_found_late");
 }
 
-TEST_F(MisleadingRun, AReleaseThatSucceedsForALockThatIsGoneIsCalledSo) {
+TEST_F(MisleadingRun, ReportsASuccessfulReleaseOfALostLock) {
   run_as({"somebody-elses-del", "--clients", "1"});
-  EXPECT_THAT(story.why, HasSubstr("reported as done when its lock was gone already"));
+  expect_story("release_of_lost_lock");
 }
 
-TEST_F(MisleadingRun, WithoutAQuorumNobodyWaitsForItself) {
+TEST_F(MisleadingRun, BlamesTheLostQuorumAndNotASelfDeadlock) {
   run_file("no-quorum-etcd");
   const std::vector<reports::LeadSpan> leaders = reports::lead_spans(outcome.trace);
   ASSERT_FALSE(leaders.empty());
   EXPECT_LT(leaders.back().to, outcome.record.healed_at) << "nobody has led since";
-  EXPECT_THAT(story.headline,
-              HasSubstr("no quorum: since " + at(outcome.record.leaders.back().to)));
-  EXPECT_THAT(story.headline, Not(HasSubstr("self-wait")));
+  EXPECT_THAT(story.headline, HasSubstr(at(outcome.record.leaders.back().to)));
+  expect_story("no_quorum");
 }
 
-TEST_F(MisleadingRun, ClientsThatKnowMoreThanTheirServiceAreTurnedAway) {
+TEST_F(MisleadingRun, ReportsThatAServerWithoutItsStateRejectsClients) {
   run_file("zk-all-disks-lost");
   ASSERT_FALSE(outcome.record.turned_away.empty());
-  const auto is_told = [&](const TurnedAwaySpan& span) {
+  const auto is_in_headline = [&](const TurnedAwaySpan& span) {
     const std::string client = reports::client_name(outcome.record, span.process);
-    return testing::Value(story.headline, HasSubstr(span.server + " turns " + client +
-                                                    " away since " + at(span.from)));
+    return testing::Value(story.headline, testing::AllOf(HasSubstr(span.server), HasSubstr(client),
+                                                         HasSubstr(at(span.from))));
   };
-  EXPECT_TRUE(std::ranges::any_of(outcome.record.turned_away, is_told)) << story.headline;
+  EXPECT_TRUE(std::ranges::any_of(outcome.record.turned_away, is_in_headline)) << story.headline;
+  expect_story("clients_rejected");
 }
 
-TEST_F(MisleadingRun, WhoCouldKnowOfItsLossAndDidNotAskIsToldSo) {
+TEST_F(MisleadingRun, ReportsThatAClientIgnoredALossItCouldDetect) {
   run_file("ignored-loss-k8s");
   const Belief& hold = outcome.record.beliefs.at(0);
   ASSERT_NE(hold.end, BeliefEnd::released);
-  EXPECT_THAT(story.why, HasSubstr("could know from " + at(hold.to)));
-  EXPECT_THAT(story.why, Not(HasSubstr("nothing told it")));
+  EXPECT_THAT(story.why, HasSubstr(at(hold.to)));
+  expect_story("ignored_loss");
 }
 
-TEST_F(MisleadingRun, OneClientAloneHasNoRivalThatUndoesItsAttempts) {
+TEST_F(MisleadingRun, DoesNotBlameAnotherClientIfThereIsOnlyOne) {
   run_file("orphaned-permit-zk");
   ASSERT_EQ(outcome.record.processes.size(), 1U);
-  EXPECT_THAT(story.headline, HasSubstr("leaked"));
-  EXPECT_THAT(story.headline + story.why, Not(HasSubstr("another's")));
+  expect_story("leaked_permit");
 }
 
-TEST_F(MisleadingRun, AHoldThatIsGivenUpTooEarlyIsToldThoughNothingIsViolated) {
+TEST_F(MisleadingRun, ReportsANeedlessLossWithoutAViolation) {
   run_file("needless-loss-consul");
   EXPECT_TRUE(story.steps.empty());
   const Belief& hold = outcome.record.beliefs.at(0);
@@ -107,27 +109,27 @@ TEST_F(MisleadingRun, AHoldThatIsGivenUpTooEarlyIsToldThoughNothingIsViolated) {
     return event.owner == hold.owner && event.at > hold.to && event.change != GrantChange::renewed;
   });
   ASSERT_NE(end, outcome.record.service.end());
-  EXPECT_THAT(
-      said_of("needless-loss"),
-      HasSubstr("up at " + at(hold.to) + ", though the service kept it until " + at(end->at)));
+  EXPECT_THAT(explanation_of("needless-loss"),
+              testing::AllOf(HasSubstr(at(hold.to)), HasSubstr(at(end->at))));
+  expect_cli_golden("stories/needless_loss", explanation_of("needless-loss"));
 }
 
-TEST_F(MisleadingRun, LocksThatAreTakenAndDroppedForEverAreALivelock) {
+TEST_F(MisleadingRun, ReportsEndlessAcquisitionsWithoutWorkAsALivelock) {
   run_file("redisson-4050");
   const auto late = [](WorldTime time) { return time > WorldTime(10s) && time < WorldTime(20s); };
   EXPECT_GT(std::ranges::count_if(outcome.record.beliefs, late, &Belief::from), 100);
   EXPECT_TRUE(std::ranges::none_of(outcome.record.resource, late, &ResourceEvent::at));
-  EXPECT_THAT(story.headline, testing::StartsWith("livelock"));
+  expect_story("livelock");
 }
 
 TEST_F(MisleadingRun, AGrantThatWasOnALostDiskIsNotCalledUnsynced) {
   run_as({"redis-setpx", "--faults", "state-loss", "--set", "persistence=aof", "--set",
           "appendfsync=always", "--swarm", "--seed", "1"});
-  EXPECT_THAT(story.why, HasSubstr("lost its disk at " + at(first(GrantChange::forgotten).at)));
-  EXPECT_THAT(story.why, Not(HasSubstr("had not been on its disk")));
+  EXPECT_THAT(story.why, HasSubstr(at(first(GrantChange::forgotten).at)));
+  expect_story("lost_disk");
 }
 
-TEST_F(MisleadingRun, ALateReadIsBlamedOnItsWayAndNotOnTheRelease) {
+TEST_F(MisleadingRun, BlamesALateReadOnTheNetworkAndNotOnTheRelease) {
   run_as({"redis-setpx", "--faults", "partition", "--swarm", "--seed", "4"});
   const auto late = std::ranges::find_if(outcome.record.resource, [&](const ResourceEvent& event) {
     const auto hold =
@@ -136,11 +138,12 @@ TEST_F(MisleadingRun, ALateReadIsBlamedOnItsWayAndNotOnTheRelease) {
   });
   ASSERT_NE(late, outcome.record.resource.end());
   EXPECT_FALSE(late->access.write);
-  EXPECT_THAT(story.headline, testing::StartsWith("at " + at(late->at) + " a read"));
-  EXPECT_THAT(story.why, HasSubstr("in time, but it arrived only at " + at(late->at)));
+  EXPECT_THAT(story.headline, HasSubstr(at(late->at)));
+  EXPECT_THAT(story.why, HasSubstr(at(late->at)));
+  expect_story("late_read");
 }
 
-TEST_F(MisleadingRun, NoPauseIsToldAsLongerThanItWasInForce) {
+TEST_F(MisleadingRun, ReportsTheActualLengthOfAnInterruptedPause) {
   run_as({"redis-setpx", "--faults", "gc-pause", "--seed", "27"});
   std::size_t cut_short = 0;
   for (const FaultSpan& pause : outcome.record.faults) {
@@ -151,31 +154,37 @@ TEST_F(MisleadingRun, NoPauseIsToldAsLongerThanItWasInForce) {
   EXPECT_GT(cut_short, 0U);
 }
 
-TEST_F(MisleadingRun, AGrantThatWasGivenBackIsNotOneThatItsClientNeverHeardOf) {
+TEST_F(MisleadingRun, DistinguishesAReleasedGrantFromAnUnacknowledgedOne) {
   run_as({"negative-permits"});
   const Belief& hold = outcome.record.beliefs.at(0);
   ASSERT_EQ(hold.end, BeliefEnd::released);
-  EXPECT_THAT(story.headline, HasSubstr("at " + at(first(GrantChange::granted).at) + ", although"));
-  EXPECT_THAT(story.headline, HasSubstr("gave it back at " + at(hold.to)));
+  EXPECT_THAT(story.headline, HasSubstr(at(first(GrantChange::granted).at)));
+  EXPECT_THAT(story.headline, HasSubstr(at(hold.to)));
+  expect_story("released_grant");
 }
 
 TEST_F(MisleadingRun, ALockWithoutALeaseEndsWithItsConnection) {
   run_as({"pg-session-autoreconnect", "--faults", "usual", "--swarm", "--seed", "6"});
-  EXPECT_THAT(said_of("belief-exclusion"),
-              HasSubstr("ended with its connection at " + at(first(GrantChange::expired).at)));
-  for (const reports::StoryStep& step : story.steps)
-    EXPECT_THAT(step.text, Not(HasSubstr("lease")));
+  EXPECT_THAT(explanation_of("belief-exclusion"), HasSubstr(at(first(GrantChange::expired).at)));
+  std::string text = explanation_of("belief-exclusion");
+  for (const reports::StoryStep& step : story.steps) text += "\n" + step.text;
+  expect_cli_golden("stories/connection_ended", text);
 }
 
 TEST_F(MisleadingRun, ALeaseThatWasOverwrittenHasNotExpired) {
   run_as({"row-look-then-take", "--faults", "usual", "--swarm", "--seed", "2"});
   const ServiceEvent end = first(GrantChange::expired);
-  EXPECT_THAT(said_of("belief-exclusion"),
-              HasSubstr("was cut short by " + reports::client_name(outcome.record, end.by)));
-  EXPECT_THAT(said_of("belief-exclusion"), Not(HasSubstr("expired")));
+  EXPECT_THAT(explanation_of("belief-exclusion"),
+              HasSubstr(reports::client_name(outcome.record, end.by)));
+  expect_cli_golden("stories/overwritten_lease", explanation_of("belief-exclusion"));
 }
 
-TEST(MisleadingSweep, WhoseWaitersGiveUpBeforeALeaseEndsSaysThatNobodyTookOver) {
+/// The situations that the sweep reports as not tested.
+std::vector<std::string> not_tested_by(const std::vector<std::string>& sweep) {
+  return run_json(sweep).value("not_tested", std::vector<std::string>());
+}
+
+TEST(MisleadingSweep, ReportsNoTakeoverIfWaitersTimeOutBeforeTheLeaseExpires) {
   std::vector<std::string> sweep = {"sweep",      "dynamodb-no-check",
                                     "-w",         "job",
                                     "--faults",   "partition",
@@ -184,34 +193,36 @@ TEST(MisleadingSweep, WhoseWaitersGiveUpBeforeALeaseEndsSaysThatNobodyTookOver) 
                                     "--set",      "every=20s",
                                     "--runs",     "100",
                                     "--no-shrink"};
-  const Ran impatient = lockstep_with(sweep);
-  EXPECT_THAT(impatient.out, HasSubstr("untested  nobody took over"));
-  EXPECT_THAT(impatient.out, HasSubstr("patience=15s"));
+  std::vector<std::string> gaps = not_tested_by(sweep);
+  ASSERT_GT(gaps.size(), 0U);
+  expect_cli_golden("sweep/no_takeover", gaps.back());
+  EXPECT_THAT(gaps.back(), HasSubstr("patience=15s"));
   sweep.insert(sweep.end(), {"--set", "patience=15s"});
-  const Ran patient = lockstep_with(sweep);
-  EXPECT_EQ(patient.code, ExitCode::violation);
-  EXPECT_THAT(patient.out, Not(HasSubstr("nobody took over")));
+  gaps.pop_back();
+  EXPECT_EQ(not_tested_by(sweep), gaps);
+  EXPECT_EQ(lockstep_with(sweep).code, ExitCode::violation);
 }
 
-TEST(MisleadingSweep, WhoseWorkIsShortSaysThatNoRenewalWasNeeded) {
+TEST(MisleadingSweep, ReportsThatShortWorkNeedsNoRenewal) {
   std::vector<std::string> sweep = {"sweep", "redis-watchdog", "--faults", "partition", "--runs",
                                     "20",    "--no-shrink"};
-  EXPECT_THAT(lockstep_with(sweep).out, HasSubstr("untested  nobody held the lock for longer"));
+  const std::string gap = not_tested_by(sweep).at(0);
+  expect_cli_golden("sweep/no_renewal", gap);
   sweep.insert(sweep.end(), {"--set", "work_max=30s"});
-  EXPECT_THAT(lockstep_with(sweep).out, Not(HasSubstr("nobody held the lock for longer")));
+  EXPECT_EQ(std::ranges::count(not_tested_by(sweep), gap), 0);
 }
 
-TEST_F(MisleadingRun, ASafeCheckNamesTheUpdatesThatWereLostWithoutAPromise) {
+TEST_F(MisleadingRun, CiReportsLostUpdatesEvenWithoutAGuarantee) {
   const std::string checks = file("lockstep.json", R"({"schema_version": 1, "checks": [{"name": "a",
       "lock": "redis-setpx-lease", "faults": ["partition"], "runs": 50, "expect": "safe"}]})");
   EXPECT_THAT(lockstep_with({"ci", checks, "-q"}).out, HasSubstr("no-lost-update"));
 }
 
-TEST(MisleadingName, OfALibraryLeadsToItsLocks) {
+TEST(MisleadingName, ALibraryNameListsItsModels) {
   for (const std::string library : {"shedlock", "redisson", "curator"}) {
     const Ran ran = lockstep_with({"run", library});
-    EXPECT_THAT(ran.err, HasSubstr("locks of " + library + " are told here as"));
-    EXPECT_THAT(ran.err, Not(HasSubstr("did you mean")));
+    EXPECT_EQ(ran.code, ExitCode::usage);
+    expect_cli_golden("run/library_" + library, ran.err);
   }
 }
 

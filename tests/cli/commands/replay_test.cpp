@@ -1,4 +1,5 @@
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -36,9 +37,10 @@ TEST_F(Replay, ARunThatWasCutShortIsReplayedAndExplainedAsFarAsItWent) {
       {"run", "zk-seq", "--faults", "gc-pause", "--max-events", "600", "-o", path("cut")});
   const Ran again = lockstep_with({"replay", path("cut")});
   EXPECT_EQ(again.code, ExitCode::met) << again.out;
-  EXPECT_THAT(lockstep_with({"explain", path("cut")}).out, testing::HasSubstr("gave up after 600"));
-  EXPECT_THAT(lockstep_with({"explain", path("cut/scenario.toml")}).out,
-              testing::Not(testing::HasSubstr("gave up after")));
+  const nlohmann::json cut = run_json({"explain", path("cut")});
+  EXPECT_EQ(cut.at("stats").at("events"), 600);
+  EXPECT_NE(cut.at("gave_up"), "");
+  EXPECT_EQ(run_json({"explain", path("cut/scenario.toml")}).at("gave_up"), "");
 }
 
 TEST_F(Replay, AnotherSeedDivergesAndTheFirstDifferenceIsNamed) {

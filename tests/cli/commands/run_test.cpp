@@ -1,5 +1,6 @@
 #include "formats/history/detect.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -58,19 +59,21 @@ TEST_F(Run, ASavedScenarioRunsTheSame) {
   EXPECT_EQ(content(path("a/history.pb")), content(path("b/history.pb")));
 }
 
+/// The output of `lockstep run` without its settings and its table of properties.
+std::string story_in(const std::string& out) {
+  const std::vector<std::string> paragraphs = paragraphs_in(out);
+  const auto table = std::find_if(
+      paragraphs.rbegin(), paragraphs.rend(),
+      [](const std::string& text) { return count_occurrences(text, "deadlock-freedom") > 0; });
+  return joined_by({table.base(), paragraphs.end()}, "\n\n");
+}
+
 /// What a reader needs so as to see why a lease ended too early is in no record: it is told from
 /// the messages, although nobody asked for a folder.
 TEST_F(Run, WhoWasElectedAndWhoChangedALeaseAreToldWithoutAFolder) {
-  const std::string deposed = lockstep_with({"run", "the-deposed-leaders-axe"}).out;
-  EXPECT_THAT(deposed, HasSubstr("etcd-3    leads from now on, in term 2, in place of etcd-1"));
-  EXPECT_THAT(deposed, HasSubstr("etcd-3    renews the lease of client-2 for 10 s"));
-  EXPECT_THAT(deposed, HasSubstr("proposed by etcd-1, which did not lead"));
-  const std::string repair = lockstep_with({"run", "repair-that-kills"}).out;
-  EXPECT_THAT(repair, HasSubstr("on the word of client-2: PEXPIRE"));
-  EXPECT_THAT(repair, HasSubstr("<- lease cut short"));
-  EXPECT_THAT(repair, HasSubstr("although 59.91 s had been left"));
-  const std::string keys = lockstep_with({"run", "key-by-build"}).out;
-  EXPECT_THAT(keys, HasSubstr("client-1 had asked for it by \"lock 12"));
+  for (const std::string name : {"the-deposed-leaders-axe", "repair-that-kills", "key-by-build"}) {
+    expect_cli_golden("run/" + name, story_in(lockstep_with({"run", name}).out));
+  }
 }
 
 TEST_F(Run, JsonIsTheOutcome) {
@@ -87,50 +90,37 @@ TEST_F(Run, AnExpectedViolationThatIsNotFoundExitsWith1) {
 TEST_F(Run, ASavedScenarioSaysWhyItsExitCodeIsNotThatOfItsBug) {
   const Ran bug = lockstep_with({"run", "ninety-second-packet"});
   EXPECT_EQ(bug.code, ExitCode::met);
-  EXPECT_THAT(bug.out, HasSubstr("The bug shows: it breaks effect-exclusion"));
+  expect_cli_golden("run/exit_code_of_bug", paragraphs_in(bug.out).back());
   const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
   EXPECT_EQ(fixed.code, ExitCode::violation);
-  EXPECT_THAT(fixed.out, HasSubstr("The fix works: it keeps effect-exclusion"));
-  EXPECT_THAT(lockstep_with({"run", "write-after-pause"}).out,
-              testing::Not(HasSubstr("exit code")));
+  expect_cli_golden("run/exit_code_of_fix", paragraphs_in(fixed.out).back());
+  // With --expect violation, the exit code is never explained.
+  EXPECT_EQ(lockstep_with({"run", "write-after-pause"}).out,
+            lockstep_with({"run", "write-after-pause", "--expect", "violation"}).out);
 }
 
 TEST_F(Run, AFixIsNotSaidToWorkWhereThatIsUndecided) {
   const Ran cut = lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290"});
   EXPECT_EQ(cut.code, ExitCode::violation);
-  EXPECT_THAT(cut.out, testing::Not(HasSubstr("The fix works")));
+  // With --expect violation, the output never says that a fix works.
+  EXPECT_EQ(cut.out, lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290",
+                                    "--expect", "violation"})
+                         .out);
 }
 
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {
-  EXPECT_THAT(lockstep_with({"run", "write-after-pauze"}).err,
-              HasSubstr("and no saved scenario of that name\n  did you mean \"write-after-pause"));
-  EXPECT_THAT(lockstep_with({"run", "redis-setpz"}).err,
-              HasSubstr("there is no lock \"redis-setpz\"\n  did you mean \"redis-setp"));
-  EXPECT_EQ(usage_error({"--faults", "gc_pauze"}),
-            "error: there is no fault \"gc_pauze\"\n  --faults gc_pauze\n"
-            "  did you mean \"gc-pause\"?\n");
-  EXPECT_EQ(usage_error({"--workload", "countr"}),
-            "error: there is no workload \"countr\"\n  --workload countr\n"
-            "  did you mean \"counter\"?\n");
-  EXPECT_EQ(usage_error({"--set", "leese=10s"}),
-            "error: neither redis-setpx nor counter has a setting \"leese\"\n"
-            "  --set leese=10s\n  did you mean \"lease\"?\n");
-  EXPECT_EQ(usage_error({"--resource", "RP7"}),
-            "error: there is no resource policy \"RP7\"\n  --resource RP7\n"
-            "  it is one of RP0, RP1, RP2, RP3, RP4\n");
-  EXPECT_EQ(usage_error({"--clinets", "3"}),
-            "error: run takes no --clinets\n  did you mean \"--clients\"?\n");
+  expect_cli_golden(
+      "run/unknown_names",
+      lockstep_with({"run", "write-after-pauze"}).err + lockstep_with({"run", "redis-setpz"}).err +
+          usage_error({"--faults", "gc_pauze"}) + usage_error({"--workload", "countr"}) +
+          usage_error({"--set", "leese=10s"}) + usage_error({"--resource", "RP7"}) +
+          usage_error({"--clinets", "3"}));
 }
 
 TEST_F(Run, WrongValuesAreNamed) {
-  EXPECT_EQ(usage_error({"--set", "lease=-10s"}),
-            "error: lease can't be negative: \"-10s\"\n  --set lease=-10s\n");
-  EXPECT_EQ(usage_error({"--set", "lease"}),
-            "error: a setting is a name and a value\n  --set lease\n  such as --set lease=10s\n");
-  EXPECT_EQ(usage_error({"--seed", "-1"}),
-            "error: --seed takes a whole number from 0 up, not \"-1\"\n");
-  EXPECT_EQ(usage_error({"--duration", "60"}),
-            "error: --duration takes a length of time such as 250ms or 60s, not \"60\"\n");
+  expect_cli_golden("run/invalid_values",
+                    usage_error({"--set", "lease=-10s"}) + usage_error({"--set", "lease"}) +
+                        usage_error({"--seed", "-1"}) + usage_error({"--duration", "60"}));
   EXPECT_THAT(usage_error({"--clients", "0"}), HasSubstr("clients"));
   EXPECT_THAT(usage_error({"--expect", "miracles"}), HasSubstr("--expect"));
 }
@@ -143,7 +133,7 @@ TEST_F(Run, ExportsGoWhereTheyAreAskedTo) {
   EXPECT_THAT(names("kept"), IsSupersetOf({"perfetto.json", "report.txt"}));
   EXPECT_THAT(content(path("elsewhere.log")), StartsWith("(?<event>.*)"));
   EXPECT_EQ(run({"-q", "-o", folder}).code, ExitCode::met) << "a folder of ours is written again";
-  EXPECT_THAT(names("kept"), testing::Not(testing::Contains("perfetto.json")));
+  EXPECT_FALSE(std::filesystem::exists(path("kept/perfetto.json")));
 }
 
 TEST_F(Run, TwoExportsToOneFileAreRefused) {
@@ -152,11 +142,10 @@ TEST_F(Run, TwoExportsToOneFileAreRefused) {
 }
 
 TEST_F(Run, AnExportThatHasNoPlaceOrNoSenseIsRefused) {
-  EXPECT_THAT(usage_error({"--export", "perfetto"}), HasSubstr("--export perfetto=perfetto.json"));
-  EXPECT_THAT(usage_error({"--export", "perfeto=x"}), HasSubstr("there is no report"));
   const Ran sweep = lockstep_with({"sweep", "redis-setpx", "--export", "shiviz=x"});
   EXPECT_EQ(sweep.code, ExitCode::usage);
-  EXPECT_THAT(sweep.err, HasSubstr("of many there are: markdown, sarif, junit"));
+  expect_cli_golden("run/invalid_exports", usage_error({"--export", "perfetto"}) +
+                                               usage_error({"--export", "perfeto=x"}) + sweep.err);
 }
 
 TEST_F(Run, AWrongCommandLeavesNoFolder) {
@@ -167,7 +156,7 @@ TEST_F(Run, AWrongCommandLeavesNoFolder) {
 TEST_F(Run, AFolderWithOtherFilesIsRefusedBeforeTheRun) {
   std::filesystem::create_directory(path("home"));
   file("home/letter.txt", "dear");
-  EXPECT_THAT(usage_error({"-o", path("home")}), HasSubstr("which lockstep did not write"));
+  expect_cli_golden("run/foreign_directory", usage_error({"-o", path("home")}));
   EXPECT_THAT(names("home"), ElementsAre("letter.txt"));
 }
 
@@ -187,15 +176,11 @@ class ScenarioFiles : public ScratchFolder {
 };
 
 TEST_F(ScenarioFiles, AnUnknownFaultIsShownInItsLine) {
-  EXPECT_THAT(error_of("lock = \"redis-setpx\"\n"
-                       "[[faults]]\n"
-                       "kind = \"gc_pauze\"\n"
-                       "targets = [\"client-1\"]\n"
-                       "at = \"1s\"\n"),
-              StartsWith("error: there is no fault \"gc_pauze\"; did you mean \"gc-pause\"?\n" +
-                         at(":3:8\n") +
-                         "      3 | kind = \"gc_pauze\"\n"
-                         "        |        ^\n"));
+  expect_cli_golden("run/unknown_fault_in_file", error_of("lock = \"redis-setpx\"\n"
+                                                          "[[faults]]\n"
+                                                          "kind = \"gc_pauze\"\n"
+                                                          "targets = [\"client-1\"]\n"
+                                                          "at = \"1s\"\n"));
 }
 
 TEST_F(ScenarioFiles, AnUnknownLockIsPlaced) {
@@ -203,10 +188,8 @@ TEST_F(ScenarioFiles, AnUnknownLockIsPlaced) {
 }
 
 TEST_F(ScenarioFiles, ANegativeLeaseIsPlaced) {
-  EXPECT_EQ(error_of("lock = \"redis-setpx\"\n[lock_settings]\nlease = \"-10s\"\n"),
-            "error: lease can't be negative: \"-10s\"\n" + at(":3:9\n") +
-                "      3 | lease = \"-10s\"\n"
-                "        |         ^\n");
+  expect_cli_golden("run/negative_lease_in_file",
+                    error_of("lock = \"redis-setpx\"\n[lock_settings]\nlease = \"-10s\"\n"));
 }
 
 TEST_F(ScenarioFiles, AnUnknownNodeIsPlaced) {
@@ -223,7 +206,7 @@ TEST_F(ScenarioFiles, WhatIsNotTomlIsPlaced) {
 TEST_F(ScenarioFiles, AnAbsentFileIsNamed) {
   const Ran ran = lockstep_with({"run", path("absent.toml")});
   EXPECT_EQ(ran.code, ExitCode::bad_file);
-  EXPECT_EQ(ran.err, "error: there is no such file\n  " + path("absent.toml") + "\n");
+  expect_cli_golden("run/missing_file", ran.err);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// What the story of a saved scenario tells is what the scenario is kept for, it is true, and what
-// it advises helps.
+// The explanation of each saved scenario is about the property that the scenario violates, agrees
+// with the run's record, and gives advice that works.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -25,24 +25,24 @@ class SavedStories : public ::testing::TestWithParam<std::string> {
     options.trace = true;
     outcome = run(bug().scenario, options);
     outcome.kept_for = bug().about.violates;
-    std::optional<reports::Story> told = reports::first_violation(outcome);
-    if (!told) FAIL() << "nothing is violated";
-    story = std::move(*told);
+    std::optional<reports::Story> found = reports::first_violation(outcome);
+    if (!found) FAIL() << "nothing is violated";
+    story = std::move(*found);
   }
   Outcome outcome;
   reports::Story story;
 };
 
-TEST_P(SavedStories, AreOfWhatTheirScenarioIsKeptFor) {
-  const std::string& told = outcome.verdicts.at(story.verdict).property;
-  EXPECT_THAT(bug().about.violates, ::testing::Contains(told));
+TEST_P(SavedStories, ExplainThePropertyThatTheScenarioViolates) {
+  const std::string& property = outcome.verdicts.at(story.verdict).property;
+  EXPECT_THAT(bug().about.violates, ::testing::Contains(property));
 }
 
-TEST_P(SavedStories, AreTrue) {
+TEST_P(SavedStories, AgreeWithTheRecord) {
   StoryOf(outcome, story).is_true();
 }
 
-TEST_P(SavedStories, AreSentences) {
+TEST_P(SavedStories, ContainNoRawOperations) {
   EXPECT_NE(story.headline + story.why, "");
   const std::regex raw("(acquire|release|read|write)[^.]*: (invoke|ok|fail|info)$");
   for (const reports::StoryStep& step : story.steps) {
@@ -50,13 +50,13 @@ TEST_P(SavedStories, AreSentences) {
   }
 }
 
-TEST_P(SavedStories, AdviseWhatHelps) {
+TEST_P(SavedStories, GiveAdviceThatWorks) {
   for (const reports::Advice& advice : story.advice) {
     if (advice.flag.empty()) continue;
     ASSERT_EQ(advice.flag, "--resource RP2") << "a flag that this test can't try";
     Scenario fenced = bug().scenario;
     fenced.resource = ResourcePolicy::fence_all;
-    // It refuses what comes too late. A job that is done twice in time it can't know.
+    // Fencing rejects late accesses. It cannot detect a job that runs twice, each time on time.
     const std::vector<std::string> violated = reports::violated_by(run(fenced));
     EXPECT_THAT(violated, ::testing::Not(::testing::Contains("no-lost-update")));
     EXPECT_THAT(violated, ::testing::Not(::testing::Contains("effect-exclusion")));

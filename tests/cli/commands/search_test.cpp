@@ -1,12 +1,11 @@
 #include "tests/cli/ctrl_c.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
-using testing::AllOf;
 using testing::HasSubstr;
-using testing::Not;
 
 class SearchVerbs : public ScratchFolder {};
 
@@ -54,10 +53,7 @@ TEST_F(SearchVerbs, ExhaustSaysItsBound) {
   const Ran ran = lockstep_with({"exhaust", "redis-fence-atomic", "--resource", "RP2", "--kinds",
                                  "pause,late", "--set", "operations=1"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("No violation within the bound:\nup to 1 fault"));
-  EXPECT_THAT(ran.out, HasSubstr("1 operation each"));
-  EXPECT_THAT(ran.out, HasSubstr("a client or server stops for two leases"));
-  EXPECT_THAT(ran.out, testing::Not(HasSubstr("dies for good")));
+  expect_cli_golden("exhaust/bound", paragraphs_in(ran.out).back());
 }
 
 TEST_F(SearchVerbs, ExhaustTakesNothingForSafeThatWasNotTested) {
@@ -100,11 +96,8 @@ TEST_F(SearchVerbs, TheScoreboardLeavesNoNameOut) {
     EXPECT_EQ(ran.code, ExitCode::usage);
     return ran.err;
   };
-  EXPECT_THAT(refused("redis-setpx,redis-setpz"),
-              AllOf(HasSubstr("there is no lock or saved scenario \"redis-setpz\""),
-                    HasSubstr("did you mean \"redis-setpx\"?")));
-  EXPECT_THAT(refused("redis-setpx,write-after-pause-fixed"),
-              HasSubstr("\"write-after-pause-fixed\" is no known bug"));
+  expect_cli_golden("scoreboard/unknown_names", refused("redis-setpx,redis-setpz") +
+                                                    refused("redis-setpx,write-after-pause-fixed"));
 }
 
 TEST_F(SearchVerbs, TheScoreboardComparesWithRandomWhereThatWasMeasured) {
@@ -113,9 +106,8 @@ TEST_F(SearchVerbs, TheScoreboardComparesWithRandomWhereThatWasMeasured) {
                           "--repetitions", "1", "-q"})
         .out;
   };
-  EXPECT_THAT(table("swarm"), AllOf(HasSubstr("searched for 1 time with each"),
-                                    Not(HasSubstr("times fewer runs"))));
-  EXPECT_THAT(table("swarm,random"), HasSubstr("times fewer runs than random"));
+  expect_cli_golden("scoreboard/without_random", mask_numbers(table("swarm")));
+  expect_cli_golden("scoreboard/with_random", mask_numbers(table("swarm,random")));
 }
 
 TEST_F(SearchVerbs, AnInterruptedScoreboardSaysThatItIsAPart) {
@@ -138,7 +130,7 @@ TEST_F(SearchVerbs, TheScoreboardIsATableAndJson) {
   EXPECT_THAT(content(path("score/scoreboard.json")), HasSubstr("\"always_found\": 2"));
   EXPECT_EQ(content(path("score/scoreboard.md")), ran.out);
   EXPECT_THAT(ran.out, HasSubstr("--locks redis-setpx,write-after-pause --strategy "));
-  EXPECT_THAT(ran.out, Not(HasSubstr("Interrupted")));
+  EXPECT_EQ(nlohmann::json::parse(content(path("score/scoreboard.json"))).at("interrupted"), false);
   EXPECT_EQ(lockstep_with({"scoreboard", "--locks", "no-such-lock"}).code, ExitCode::usage);
 }
 

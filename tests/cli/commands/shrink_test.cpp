@@ -1,5 +1,6 @@
 #include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -11,9 +12,7 @@ class ShrinkVerb : public ScratchFolder {};
 TEST_F(ShrinkVerb, ASavedBugIsToldMinimalWithItsThresholds) {
   const Ran ran = lockstep_with({"shrink", "write-after-pause", "-o", path("small")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("belief-exclusion: pause>expiry>grant>belief"));
-  EXPECT_THAT(ran.out, HasSubstr("2 clients, 1 fault, 1 operation each"));
-  EXPECT_THAT(ran.out, HasSubstr("vanishes  when the pause is under "));
+  expect_cli_golden("shrink/saved_bug", paragraphs_in(ran.out).front());
   EXPECT_THAT(names("small"),
               testing::IsSupersetOf({"scenario.toml", "found.toml", "shrink.json"}));
   EXPECT_EQ(lockstep_with({"replay", path("small")}).code, ExitCode::met);
@@ -67,15 +66,13 @@ TEST(CompareVerb, KeepsToTheLimitsOfARun) {
   const Ran ran = lockstep_with({"compare", "redis-setpx", "redis-setpx:lease=20s", "--faults",
                                  "gc-pause", "-n", "5", "--max-events", "10"});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
-  EXPECT_THAT(ran.out, HasSubstr("10 runs gave up, first that of redis-setpx with seed 1: "));
-  EXPECT_THAT(ran.out, HasSubstr("no seed is decided on both sides"));
+  expect_cli_golden("compare/gave_up", ran.out);
 }
 
 TEST(CompareVerb, BlamesTheWordThatASettingStandsIn) {
   const Ran of_word = lockstep_with({"compare", "redlock", "redlock:lease=0s"});
   EXPECT_EQ(of_word.code, ExitCode::usage);
-  EXPECT_THAT(of_word.err, HasSubstr("redlock:lease=0s"));
-  EXPECT_THAT(of_word.err, testing::Not(HasSubstr("--set")));
+  expect_cli_golden("compare/invalid_setting", of_word.err);
   const Ran of_both = lockstep_with({"compare", "redlock", "redlock", "--set", "lease=0s"});
   EXPECT_THAT(of_both.err, HasSubstr("--set"));
 }
@@ -117,13 +114,15 @@ TEST_F(EnvelopeVerb, SaysWhyAPropertyIsNeverJudged) {
       lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
                      "--columns", "2", "--seeds", "2", "-p", "fenced-safety", "-o", path("never")});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
-  EXPECT_THAT(ran.out, HasSubstr("undecided from 1 s to 30 s"));
-  const std::string why = "fenced-safety is never judged here: it needs a resource that checks";
-  EXPECT_THAT(ran.out, HasSubstr("  " + why));
+  const nlohmann::json result = nlohmann::json::parse(content(path("never/envelope.json")));
+  const std::string why = result.at("notes").at(0).get<std::string>();
+  expect_cli_golden("envelope/never_checked", ran.out);
   EXPECT_THAT(content(path("never/envelope.html")), HasSubstr("<p>" + why));
   EXPECT_THAT(content(path("never/envelope.html")), HasSubstr("class=\"undecided\""));
-  EXPECT_THAT(content(path("never/envelope.json")), HasSubstr("\"state\": \"undecided\""));
-  EXPECT_THAT(ran.out, testing::Not(HasSubstr("safe from")));
+  ASSERT_EQ(result.at("columns").size(), 2U);
+  for (const nlohmann::json& column : result.at("columns")) {
+    EXPECT_THAT(field_of_each(column.at("stretches"), "state"), testing::ElementsAre("undecided"));
+  }
 }
 
 TEST_F(EnvelopeVerb, OffersNoFaultsBesideThoseOfItsAxes) {
@@ -134,7 +133,7 @@ TEST_F(EnvelopeVerb, OffersNoFaultsBesideThoseOfItsAxes) {
     words.emplace_back(flag);
     EXPECT_EQ(lockstep_with(words).code, ExitCode::usage) << flag;
   }
-  EXPECT_THAT(lockstep_with({"envelope", "--help"}).out, testing::Not(HasSubstr("--fault-every")));
+  expect_cli_golden("envelope/help", lockstep_with({"envelope", "--help"}).out);
   EXPECT_THAT(lockstep_with({"run", "--help"}).out, HasSubstr("--fault-every"));
 }
 

@@ -1,4 +1,4 @@
-// The first sentence of a page blames what the run has, and nothing else.
+// The first sentence of a page names only causes that occurred in the run.
 #include <gmock/gmock.h>
 
 #include "backends/backend.hpp"
@@ -6,40 +6,34 @@
 #include "harness/run.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/text/summary.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-using testing::HasSubstr;
-using testing::Not;
-
-/// A run of that cell of the matrix.
+/// One run of the matrix cell for `lock` and `fault`.
 Outcome run_under(const char* lock, const char* fault, std::uint64_t seed) {
   return run(
       aimed_scenario(*find_backend(lock), *find_fault_class(fault), ResourcePolicy::none, seed),
       RunOptions{.trace = true});
 }
 
-TEST(TheCause, IsNoLeaseWhereTheHolderGaveTheLockBack) {
-  const std::string text = upshot(run_under("redis-setnx", "E", 2)).text;
-  EXPECT_THAT(text, HasSubstr("client-1 gave the lock back meanwhile"));
-  EXPECT_THAT(text, Not(HasSubstr("lease")));
+TEST(SummaryCause, IsNotTheLeaseIfTheHolderReleasedTheLock) {
+  expect_cli_golden("summary/released", upshot(run_under("redis-setnx", "E", 2)).text);
 }
 
-TEST(TheCause, IsNoCutWhereMessagesAreOnlySlow) {
-  EXPECT_THAT(upshot(run_under("redis-setnx", "S", 1)).text, HasSubstr("its messages were slow"));
+TEST(SummaryCause, IsNotAPartitionIfMessagesAreOnlySlow) {
+  expect_cli_golden("summary/slow_messages", upshot(run_under("redis-setnx", "S", 1)).text);
 }
 
-TEST(TheCause, IsNoLongWorkWhereTheHolderWaitsForALateWrite) {
+TEST(SummaryCause, IsNotLongWorkIfTheHolderWaitsForADelayedWrite) {
   const Outcome outcome = run_under("redis-setpx", "E", 1);
-  EXPECT_THAT(upshot(outcome).text, HasSubstr("write of client-2 was on its way for 50"));
+  expect_cli_golden("summary/late_write", upshot(outcome).text);
   EXPECT_EQ(first_violation(outcome).value_or(Story()).assumption, Assumption::delivered_in_time);
 }
 
-TEST(TheCause, LeavesNoServerToAHolderThatIsCutFromAll) {
-  const std::string text = upshot(run_under("zk-seq", "Pa", 17)).text;
-  EXPECT_THAT(text, HasSubstr("did not hear that its lock was gone"));
-  EXPECT_THAT(text, Not(HasSubstr("could reach")));
+TEST(SummaryCause, NamesNoReachableServerIfTheHolderIsFullyPartitioned) {
+  expect_cli_golden("summary/fully_partitioned", upshot(run_under("zk-seq", "Pa", 17)).text);
 }
 
 }  // namespace

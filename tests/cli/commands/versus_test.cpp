@@ -4,6 +4,7 @@
 
 #include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -41,8 +42,7 @@ TEST(Versus, RunsThatWereCutShortAreUndecided) {
   const Ran ran = lockstep_with(
       {"versus", "redis-setpx", "redlock", "--faults", "gc-pause", "--max-events", "200"});
   EXPECT_EQ(ran.code, ExitCode::undecided);
-  EXPECT_THAT(ran.out, HasSubstr("B  Not decided: "));
-  EXPECT_THAT(ran.out, testing::Not(HasSubstr("Nothing was violated")));
+  expect_cli_golden("versus/cut_short", ran.out);
 }
 
 TEST(Versus, TheSidesThatTheHelpShowsCanBeRun) {

@@ -1,9 +1,11 @@
-// Published lock libraries, run as they are: needs what `./dev libraries` installs, and says so.
+// Tests unmodified published lock libraries. A test is skipped unless `./dev libraries` has
+// installed its library.
 #include <nlohmann/json.hpp>
 
 #include "programs/workers/library.hpp"
 #include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 #include "tests/programs/container.hpp"
 #include "tests/programs/host_support.hpp"
 
@@ -12,7 +14,6 @@ namespace {
 
 using testing::AnyOf;
 using testing::HasSubstr;
-using testing::IsEmpty;
 using testing::StartsWith;
 using Json = nlohmann::json;
 
@@ -27,13 +28,13 @@ class Libraries : public ScratchFolder {
                                               const std::string& in = folder) {
     const Ran ran = lockstep_with({"libraries", name, "--in", in, "--faults", faults, "--runs", "2",
                                    "--workers", "1", "--json"});
-    const Json told = Json::parse(ran.out, nullptr, false);
-    if (!told.is_object()) {
+    const Json output = Json::parse(ran.out, nullptr, false);
+    if (!output.is_object()) {
       ADD_FAILURE() << ran.err;
       return {};
     }
     std::map<std::string, Json> cells;
-    for (const Json& cell : told["libraries"][0]["cells"]) cells[cell["fault"]] = cell;
+    for (const Json& cell : output["libraries"][0]["cells"]) cells[cell["fault"]] = cell;
     return cells;
   }
 
@@ -46,7 +47,7 @@ class Libraries : public ScratchFolder {
     return {};
   }
 
-  /// The commands under "Findings" of the manual, each of which is one run.
+  /// The commands under "Findings" in docs/libraries.md. Each of them is one run.
   static std::vector<std::vector<std::string>> commands_of_findings() {
     std::vector<std::vector<std::string>> commands;
     std::istringstream page(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md"));
@@ -66,7 +67,7 @@ class Libraries : public ScratchFolder {
   LOCKSTEP_NEEDS_A_DISK();   \
   if (!missing(name).empty()) GTEST_SKIP() << "./dev libraries installs " << missing(name)
 
-TEST_F(Libraries, EachFileSaysWhatItIs) {
+TEST_F(Libraries, EachFileNamesItsSource) {
   const auto all = workers::libraries_in(folder);
   ASSERT_TRUE(all.has_value()) << all.error().text;
   EXPECT_GE(all->size(), 25u);
@@ -75,14 +76,14 @@ TEST_F(Libraries, EachFileSaysWhatItIs) {
   }
 }
 
-TEST_F(Libraries, AFileThatSaysTooLittleIsRefusedWithTheReason) {
+TEST_F(Libraries, AFileWithAnIncompleteHeaderIsRejected) {
   file("mine.py", "# Library: mine\n# Install: debian python3\n# Service: none\n");
   const Ran ran = lockstep_with({"libraries", "--in", path("")});
   EXPECT_EQ(ran.code, ExitCode::bad_file);
   EXPECT_THAT(ran.err, HasSubstr("mine.py: no line \"Source: https://...\""));
 }
 
-TEST_F(Libraries, WhatIsNotInstalledIsNoPass) {
+TEST_F(Libraries, AMissingLibraryIsUndecided) {
   file("absent.py",
        "# Library: absent\n# Install: debian no-such-package\n# Service: none\n"
        "# Source: https://example.org\n# Claims: lease\n");
@@ -91,18 +92,18 @@ TEST_F(Libraries, WhatIsNotInstalledIsNoPass) {
   EXPECT_THAT(ran.out, HasSubstr("not run: it needs no-such-package"));
 }
 
-TEST_F(Libraries, NoneIsJudgedWhereItsServerWouldFindTheFilesOfTheLastRun) {
+TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
   NEEDS("redis-py");
-  const std::string told = programs::told_in_a_container([] {
+  const std::string output = programs::told_in_a_container([] {
     const Ran ran = lockstep_with({"libraries", "redis-py", "--in", folder});
-    return ran.code == ExitCode::undecided ? ran.out + ran.err : "another exit code: " + ran.err;
+    return std::to_string(static_cast<int>(ran.code)) + "\n" + ran.out + ran.err;
   });
-  EXPECT_THAT(told, testing::Not(HasSubstr("another exit code")));
-  EXPECT_THAT(told, HasSubstr("each node needs a disk of its own"));
-  EXPECT_THAT(told, HasSubstr("in a chroot"));
+  EXPECT_THAT(output, StartsWith(std::to_string(static_cast<int>(ExitCode::undecided)) + "\n"));
+  EXPECT_THAT(output, HasSubstr("each node needs a disk of its own"));
+  EXPECT_THAT(output, HasSubstr("in a chroot"));
 }
 
-TEST_F(Libraries, RedisPyExcludesUntilItsHolderStandsStill) {
+TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
   NEEDS("redis-py");
   auto cells = cells_of("redis-py", "none,pause");
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
@@ -116,7 +117,7 @@ TEST_F(Libraries, ALeaseThatIsRenewedOutlastsItsWork) {
   EXPECT_EQ(cells_of("redlock4", "work")["work"]["result"], "update lost");
 }
 
-TEST_F(Libraries, ALockThatStaysWithTheDeadIsStuck) {
+TEST_F(Libraries, ALockThatSurvivesItsHoldersCrashIsStuck) {
   NEEDS("lockfile-py");
   auto cells = cells_of("lockfile-py", "none,crash");
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
@@ -139,7 +140,7 @@ TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
   }
 }
 
-/// The file under "Adding a library" of the manual.
+/// The example under "Adding a library" in docs/libraries.md.
 std::string file_of_the_manual(const std::string& page) {
   const std::string begin = "```python\n";
   const std::size_t from = page.find(begin) + begin.size();
@@ -158,7 +159,7 @@ TEST_F(Libraries, OneFileAddsALibrary) {
   EXPECT_EQ(cells["work"]["told"], "late");
 }
 
-TEST_F(Libraries, WhatALibraryCanMendIsToldToItsMaintainers) {
+TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {
   NEEDS("redis-lock");
   lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "cut,pause", "--runs", "1",
                  "-q", "-o", path("out")});
@@ -167,7 +168,7 @@ TEST_F(Libraries, WhatALibraryCanMendIsToldToItsMaintainers) {
   EXPECT_THAT(report, HasSubstr("https://github.com/errorception/redis-lock/issues/29"));
   EXPECT_THAT(report, HasSubstr("import locks from \"redis-lock\";"));
   EXPECT_THAT(report, HasSubstr("could not reach each other for 15 s, from"));
-  // No library can help it that its user stands still.
+  // No library can prevent a failure that a paused client causes.
   EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.pause" + ".md"));
 }
 

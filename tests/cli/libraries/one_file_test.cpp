@@ -1,6 +1,5 @@
-// Adding a library, as it was done once (one_file.txt): each command again, in a folder that lacks
-// the library, prints what it printed. Where the program's words have changed since,
-// LOCKSTEP_UPDATE=1 writes them down anew.
+// Replays one_file.txt, the transcript of adding a library, in a directory without that library.
+// Each command must print what the transcript shows. LOCKSTEP_UPDATE=1 rewrites the transcript.
 #include <cstdio>
 #include <cstdlib>
 #include <regex>
@@ -18,7 +17,7 @@ struct Step {
   std::string printed;
 };
 
-/// "$ " begins a command, whose further lines are a text for it, up to END.
+/// A command begins with "$ ", and may continue with a here-document up to the line END.
 std::vector<Step> steps_of(const std::string& transcript) {
   std::vector<Step> steps;
   std::istringstream in(transcript);
@@ -35,12 +34,12 @@ std::vector<Step> steps_of(const std::string& transcript) {
   return steps;
 }
 
-/// Moments and counts differ between versions of Python and of its libraries.
-std::string without_figures(const std::string& printed) {
+/// Times and counts differ between versions of Python and its libraries.
+std::string without_numbers(const std::string& printed) {
   static const std::regex run("run +seed[\\s\\S]*?\n\n");
-  static const std::regex figure(
+  static const std::regex number(
       R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|[0-9][0-9.,]*)");
-  return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), figure, "#");
+  return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), number, "#");
 }
 
 class OneFile : public ScratchFolder {
@@ -55,7 +54,7 @@ class OneFile : public ScratchFolder {
   }
 };
 
-TEST_F(OneFile, AddsALibraryAsItDidOnce) {
+TEST_F(OneFile, AddsALibraryAsTheTranscriptShows) {
   LOCKSTEP_NEEDS_PROGRAMS();
   LOCKSTEP_NEEDS_A_DISK();
   if (!fs::exists("/usr/lib/python3/dist-packages/lockfile")) {
@@ -68,15 +67,15 @@ TEST_F(OneFile, AddsALibraryAsItDidOnce) {
   fs::copy(source + "/data/libraries/worker.py", path("data/libraries/worker.py"));
 
   const std::string transcript = source + "/tests/cli/libraries/one_file.txt";
-  std::string anew;
+  std::string updated;
   for (const Step& step : steps_of(content(transcript))) {
-    const bool installs = step.command == "./dev libraries\n";  // it has been done: see above
+    const bool installs = step.command == "./dev libraries\n";  // already installed
     const std::string printed = installs ? step.printed : shell(step.command);
-    EXPECT_EQ(without_figures(printed), without_figures(step.printed)) << step.command;
-    anew += "$ " + step.command + printed;
+    EXPECT_EQ(without_numbers(printed), without_numbers(step.printed)) << step.command;
+    updated += "$ " + step.command + printed;
   }
-  EXPECT_THAT(anew, testing::HasSubstr("stuck!"));
-  if (std::getenv("LOCKSTEP_UPDATE") != nullptr) std::ofstream(transcript) << anew;
+  EXPECT_THAT(updated, testing::HasSubstr("stuck!"));
+  if (std::getenv("LOCKSTEP_UPDATE") != nullptr) std::ofstream(transcript) << updated;
   EXPECT_EQ(content(path("data/libraries/lockfile-py.py")),
             content(source + "/data/libraries/lockfile-py.py"));
 }

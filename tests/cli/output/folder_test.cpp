@@ -2,6 +2,7 @@
 
 #include "cli/output/manifest.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -122,9 +123,13 @@ TEST_F(NewProject, IsSaidToBeRunAsALockOnlyWhereItIsOne) {
     return content(path(what + "/CMakeLists.txt"));
   };
   EXPECT_THAT(build_file_of("lock"), HasSubstr("lockstep run --plugin build/libmine.so mine\n"));
-  for (const char* what : {"fault", "workload", "model"}) {
-    EXPECT_THAT(build_file_of(what), testing::Not(HasSubstr("lockstep run"))) << what;
+  std::string commands;
+  for (const std::string what : {"fault", "workload", "model"}) {
+    for (const std::string& line : split_at(build_file_of(what), "\n")) {
+      if (line.starts_with('#')) commands += what + ": " + line + "\n";
+    }
   }
+  expect_cli_golden("new/build_file_comments", commands);
 }
 
 TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {

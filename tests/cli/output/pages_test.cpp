@@ -1,15 +1,17 @@
-// Pages that verbs write, for readers who know no codes.
+// The HTML pages that commands write. Golden files hold the wording of each saved scenario's story.
 #include <gmock/gmock.h>
 
+#include "formats/scenario/lesson.hpp"
 #include "harness/matrix/matrix.hpp"
+#include "reports/html/html.hpp"
 #include "reports/html/matrix_page.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 class Pages : public ScratchFolder {
  protected:
@@ -17,84 +19,77 @@ class Pages : public ScratchFolder {
     lockstep_with({"run", saved, "-q", "-o", path(saved)});
     return content(path(saved + "/timeline.html"));
   }
+  /// Compares the page's headline and its first section, the story, with a golden file.
+  void expect_story_of(const std::string& saved) {
+    const std::string story = substrings_between(page_of(saved), "<header>", "</section>").at(0);
+    expect_cli_golden("pages/" + saved, visible_text(story));
+  }
 };
 
-TEST_F(Pages, MoneyIsToldAsBookingsAndSavedByWhatSavedIt) {
-  const std::string page = page_of("money-vanishes-politely");
-  for (const char* told :
-       {"takes 45 out of account-1", "notes a transfer in the journal", "Saved by the journal"}) {
-    EXPECT_THAT(page, HasSubstr(told));
-  }
+TEST_F(Pages, ShowTransfersAsBookingsAndNameWhatProtectedThem) {
+  expect_story_of("money-vanishes-politely");
 }
 
-TEST_F(Pages, AFaultThatMetNoHolderIsToldAllTheSame) {
-  EXPECT_THAT(page_of("fair-semaphore-in-two-trips-fixed"), HasSubstr("is paused for"));
+TEST_F(Pages, ShowAFaultThatAffectedNoHolder) {
+  expect_story_of("fair-semaphore-in-two-trips-fixed");
 }
 
 TEST_F(Pages, ALockWithoutALeaseIsNotSaidToHaveOne) {
-  EXPECT_THAT(page_of("failed-release"), HasSubstr("client-2</span> gets the lock.</p>"));
+  expect_story_of("failed-release");
 }
 
-TEST_F(Pages, WhoGivesUpWaitingForWhatItWasGrantedIsToldSo) {
-  EXPECT_THAT(page_of("cleanup-swallowed"),
-              HasSubstr("gives up waiting. What it was granted stays"));
-  EXPECT_THAT(page_of("immortal-lock"),
-              HasSubstr("gave up waiting for a lock that it had just been"));
+TEST_F(Pages, ShowAClientThatTimesOutAfterItsGrant) {
+  expect_story_of("cleanup-swallowed");
+  expect_story_of("immortal-lock");
 }
 
 TEST_F(Pages, TheCommandByWhichAHolderEndedItsOwnLockIsNamed) {
-  EXPECT_THAT(page_of("unlock-of-the-next-incarnation"),
-              HasSubstr("arrived late and released its new lock"));
-  EXPECT_THAT(page_of("one-getlock-at-a-time"), HasSubstr("had deleted the lock by “GET_LOCK"));
+  expect_story_of("unlock-of-the-next-incarnation");
+  expect_story_of("one-getlock-at-a-time");
 }
 
 TEST_F(Pages, TwoLeadersAreCalledTwoLeaders) {
-  const std::string page = page_of("cleanup-eats-the-quorum");
-  EXPECT_THAT(page, HasSubstr("both raft-1 and raft-2 led"));
-  EXPECT_THAT(page, HasSubstr("while raft-1 goes on leading"));
+  expect_story_of("cleanup-eats-the-quorum");
 }
 
 TEST_F(Pages, ALeaseThatIsOnlyAskedForIsNotSaidToBeGranted) {
-  const std::string page = page_of("stale-lease-time");
-  EXPECT_THAT(page, HasSubstr("is granted the lock (asked for: 2 s)"));
-  EXPECT_THAT(page, HasSubstr("<span>overdue</span>"));
+  expect_story_of("stale-lease-time");
 }
 
-TEST_F(Pages, AnUpdateThatWasDoomedBeforeAReleaseIsNotBlamedOnIt) {
-  EXPECT_THAT(page_of("somebody-elses-del"), HasSubstr("Both were inside by then"));
-  EXPECT_THAT(page_of("get-then-del"), Not(HasSubstr("Both were inside by then")));
+TEST_F(Pages, DoNotBlameAReleaseForAnUpdateThatWasAlreadyLost) {
+  expect_story_of("somebody-elses-del");
+  expect_story_of("get-then-del");
 }
 
-TEST_F(Pages, AReadBehindAWriteIsNotToldBeforeIt) {
-  EXPECT_THAT(page_of("elected-with-a-dead-lease"), Not(HasSubstr("reads 7 and writes 7")));
+TEST_F(Pages, ShowAWriteBeforeALaterRead) {
+  expect_story_of("elected-with-a-dead-lease");
 }
 
-TEST_F(Pages, EverybodyWhoseCrashTookAPermitIsNamed) {
-  EXPECT_THAT(page_of("semaphore-leak"), HasSubstr("crashed, each with a permit"));
-  EXPECT_THAT(page_of("negative-permits"),
-              HasSubstr("client-2</span> crashed in the middle of asking"));
+TEST_F(Pages, NameEachClientWhoseCrashLeakedAPermit) {
+  expect_story_of("semaphore-leak");
+  expect_story_of("negative-permits");
 }
 
-TEST_F(Pages, ALateAnswerToARenewalIsNotTakenForOneToTheAcquire) {
-  EXPECT_THAT(page_of("extend-never-checked-time"),
-              HasSubstr("is renewed only when that was over"));
-  EXPECT_THAT(page_of("redlock-returns-an-expired-lock"),
-              HasSubstr("heard of its lock only after"));
+TEST_F(Pages, DistinguishLateRepliesToRenewAndToAcquire) {
+  expect_story_of("extend-never-checked-time");
+  expect_story_of("redlock-returns-an-expired-lock");
 }
 
 TEST_F(Pages, AGrantThatOutlivesARestartIsNotDrawnAsLost) {
-  const std::string page = page_of("failed-release");
-  EXPECT_THAT(page.substr(page.find("</style>")), Not(HasSubstr(" mistaken")));
+  const auto bar_classes = substrings_between(page_of("failed-release"), "<i class=\"on ", "\"");
+  ASSERT_GT(bar_classes.size(), 0U);
+  EXPECT_THAT(bar_classes, testing::Each(testing::MatchesRegex("c[0-9]+( begins)?( ends)?")));
 }
 
-TEST_F(Pages, WhoOvertakesIsSeenToAskLater) {
-  EXPECT_THAT(page_of("fair-lock-purged-queue"), HasSubstr("client-2</span> asks for it, too"));
+TEST_F(Pages, ShowThatAnOvertakingClientAskedLater) {
+  expect_story_of("fair-lock-purged-queue");
 }
 
-TEST_F(Pages, OfTwoClientsWithOneSessionTheOneThatJoinedTheLineHasTheLock) {
-  EXPECT_THAT(page_of("resigned-for-its-successor"), HasSubstr("client-1 released the lock of"));
-  const Ran mended = lockstep_with({"run", "resigned-for-its-successor-fixed"});
-  EXPECT_THAT(mended.out, Not(HasSubstr("FAIL")));
+TEST_F(Pages, AttributeASharedSessionsLockToTheClientThatQueued) {
+  expect_story_of("resigned-for-its-successor");
+  const nlohmann::json fixed = run_json({"run", "resigned-for-its-successor-fixed"});
+  EXPECT_THAT(field_of_each(fixed.at("verdicts"), "result"),
+              testing::Each(testing::AnyOf("pass", "metric", "not-tested")));
 }
 
 TEST_F(Pages, AFaultOfAServerIsDrawnOnTheLaneOfTheService) {
@@ -103,7 +98,11 @@ TEST_F(Pages, AFaultOfAServerIsDrawnOnTheLaneOfTheService) {
 }
 
 TEST_F(Pages, AHolderThatWaitsShowsWhatItWants) {
-  EXPECT_THAT(page_of("deadly-embrace"), HasSubstr("wants lock-2</span>"));
+  expect_story_of("deadly-embrace");
+}
+
+std::string lead_in(const std::string& page) {
+  return substrings_between(page, "<p class=\"lead\">", "</p>").at(0);
 }
 
 TEST_F(Pages, AnEnvelopeSaysWhereTheLockIsSafe) {
@@ -111,34 +110,28 @@ TEST_F(Pages, AnEnvelopeSaysWhereTheLockIsSafe) {
       lockstep_with({"envelope", "redis-setpx", "-d", "20s", "--x", "pause=0..8s", "--y",
                      "lease=1s..12s", "--columns", "4", "--seeds", "3", "-o", path("line")});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(content(path("line/envelope.html")),
-              HasSubstr("<p class=\"lead\">Safe where the lease is longer than the pause, by "));
+  expect_cli_golden("envelope/safe_range", lead_in(content(path("line/envelope.html"))));
 }
 
-TEST_F(Pages, AnEnvelopeSaysNothingOfEverywhereWhilePointsAreUndecided) {
+TEST_F(Pages, AnEnvelopeStatesNoGeneralRuleIfPointsAreUndecided) {
   for (const std::string cut : {"--duration=1ms", "--max-events=100"}) {
     const Ran ran =
         lockstep_with({"envelope", "redis-setpx", "--x", "pause=0..20s", "--y", "lease=1s..30s",
                        "--columns", "5", "--seeds", "3", cut, "-o", path("open")});
     EXPECT_EQ(ran.code, ExitCode::undecided) << cut;
-    EXPECT_THAT(content(path("open/envelope.html")),
-                HasSubstr("<p class=\"lead\">Not decided everywhere."));
+    expect_cli_golden("envelope/undecided" + cut.substr(1, cut.find('=') - 1),
+                      lead_in(content(path("open/envelope.html"))));
   }
 }
 
-TEST_F(Pages, ASavedScenarioIsToldWithItsSourceItsQuestionAndItsFix) {
-  const Ran ran = lockstep_with(
-      {"run", "write-after-pause", "--expect", "violation", "-q", "-o", path("saved")});
-  ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
-  const std::string page = content(path("saved/timeline.html"));
-  for (const char* told : {"The write after the pause</b>", "After Kleppmann",
-                           "The bug:</b> The data accepts", "Why does that not help?",
-                           "With a fencing token", "2 updates are lost", "Saved by the token"}) {
-    EXPECT_THAT(page, HasSubstr(told));
-  }
+TEST_F(Pages, ASavedScenarioShowsItsSourceQuestionAndFix) {
+  expect_story_of("write-after-pause");
+  const Lesson& lesson = *std::ranges::find(all_lessons(), "write-after-pause", &Lesson::scenario);
+  EXPECT_THAT(content(path("write-after-pause/timeline.html")),
+              HasSubstr(reports::escaped(lesson.question)));
 }
 
-TEST_F(Pages, AllLessonsAreASiteWhoseLinksLeadSomewhere) {
+TEST_F(Pages, TheLessonSiteHasWorkingLinks) {
   const Ran ran = lockstep_with({"lesson", "--all", "-o", path("site")});
   ASSERT_EQ(ran.code, ExitCode::met) << ran.err;
   const std::string index = content(path("site/index.html"));
@@ -154,33 +147,28 @@ TEST_F(Pages, AllLessonsAreASiteWhoseLinksLeadSomewhere) {
   EXPECT_EQ(lockstep_with({"lesson", "the-herd", "--all"}).code, ExitCode::usage);
 }
 
-TEST(MatrixColumns, AreHeadedByWordsAndNotByWhatExplainsThem) {
+TEST(MatrixColumns, HaveShortHeadingsInsteadOfTheirDescriptions) {
   reports::MatrixPage page;
   for (const MatrixColumn& column : matrix_columns()) {
     page.columns.push_back({column.code, column.summary});
   }
-  const std::string html = reports::matrix_page(page);
-  for (const MatrixColumn& column : matrix_columns()) {
-    EXPECT_THAT(html, Not(HasSubstr("<span>" + column.summary + "</span>"))) << column.code;
-  }
+  std::vector<std::string> headings =
+      substrings_between(reports::matrix_page(page), "<th scope=\"col\" ", "</th>");
+  for (std::string& heading : headings) heading = visible_text("<th " + heading);
+  expect_cli_golden("matrix/headings", joined_by(headings, "\n"));
 }
 
-TEST_F(Pages, ACellOfTheMatrixIsAsGraveAsItsPage) {
+TEST_F(Pages, AMatrixCellHasTheSeverityOfItsPage) {
   lockstep_with({"matrix", "--locks", "sem-zset-lua", "--faults", "J+", "-o", path("matrix")});
   ASSERT_THAT(content(path("matrix/cell.sem-zset-lua.J+.html")), HasSubstr("class=\"tag harm\""));
   EXPECT_THAT(content(path("matrix/index.html")), HasSubstr("J+.html\"><i class=\"cell harm\">"));
 }
 
-TEST_F(Pages, TheMeasuredMatrixGivesEachLockItsDue) {
+TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheCodesItShows) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redis-setpx,zk-seq,consul-lock", "--faults",
                                  "G,RP2", "--runs", "4", "-o", path("matrix")});
-  EXPECT_THAT(
-      content(path("matrix/index.html")),
-      HasSubstr("Of 3 locks, 1 let two in and left it to tokens to stop the late one, 1 let two in "
-                "with nothing shown to stop the late one and 1 had too few tests to say."));
-  EXPECT_THAT(ran.out, HasSubstr("  G     client pause longer than the lease\n"));
-  EXPECT_THAT(ran.out, HasSubstr("  ok    no update is lost\n"));
-  EXPECT_THAT(ran.out, Not(HasSubstr("nobody gets"))) << "only what the table shows is explained";
+  expect_cli_golden("matrix/lead", lead_in(content(path("matrix/index.html"))));
+  expect_cli_golden("matrix/legend", substrings_between(ran.out, "\nColumns:", "\n\n").at(0));
 }
 
 TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
@@ -194,7 +182,7 @@ TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
   }
 }
 
-TEST_F(Pages, WhoLostOneLockWhileItWaitedForAnotherIsNotSaidToHaveWorked) {
+TEST_F(Pages, ShowThatAClientLostOneLockWhileWaitingForAnother) {
   const Ran ran = lockstep_with({"run", "two-locks-with-leases", "-o", path("out")});
   EXPECT_THAT(ran.out, HasSubstr("was still waiting for lock-"));
   EXPECT_THAT(content(path("out/timeline.html")), HasSubstr(" waited for lock-"));

@@ -7,6 +7,7 @@
 
 #include "cli/sweep/campaign_rows.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -96,7 +97,7 @@ TEST_F(Campaigns, AResumedSweepTellsOfItsOwnSpeedAndOfAllSeeds) {
   EXPECT_THAT(again.out, HasSubstr(": 0 runs/s"));
   const Ran part = sweep("a.sqlite", {"--resume", "--runs", "64", "--shard", "2/2"});
   EXPECT_THAT(part.out, HasSubstr("62 runs, seeds 1 to 64, "));
-  EXPECT_THAT(part.out, Not(HasSubstr("3 clients, shard")));
+  EXPECT_EQ(first_line(part.out), first_line(again.out)) << "the totals are not those of one shard";
 }
 
 TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
@@ -129,10 +130,33 @@ TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {
 TEST_F(Campaigns, WhatTheLockNeverPromisedIsToldSo) {
   sweep("a.sqlite");
   const Ran told = lockstep_with({"campaign", path("a.sqlite")});
-  EXPECT_THAT(told.out,
-              testing::ContainsRegex("FAIL     no-lost-update [^\n]*not promised by this lock"));
-  EXPECT_THAT(told.out,
-              Not(testing::ContainsRegex("FAIL     belief-exclusion [^\n]*not promised")));
+  expect_cli_golden("campaign/properties", paragraphs_in(told.out).at(1));
+}
+
+TEST(CampaignDrawSettings, AreReadBackAsTheyWereWritten) {
+  DrawOptions options;
+  options.fault_every = 15s;
+  for (const std::vector<std::string>& faults :
+       {std::vector<std::string>{}, {"usual"}, {"gc-pause", "crash", "loss"}}) {
+    options.faults = faults;
+    EXPECT_EQ(read_draw_settings(campaign_head(options, "swarm", 1)),
+              (DrawSettings{"swarm", faults, "15 s"}));
+  }
+}
+
+// These lines are in released files, so they must never change.
+TEST(CampaignDrawSettings, AreReadFromTheLineThatOlderVersionsWrote) {
+  const auto read = [](const std::string& settings) {
+    CampaignHead head;
+    head.settings = settings;
+    return read_draw_settings(head);
+  };
+  EXPECT_EQ(read("# drawn by swarm; faults: gc-pause, crash; one every 15 s\nseed = 1\n"),
+            (DrawSettings{"swarm", {"gc-pause", "crash"}, "15 s"}));
+  EXPECT_EQ(read("# drawn by random; faults: none; one every 15 s\n"),
+            (DrawSettings{"random", {}, "15 s"}));
+  EXPECT_EQ(read("seed = 1\n"), std::nullopt);
+  EXPECT_EQ(read(""), std::nullopt);
 }
 
 TEST_F(Campaigns, ItCanGrow) {
@@ -262,12 +286,8 @@ TEST_F(Campaigns, AFullDiskIsOneClearErrorAndLosesNothing) {
   });
   ASSERT_TRUE(WIFEXITED(status));
   EXPECT_EQ(WEXITSTATUS(status), static_cast<int>(ExitCode::bad_file));
-  const std::string told = content(path("messages"));
-  EXPECT_EQ(told,
-            "error: the campaign file can't be written: the disk, a quota or a limit refuses\n  " +
-                path("a.sqlite") +
-                "\n  what was committed is safe; make room, then go on with --resume\n");
-  EXPECT_THAT(shown("a.sqlite"), Not(HasSubstr("\"runs\": 0,")));
+  expect_cli_golden("campaign/disk_full", content(path("messages")));
+  EXPECT_GT(nlohmann::json::parse(shown("a.sqlite")).at("runs"), 0);
   EXPECT_NE(sweep("a.sqlite", {"--resume", "--runs", "100000", "--budget", "10ms"}).code,
             ExitCode::bad_file);
 }

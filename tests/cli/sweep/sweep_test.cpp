@@ -2,12 +2,12 @@
 #include "cli/sweep/verdict.hpp"
 #include "tests/cli/ctrl_c.hpp"
 #include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 class Sweep : public ScratchFolder {
  protected:
@@ -140,16 +140,18 @@ TEST_F(Sweep, CtrlCKeepsAndPrintsWhatWasFound) {
 TEST_F(Sweep, ThatIsToldOfNoFaultsTriesAllThatARightLockBears) {
   const Ran ran = lockstep_with({"sweep", "redis-setpx", "-n", "40"});
   EXPECT_EQ(ran.code, ExitCode::violation) << "work that is longer than its lease breaks it";
-  EXPECT_THAT(ran.out, HasSubstr("redis-setpx under what a right lock bears\n"));
-  EXPECT_THAT(ran.out, HasSubstr("untested  what locks of its kind do not bear: server restart"));
+  EXPECT_EQ(run_json({"sweep", "redis-setpx", "-n", "1"}).at("faults"),
+            nlohmann::json::array({"usual"}));
+  expect_cli_golden("sweep/default_faults", mask_numbers(ran.out));
   const Ran both = lockstep_with({"sweep", "redis-setpx", "--faults", "none,gc-pause"});
   EXPECT_EQ(both.code, ExitCode::usage);
-  EXPECT_THAT(both.err, HasSubstr("\"none\" stands alone"));
+  expect_cli_golden("sweep/none_with_other_faults", both.err);
 }
 
 TEST_F(Sweep, WithoutFaultsItSaysThatLittleWasTried) {
-  EXPECT_THAT(sweep().out, HasSubstr("without faults: what breaks locks was not tried"));
-  EXPECT_THAT(sweep({"--faults", "gc-pause"}).out, Not(HasSubstr("without faults")));
+  const auto heading = [](const Ran& ran) { return mask_numbers(paragraphs_in(ran.out).front()); };
+  expect_cli_golden("sweep/heading_without_faults", heading(sweep()));
+  expect_cli_golden("sweep/heading_with_faults", heading(sweep({"--faults", "gc-pause"})));
 }
 
 TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
@@ -159,8 +161,7 @@ TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
   };
   const Ran safe = brief("safe");
   EXPECT_EQ(safe.code, ExitCode::undecided);
-  EXPECT_THAT(safe.out, HasSubstr("UNKNOWN  belief-exclusion"));
-  EXPECT_THAT(safe.out, Not(HasSubstr("PASS")));
+  expect_cli_golden("sweep/no_fault_in_hold", mask_numbers(safe.out));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"12\" failures=\"0\" skipped=\"12\""));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("no fault ever met a hold"));
   EXPECT_EQ(brief("violation").code, ExitCode::undecided);
@@ -190,10 +191,9 @@ TEST_F(Sweep, AShardWithoutSeedsIsNoErrorAndTellsSo) {
 TEST_F(Sweep, FlagsThatWouldDoNothingAreRefused) {
   const Ran placed = sweep({"--placed", "2"});
   EXPECT_EQ(placed.code, ExitCode::usage);
-  EXPECT_THAT(placed.err, HasSubstr("say --strategy exhaustive, or leave it out"));
   const Ran every = sweep({"--fault-every", "5s"});
   EXPECT_EQ(every.code, ExitCode::usage);
-  EXPECT_THAT(every.err, HasSubstr("say what: --faults gc-pause"));
+  expect_cli_golden("sweep/useless_flags", placed.err + every.err);
 }
 
 /// Removes a folder when the seeds are told.
@@ -230,8 +230,8 @@ TEST_F(Sweep, WhereNothingCanBeWrittenNothingIsRun) {
         std::pair("-o", "/proc/lockstep"), std::pair("--junit", "/nowhere/at/all.xml")}) {
     const Ran ran = sweep({"--runs", "1000000000", flag, name});
     EXPECT_EQ(ran.code, ExitCode::bad_file) << flag;
-    EXPECT_THAT(ran.err, HasSubstr("can't be written: ")) << flag;
-    EXPECT_THAT(ran.err, Not(HasSubstr("seeds 1 to"))) << flag;
+    EXPECT_THAT(ran.err, testing::StartsWith("error: ")) << "no progress comes before it: " << flag;
+    EXPECT_EQ(ran.out, "") << flag;
   }
 }
 

@@ -1,5 +1,5 @@
-// redis-py's Lock, as it is published, and redis-setpx, which tells it here: the same faults at the
-// same steps come to the same in both.
+// Compares redis-py's published Lock with redis-setpx, its built-in model. The same faults at the
+// same steps must give the same result in both.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -23,8 +23,8 @@ workers::Library redis_py() {
   return *std::ranges::find(*all, "redis-py", &workers::Library::name);
 }
 
-/// What is told here, with the work that the programs of data/libraries/ do.
-Scenario told_here(Duration work) {
+/// The model, with the same work as the programs in data/libraries/.
+Scenario model_scenario(Duration work) {
   Scenario scenario;
   scenario.lock = "redis-setpx";
   scenario.workload = "counter";
@@ -46,7 +46,7 @@ reports::LibraryResult result_of(const Scenario& scenario) {
   return cell_for_outcome(run(scenario)).result;
 }
 
-class ToldHere : public testing::Test {
+class RedisPyModel : public testing::Test {
  protected:
   void SetUp() override {
     LOCKSTEP_NEEDS_PROGRAMS();
@@ -59,42 +59,43 @@ class ToldHere : public testing::Test {
   workers::Library library;
 };
 
-TEST_F(ToldHere, EachTrialOfLibrariesEndsAsItDoesWithTheRealOne) {
+TEST_F(RedisPyModel, EachTrialHasTheSameResultAsWithTheRealLibrary) {
   LOCKSTEP_NEEDS_A_DISK();
   for (const LibraryTrial& trial : library_trials()) {
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-      Scenario told = told_here(trial.code == "work" ? 15s : 2s);
-      told.seed = seed;
+      Scenario model = model_scenario(trial.code == "work" ? 15s : 2s);
+      model.seed = seed;
       Random random(seed, "library");
-      trial.add_faults(told, random);
-      EXPECT_EQ(result_of(told), result_of(trial_scenario(library, trial, seed)))
+      trial.add_faults(model, random);
+      EXPECT_EQ(result_of(model), result_of(trial_scenario(library, trial, seed)))
           << trial.code << ", seed " << seed;
     }
   }
 }
 
-/// A server that keeps as much on its disk.
-std::string service_like(const Settings& told, const workers::Library& library) {
-  const bool keeps_all = told.text("persistence") == "aof" && told.text("appendfsync") == "always";
+/// The command for a real server with the same persistence as the model.
+std::string service_like(const Settings& model, const workers::Library& library) {
+  const bool keeps_all =
+      model.text("persistence") == "aof" && model.text("appendfsync") == "always";
   return keeps_all ? library.service
                    : "redis-server --port 6379 --protected-mode no --dir /tmp --save ''";
 }
 
-/// The same faults for the real one, with as much work. It checks nothing before it writes: what
-/// waits for that waits for the end of its work.
-Scenario with_the_real_one(const Scenario& told, const workers::Library& library) {
-  const Duration work = told.workload_settings.duration("work_max");
+/// The same faults and work for the real library. It does not check the lock before it writes, so a
+/// fault at the step "checked" moves to the end of its work.
+Scenario real_scenario(const Scenario& model, const workers::Library& library) {
+  const Duration work = model.workload_settings.duration("work_max");
   const int seconds = static_cast<int>(work / 1s) + 1;
   Scenario real;
   real.lock = real.workload = worker_lock;
   real.lock_settings.put("command", library.command(seconds));
-  real.lock_settings.put("service", service_like(told.lock_settings, library));
+  real.lock_settings.put("service", service_like(model.lock_settings, library));
   real.lock_settings.put("lease", lease);
-  real.clients = told.clients;
-  real.duration = told.duration;
-  real.network = told.network;
-  real.seed = told.seed;
-  real.faults = told.faults;
+  real.clients = model.clients;
+  real.duration = model.duration;
+  real.network = model.network;
+  real.seed = model.seed;
+  real.faults = model.faults;
   for (Fault& fault : real.faults) {
     if (fault.when.step != "checked") continue;
     fault.when.step = "read";
@@ -104,25 +105,25 @@ Scenario with_the_real_one(const Scenario& told, const workers::Library& library
   return real;
 }
 
-TEST_F(ToldHere, EachColumnOfTheMatrixBreaksBothOrNeither) {
+TEST_F(RedisPyModel, EachColumnOfTheMatrixBreaksBothOrNeither) {
   const Backend& backend = *find_backend("redis-setpx");
   for (const FaultClass& fault : all_fault_classes()) {
-    if (fault.code == "Fo") continue;  // it takes replicas, which a program's service has none of
+    if (fault.code == "Fo") continue;  // a program's service has no replicas
     Circumstances circumstances;
     circumstances.lease = lease;
-    bool told = false;
+    bool model_breaks = false;
     bool real = false;
-    int tries = 0;  // with the real one, which takes a thousand times as long
-    for (std::uint64_t seed = 1; seed <= 40 && tries < 4 && !(told && real); ++seed) {
+    int tries = 0;  // limited, because a real run takes a thousand times as long
+    for (std::uint64_t seed = 1; seed <= 40 && tries < 4 && !(model_breaks && real); ++seed) {
       const Scenario scenario =
           aimed_scenario(backend, fault, ResourcePolicy::none, seed, circumstances);
       const bool breaks = result_of(scenario) == reports::LibraryResult::update_lost;
-      told |= breaks;
+      model_breaks |= breaks;
       if (real || (!breaks && seed > seeds)) continue;
       tries += breaks ? 1 : 0;
-      real = result_of(with_the_real_one(scenario, library)) == reports::LibraryResult::update_lost;
+      real = result_of(real_scenario(scenario, library)) == reports::LibraryResult::update_lost;
     }
-    EXPECT_EQ(told, real) << fault.code << ": " << fault.summary;
+    EXPECT_EQ(model_breaks, real) << fault.code << ": " << fault.summary;
   }
 }
 
