@@ -53,8 +53,8 @@ class PartChecker {
   HistoryFile take_remaining(DiscardedCounts& discarded) {
     if (kept_.history.empty() && last_) {
       keep(std::move(last_->file));
-      closest_.resize(
-          std::min(closest_.size(), closest_before_last_));  // the last part has the others
+      // The last part already contains the other events of the closest handover.
+      closest_.resize(std::min(closest_.size(), closest_before_last_));
       closest_places_.resize(closest_.size());
     } else {
       discard_last();
@@ -142,8 +142,9 @@ class PartChecker {
                                         : before->second;
         const HoldEvents second =
             hold_events(part, operations, holds[i].acquire, holds[i].release.value_or(0));
-        if (record_if_closest(first, second))
+        if (record_if_closest(first, second)) {
           closest_before_last_ = within ? 0 : first.events.size();
+        }
       }
       if (holds.empty() || last_holds_.size() > max_tracked_locks) continue;
       last_holds_[key] =

@@ -68,7 +68,7 @@ class TimeFormatter {
 
   bool timed_;
   bool dated_;
-  int utc_offset_minutes_;  // minutes east of UTC
+  int utc_offset_minutes_;
   bool one_day_ = false;
 };
 

@@ -17,8 +17,8 @@ namespace lockstep {
 
 namespace {
 
-constexpr std::uint64_t max_traced_events =
-    1'000'000;  // a longer run is not repeated for its trace
+/// A longer run is not repeated for its trace.
+constexpr std::uint64_t max_traced_events = 1'000'000;
 
 /// Repeats a failing run with tracing on, because the explanation of a violation needs its
 /// messages.

@@ -69,9 +69,9 @@ void print_library_row(const LibraryRow& row, Terminal& terminal) {
 
 void print_table_legend(const LibraryTable& table, Terminal& terminal) {
   terminal.out << "\n";
-  for (const CellLabel& label : cell_labels) {
-    if (any_cell(table, [&](const LibraryCell& cell) { return cell.result == label.result; })) {
-      terminal.out << fmt::format("  {:<6} {}\n", label.label, label.meaning);
+  for (const CellLabel& entry : cell_labels) {
+    if (any_cell(table, [&](const LibraryCell& cell) { return cell.result == entry.result; })) {
+      terminal.out << fmt::format("  {:<6} {}\n", entry.label, entry.meaning);
     }
   }
   if (any_cell(table, is_library_bug)) {
