@@ -102,6 +102,7 @@ lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::form
   lockstep::reports lockstep::workers)
 lockstep_uses_headers(lockstep_cli CLI11::CLI11)
 lockstep_embed(lockstep_cli cli_embedded lockstep::scenarios data/scenarios/*.toml)
+lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)
 lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepPublic)

@@ -21,7 +21,8 @@
 #include <sstream>
 #include <vector>
 
-#include "reports/html/html.hpp"
+#include "cli_pages.hpp"
+#include "reports/html/template.hpp"
 
 namespace lockstep {
 namespace {
@@ -99,11 +100,7 @@ std::string list_of(const fs::path& folder, const std::string& path) {
     names.push_back(std::move(name));
   }
   std::sort(names.begin(), names.end());
-  std::string page = fmt::format(
-      "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta "
-      "name=\"color-scheme\" "
-      "content=\"light dark\"><title>{0}</title></head>\n<body><h1>{0}</h1>\n<ul>\n",
-      reports::escaped(path));
+  std::vector<reports::TemplateData> entries;
   for (const std::string& name : names) {
     std::string link;
     for (const char c : name) {
@@ -112,9 +109,10 @@ std::string list_of(const fs::path& folder, const std::string& path) {
       link += plain ? std::string(1, c)
                     : fmt::format("%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
     }
-    page += fmt::format("<li><a href=\"{}\">{}</a></li>\n", link, reports::escaped(name));
+    entries.push_back({{"link", link}, {"name", name}});
   }
-  return page + "</ul></body></html>\n";
+  return reports::render_template(page_files::folder_listing_html,
+                                  {{"path", path}, {"entries", entries}});
 }
 
 Response response_to(const Request& request, const std::string& folder, const std::string& host) {

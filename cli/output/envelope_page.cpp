@@ -7,7 +7,8 @@
 #include <optional>
 
 #include "cli/output/envelope_files.hpp"
-#include "reports/html/html.hpp"
+#include "cli_pages.hpp"
+#include "reports/html/template.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -59,24 +60,6 @@ std::string ticks_of(const Envelope& envelope) {
   }
   return text;
 }
-
-constexpr const char* envelope_style =
-    "text{font-size:13px;fill:currentColor}svg{display:block;width:100%;min-width:34rem;height:"
-    "auto}"
-    ".safe{fill:#8fc7a3}.unsafe{fill:url(#unsafe)}.between{fill:url(#between)}.refused{fill:#"
-    "9aa0a6}"
-    ".undecided{fill:url(#undecided)}pre{overflow:auto;background:var(--wash);padding:.7rem}";
-
-// Fill patterns distinguish the areas for readers who cannot see the colors.
-constexpr const char* svg_patterns =
-    "<defs><pattern id=\"unsafe\" width=\"8\" height=\"8\" patternUnits=\"userSpaceOnUse\">"
-    "<path d=\"M0 0h8v8h-8z\" fill=\"#c8503c\"/><path d=\"M-1 9L9 -1M-1 1L1 -1M7 9L9 7\" "
-    "stroke=\"#5c150a\" stroke-width=\"1.5\"/></pattern><pattern id=\"between\" width=\"6\" "
-    "height=\"6\" patternUnits=\"userSpaceOnUse\"><path d=\"M0 0h6v6h-6z\" fill=\"#e9c46a\"/>"
-    "<circle cx=\"3\" cy=\"3\" r=\"1\" fill=\"#5a4200\"/></pattern><pattern id=\"undecided\" "
-    "width=\"8\" height=\"8\" patternUnits=\"userSpaceOnUse\"><path d=\"M0 0h8v8h-8z\" "
-    "fill=\"#c9d3e6\"/><path d=\"M0 4h8\" stroke=\"#3b4a66\" stroke-width=\"1.5\"/></pattern>"
-    "</defs>\n";
 
 struct Line {
   std::int64_t x = 0;
@@ -149,41 +132,29 @@ std::string lead_of(const EnvelopeReport& report) {
 }  // namespace
 
 std::string page_of(const EnvelopeReport& report) {
-  using reports::escaped;
   const Envelope& envelope = report.envelope;
-  std::string page = reports::page_begin(escaped(report.base.lock) + ": safety envelope");
-  page += fmt::format(
-      "<style>{}</style>\n</head>\n<body>\n<main>\n<p class=\"origin\"><b>Lockstep</b> <span>{} a "
-      "point"
-      "</span> <span>{}</span></p>\n<h1>How much {} takes</h1>\n<p class=\"lead\">{}</p>\n",
-      envelope_style, reports::counted(report.options.seeds, "run"),
-      escaped(report.options.property), escaped(report.base.lock), escaped(lead_of(report)));
-  for (const std::string& note : notes_on(report)) page += "<p>" + escaped(note) + "</p>\n";
-  if (envelope.interrupted) page += "<p>It was interrupted: the rest was not measured.</p>\n";
-  page += fmt::format(
-      "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"The picture\">\n<svg "
-      "viewBox=\"0 0 {} "
-      "{}\" role=\"img\" aria-label=\"{} up, {} to the right\">\n",
-      left_margin + chart_width + 40, top_margin + chart_height + 50, escaped(envelope.y.name),
-      escaped(envelope.x.name));
-  page += svg_patterns;
-  for (std::size_t i = 0; i < envelope.columns.size(); ++i) page += bars_of(report, i);
-  page += ticks_of(envelope);
-  page += fmt::format(R"(<text x="{}" y="{}" text-anchor="middle">{}</text>)",
-                      left_margin + chart_width / 2, top_margin + chart_height + 42,
-                      escaped(envelope.x.name));
-  page += fmt::format(
-      "<text x=\"8\" y=\"14\">{}</text>\n</svg>\n</div>\n<p class=\"small\">Plain green: safe. "
-      "Hatched red: it "
-      "breaks. Lined blue: undecided. Dotted yellow: not tried, between two points. Grey: there is "
-      "no such "
-      "scenario.</p>\n<details><summary>Each column in words</summary>\n<pre tabindex=\"0\" "
-      "role=\"region\" "
-      "aria-label=\"Columns\">",
-      escaped(envelope.y.name));
-  for (const EnvelopeColumn& column : envelope.columns)
-    page += escaped(line_of(envelope, column)) + "\n";
-  return page + "</pre>\n</details>\n</main>\n</body>\n</html>\n";
+  std::string chart;
+  std::vector<std::string> columns;
+  for (std::size_t i = 0; i < envelope.columns.size(); ++i) {
+    chart += bars_of(report, i);
+    columns.push_back(line_of(envelope, envelope.columns[i]));
+  }
+  return reports::render_page(page_files::envelope_html, report.base.lock + ": safety envelope",
+                              reports::PageMay::nothing,
+                              {{"runs", reports::counted(report.options.seeds, "run")},
+                               {"property", report.options.property},
+                               {"lock", report.base.lock},
+                               {"lead", lead_of(report)},
+                               {"notes", notes_on(report)},
+                               {"interrupted", envelope.interrupted},
+                               {"width", left_margin + chart_width + 40},
+                               {"height", top_margin + chart_height + 50},
+                               {"x", envelope.x.name},
+                               {"y", envelope.y.name},
+                               {"chart", chart + ticks_of(envelope)},
+                               {"x_label_left", left_margin + chart_width / 2},
+                               {"x_label_top", top_margin + chart_height + 42},
+                               {"columns", columns}});
 }
 
 }  // namespace lockstep

@@ -27,8 +27,4 @@ std::string base64(std::string_view bytes);
 /// What a page may do besides showing itself.
 enum class PageMay : std::uint8_t { nothing, run_scripts, run_scripts_and_frame_pages };
 
-/// Returns the start of every page, up to the title and the shared style (page.css). No page may
-/// load external resources. Defined in template.cpp, which the playground does not compile.
-std::string page_begin(std::string_view title_html, PageMay may = PageMay::nothing);
-
 }  // namespace lockstep::reports

@@ -78,17 +78,13 @@ std::string render_template(std::string_view source, const TemplateData& data) {
   return parsed.render(context);
 }
 
-std::string page_begin(std::string_view title_html, PageMay may) {
-  return render_template(embedded::page_begin_html,
-                         {{"title_html", title_html},
-                          {"allow_scripts", may != PageMay::nothing},
-                          {"allow_frames", may == PageMay::run_scripts_and_frame_pages},
-                          {"style", embedded::page_css}});
-}
-
 std::string render_page(std::string_view source, std::string_view title, PageMay may,
                         const TemplateData& data) {
-  return page_begin(escaped(title), may) + render_template(source, data);
+  const TemplateData head = {{"title", title},
+                             {"allow_scripts", may != PageMay::nothing},
+                             {"allow_frames", may == PageMay::run_scripts_and_frame_pages},
+                             {"style", embedded::page_css}};
+  return render_template(embedded::page_begin_html, head) + render_template(source, data);
 }
 
 }  // namespace lockstep::reports

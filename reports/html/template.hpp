@@ -44,7 +44,8 @@ struct TemplateField {
 /// uses a name that `data` does not define.
 std::string render_template(std::string_view source, const TemplateData& data);
 
-/// Renders the shared head (page_begin.html) and then `source`. `title` is plain text.
+/// Renders the shared head (page_begin.html) and then `source`. `title` is plain text. The head
+/// forbids external resources.
 std::string render_page(std::string_view source, std::string_view title, PageMay may,
                         const TemplateData& data);
 
