@@ -1,6 +1,6 @@
 # playground.html: the simulator and the explanation of a run, as WebAssembly in one page.
 # `./dev playground` builds it in build/playground.
-include(texts.cmake)
+include(embedded_files.cmake)
 include(unity_groups)  # The properties of source files do not carry over into a subdirectory.
 set(LOCKSTEP_LUA "" CACHE PATH "The sources of Lua 5.1, for scripts of the simulated Redis")
 
@@ -16,6 +16,9 @@ foreach(pattern playground/wasm/main harness/contention harness/distrust harness
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8
     reports/html/html reports/text/summary* reports/text/violation_words)
   file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${pattern}.cpp)
+  if(NOT found)
+    message(FATAL_ERROR "No source matches ${pattern}.cpp. If it was renamed, update this list.")
+  endif()
   list(APPEND sources ${found})
 endforeach()
 

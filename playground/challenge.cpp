@@ -3,27 +3,28 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
 #include <sstream>
 #include <stdexcept>
 
 #include "core/toml.hpp"
 #include "harness/run.hpp"
 #include "playground/change.hpp"
-#include "playground/saved.hpp"
+#include "playground/scenarios.hpp"
 #include "playground_challenges.hpp"
 
 namespace lockstep::playground {
 namespace {
 
-/// Text on one line, however the file breaks it.
-std::string line_of(const toml::table& table, std::string_view key) {
+/// Returns the string at `key`, with each run of white space replaced by one space.
+std::string one_line_text(const toml::table& table, std::string_view key) {
   std::istringstream text(table[key].value_or(std::string()));
   std::string line;
   for (std::string word; text >> word;) line += (line.empty() ? "" : " ") + word;
   return line;
 }
 
-std::vector<std::string> words_of(const toml::table& table, std::string_view key) {
+std::vector<std::string> string_list(const toml::table& table, std::string_view key) {
   std::vector<std::string> words;
   const toml::array* array = table[key].as_array();
   if (array == nullptr) return words;
@@ -31,127 +32,129 @@ std::vector<std::string> words_of(const toml::table& table, std::string_view key
   return words;
 }
 
-/// `"lock_settings.lease" = "13s"`, one change a line, in the order of the file.
-std::vector<Change> changes_of(const toml::table* table) {
-  std::vector<std::pair<toml::source_index, Change>> placed;
+/// Reads lines such as `"lock_settings.lease" = "13s"` in file order. toml++ sorts tables by key.
+std::vector<Change> read_changes(const toml::table* table) {
+  std::vector<std::pair<toml::source_index, Change>> by_line;
   if (table == nullptr) return {};
   for (const auto& [key, node] : *table) {
-    placed.emplace_back(key.source().begin.line,
-                        Change(std::string(key.str()), node.value_or(std::string())));
+    by_line.emplace_back(key.source().begin.line,
+                         Change(std::string(key.str()), node.value_or(std::string())));
   }
-  std::ranges::sort(placed);
+  std::ranges::sort(by_line);
   std::vector<Change> changes;
-  for (auto& [line, change] : placed) changes.push_back(std::move(change));
+  for (auto& [line, change] : by_line) changes.push_back(std::move(change));
   return changes;
 }
 
-std::optional<std::string> put_all(const std::vector<Change>& changes, Scenario& scenario) {
-  for (const auto& [place, value] : changes) {
-    if (auto wrong = change(scenario, place, value)) return wrong;
+std::optional<std::string> apply_changes(const std::vector<Change>& changes, Scenario& scenario) {
+  for (const auto& [path, value] : changes) {
+    if (auto error = apply_change(scenario, path, value)) return error;
   }
   return {};
 }
 
-/// The value at a place, as change() takes it; for places that a challenge may free.
-std::string value_at(const Scenario& scenario, std::string_view place) {
-  if (place == "lock") return scenario.lock;
-  if (place == "resource") return std::string(name_of(scenario.resource));
-  if (place == "clients") return std::to_string(scenario.clients);
-  const std::size_t dot = place.find('.');
-  const std::string_view name = place.substr(dot == std::string_view::npos ? 0 : dot + 1);
+/// Returns the value at `path` in the form that apply_change() takes. Supports only the paths that
+/// a challenge may make editable.
+std::string value_at(const Scenario& scenario, std::string_view path) {
+  if (path == "lock") return scenario.lock;
+  if (path == "resource") return std::string(name_of(scenario.resource));
+  if (path == "clients") return std::to_string(scenario.clients);
+  const std::size_t dot = path.find('.');
+  const std::string_view name = path.substr(dot == std::string_view::npos ? 0 : dot + 1);
   for (const auto& [table, settings] :
        {std::pair("lock_settings", &scenario.lock_settings),
         std::pair("workload_settings", &scenario.workload_settings)}) {
-    if (!place.starts_with(table)) continue;
+    if (!path.starts_with(table)) continue;
     for (const Settings::Entry& entry : settings->entries()) {
       if (entry.name == name) return to_text(entry.value);
     }
   }
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const Fault& fault = scenario.faults[i];
-    if (place == fmt::format("faults[{}].lasts", i)) return to_text(SettingValue(fault.lasts));
-    if (place == fmt::format("faults[{}].amount", i)) return std::to_string(fault.amount);
-    if (place == fmt::format("faults[{}].step", i)) return fault.when.step;
+    if (path == fmt::format("faults[{}].lasts", i)) return to_text(SettingValue(fault.lasts));
+    if (path == fmt::format("faults[{}].amount", i)) return std::to_string(fault.amount);
+    if (path == fmt::format("faults[{}].step", i)) return fault.when.step;
   }
   return "";
 }
 
-bool within(const std::string& value, const Challenge::Free& free) {
-  if (!free.words.empty()) return std::ranges::find(free.words, value) != free.words.end();
-  const auto beyond = [&](const std::string& limit, bool least) {
+bool is_allowed(const std::string& value, const Challenge::EditableField& field) {
+  if (!field.allowed.empty()) return std::ranges::find(field.allowed, value) != field.allowed.end();
+  const auto exceeds = [&](const std::string& limit, bool is_min) {
     Duration bound{};
-    Duration is{};
-    if (limit.empty() || !parse_duration(limit, bound) || !parse_duration(value, is)) return false;
-    return least ? is < bound : is > bound;
+    Duration actual{};
+    if (limit.empty() || !parse_duration(limit, bound) || !parse_duration(value, actual))
+      return false;
+    return is_min ? actual < bound : actual > bound;
   };
-  return !beyond(free.least, true) && !beyond(free.most, false);
+  return !exceeds(field.min, true) && !exceeds(field.max, false);
 }
 
-/// Why an answer does not count, whatever comes of it; empty: it does.
-std::string forbidden(const Challenge& challenge, const Scenario& answer) {
-  for (const Challenge::Free& free : challenge.free) {
-    const std::string value = value_at(answer, free.place);
-    if (within(value, free)) continue;
-    std::string why = fmt::format("{} may not be {} here", free.place, value);
-    if (!free.least.empty()) why += "; at least " + free.least;
-    if (!free.most.empty()) why += "; at most " + free.most;
-    return why;
+/// Returns the rule that the answer breaks, or an empty string.
+std::string broken_rule(const Challenge& challenge, const Scenario& answer) {
+  for (const Challenge::EditableField& field : challenge.editable) {
+    const std::string value = value_at(answer, field.path);
+    if (is_allowed(value, field)) continue;
+    std::string reason = fmt::format("{} may not be {} here", field.path, value);
+    if (!field.min.empty()) reason += "; at least " + field.min;
+    if (!field.max.empty()) reason += "; at most " + field.max;
+    return reason;
   }
-  const bool fair = within_the_rules(challenge, answer) == answer;
-  return fair ? "" : "something was changed that has to stay";
+  if (constrain_to_rules(challenge, answer) == answer) return "";
+  return "something was changed that has to stay";
 }
 
-const Verdict* verdict_on(const Outcome& outcome, const std::string& property) {
+const Verdict* find_verdict(const Outcome& outcome, const std::string& property) {
   for (const Verdict& verdict : outcome.verdicts) {
     if (verdict.property == property) return &verdict;
   }
   return nullptr;
 }
 
-std::optional<Challenge> parsed(const toml::table& table, std::string& wrong) {
+std::optional<Challenge> parse_challenge(const toml::table& table, std::string& error) {
   Challenge challenge;
-  challenge.title = line_of(table, "title");
-  challenge.ask = line_of(table, "ask");
-  challenge.hint = line_of(table, "hint");
-  challenge.praise = line_of(table, "praise");
-  challenge.violates = words_of(table, "violates");
-  challenge.keeps = words_of(table, "keeps");
+  challenge.title = one_line_text(table, "title");
+  challenge.goal = one_line_text(table, "ask");
+  challenge.hint = one_line_text(table, "hint");
+  challenge.takeaway = one_line_text(table, "praise");
+  challenge.must_fail = string_list(table, "violates");
+  challenge.must_pass = string_list(table, "keeps");
   challenge.seeds = table["seeds"].value_or(std::int64_t{1});
   for (const std::string* text :
-       {&challenge.title, &challenge.ask, &challenge.hint, &challenge.praise}) {
-    if (text->empty()) wrong = "title, ask, hint and praise are needed";
+       {&challenge.title, &challenge.goal, &challenge.hint, &challenge.takeaway}) {
+    if (text->empty()) error = "title, ask, hint and praise are needed";
   }
-  if (challenge.violates.empty() && challenge.keeps.empty()) wrong = "there is no goal";
-  const FileResult<Scenario> start = saved(line_of(table, "scenario"));
+  if (challenge.must_fail.empty() && challenge.must_pass.empty()) error = "there is no goal";
+  const FileResult<Scenario> start = load_saved_scenario(one_line_text(table, "scenario"));
   if (!start) {
-    wrong = start.error().text;
+    error = start.error().text;
     return {};
   }
   challenge.start = *start;
-  if (auto problem = put_all(changes_of(table["start"].as_table()), challenge.start)) {
-    wrong = "start: " + *problem;
+  if (auto problem = apply_changes(read_changes(table["start"].as_table()), challenge.start)) {
+    error = "start: " + *problem;
   }
-  if (const toml::array* free = table["free"].as_array()) {
-    for (const toml::node& node : *free) {
-      const toml::table& one = *node.as_table();
-      challenge.free.push_back({.place = line_of(one, "place"),
-                                .least = line_of(one, "least"),
-                                .most = line_of(one, "most"),
-                                .words = words_of(one, "words")});
+  if (const toml::array* fields = table["free"].as_array()) {
+    for (const toml::node& node : *fields) {
+      const toml::table& entry = *node.as_table();
+      challenge.editable.push_back({.path = one_line_text(entry, "place"),
+                                    .min = one_line_text(entry, "least"),
+                                    .max = one_line_text(entry, "most"),
+                                    .allowed = string_list(entry, "words")});
     }
   }
-  challenge.solution = changes_of(table["solution"].as_table());
+  challenge.solution = read_changes(table["solution"].as_table());
   if (const toml::array* misses = table["near_misses"].as_array()) {
     for (const toml::node& node : *misses) {
-      challenge.near_misses.push_back(changes_of(node.as_table()));
+      challenge.near_misses.push_back(read_changes(node.as_table()));
     }
   }
-  if (challenge.free.empty() || challenge.solution.empty()) wrong = "nothing can be changed";
-  if (!wrong.empty()) return {};
+  if (challenge.editable.empty() || challenge.solution.empty()) error = "nothing can be changed";
+  if (!error.empty()) return {};
   return challenge;
 }
 
-std::vector<Challenge> read_all() {
+std::vector<Challenge> read_built_in_challenges() {
   std::vector<Challenge> all;
   for (const challenge_files::File& file : challenge_files::files) {
     FileResult<Challenge> challenge = read_challenge(file.name, file.text);
@@ -172,42 +175,43 @@ FileResult<Challenge> read_challenge(std::string_view name, std::string_view tex
     const toml::source_position at = table.error().source().begin;
     return misread(Place{at.line, at.column, 0}, std::string(table.error().description()));
   }
-  std::string wrong;
-  std::optional<Challenge> challenge = parsed(table.table(), wrong);
-  if (!challenge) return misread(whole_file, wrong);
+  std::string error;
+  std::optional<Challenge> challenge = parse_challenge(table.table(), error);
+  if (!challenge) return misread(whole_file, error);
   challenge->name = name.substr(0, name.rfind('.'));
   return std::move(*challenge);
 }
 
 const std::vector<Challenge>& all_challenges() {
-  static const std::vector<Challenge> all = read_all();
+  static const std::vector<Challenge> all = read_built_in_challenges();
   return all;
 }
 
-Scenario within_the_rules(const Challenge& challenge, const Scenario& answer) {
+Scenario constrain_to_rules(const Challenge& challenge, const Scenario& answer) {
   Scenario scenario = challenge.start;
-  for (const Challenge::Free& free : challenge.free) {
-    std::string value = value_at(answer, free.place);
-    if (!within(value, {.place = {}, .least = free.least})) value = free.least;
-    if (!within(value, {.place = {}, .most = free.most})) value = free.most;
-    // What the lock of the start can't have is put there with the next one.
-    if (value != value_at(scenario, free.place)) change(scenario, free.place, value);
+  for (const Challenge::EditableField& field : challenge.editable) {
+    std::string value = value_at(answer, field.path);
+    if (!is_allowed(value, {.path = {}, .min = field.min})) value = field.min;
+    if (!is_allowed(value, {.path = {}, .max = field.max})) value = field.max;
+    // A value that the current lock rejects is skipped. A later edit sets it, with another lock.
+    if (value != value_at(scenario, field.path)) apply_change(scenario, field.path, value);
   }
   return scenario;
 }
 
-Judgement judge(const Challenge& challenge, const Scenario& answer) {
-  if (std::string why = forbidden(challenge, answer); !why.empty()) return {false, std::move(why)};
-  Scenario one = answer;
+AnswerResult check_answer(const Challenge& challenge, const Scenario& answer) {
+  if (std::string reason = broken_rule(challenge, answer); !reason.empty())
+    return {false, std::move(reason)};
+  Scenario seeded = answer;
   for (std::int64_t i = 0; i < challenge.seeds; ++i) {
-    one.seed = answer.seed + static_cast<std::uint64_t>(i);
-    const Outcome outcome = run(one);
-    for (const std::string& property : challenge.violates) {
-      const Verdict* verdict = verdict_on(outcome, property);
+    seeded.seed = answer.seed + static_cast<std::uint64_t>(i);
+    const Outcome outcome = run(seeded);
+    for (const std::string& property : challenge.must_fail) {
+      const Verdict* verdict = find_verdict(outcome, property);
       if (verdict == nullptr || verdict->status != Status::violated) return {.solved = false};
     }
-    for (const std::string& property : challenge.keeps) {
-      const Verdict* verdict = verdict_on(outcome, property);
+    for (const std::string& property : challenge.must_pass) {
+      const Verdict* verdict = find_verdict(outcome, property);
       if (verdict != nullptr && verdict->status == Status::holds) continue;
       if (i == 0) return {.solved = false};
       return {false, fmt::format(

@@ -1,6 +1,6 @@
 #pragma once
-// A challenge: a scenario, what of it may be changed, and a goal that the simulator judges. Each is
-// a file of challenges/; their names give the order.
+// A challenge is a scenario, the values that the player may change, and a goal that the simulator
+// checks. Each file in challenges/ defines one, and the file names give their order.
 
 #include <cstdint>
 #include <string>
@@ -13,48 +13,48 @@
 
 namespace lockstep::playground {
 
-/// A change as the page makes it: a place, and what to put there.
+/// The path and the value that apply_change() takes.
 using Change = std::pair<std::string, std::string>;
 
 struct Challenge {
-  /// A value that may be changed, within limits where they matter.
-  struct Free {
-    std::string place;
-    std::string least{};
-    std::string most{};
-    std::vector<std::string> words{};  // empty: any
+  /// A value that the player may change. In a challenge file, it is an entry of `free`.
+  struct EditableField {
+    std::string path;
+    std::string min{};                   // a duration; empty if there is no limit
+    std::string max{};                   // a duration; empty if there is no limit
+    std::vector<std::string> allowed{};  // empty if any value is allowed
   };
 
   std::string name;
   std::string title;  // "Make this lock fail"
-  std::string ask;    // the goal, in a sentence or two
+  std::string goal;   // one or two sentences
   std::string hint;
-  std::string praise;  // what was learned
+  std::string takeaway;  // shown when the challenge is solved
   Scenario start;
-  std::vector<Free> free;
-  std::vector<std::string> violates{};  // properties that must break
-  std::vector<std::string> keeps{};     // properties that must hold
-  std::int64_t seeds = 1;               // under how many seeds, so that luck is no answer
+  std::vector<EditableField> editable;
+  std::vector<std::string> must_fail{};  // names of properties
+  std::vector<std::string> must_pass{};  // names of properties
+  std::int64_t seeds = 1;                // an answer must meet the goal with this many seeds
   std::vector<Change> solution{};
-  std::vector<std::vector<Change>> near_misses{};  // answers that must not pass
+  std::vector<std::vector<Change>> near_misses{};  // answers that must be rejected
 };
 
-/// Of a file of challenges/.
+/// Parses a challenge file. docs/playground.md describes the format.
 FileResult<Challenge> read_challenge(std::string_view name, std::string_view text);
 
-/// All that are built in. Throws std::runtime_error, which says where, when one is not as it should
-/// be.
+/// The built-in challenges. Throws std::runtime_error with the file and position if one is invalid.
 const std::vector<Challenge>& all_challenges();
 
-/// The start with the answer's values wherever it may differ: how a challenge is played, so that no
-/// way there leaves traces. A length stops at its limits.
-Scenario within_the_rules(const Challenge& challenge, const Scenario& answer);
+/// Returns the start scenario with the answer's editable values, with durations clamped to their
+/// limits. This drops the side effects of earlier edits, such as settings lost to a change of lock.
+Scenario constrain_to_rules(const Challenge& challenge, const Scenario& answer);
 
-struct Judgement {
+struct AnswerResult {
   bool solved = false;
-  std::string why{};  // it is not, where the run alone doesn't show it
+  std::string reason{};  // why it is not solved; empty if the run on the page already shows that
 };
-/// Whether a scenario is an answer: only what is free was changed, and the goal is met.
-Judgement judge(const Challenge& challenge, const Scenario& answer);
+
+/// An answer solves the challenge if it changes only editable fields and meets the goal.
+AnswerResult check_answer(const Challenge& challenge, const Scenario& answer);
 
 }  // namespace lockstep::playground

@@ -18,17 +18,17 @@
 namespace lockstep::playground {
 namespace {
 
-using Wrong = std::optional<std::string>;
+using ErrorMessage = std::optional<std::string>;
 
 template <class Number>
-bool read_number(const std::string& text, Number& out) {
+bool parse_number(const std::string& text, Number& out) {
   const char* end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, out);
-  return read.ec == std::errc() && read.ptr == end;
+  const auto parsed = std::from_chars(text.data(), end, out);
+  return parsed.ec == std::errc() && parsed.ptr == end;
 }
 
-/// Reads a text as what a member of the scenario is. False: it is none.
-struct ReadAs {
+/// A visitor that parses `text` into a scenario field of any type. Returns false if it is invalid.
+struct FieldParser {
   const std::string& text;
 
   bool operator()(std::string& out) const {
@@ -58,38 +58,39 @@ struct ReadAs {
   }
   template <class Number>
   bool operator()(Number& out) const {
-    return read_number(text, out);
+    return parse_number(text, out);
   }
 };
 
-/// Puts the value into the field of that name. None: there is no such field, or it was done.
+/// Sets the field called `name`, and sets `error` if the value is invalid. Returns false if there
+/// is no such field.
 template <class Owner>
-bool put(Owner& owner, const std::vector<ScenarioField<Owner>>& fields, std::string_view name,
-         const std::string& value, Wrong& wrong) {
+bool set_field(Owner& owner, const std::vector<ScenarioField<Owner>>& fields, std::string_view name,
+               const std::string& value, ErrorMessage& error) {
   for (const ScenarioField<Owner>& field : fields) {
     if (field.name != name) continue;
-    const bool read =
-        std::visit([&](auto member) { return ReadAs{value}(owner.*member); }, field.member);
-    if (!read) wrong = fmt::format("{} can't be \"{}\": {}", name, value, field.meaning);
+    const bool parsed =
+        std::visit([&](auto member) { return FieldParser{value}(owner.*member); }, field.member);
+    if (!parsed) error = fmt::format("{} can't be \"{}\": {}", name, value, field.meaning);
     return true;
   }
   return false;
 }
 
-Wrong put_setting(Settings& settings, const std::vector<Parameter>& parameters,
-                  std::string_view name, const std::string& value) {
+ErrorMessage set_setting(Settings& settings, const std::vector<Parameter>& parameters,
+                         std::string_view name, const std::string& value) {
   for (const Parameter& parameter : parameters) {
     if (parameter.name != name) continue;
-    const Result<SettingValue> read = parse_setting(parameter, value);
-    if (!read) return fmt::format("{} can't be \"{}\": {}", name, value, parameter.meaning);
-    settings.put(name, *read);
+    const Result<SettingValue> parsed = parse_setting(parameter, value);
+    if (!parsed) return fmt::format("{} can't be \"{}\": {}", name, value, parameter.meaning);
+    settings.put(name, *parsed);
     return {};
   }
   return fmt::format("there is no setting \"{}\"", name);
 }
 
-/// Those of the settings that somebody else takes, too.
-Settings kept(const Settings& settings, const std::vector<Parameter>& parameters) {
+/// Returns the settings that match one of `parameters` in name and type.
+Settings compatible_settings(const Settings& settings, const std::vector<Parameter>& parameters) {
   Settings kept;
   for (const Parameter& parameter : parameters) {
     for (const Settings::Entry& entry : settings.entries()) {
@@ -101,8 +102,8 @@ Settings kept(const Settings& settings, const std::vector<Parameter>& parameters
   return kept;
 }
 
-/// Another lock has other servers, and its clients take other steps.
-void fit_faults(Scenario& scenario, const Backend& backend) {
+/// Replaces fault targets and trigger steps that do not exist with the scenario's lock and clients.
+void adapt_faults(Scenario& scenario, const Backend& backend) {
   const NodeNames names = node_names(scenario);
   for (Fault& fault : scenario.faults) {
     for (std::string& target : fault.targets) {
@@ -113,34 +114,36 @@ void fit_faults(Scenario& scenario, const Backend& backend) {
       const bool client = target.starts_with("client-");
       if (!known(names.servers)) target = client ? names.clients.back() : names.servers.front();
     }
-    const bool of_a_workload =
+    const bool valid_for_lock =
         fault.when.step.empty() || fault.when.step == command_step ||
         std::ranges::find(backend.steps, fault.when.step) != backend.steps.end();
-    constexpr std::string_view usual[] = {"acquiring", "granted", "read",
-                                          "checked",   "wrote",   "releasing"};
-    if (!of_a_workload && std::ranges::find(usual, fault.when.step) == std::end(usual)) {
+    constexpr std::string_view workload_steps[] = {"acquiring", "granted", "read",
+                                                   "checked",   "wrote",   "releasing"};
+    if (!valid_for_lock &&
+        std::ranges::find(workload_steps, fault.when.step) == std::end(workload_steps)) {
       fault.when.step = "checked";
     }
   }
 }
 
-/// What only another lock or workload had goes, and what the new one needs comes.
-void fit(Scenario& scenario) {
+/// Drops the settings that the new lock or workload does not have, and fills in its defaults.
+void adapt_to_lock_and_workload(Scenario& scenario) {
   const Backend* backend = find_backend(scenario.lock);
   const Workload* workload = find_workload(scenario.workload);
   if (backend == nullptr || workload == nullptr) return;
-  scenario.lock_settings = kept(scenario.lock_settings, backend->parameters);
-  scenario.workload_settings = kept(scenario.workload_settings, workload->parameters);
+  scenario.lock_settings = compatible_settings(scenario.lock_settings, backend->parameters);
+  scenario.workload_settings =
+      compatible_settings(scenario.workload_settings, workload->parameters);
   fill_defaults(scenario);
   if (scenario.resource == ResourcePolicy::same_store && !backend->claims.guarded_store) {
     scenario.resource = ResourcePolicy::none;
   }
-  fit_faults(scenario, *backend);
+  adapt_faults(scenario, *backend);
 }
 
-/// A fault of that kind which matters for the lease. Who sleeps or dies does so between its check
-/// and its write, where it hurts.
-Wrong add_fault(Scenario& scenario, const std::string& kind_name) {
+/// Adds a random fault that is scaled to the lease. A fault on one client occurs between the
+/// client's check of the lock and its write, where it can cause damage.
+ErrorMessage add_fault(Scenario& scenario, const std::string& kind_name) {
   const FaultKind* kind = find_fault_kind(kind_name);
   if (kind == nullptr) return fmt::format("there is no fault \"{}\"", kind_name);
   const NodeNames names = node_names(scenario);
@@ -150,9 +153,9 @@ Wrong add_fault(Scenario& scenario, const std::string& kind_name) {
   }
   Random random(scenario.faults.size(), "a fault by hand");
   Fault fault = kind->draw(random, cluster, 10s);
-  const bool strikes_a_client =
+  const bool targets_one_client =
       fault.targets.size() == 1 && fault.targets.front().starts_with("client-");
-  if (strikes_a_client) {
+  if (targets_one_client) {
     fault.targets = {"self"};
     fault.when = Trigger{.step = "checked"};
   }
@@ -161,65 +164,66 @@ Wrong add_fault(Scenario& scenario, const std::string& kind_name) {
   return {};
 }
 
-Wrong change_fault(Scenario& scenario, std::string_view place, const std::string& value) {
-  std::size_t number = 0;
-  if (place == "faults-") {
-    if (!read_number(value, number) || number >= scenario.faults.size()) return "no such fault";
-    scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(number));
+ErrorMessage change_fault(Scenario& scenario, std::string_view path, const std::string& value) {
+  std::size_t index = 0;
+  if (path == "faults-") {
+    if (!parse_number(value, index) || index >= scenario.faults.size()) return "no such fault";
+    scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(index));
     return {};
   }
-  if (place == "faults+") return add_fault(scenario, value);
-  const std::size_t bracket = place.find("].");
-  const bool read = place.starts_with("faults[") && bracket != std::string_view::npos &&
-                    read_number(std::string(place.substr(7, bracket - 7)), number);
-  if (!read || number >= scenario.faults.size()) return "no such fault";
-  const std::string_view name = place.substr(bracket + 2);
-  Fault& fault = scenario.faults[number];
-  Wrong wrong;
-  if (put(fault, fault_fields(), name, value, wrong) ||
-      put(fault.when, step_fields(), name, value, wrong)) {
-    return wrong;
+  if (path == "faults+") return add_fault(scenario, value);
+  const std::size_t bracket = path.find("].");
+  const bool parsed = path.starts_with("faults[") && bracket != std::string_view::npos &&
+                      parse_number(std::string(path.substr(7, bracket - 7)), index);
+  if (!parsed || index >= scenario.faults.size()) return "no such fault";
+  const std::string_view name = path.substr(bracket + 2);
+  Fault& fault = scenario.faults[index];
+  ErrorMessage error;
+  if (set_field(fault, fault_fields(), name, value, error) ||
+      set_field(fault.when, step_fields(), name, value, error)) {
+    return error;
   }
-  if (put(fault.when, time_fields(), name, value, wrong)) {
+  if (set_field(fault.when, time_fields(), name, value, error)) {
     const WorldTime at = fault.when.at;
-    fault.when = Trigger{.at = at};  // an instant or a step, not both
-    return wrong;
+    fault.when = Trigger{.at = at};  // a trigger has a time or a step, not both
+    return error;
   }
   return fmt::format("a fault has no \"{}\"", name);
 }
 
-Wrong put_anywhere(Scenario& scenario, std::string_view place, const std::string& value) {
-  if (place.starts_with("faults")) return change_fault(scenario, place, value);
-  if (std::uint64_t step = 0; place == "seed+" && read_number(value, step)) {
+ErrorMessage set_value(Scenario& scenario, std::string_view path, const std::string& value) {
+  if (path.starts_with("faults")) return change_fault(scenario, path, value);
+  if (std::uint64_t step = 0; path == "seed+" && parse_number(value, step)) {
     scenario.seed += step;
     return {};
   }
-  const std::size_t dot = place.find('.');
-  const std::string_view table = place.substr(0, dot);
-  const std::string_view name = dot == std::string_view::npos ? "" : place.substr(dot + 1);
+  const std::size_t dot = path.find('.');
+  const std::string_view table = path.substr(0, dot);
+  const std::string_view name = dot == std::string_view::npos ? "" : path.substr(dot + 1);
   if (table == "lock_settings") {
-    return put_setting(scenario.lock_settings, find_backend(scenario.lock)->parameters, name,
+    return set_setting(scenario.lock_settings, find_backend(scenario.lock)->parameters, name,
                        value);
   }
   if (table == "workload_settings") {
-    return put_setting(scenario.workload_settings, find_workload(scenario.workload)->parameters,
+    return set_setting(scenario.workload_settings, find_workload(scenario.workload)->parameters,
                        name, value);
   }
-  Wrong wrong;
+  ErrorMessage error;
   const bool known = table == "network"
-                         ? put(scenario.network, network_fields(), name, value, wrong)
-                         : put(scenario, scenario_fields(), place, value, wrong);
-  if (!known) return fmt::format("a scenario has no \"{}\"", place);
-  if (!wrong && (place == "lock" || place == "workload" || place == "clients")) fit(scenario);
-  return wrong;
+                         ? set_field(scenario.network, network_fields(), name, value, error)
+                         : set_field(scenario, scenario_fields(), path, value, error);
+  if (!known) return fmt::format("a scenario has no \"{}\"", path);
+  if (!error && (path == "lock" || path == "workload" || path == "clients"))
+    adapt_to_lock_and_workload(scenario);
+  return error;
 }
 
 }  // namespace
 
-std::optional<std::string> change(Scenario& scenario, std::string_view place,
-                                  const std::string& value) {
+std::optional<std::string> apply_change(Scenario& scenario, std::string_view path,
+                                        const std::string& value) {
   Scenario changed = scenario;
-  if (Wrong wrong = put_anywhere(changed, place, value)) return wrong;
+  if (ErrorMessage error = set_value(changed, path, value)) return error;
   const std::vector<Problem> problems = problems_of(changed);
   if (!problems.empty()) return problems.front().what;
   scenario = std::move(changed);

@@ -1,5 +1,5 @@
 #pragma once
-// A hand changes a scenario: one value, named by its place as in a scenario file.
+// Edits one value of a scenario, addressed by its path in a scenario file.
 
 #include <optional>
 #include <string>
@@ -9,12 +9,12 @@
 
 namespace lockstep::playground {
 
-/// Puts `value`, as a file or a command line has it, at "lock", "clients", "lock_settings.lease",
-/// "network.latency_max" or "faults[0].lasts". "faults+" takes a kind and adds a fault of it,
-/// "faults-" takes a number and removes that one; "seed+" takes a step. Whoever chooses another
-/// lock or workload keeps all that fits it. What is wrong, in a sentence; none: it was done, and
-/// the scenario can be run.
-std::optional<std::string> change(Scenario& scenario, std::string_view place,
-                                  const std::string& value);
+/// Sets the value at `path`, such as "lock", "lock_settings.lease" or "faults[0].lasts". `value` is
+/// written as on the command line. Three paths are operations: "faults+" adds a fault of the given
+/// kind, "faults-" removes the fault at the given index, and "seed+" adds to the seed. A change of
+/// lock or workload keeps all settings and faults that still apply.
+/// Returns an error message and leaves the scenario unchanged if the result cannot be run.
+std::optional<std::string> apply_change(Scenario& scenario, std::string_view path,
+                                        const std::string& value);
 
 }  // namespace lockstep::playground

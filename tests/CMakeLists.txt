@@ -95,16 +95,17 @@ target_sources(redis_conformance_tests PRIVATE conformance/servers/process.cpp
   conformance/servers/redis_process.cpp conformance/servers/shifted_clock.cpp)
 
 # The playground, compiled for this machine, and its comparison with the build for browsers.
-include(${PROJECT_SOURCE_DIR}/playground/texts.cmake)
+include(${PROJECT_SOURCE_DIR}/playground/embedded_files.cmake)
 lockstep_library(playground EXCEPT wasm DEPENDS lockstep::harness lockstep::formats
   lockstep::reports)
 lockstep_embed_playground()
 lockstep_uses_headers(lockstep_playground tomlplusplus::tomlplusplus)
-lockstep_test(playground EXCEPT wasm DEPENDS lockstep::playground)
-lockstep_tool(told digests/told.cpp DEPENDS lockstep::playground)
-lockstep_script_test(Playground.TellsInTheBrowserWhatItTellsHere playground 600 playground/same.sh
-  $<TARGET_FILE:lockstep_told> ${PROJECT_SOURCE_DIR}/build/playground/playground.wasm 200)
-lockstep_script_test(Playground.ExceptionsFlyAsTheyDoHere playground 600
+lockstep_test(playground EXCEPT wasm DEPENDS lockstep::playground nlohmann_json::nlohmann_json)
+lockstep_tool(native_runs digests/native_runs.cpp DEPENDS lockstep::playground)
+lockstep_script_test(Playground.BrowserAndNativeBuildsGiveTheSameResults playground 600
+  playground/compare_builds.sh $<TARGET_FILE:lockstep_native_runs>
+  ${PROJECT_SOURCE_DIR}/build/playground/playground.wasm 200)
+lockstep_script_test(Playground.WasmExceptionsBehaveLikeNativeOnes playground 600
   playground/wasm/exceptions.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/wasm)
 
 # The label `browser` runs only with ./dev test --browser.

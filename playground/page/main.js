@@ -1,195 +1,210 @@
-// Brings the parts of the page together: whatever a hand does, the simulator runs, and the page
-// shows what came of it.
-import { makeHands } from "./hands.js";
-import { download, packedScenario, takeFiles, unpackedScenario } from "./share.js";
-import { byId, unpackSimulator } from "./simulator.js";
-import { makeStage } from "./stage.js";
-import { makeTasks } from "./tasks.js";
+// Connects the parts of the page: each edit runs the simulator, and the page shows the outcome.
+import { Controls } from "./controls.js";
+import { byId } from "./dom.js";
+import { ChallengeBar } from "./navigation.js";
+import { Picture } from "./picture.js";
+import { decodeScenario, downloadScenario, encodeScenario, onFileOpened } from "./share.js";
+import { loadEmbeddedSimulator } from "./simulator.js";
 
-/** @param {Simulator} simulator */
-function makePlayground(simulator) {
-  const choices = simulator.choices;
-  /** @type {Set<string>} */
-  const solved = new Set();
-  /** @type {Challenge | null} */
-  let challenge = null;
-  /** @type {Told} */
-  let told;
-  let waiting = 0;
-  /** @type {Map<string, () => Told>} by the place that each changes */
-  const wanted = new Map();
-  let glanced = false;  // what is shown may be the beginning of a run (playground/glance.hpp)
-  let stillness = 0;
-  let resting = 0;
-  let nudged = 0;  // milliseconds, by the keys whose run is wanted
-  let undrawn = 0;  // the timer of a picture that is still to follow its sentence
+/** @implements {Editor} */
+class Playground {
+  /** @type {Challenge | null} null in free play */
+  challenge = null;
+  /** @type {Map<string, () => Outcome>} the edits for the next frame, by path */
+  pendingEdits = new Map();
+  pendingDistance = 0;  // the sum of the key presses in a pending dragBy()
+  needsFullRun = false;  // the outcome may be a preview, or lack its explanation
+  frameRequest = 0;
+  drawTimer = 0;
+  fullRunTimer = 0;
+  commitTimer = 0;
 
-  /** @param {string} place */
-  const free = (place) => challenge === null || challenge.free.some((one) => one.place === place);
-
-  /** @param {Told} answer */
-  const say = (answer) => {
-    byId("wrong").textContent = answer.wrong ?? "";
-    byId("why").textContent = "";
-    if (answer.wrong !== undefined) return;
-    if (answer.lead !== told?.lead) byId("lead").innerHTML = answer.lead;
-    told = answer;
-  };
-
-  /** @param {boolean} anew */
-  const draw = (anew) => {
-    clearTimeout(undrawn);
-    undrawn = 0;
-    byId("digest").textContent = told.digest;
-    hands.show(told, challenge?.free ?? null, anew);
-    if (anew || !byId("praise").hidden) tasks.show(challenge, false);
-    stage.show(told, free, anew);  // last: it measures, and so the page is laid out once
-  };
-
-  /** @param {Told} answer @param {boolean} anew */
-  const show = (answer, anew) => {
-    say(answer);
-    if (answer.wrong === undefined) draw(anew);
-  };
-
-  /** The sentence goes out with this frame. The picture may take one to lay out, and follows it. */
-  const runWanted = () => {
-    cancelAnimationFrame(waiting);
-    waiting = 0;
-    if (wanted.size === 0) return;
-    const start = performance.now();
-    if (undrawn !== 0) draw(false);  // no timer had its turn between two frames
-    for (const run of wanted.values()) say(run());
-    wanted.clear();
-    byId("lead").getBoundingClientRect();  // lays it out now, so that it counts
-    const said = performance.now();
-    undrawn = window.setTimeout(() => {
-      const again = performance.now();
-      byId("took").textContent = `judged in ${(said - start).toFixed(0)} ms`;
-      draw(false);
-      document.documentElement.dataset.took = `${said - start} ${performance.now() - again}`;
+  /** @param {Simulator} simulator */
+  constructor(simulator) {
+    this.simulator = simulator;
+    /** The last valid outcome. open() sets it before the user can edit anything. */
+    this.outcome = /** @type {Outcome} */ ({});
+    this.picture = new Picture(this);
+    this.controls = new Controls(simulator.choices, this);
+    this.navigation = new ChallengeBar(simulator.choices, {
+      challenge: (challenge) => {
+        this.open(challenge, simulator.openChallenge(challenge.name));
+        location.replace(`#challenge=${challenge.name}`);
+      },
+      saved: (name) => {
+        this.open(null, simulator.openSaved(name));
+        this.commit();
+      },
     });
-  };
+    onFileOpened((text) => {
+      this.navigation.selectSaved("");
+      this.open(null, simulator.openFile(text));
+      this.commit();
+    });
+    byId("save").addEventListener("click", () => downloadScenario(simulator.save()));
+    byId("link").addEventListener("click", async () => {
+      const fragment = `#scenario=${await encodeScenario(simulator.save())}`;
+      await navigator.clipboard.writeText(location.href.split("#")[0] + fragment);
+      byId("copied").textContent = "Copied";
+    });
+  }
 
-  /**
-   * Runs it; the newest wish for a place counts when a hand is faster than the screen.
-   * @param {string} place
-   * @param {() => Told} run
-   */
-  const soon = (place, run) => {
-    clearTimeout(resting);
-    wanted.set(place, run);
-    waiting ||= requestAnimationFrame(runWanted);
-  };
+  /** Opens what the URL's fragment names, or else the first challenge. */
+  async openFromUrl() {
+    const [, kind, name] = /^#(challenge|saved|scenario)=(.*)$/.exec(location.hash) ?? [];
+    if (kind === "scenario") {
+      this.open(null, this.simulator.openFile(await decodeScenario(name).catch(() => "")));
+    } else if (kind === "saved") {
+      this.navigation.selectSaved(name);
+      this.open(null, this.simulator.openSaved(name));
+    } else {
+      const challenges = this.simulator.choices.challenges;
+      const challenge = challenges.find((each) => each.name === name) ?? challenges[0];
+      this.open(challenge, this.simulator.openChallenge(challenge.name));
+    }
+  }
 
-  const seeToTheEnd = () => {
-    runWanted();
-    if (glanced) show(simulator.change(), false);
-    else if (undrawn !== 0) draw(false);
-    glanced = false;
-  };
-
-  /** What has come to rest is told to those who do not see it, and stands in the address. */
-  const letGo = () => {
-    clearTimeout(resting);
-    resting = window.setTimeout(async () => {
-      seeToTheEnd();
-      const judgement = simulator.judge();
-      if (judgement.solved) tasks.show(challenge, true);
-      byId("why").textContent = challenge === null || judgement.solved ? "" : judgement.why || "Not solved yet.";
-      byId("heard").textContent = byId("lead").textContent;
-      if (challenge === null) location.replace(`#scenario=${await packedScenario(simulator.save())}`);
-    }, 120);
-  };
+  /** @param {Challenge | null} challenge @param {Outcome} outcome */
+  open(challenge, outcome) {
+    this.challenge = challenge;
+    this.pendingEdits.clear();
+    this.needsFullRun = false;
+    clearTimeout(this.commitTimer);
+    byId("announcement").textContent = "";
+    if (this.showSummary(outcome)) this.draw(true);
+    document.documentElement.dataset.ready = "";
+  }
 
   /** @param {...string} changes */
-  const changed = (...changes) => {
-    const answer = simulator.change(...changes);
-    glanced = answer.wrong === undefined;
-    return answer;
-  };
+  change(...changes) {
+    this.schedule(changes[0].split("=")[0], () => this.runChange(...changes));
+  }
 
-  /** Nothing where the picture has no such grip. @param {string} place @param {(grip: Grip) => number} end */
-  const pulled = (place, end) => {
-    const number = told.grips.findIndex((grip) => grip.place === place);
-    if (number < 0) return undefined;
-    glanced = true;
-    clearTimeout(stillness);
-    stillness = window.setTimeout(seeToTheEnd, 250);
-    return simulator.pull(number, end(told.grips[number]));
-  };
+  /**
+   * Uses the duration's drag handle if it has one, because a preview is faster than a full run.
+   * @param {string} path
+   * @param {number} duration
+   */
+  setDuration(path, duration) {
+    this.schedule(path, () => {
+      const preview = duration > 0 ? this.runDrag(path, ({ from }) => from + duration) : undefined;
+      return preview ?? this.runChange(`${path}=${duration}ms`);
+    });
+  }
 
-  const hand = {
-    /** @param {...string} changes */
-    change: (...changes) => soon(changes[0].split("=")[0], () => changed(...changes)),
-    /** @param {string} place @param {number} to */
-    pull: (place, to) => soon(place, () => pulled(place, () => to) ?? told),
-    /** The slider of a grip is as quick as the grip. @param {string} place @param {number} length */
-    slide: (place, length) => soon(place, () =>
-      (length > 0 ? pulled(place, (grip) => grip.from + length) : undefined) ?? changed(`${place}=${length}ms`)),
-    /** Keys that are faster than the screen add up. @param {string} place @param {number} by */
-    nudge: (place, by) => {
-      const all = by + (wanted.has(place) ? nudged : 0);
-      nudged = all;
-      soon(place, () => pulled(place, (grip) => grip.to + all) ?? told);
-    },
-    letGo,
-  };
-  const stage = makeStage(hand);
-  const hands = makeHands(choices, hand);
+  /** @param {string} path @param {number} to */
+  dragTo(path, to) {
+    this.schedule(path, () => this.runDrag(path, () => to) ?? this.outcome);
+  }
 
-  /** @param {Challenge | null} next @param {() => Told} run */
-  const begin = (next, run) => {
-    challenge = next;
-    wanted.clear();
-    glanced = false;
-    clearTimeout(resting);
-    byId("heard").textContent = "";
-    show(run(), true);
-    document.documentElement.dataset.ready = "";
-  };
-  const tasks = makeTasks(choices, solved, {
-    challenge(next) {
-      begin(next, () => simulator.openChallenge(next.name));
-      location.replace(`#challenge=${next.name}`);
-    },
-    saved(name) {
-      begin(null, () => simulator.openSaved(name));
-      letGo();
-    },
-  });
+  /** Key presses within one frame add up. @param {string} path @param {number} distance */
+  dragBy(path, distance) {
+    const total = distance + (this.pendingEdits.has(path) ? this.pendingDistance : 0);
+    this.pendingDistance = total;
+    this.schedule(path, () => this.runDrag(path, ({ to }) => to + total) ?? this.outcome);
+  }
 
-  takeFiles((text) => {
-    tasks.about("");
-    begin(null, () => simulator.openFile(text));
-    letGo();
-  });
-  byId("save").addEventListener("click", () => download(simulator.save()));
-  byId("link").addEventListener("click", async () => {
-    const link = `${location.href.split("#")[0]}#scenario=${await packedScenario(simulator.save())}`;
-    await navigator.clipboard.writeText(link);
-    byId("done").textContent = "Copied";
-  });
+  /** Checks the challenge, announces the summary to screen readers, and updates the URL. */
+  commit() {
+    clearTimeout(this.commitTimer);
+    this.commitTimer = window.setTimeout(async () => {
+      this.showFullRun();
+      const { solved, reason } = this.simulator.checkAnswer();
+      if (solved) this.navigation.show(this.challenge, true);
+      const unsolved = this.challenge !== null && !solved;
+      byId("unsolved").textContent = unsolved ? reason || "Not solved yet." : "";
+      byId("announcement").textContent = byId("summary").textContent;
+      if (this.challenge !== null) return;
+      location.replace(`#scenario=${await encodeScenario(this.simulator.save())}`);
+    }, 120);
+  }
 
-  /** What the address names; else the first challenge. */
-  const goToAddress = async () => {
-    const [, kind, name] = /^#(challenge|saved|scenario)=(.*)$/.exec(location.hash) ?? [];
-    const known = choices.challenges.find((one) => one.name === name);
-    if (kind === "scenario") {
-      const text = await unpackedScenario(name).catch(() => "");
-      begin(null, () => simulator.openFile(text));
-    } else if (kind === "saved") {
-      tasks.about(name);
-      begin(null, () => simulator.openSaved(name));
-    } else {
-      const first = known ?? choices.challenges[0];
-      begin(first, () => simulator.openChallenge(first.name));
-    }
-  };
-  return goToAddress();
+  /**
+   * Runs the edit in the next frame. It replaces a pending edit of the same path.
+   * @param {string} path
+   * @param {() => Outcome} edit
+   */
+  schedule(path, edit) {
+    clearTimeout(this.commitTimer);
+    this.pendingEdits.set(path, edit);
+    this.frameRequest ||= requestAnimationFrame(() => this.runPendingEdits());
+  }
+
+  /** Shows the summary in this frame. The picture follows, because its layout can take a frame. */
+  runPendingEdits() {
+    cancelAnimationFrame(this.frameRequest);
+    this.frameRequest = 0;
+    if (this.pendingEdits.size === 0) return;
+    const start = performance.now();
+    if (this.drawTimer !== 0) this.draw(false);  // the timer did not fire between two frames
+    for (const edit of this.pendingEdits.values()) this.showSummary(edit());
+    this.pendingEdits.clear();
+    byId("summary").getBoundingClientRect();  // forces the layout, so that it is timed too
+    const summaryMs = performance.now() - start;
+    this.drawTimer = window.setTimeout(() => {
+      const drawStart = performance.now();
+      byId("timing").textContent = `judged in ${summaryMs.toFixed(0)} ms`;
+      this.draw(false);
+      document.documentElement.dataset.timing = `${summaryMs} ${performance.now() - drawStart}`;
+    });
+  }
+
+  /** @param {...string} changes */
+  runChange(...changes) {
+    const outcome = this.simulator.change(...changes);
+    this.needsFullRun = outcome.error === undefined;
+    return outcome;
+  }
+
+  /**
+   * Returns undefined if the picture has no handle for the path.
+   * @param {string} path
+   * @param {(handle: DragHandle) => number} newEnd
+   */
+  runDrag(path, newEnd) {
+    const index = this.outcome.handles.findIndex((handle) => handle.path === path);
+    if (index < 0) return undefined;
+    this.needsFullRun = true;
+    clearTimeout(this.fullRunTimer);
+    this.fullRunTimer = window.setTimeout(() => this.showFullRun(), 250);
+    return this.simulator.drag(index, newEnd(this.outcome.handles[index]));
+  }
+
+  showFullRun() {
+    this.runPendingEdits();
+    const changed = this.needsFullRun ? this.showSummary(this.simulator.change())
+      : this.drawTimer !== 0;
+    if (changed) this.draw(false);
+    this.needsFullRun = false;
+  }
+
+  /** Shows the summary and returns true, or shows the error. @param {Outcome} outcome */
+  showSummary(outcome) {
+    byId("error").textContent = outcome.error ?? "";
+    byId("unsolved").textContent = "";
+    if (outcome.error !== undefined) return false;
+    if (outcome.summary !== this.outcome.summary) byId("summary").innerHTML = outcome.summary;
+    this.outcome = outcome;
+    return true;
+  }
+
+  /** Updates everything but the summary. @param {boolean} isNewScenario */
+  draw(isNewScenario) {
+    clearTimeout(this.drawTimer);
+    this.drawTimer = 0;
+    const editable = this.challenge?.editable ?? null;
+    byId("digest").textContent = this.outcome.digest;
+    this.controls.show(this.outcome, editable, isNewScenario);
+    if (isNewScenario || !byId("takeaway").hidden) this.navigation.show(this.challenge, false);
+    // The picture measures the page. It comes last, so that the page is laid out only once.
+    this.picture.show(this.outcome, editable, isNewScenario);
+  }
 }
 
-unpackSimulator().then(makePlayground).catch((error) => {
-  byId("ask").textContent = "This browser cannot run the simulator";
-  byId("asked").textContent = `It needs WebAssembly with tail calls and exceptions, as browsers have it since 2025. ${error}`;
-});
+loadEmbeddedSimulator()
+  .then((simulator) => new Playground(simulator).openFromUrl())
+  .catch((error) => {
+    byId("title").textContent = "This browser cannot run the simulator";
+    byId("goal").textContent = "It needs WebAssembly with tail calls and exceptions, " +
+      `as browsers have it since 2025. ${error}`;
+  });

@@ -1,11 +1,20 @@
-// What the simulator says, as JSON (playground/told.cpp).
+// The JSON that the simulator sends (playground/page_json.cpp), and the interfaces between the
+// page's modules. All times and durations are milliseconds of simulated time.
 
-type Setting = { name: string; meaning: string; kind: "flag" | "number" | "length" | "text"; words: string[] };
 type Value = string | number | boolean;
-type LockChoice = { name: string; summary: string; tokens: boolean; store: boolean; readers: boolean; lease: string; settings: Setting[] };
+type Setting = {
+  name: string; meaning: string; kind: "flag" | "number" | "duration" | "text"; words: string[];
+};
+type LockChoice = {
+  name: string; summary: string; tokens: boolean; store: boolean; readers: boolean; lease: string;
+  settings: Setting[];
+};
 type Workload = { name: string; summary: string; readers: boolean; settings: Setting[] };
-type Free = { place: string; least: string; most: string; words: string[] };
-type Challenge = { name: string; title: string; ask: string; hint: string; praise: string; free: Free[] };
+type EditableField = { path: string; min: string; max: string; allowed: string[] };
+type Challenge = {
+  name: string; title: string; goal: string; hint: string; takeaway: string;
+  editable: EditableField[];
+};
 
 type Choices = {
   locks: LockChoice[];
@@ -16,31 +25,47 @@ type Choices = {
   challenges: Challenge[];
 };
 
-type Fault = { kind: string; targets: string[]; lasts: number; amount: string; step: string; at: number };
+type Fault = {
+  kind: string; targets: string[]; lasts: number; amount: string; step: string; at: number;
+};
 type Scenario = {
   lock: string; workload: string; resource: string; clients: number; duration: number; seed: string;
   lock_settings: Record<string, Value>; workload_settings: Record<string, Value>; faults: Fault[];
 };
 
-/** Instants and lengths are milliseconds of the run. */
-type Grip = { place: string; name: string; text: string; lane: string; from: number; to: number };
-type Told = {
-  wrong?: string;
-  digest: string; gravity: string; title: string; lead: string; picture: string; moments: number[];
-  grips: Grip[]; scenario: Scenario; nodes: string[];
+type DragHandle = {
+  path: string; name: string; text: string; lane: string; from: number; to: number;
+};
+type Outcome = {
+  /** If this is set, the request was invalid, and all other fields are missing. */
+  error?: string;
+  digest: string; severity: string; title: string; summary: string; picture: string;
+  /** The time of each row of the picture. */
+  moments: number[];
+  handles: DragHandle[]; scenario: Scenario; nodes: string[];
 };
 
 type Simulator = {
   choices: Choices;
-  openFile(text: string): Told;
-  openSaved(name: string): Told;
-  openChallenge(name: string): Told;
-  /** Each change is "PLACE=VALUE". The run is seen to its end, also without any. */
-  change(...changes: string[]): Told;
-  /** A long run is followed only as far as its picture goes. */
-  pull(grip: number, milliseconds: number): Told;
-  /** Whether the challenge is solved; why not, if there is more to say. */
-  judge(): { solved: boolean; why: string };
-  /** The scenario as a file. */
+  openFile(text: string): Outcome;
+  openSaved(name: string): Outcome;
+  openChallenge(name: string): Outcome;
+  /** Each change is "PATH=VALUE". Without changes, returns the full run with its explanation. */
+  change(...changes: string[]): Outcome;
+  /** Moves a handle of the last outcome, and returns a preview (playground/preview.hpp). */
+  drag(handleIndex: number, to: number): Outcome;
+  checkAnswer(): { solved: boolean; reason: string };
+  /** Returns the text of the scenario's file. */
   save(): string;
+};
+
+/** What the controls and the drag handles can do to the scenario. */
+type Editor = {
+  /** Each change is "PATH=VALUE". */
+  change(...changes: string[]): void;
+  setDuration(path: string, duration: number): void;
+  dragTo(path: string, to: number): void;
+  dragBy(path: string, distance: number): void;
+  /** Signals that the user has finished an edit. */
+  commit(): void;
 };

@@ -1,45 +1,39 @@
-// A scenario as a link or a file, to be taken along and to come back.
-import { byId, bytesOf } from "./simulator.js";
+// Exports and imports a scenario as a link or a file.
+import { byId } from "./dom.js";
+import { decodeBase64 } from "./simulator.js";
 
-const nameOfFile = "scenario.toml";
-
-/** @param {string} text @param {"CompressionStream" | "DecompressionStream"} way @param {Uint8Array} bytes */
-async function streamed(text, way, bytes) {
-  const through = way === "CompressionStream" ? new CompressionStream("deflate-raw") : new DecompressionStream("deflate-raw");
-  const source = way === "CompressionStream" ? text : /** @type {BlobPart} */ (bytes);
-  return new Response(new Blob([source]).stream().pipeThrough(through)).arrayBuffer();
+/** Encodes a scenario file for a URL: raw deflate, then base64url. @param {string} text */
+export async function encodeScenario(text) {
+  const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  const base64 = btoa(String.fromCharCode(...bytes));
+  return base64.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 }
 
-/** A scenario as the end of a link. @param {string} text */
-export async function packedScenario(text) {
-  const bytes = new Uint8Array(await streamed(text, "CompressionStream", new Uint8Array()));
-  const letters = btoa(String.fromCharCode(...bytes));
-  return letters.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
-}
-
-/** @param {string} letters */
-export async function unpackedScenario(letters) {
-  const bytes = bytesOf(letters.replaceAll("-", "+").replaceAll("_", "/"));
-  return new TextDecoder().decode(await streamed("", "DecompressionStream", bytes));
+/** The inverse of encodeScenario(). @param {string} encoded */
+export async function decodeScenario(encoded) {
+  const bytes = decodeBase64(encoded.replaceAll("-", "+").replaceAll("_", "/"));
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
+  return new TextDecoder().decode(await new Response(stream).arrayBuffer());
 }
 
 /** @param {string} text */
-export function download(text) {
+export function downloadScenario(text) {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text], { type: "application/toml" }));
-  link.download = nameOfFile;
+  link.download = "scenario.toml";
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 1000);
 }
 
 /**
- * Files that are chosen, or dropped anywhere on the page.
- * @param {(text: string) => void} take
+ * Calls the listener with the text of a file that the user chooses, or drops on the page.
+ * @param {(text: string) => void} listener
  */
-export function takeFiles(take) {
+export function onFileOpened(listener) {
   const input = /** @type {HTMLInputElement} */ (byId("file"));
   const read = async (/** @type {FileList | null | undefined} */ files) => {
-    if (files?.length) take(await files[0].text());
+    if (files?.length) listener(await files[0].text());
   };
   byId("open").addEventListener("click", () => input.click());
   input.addEventListener("change", async () => {

@@ -1,5 +1,5 @@
-// The playground as a browser sees it: functions that take and give text. The page puts a text into
-// the room it was given; an answer stays where it is until the next call.
+// The functions that the page calls (page/simulator.js). The page writes a function's text argument
+// into input_buffer(), and reads the result from output_data(), which is valid until the next call.
 
 #include <algorithm>
 #include <chrono>
@@ -16,185 +16,187 @@
 #include "harness/run.hpp"
 #include "playground/challenge.hpp"
 #include "playground/change.hpp"
-#include "playground/glance.hpp"
-#include "playground/grips.hpp"
-#include "playground/saved.hpp"
-#include "playground/told.hpp"
+#include "playground/drag_handles.hpp"
+#include "playground/page_json.hpp"
+#include "playground/preview.hpp"
+#include "playground/scenarios.hpp"
 
 #ifdef __wasm__
-#define LOCKSTEP_FOR_THE_PAGE(name) extern "C" [[gnu::used, clang::export_name(name)]]
-#else  // for those who only read it: editors and linters
-#define LOCKSTEP_FOR_THE_PAGE(name) extern "C"
+#define LOCKSTEP_WASM_EXPORT(name) extern "C" [[gnu::used, clang::export_name(name)]]
+#else  // lets editors and linters parse this file
+#define LOCKSTEP_WASM_EXPORT(name) extern "C"
 #endif
 
 namespace lockstep::playground {
 namespace {
 
-struct Table {
-  std::string given;   // by the page
-  std::string answer;  // to the page
+struct PageState {
+  std::string input;
+  std::string output;
   Scenario scenario;
   const Challenge* challenge = nullptr;
-  std::vector<DragHandle> grips;
-  std::vector<DragHandle> resting;   // those of the last run that was seen to its end
-  std::optional<WorldTime> horizon;  // of that run
-  std::uint64_t most_events = 0;
+  std::vector<DragHandle> handles;
+  // These members come from the last full run, and decide where a preview stops.
+  std::vector<DragHandle> full_run_handles;
+  std::optional<WorldTime> horizon;
+  std::uint64_t event_limit = 0;
 };
 
-Table& table() {
-  static Table table;
-  return table;
+PageState& state() {
+  static PageState state;
+  return state;
 }
 
-void answer(std::string text) {
-  table().answer = std::move(text);
+void set_output(std::string text) {
+  state().output = std::move(text);
 }
 
-void answer_wrong(const std::string& what) {
+void output_error(const std::string& what) {
   JsonWriter json(0);
-  json.object().field("wrong", what).end();
-  answer(json.text());
+  json.object().field("error", what).end();
+  set_output(json.text());
 }
 
-void play() {
-  const Outcome outcome = run_at_rest(table().scenario);
-  table().resting = table().grips = drag_handles_of(outcome);
-  table().horizon = horizon_of(outcome);
-  table().most_events = most_events_after(outcome);
-  answer(told_as_json(outcome));
+void output_full_run() {
+  const Outcome outcome = run_in_full(state().scenario);
+  state().full_run_handles = state().handles = drag_handles_of(outcome);
+  state().horizon = preview_horizon(outcome);
+  state().event_limit = preview_event_limit(outcome);
+  set_output(outcome_as_json(outcome));
 }
 
-void play_quickly(const RunOptions& options = {}) {
-  const Outcome outcome = run(table().scenario, options);
-  table().grips = drag_handles_of(outcome);
-  answer(told_as_json(outcome));
+void output_untraced_run(const RunOptions& options = {}) {
+  const Outcome outcome = run(state().scenario, options);
+  state().handles = drag_handles_of(outcome);
+  set_output(outcome_as_json(outcome));
 }
 
-/// As far as it takes to see what came of a pull.
-void glance(const std::string& place, WorldTime end) {
-  std::optional<WorldTime> horizon = table().horizon;
-  const auto grip = std::ranges::find(table().resting, place, &DragHandle::place);
-  // What begins beyond the horizon would vanish under the hand.
-  if (grip == table().resting.end() || grip->from >= horizon) horizon.reset();
-  if (horizon) horizon = moved_along(*horizon, *grip, end);
-  play_quickly({.event_limit = table().most_events, .horizon = horizon});
+/// Runs only as far as needed to show the effect of dragging the handle at `path` to `end`.
+void output_preview(const std::string& path, WorldTime end) {
+  std::optional<WorldTime> horizon = state().horizon;
+  const auto handle = std::ranges::find(state().full_run_handles, path, &DragHandle::path);
+  // A handle that starts after the horizon would disappear during the drag, so run to the end.
+  if (handle == state().full_run_handles.end() || handle->from >= horizon) horizon.reset();
+  if (horizon) horizon = extend_horizon(*horizon, *handle, end);
+  output_untraced_run({.event_limit = state().event_limit, .horizon = horizon});
 }
 
-/// Does all of them, or none and says why.
-bool change_all(const std::vector<Change>& changes) {
-  Scenario changed = table().scenario;
-  for (const auto& [place, value] : changes) {
-    if (auto wrong = change(changed, place, value)) {
-      answer_wrong(*wrong);
+/// Applies all changes. If one is invalid, applies none and outputs the error.
+bool apply_all(const std::vector<Change>& changes) {
+  Scenario changed = state().scenario;
+  for (const auto& [path, value] : changes) {
+    if (auto error = apply_change(changed, path, value)) {
+      output_error(*error);
       return false;
     }
   }
-  const Challenge* challenge = table().challenge;
-  table().scenario = challenge != nullptr ? within_the_rules(*challenge, changed) : changed;
+  const Challenge* challenge = state().challenge;
+  state().scenario = challenge != nullptr ? constrain_to_rules(*challenge, changed) : changed;
   return true;
 }
 
-void play(const FileResult<Scenario>& scenario) {
+void open_scenario(const FileResult<Scenario>& scenario) {
   if (!scenario) {
     const std::string at = to_text(scenario.error().at);
-    return answer_wrong((at.empty() ? "" : at + ": ") + scenario.error().text);
+    return output_error((at.empty() ? "" : at + ": ") + scenario.error().text);
   }
-  table().scenario = *scenario;
-  play();
+  state().scenario = *scenario;
+  output_full_run();
 }
 
-/// Whatever goes wrong is told; the page goes on.
-template <class Do>
-void guarded(Do&& act) {
+/// Outputs an exception as an error, so that the page keeps working.
+template <class Action>
+void report_exceptions(const Action& action) {
   try {
-    act();
+    action();
   } catch (const std::exception& error) {
-    answer_wrong(error.what());
+    output_error(error.what());
   }
 }
 
 }  // namespace
 
-LOCKSTEP_FOR_THE_PAGE("room") char* room(std::size_t bytes) {
-  table().given.assign(bytes, '\0');
-  return table().given.data();
+LOCKSTEP_WASM_EXPORT("input_buffer") char* input_buffer(std::size_t bytes) {
+  state().input.assign(bytes, '\0');
+  return state().input.data();
 }
-LOCKSTEP_FOR_THE_PAGE("answer_at") const char* answer_at() {
-  return table().answer.data();
+LOCKSTEP_WASM_EXPORT("output_data") const char* output_data() {
+  return state().output.data();
 }
-LOCKSTEP_FOR_THE_PAGE("answer_bytes") std::size_t answer_bytes() {
-  return table().answer.size();
-}
-
-LOCKSTEP_FOR_THE_PAGE("choices") void choices() {
-  guarded([] { answer(choices_as_json()); });
+LOCKSTEP_WASM_EXPORT("output_size") std::size_t output_size() {
+  return state().output.size();
 }
 
-/// The text is a scenario file.
-LOCKSTEP_FOR_THE_PAGE("open_file") void open_file() {
-  guarded([] {
-    table().challenge = nullptr;
-    play(read(table().given));
+LOCKSTEP_WASM_EXPORT("choices") void choices() {
+  report_exceptions([] { set_output(choices_as_json()); });
+}
+
+/// The input is the text of a scenario file.
+LOCKSTEP_WASM_EXPORT("open_file") void open_file() {
+  report_exceptions([] {
+    state().challenge = nullptr;
+    open_scenario(load_scenario(state().input));
   });
 }
 
-/// The text is the name of a saved scenario.
-LOCKSTEP_FOR_THE_PAGE("open_saved") void open_saved() {
-  guarded([] {
-    table().challenge = nullptr;
-    play(saved(table().given));
+/// The input is the name of a saved scenario.
+LOCKSTEP_WASM_EXPORT("open_saved") void open_saved() {
+  report_exceptions([] {
+    state().challenge = nullptr;
+    open_scenario(load_saved_scenario(state().input));
   });
 }
 
-LOCKSTEP_FOR_THE_PAGE("open_challenge") void open_challenge() {
-  guarded([] {
+/// The input is the name of a challenge.
+LOCKSTEP_WASM_EXPORT("open_challenge") void open_challenge() {
+  report_exceptions([] {
     for (const Challenge& challenge : all_challenges()) {
-      if (challenge.name != table().given) continue;
-      table().challenge = &challenge;
-      return play(FileResult<Scenario>(challenge.start));
+      if (challenge.name != state().input) continue;
+      state().challenge = &challenge;
+      return open_scenario(challenge.start);
     }
-    answer_wrong("there is no such challenge");
+    output_error("there is no such challenge");
   });
 }
 
-/// The text has a line "PLACE=VALUE" for each change; without any, the hand is at rest.
-LOCKSTEP_FOR_THE_PAGE("change") void change_some() {
-  guarded([] {
+/// The input has a line "PATH=VALUE" for each change. An empty input asks for the full run.
+LOCKSTEP_WASM_EXPORT("change") void edit_scenario() {
+  report_exceptions([] {
     std::vector<Change> changes;
-    std::istringstream lines(table().given);
+    std::istringstream lines(state().input);
     for (std::string line; std::getline(lines, line);) {
       const std::size_t equals = std::min(line.find('='), line.size());
       changes.emplace_back(line.substr(0, equals), line.substr(std::min(equals + 1, line.size())));
     }
-    if (changes.empty()) return play();
-    if (change_all(changes)) play_quickly();
+    if (changes.empty()) return output_full_run();
+    if (apply_all(changes)) output_untraced_run();
   });
 }
 
-/// Whether the challenge is solved, which may take many runs.
-LOCKSTEP_FOR_THE_PAGE("judge") void judge_now() {
-  guarded([] {
-    Judgement judgement;
-    if (table().challenge != nullptr) judgement = judge(*table().challenge, table().scenario);
+/// Checks whether the challenge is solved, which may take many runs.
+LOCKSTEP_WASM_EXPORT("check_answer") void check_current_answer() {
+  report_exceptions([] {
+    AnswerResult result;
+    if (state().challenge != nullptr) result = check_answer(*state().challenge, state().scenario);
     JsonWriter json(0);
-    json.object().field("solved", judgement.solved).field("why", judgement.why).end();
-    answer(json.text());
+    json.object().field("solved", result.solved).field("reason", result.reason).end();
+    set_output(json.text());
   });
 }
 
-/// The end of a grip of the last answer was pulled to an instant of the run.
-LOCKSTEP_FOR_THE_PAGE("pull") void pull(std::uint32_t number, double milliseconds) {
-  guarded([&] {
-    if (number >= table().grips.size()) return answer_wrong("there is nothing to pull");
-    const DragHandle grip = table().grips[number];
+/// Moves a handle of the last output to a simulated time, and outputs a preview.
+LOCKSTEP_WASM_EXPORT("drag") void drag(std::uint32_t index, double milliseconds) {
+  report_exceptions([&] {
+    if (index >= state().handles.size()) return output_error("there is nothing to pull");
+    const DragHandle handle = state().handles[index];
     const auto end = WorldTime(std::chrono::milliseconds(static_cast<std::int64_t>(milliseconds)));
-    if (change_all({{grip.place, pulled_to(grip, end)}})) glance(grip.place, end);
+    if (apply_all({{handle.path, value_for_drag(handle, end)}})) output_preview(handle.path, end);
   });
 }
 
-/// The scenario as a file that `lockstep run` takes.
-LOCKSTEP_FOR_THE_PAGE("save") void save() {
-  guarded([] { answer(write_scenario(table().scenario)); });
+/// Outputs the scenario as a file for `lockstep run`.
+LOCKSTEP_WASM_EXPORT("save") void save() {
+  report_exceptions([] { set_output(write_scenario(state().scenario)); });
 }
 
 }  // namespace lockstep::playground

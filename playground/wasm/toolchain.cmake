@@ -1,4 +1,4 @@
-# clang for WebAssembly, with Debian's wasi-libc and libc++: `./dev playground` has it read this.
+# The toolchain of `./dev playground`: clang for WebAssembly, with Debian's wasi-libc and libc++.
 set(CMAKE_SYSTEM_NAME Generic)
 set(CMAKE_SYSTEM_PROCESSOR wasm32)
 set(CMAKE_CXX_COMPILER clang++-19)

@@ -1,4 +1,5 @@
-// The playground in Debian's Firefox, which playwright cannot drive: what a student's other browser does.
+// Tests the playground in Debian's Firefox. It uses Puppeteer, because Playwright cannot drive that
+// build of Firefox.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
@@ -12,7 +13,7 @@ const firefox = "/usr/bin/firefox-esr";
 const missing = [file, firefox].find((needed) => !fs.existsSync(needed));
 const skip = missing ? `there is no ${missing}` : false;
 
-test("in Firefox, too, keys pull a sleep beyond the lease, and an update is lost", { skip }, async () => {
+test("in Firefox, extending the pause beyond the lease loses an update", { skip }, async () => {
   const browser = await puppeteer.launch({ browser: "firefox", executablePath: firefox, headless: true });
   try {
     const page = await browser.newPage();
@@ -27,12 +28,11 @@ test("in Firefox, too, keys pull a sleep beyond the lease, and an update is lost
       await page.keyboard.press("PageDown");
       await page.evaluate(() => new Promise(requestAnimationFrame));
     }
-    await page.waitForSelector("#praise:not([hidden])");
-    const [lead, took] = await page.evaluate(
-      () => [document.getElementById("lead")?.textContent ?? "", document.documentElement.dataset.took]);
-    assert.match(String(lead), /lost/);
+    await page.waitForSelector("#takeaway:not([hidden])");
+    await page.waitForSelector("#summary .tag.harm");
+    const timing = await page.evaluate(() => document.documentElement.dataset.timing);
     assert.deepEqual(errors, []);
-    console.log(`Firefox opened it after ${opened.toFixed(0)} ms; a pull took ${took} ms`);
+    console.log(`Firefox opened it after ${opened.toFixed(0)} ms; a drag took ${timing} ms`);
   } finally {
     await browser.close();
   }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { browser, chartOf, clean, open, shot } from "./driver.js";
-import { everywhere, faultsOf } from "./screens.js";
+import { everywhere, accessibilityViolations } from "./screens.js";
 
 after(() => browser.close());
 const pages = ["write-after-pause.html", "deadly-embrace.html", "redlock-restart-without-fsync.html",
@@ -11,9 +11,9 @@ const pages = ["write-after-pause.html", "deadly-embrace.html", "redlock-restart
 everywhere("axe finds nothing in the details, the filter and the help", async () => {
   const { page } = await open(pages[0]);
   await page.click("[data-do=filter]");
-  assert.deepEqual(await faultsOf(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   await page.click("[data-do=help]");
-  assert.deepEqual(await faultsOf(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   await page.click("[data-do=close]");
   assert.ok(await page.locator("#help").isHidden());
 });
@@ -24,9 +24,9 @@ for (const scheme of ["light", "dark"]) {
       const { page } = await open(file, { context: { colorScheme: scheme } });
       await page.click("[data-do=filter]");
       await page.keyboard.press(".");
-      assert.deepEqual(await faultsOf(page), []);
+      assert.deepEqual(await accessibilityViolations(page), []);
       await page.keyboard.press("?");
-      assert.deepEqual(await faultsOf(page), []);
+      assert.deepEqual(await accessibilityViolations(page), []);
       await page.context().close();
     });
   }

@@ -1,11 +1,11 @@
-// The playground in a browser: every challenge is solved by hand, the picture is pulled with a mouse,
-// a finger and keys, and scenarios come and go as links and files.
+// Tests the playground in Chromium: solving the challenges, dragging by mouse, touch and keyboard,
+// and sharing scenarios as links and files.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import { after, test } from "node:test";
 import { browser, clean, open, shots } from "./driver.js";
-import { everywhere, faultsOf } from "./screens.js";
+import { everywhere, accessibilityViolations } from "./screens.js";
 
 after(() => browser.close());
 const folder = path.dirname(shots);
@@ -15,21 +15,21 @@ const skip = fs.existsSync(path.join(folder, file)) ? false : "./dev playground 
 /** @typedef {import("playwright-core").Page} Page */
 
 /** @param {string} [hash] @param {object} [context] */
-async function play(hash = "", context = {}) {
+async function openPlayground(hash = "", context = {}) {
   const opened = await open(file, { still: true, hash, context, settle: 0 });
   await opened.page.waitForSelector("html[data-ready]", { timeout: 30000 });
   return opened;
 }
 
 /** @param {Page} page */
-const lead = async (page) => (await page.textContent("#lead")) ?? "";
+const summaryOf = async (page) => (await page.textContent("#summary")) ?? "";
 
-/** Pulls a grip down by so many pixels. @param {Page} page @param {string} name @param {number} by */
+/** Drags a handle down. @param {Page} page @param {string} name @param {number} by in pixels */
 async function drag(page, name, by) {
-  const grip = page.getByRole("slider", { name, exact: true }).first();
-  await grip.evaluate((element) => element.scrollIntoView({ block: "center" }));
-  const box = await grip.boundingBox();
-  assert.ok(box, `${name} can be pulled`);
+  const handle = page.getByRole("slider", { name, exact: true }).first();
+  await handle.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  const box = await handle.boundingBox();
+  assert.ok(box, `${name} is visible`);
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
   await page.mouse.move(x, y);
   await page.mouse.down();
@@ -41,67 +41,68 @@ async function drag(page, name, by) {
 }
 
 for (const hash of ["#challenge=1-make-it-fail", "#saved=deadly-embrace"]) {
-  everywhere(`the playground can be read at ${hash}`, { skip }, async () => {
-    const { page, seen } = await play(hash);
-    assert.deepEqual(await faultsOf(page), []);
+  everywhere(`the playground is accessible at ${hash}`, { skip }, async () => {
+    const { page, seen } = await openPlayground(hash);
+    assert.deepEqual(await accessibilityViolations(page), []);
     clean(seen);
   });
 }
 
-everywhere("a sleep that is pulled beyond the lease loses an update, and solves the first challenge", { skip }, async () => {
-  const { page, seen } = await play();
-  assert.doesNotMatch(await lead(page), /lost/);
-  assert.ok(await page.locator("#praise").isHidden());
+everywhere("dragging the pause beyond the lease solves the first challenge", { skip }, async () => {
+  const { page, seen } = await openPlayground();
+  assert.equal(await page.locator("#summary .tag.fine").count(), 1);
+  assert.ok(await page.locator("#takeaway").isHidden());
   await drag(page, "client-1 sleeps", 150);
-  await page.waitForSelector("#praise:not([hidden])");
-  assert.match(await lead(page), /lost/);
+  await page.waitForSelector("#takeaway:not([hidden])");
+  await page.locator("#summary .tag.harm").waitFor();
   await page.getByRole("button", { name: "Next" }).click();
-  assert.equal(await page.textContent("#ask"), "Nobody sleeps. Make it fail");
+  await page.waitForFunction(() => location.hash.startsWith("#challenge=2-"));
   clean(seen);
 });
 
-everywhere("keys do what the mouse does, and what came of it is said", { skip }, async () => {
-  const { page, seen } = await play();
-  const grip = page.getByRole("slider", { name: "client-1 sleeps" }).first();
-  await grip.focus();
+everywhere("keys move a handle, and the result is announced", { skip }, async () => {
+  const { page, seen } = await openPlayground();
+  const handle = page.getByRole("slider", { name: "client-1 sleeps" }).first();
+  await handle.focus();
   for (let i = 0; i < 3; i++) {
     await page.keyboard.press("PageDown");
     await page.waitForTimeout(60);
   }
-  await page.waitForSelector("#praise:not([hidden])");
-  assert.equal(await grip.getAttribute("aria-valuetext"), "13 s");
-  assert.match((await page.textContent("#heard")) ?? "", /lost/);
+  await page.waitForSelector("#takeaway:not([hidden])");
+  assert.equal(await handle.getAttribute("aria-valuetext"), "13 s");
+  await page.locator("#summary .tag.harm").waitFor();
+  assert.equal(await page.textContent("#announcement"), await summaryOf(page));
   clean(seen);
 });
 
-test("keys that come faster than frames all count", { skip }, async () => {
-  const { page, seen } = await play();
-  await page.getByRole("slider", { name: "client-1 sleeps" }).first().evaluate((grip) => {
-    for (let i = 0; i < 5; i++) grip.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
+test("key presses within one frame add up", { skip }, async () => {
+  const { page, seen } = await openPlayground();
+  await page.getByRole("slider", { name: "client-1 sleeps" }).first().evaluate((handle) => {
+    for (let i = 0; i < 5; i++) handle.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
   });
   await page.locator("[aria-valuetext='6.5 s']").waitFor();
   clean(seen);
 });
 
-test("a slider goes back to what its scenario began with", { skip }, async () => {
-  const { page, seen } = await play("#saved=write-after-pause");
-  for (const [saved, place, away, back] of [["clock-of-the-fifth-server", "faults[0].lasts", "ArrowRight", "Home"],
+test("a slider can return to its scenario's initial value", { skip }, async () => {
+  const { page, seen } = await openPlayground("#saved=write-after-pause");
+  for (const [saved, field, away, back] of [["clock-of-the-fifth-server", "faults[0].lasts", "ArrowRight", "Home"],
                                             ["twenty-workers-one-job", "clients", "ArrowLeft", "End"]]) {
     await page.getByLabel("Play freely").selectOption(saved);
     const first = String(await page.textContent("#digest"));
-    await page.locator(`[data-place="${place}"]`).press(away);
+    await page.locator(`[data-path="${field}"]`).press(away);
     await page.locator("#digest", { hasNotText: first }).waitFor();
-    await page.locator(`[data-place="${place}"]`).press(back);
+    await page.locator(`[data-path="${field}"]`).press(back);
     await page.locator("#digest", { hasText: first }).waitFor();
   }
   clean(seen);
 });
 
-everywhere("a finger pulls, too", { skip }, async () => {
-  const { page, seen } = await play("", { hasTouch: true });
-  const grip = page.getByRole("slider", { name: "client-1 sleeps" }).first();
-  await grip.evaluate((element) => element.scrollIntoView({ block: "center" }));
-  const box = await grip.boundingBox();
+everywhere("a handle can be dragged by touch", { skip }, async () => {
+  const { page, seen } = await openPlayground("", { hasTouch: true });
+  const handle = page.getByRole("slider", { name: "client-1 sleeps" }).first();
+  await handle.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  const box = await handle.boundingBox();
   assert.ok(box);
   const session = await page.context().newCDPSession(page);
   const at = (/** @type {number} */ by) => ({ touchPoints: [{ x: box.x + box.width / 2, y: box.y + box.height / 2 + by }] });
@@ -111,33 +112,34 @@ everywhere("a finger pulls, too", { skip }, async () => {
     await page.waitForTimeout(20);
   }
   await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
-  await page.waitForSelector("#praise:not([hidden])");
+  await page.waitForSelector("#takeaway:not([hidden])");
   clean(seen);
 });
 
-everywhere("tokens save the data, and the lock that gives them is chosen along", { skip }, async () => {
-  const { page, seen } = await play("#challenge=4-the-lease-stays");
-  assert.match(await lead(page), /lost/);
-  assert.equal(await page.locator("[data-place=lock] option").count(), 3, "only what is allowed is offered");
-  await page.locator("[data-place=lock]").selectOption("redis-watchdog");
-  await page.getByText("Not solved yet.").waitFor();
-  await page.getByLabel("The data refuses old tokens").check();
-  await page.waitForSelector("#praise:not([hidden])");
-  assert.match(await lead(page), /Saved by the token/);
+everywhere("enabling fencing tokens also selects a lock that issues them", { skip }, async () => {
+  const { page, seen } = await openPlayground("#challenge=4-the-lease-stays");
+  await page.locator("#summary .tag.harm").waitFor();
+  assert.equal(await page.locator("[data-path=lock] option").count(), 3, "the menu has only the allowed locks");
+  await page.locator("[data-path=lock]").selectOption("redis-watchdog");
+  await page.locator("#unsolved:not(:empty)").waitFor();
+  await page.locator("[data-path=tokens]").check();
+  await page.waitForSelector("#takeaway:not([hidden])");
+  assert.equal(await page.locator("#summary .tag.fine").count(), 1);
+  assert.equal(await page.locator("[data-path=lock]").inputValue(), "redis-fence-atomic");
   clean(seen);
 });
 
-everywhere("every challenge can be solved with the fields beside the picture", { skip }, async () => {
+everywhere("every challenge can be solved with the form controls", { skip }, async () => {
   const challenges = /** @type {string} */ (process.env.LOCKSTEP_CHALLENGES);
-  const { page, seen } = await play();
+  const { page, seen } = await openPlayground();
   for (const name of fs.readdirSync(challenges)) {
     const text = fs.readFileSync(path.join(challenges, name), "utf8");
     await page.getByRole("button", { name: `Challenge ${parseInt(name)}:` }).click();
-    assert.ok(await page.locator("#praise").isHidden(), name);
-    for (const [, place, value] of text.split("[solution]")[1].matchAll(/"(.*)" = "(.*)"/g)) {
-      // The data's check of tokens is one box with the lock that gives them.
-      const field = place === "resource" ? "tokens" : place;
-      await page.locator(`[data-place="${field}"]`).evaluate((element, wanted) => {
+    assert.ok(await page.locator("#takeaway").isHidden(), name);
+    for (const [, fieldPath, value] of text.split("[solution]")[1].matchAll(/"(.*)" = "(.*)"/g)) {
+      // A challenge offers the resource policy as the "tokens" checkbox.
+      const field = fieldPath === "resource" ? "tokens" : fieldPath;
+      await page.locator(`[data-path="${field}"]`).evaluate((element, wanted) => {
         const input = /** @type {HTMLInputElement} */ (element);
         const length = /^(\d+)s$/.exec(wanted);
         if (input.type === "checkbox") input.checked = true;
@@ -147,13 +149,13 @@ everywhere("every challenge can be solved with the fields beside the picture", {
       }, value);
       await page.waitForTimeout(100);
     }
-    await page.waitForSelector("#praise:not([hidden])", { timeout: 10000 });
+    await page.waitForSelector("#takeaway:not([hidden])", { timeout: 10000 });
   }
   clean(seen);
 });
 
-everywhere("a link and a file hold the scenario, and the file is what lockstep run takes", { skip }, async () => {
-  const { page, seen } = await play("#saved=write-after-pause");
+everywhere("a shared link and a saved file reproduce the run", { skip }, async () => {
+  const { page, seen } = await openPlayground("#saved=write-after-pause");
   await drag(page, "the lease", 100);
   await page.waitForFunction(() => location.hash.startsWith("#scenario="));
   const digest = await page.textContent("#digest");
@@ -162,51 +164,51 @@ everywhere("a link and a file hold the scenario, and the file is what lockstep r
   await download.saveAs(saved);
   assert.match(fs.readFileSync(saved, "utf8"), /^lock = "redis-setpx"$/m);
   await page.click("#link");
-  await page.getByText("Copied").waitFor();
-  const again = await play(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
+  await page.locator("#copied:not(:empty)").waitFor();
+  const again = await openPlayground(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
   assert.equal(await again.page.textContent("#digest"), digest);
-  const third = await play();
+  const third = await openPlayground();
   const [chooser] = await Promise.all([third.page.waitForEvent("filechooser"), third.page.click("#open")]);
   await chooser.setFiles(saved);
   await third.page.waitForFunction((wanted) => document.getElementById("digest")?.textContent === wanted, digest);
   clean(seen);
 });
 
-everywhere("a file of a run opens, and one that is no scenario is refused with the place", { skip }, async () => {
-  const { page, seen } = await play();
+everywhere("a scenario file opens, and an invalid one shows the error's position", { skip }, async () => {
+  const { page, seen } = await openPlayground();
   await page.setInputFiles("#file", path.join(folder, "write-after-pause/scenario.toml"));
-  await page.waitForFunction(() => document.getElementById("lead")?.textContent?.includes("lost"));
+  await page.locator("#summary .tag.harm").waitFor();
   await page.setInputFiles("#file", { name: "a.toml", mimeType: "text/plain",
                                       buffer: Buffer.from("lock = \"<img src=x onerror=alert(1)>\"\n") });
-  await page.waitForFunction(() => document.getElementById("wrong")?.textContent !== "");
-  assert.match((await page.textContent("#wrong")) ?? "", /^1:8: there is no lock "<img src=x/);
-  assert.equal(await page.locator("img").count(), 0, "names stay text");
+  await page.waitForFunction(() => document.getElementById("error")?.textContent !== "");
+  assert.match((await page.textContent("#error")) ?? "", /^1:8: .*"<img src=x/);
+  assert.equal(await page.locator("img").count(), 0, "names are escaped");
   clean(seen);
 });
 
-everywhere("a picture that was pulled away and back is the one that it was", { skip }, async () => {
-  const { page, seen } = await play("#saved=write-after-pause");
+everywhere("dragging a handle away and back restores the picture", { skip }, async () => {
+  const { page, seen } = await openPlayground("#saved=write-after-pause");
   const first = await page.locator("#picture").evaluateHandle((picture) => picture.cloneNode(true));
   /** @param {string} key */
-  const pulled = async (key) => {
+  const isUnchangedAfter = async (key) => {
     for (let i = 0; i < 3; i++) {
       await page.getByRole("slider", { name: "client-1 sleeps" }).first().press(key);
-      await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn))));
+      await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
     }
     return page.locator("#picture").evaluate((picture, was) => picture.isEqualNode(was), first);
   };
-  assert.equal(await pulled("PageUp"), false);
-  assert.equal(await pulled("PageDown"), true);
+  assert.equal(await isUnchangedAfter("PageUp"), false);
+  assert.equal(await isUnchangedAfter("PageDown"), true);
   clean(seen);
 });
 
 everywhere("in free play each field and button changes the run", { skip }, async () => {
-  const { page, seen } = await play();
+  const { page, seen } = await openPlayground();
   await page.getByText("A hint").click();
   assert.ok(await page.locator("#hint p").isVisible());
-  /** @param {string} place */
-  const field = (place) => page.locator(`[data-place="${place}"]`);
-  const acts = [
+  /** @param {string} name */
+  const field = (name) => page.locator(`[data-path="${name}"]`);
+  const actions = [
     () => page.getByLabel("Play freely").selectOption("write-after-pause"),
     () => page.getByRole("button", { name: "other luck" }).click(),
     () => field("clients").press("ArrowRight"),
@@ -222,18 +224,18 @@ everywhere("in free play each field and button changes the run", { skip }, async
     () => field("lock").selectOption("zk-seq"),
     () => field("workload").selectOption("transfer"),
   ];
-  for (const act of acts) {
+  for (const action of actions) {
     const before = await page.textContent("#digest");
-    await act();
+    await action();
     await page.locator("#digest", { hasNotText: String(before) }).waitFor({ timeout: 10000 })
-      .catch(() => assert.fail(`nothing came of ${act}`));
+      .catch(() => assert.fail(`the run did not change after ${action}`));
   }
-  assert.deepEqual(await faultsOf(page), []);
+  assert.deepEqual(await accessibilityViolations(page), []);
   clean(seen);
 });
 
-everywhere("a scenario that is dropped on the page opens, also a long one", { skip }, async () => {
-  const { page, seen } = await play();
+everywhere("a large scenario file opens when it is dropped on the page", { skip }, async () => {
+  const { page, seen } = await openPlayground();
   const text = fs.readFileSync(path.join(folder, "write-after-pause/scenario.toml"), "utf8");
   const dataTransfer = await page.evaluateHandle((content) => {
     const dropped = new DataTransfer();
@@ -241,19 +243,19 @@ everywhere("a scenario that is dropped on the page opens, also a long one", { sk
     return dropped;
   }, text);
   await page.dispatchEvent("main", "drop", { dataTransfer });
-  await page.locator("#lead", { hasText: "lost" }).waitFor();
+  await page.locator("#summary .tag.harm").waitFor();
   clean(seen);
 });
 
-test("a long run is told so far while it is pulled, and to its end when the hand rests", { skip }, async () => {
-  const { page, seen } = await play("#saved=key-by-build-fixed");
-  const moving = await page.getByRole("slider").first().evaluate(async (grip) => {
-    grip.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
-    const said = /** @type {HTMLElement} */ (document.getElementById("lead"));
-    const changes = await new Promise((told) => new MutationObserver(told).observe(said, { childList: true }));
-    return [...changes[0].addedNodes].map((node) => node.textContent).join("");
+test("a long run shows a preview during a drag, and then the full run", { skip }, async () => {
+  const { page, seen } = await openPlayground("#saved=key-by-build-fixed");
+  const preview = await page.getByRole("slider").first().evaluate(async (handle) => {
+    handle.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown" }));
+    const summary = /** @type {HTMLElement} */ (document.getElementById("summary"));
+    const changes = await new Promise((resolve) => new MutationObserver(resolve).observe(summary, { childList: true }));
+    return changes[0].addedNodes[0].className;
   });
-  assert.match(moving, /Nothing so far The first .* went well/);
-  await page.locator("#lead", { hasText: "Nothing went wrong" }).waitFor();
+  assert.equal(preview, "tag open", "a preview without a violation is undecided");
+  await page.locator("#summary .tag.fine").waitFor();
   clean(seen);
 });

@@ -1,5 +1,5 @@
-// A claim is tried on every screen: a desk, a projector and a phone, light and dark. What it leaves
-// there is kept as a picture in screenshots/SCREEN/, and printed into screenshots/paper/.
+// Runs a test at desktop, projector and phone sizes, in light and dark mode. The final state of the
+// page is saved as an image in screenshots/SCREEN/, and as a PDF in screenshots/paper/.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { createRequire } from "node:module";
@@ -13,8 +13,8 @@ const axe = fs.readFileSync(createRequire(import.meta.url).resolve("axe-core/axe
 export const sizes = { desk: { width: 1440, height: 900 }, projector: { width: 1024, height: 768 },
                        phone: { width: 390, height: 844 } };
 
-/** What axe finds. @param {Page} page @returns {Promise<string[]>} */
-export async function faultsOf(page) {
+/** Runs axe-core on the page. @param {Page} page @returns {Promise<string[]>} */
+export async function accessibilityViolations(page) {
   await page.evaluate(axe);
   return page.evaluate(async () => {
     const found = await /** @type {any} */ (window).axe.run(document, { resultTypes: ["violations"] });
@@ -22,8 +22,8 @@ export async function faultsOf(page) {
   });
 }
 
-/** What is wider than the screen, or than the paper. @param {Page} page */
-const tooWide = (page) => page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+/** Whether the page scrolls horizontally. @param {Page} page */
+const overflows = (page) => page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
 
 /** @param {Page} page @param {string} name */
 async function print(page, name) {
@@ -37,23 +37,23 @@ async function print(page, name) {
 const closeAll = () => Promise.all(browser.contexts().map((context) => context.close()));
 
 /**
- * As `test` of node:test, once for each screen.
- * @param {string} claim
+ * Like `test` of node:test, but runs once for each screen size and color scheme.
+ * @param {string} title
  * @param {[() => Promise<void>] | [import("node:test").TestOptions, () => Promise<void>]} rest
  */
-export function everywhere(claim, ...rest) {
+export function everywhere(title, ...rest) {
   const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest;
-  const name = claim.replace(/\W+/g, "-");
+  const name = title.replace(/\W+/g, "-");
   for (const [size, viewport] of Object.entries(sizes)) {
     for (const colorScheme of ["light", "dark"]) {
-      test(`${claim} (${size}, ${colorScheme})`, options, async () => {
+      test(`${title} (${size}, ${colorScheme})`, options, async () => {
         await closeAll();
         Object.assign(screen, { name: `${size}-${colorScheme}`, context: { viewport, colorScheme } });
         try {
           await body();
           const [page] = browser.contexts()[0].pages();
           await shot(page, name);
-          assert.equal(await tooWide(page), false, "nothing is wider than the screen");
+          assert.equal(await overflows(page), false, "nothing is wider than the screen");
           if (screen.name === "desk-dark") await print(page, name);
         } finally {
           Object.assign(screen, { name: "", context: {} });

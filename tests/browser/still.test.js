@@ -4,7 +4,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { after, test } from "node:test";
 import { browser, clean, folder, open, shot } from "./driver.js";
-import { everywhere, faultsOf } from "./screens.js";
+import { everywhere, accessibilityViolations } from "./screens.js";
 
 after(() => browser.close());
 const pages = { matrix: "matrix/index.html", campaign: "campaign/index.html", made: "campaign/failure.1.odds/odds.html",
@@ -13,7 +13,7 @@ const pages = { matrix: "matrix/index.html", campaign: "campaign/index.html", ma
 for (const [name, file] of Object.entries(pages)) {
   everywhere(`axe finds nothing in the page ${name}`, async () => {
     const { page, seen } = await open(file, { still: true });
-    assert.deepEqual(await faultsOf(page), []);
+    assert.deepEqual(await accessibilityViolations(page), []);
     clean(seen);
   });
 }

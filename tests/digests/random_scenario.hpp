@@ -1,5 +1,5 @@
 #pragma once
-// Scenarios of every lock, workload and fault, for builds to be compared by.
+// Generates scenarios that cover every lock, workload and fault, for comparing two builds.
 
 #include <array>
 #include <string>
@@ -20,7 +20,7 @@ inline Scenario random_scenario(std::uint64_t seed) {
   options.base.lock = std::string(random.pick(all_backends()).name);
   const Workload& workload = random.pick(all_workloads());
   options.base.workload = std::string(workload.name);
-  // Readers and writers need a lock that tells them apart.
+  // A workload with readers needs a read-write lock.
   if (workload.needs_readers && !find_backend(options.base.lock)->claims.readers) {
     options.base.workload = "counter";
   }

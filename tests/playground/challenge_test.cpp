@@ -1,6 +1,5 @@
 #include "playground/challenge.hpp"
 
-#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "playground/change.hpp"
@@ -8,11 +7,11 @@
 namespace lockstep::playground {
 namespace {
 
-Scenario with(const Challenge& challenge, const std::vector<Change>& changes) {
+Scenario start_with(const Challenge& challenge, const std::vector<Change>& changes) {
   Scenario scenario = challenge.start;
-  for (const auto& [place, value] : changes) {
-    const auto wrong = change(scenario, place, value);
-    EXPECT_EQ(wrong, std::nullopt) << challenge.name << ": " << place << " = " << value;
+  for (const auto& [path, value] : changes) {
+    const auto error = apply_change(scenario, path, value);
+    EXPECT_EQ(error, std::nullopt) << challenge.name << ": " << path << " = " << value;
   }
   return scenario;
 }
@@ -23,14 +22,14 @@ TEST(Challenges, ThereAreAtLeastSix) {
 
 TEST(Challenges, EachIsSolvedByItsStoredSolution) {
   for (const Challenge& challenge : all_challenges()) {
-    const Judgement judgement = judge(challenge, with(challenge, challenge.solution));
-    EXPECT_TRUE(judgement.solved) << challenge.name << ": " << judgement.why;
+    const AnswerResult result = check_answer(challenge, start_with(challenge, challenge.solution));
+    EXPECT_TRUE(result.solved) << challenge.name << ": " << result.reason;
   }
 }
 
-TEST(Challenges, NoneIsSolvedBeforeAnythingIsDone) {
+TEST(Challenges, NoneIsSolvedByItsStartScenario) {
   for (const Challenge& challenge : all_challenges()) {
-    EXPECT_FALSE(judge(challenge, challenge.start).solved) << challenge.name;
+    EXPECT_FALSE(check_answer(challenge, challenge.start).solved) << challenge.name;
   }
 }
 
@@ -38,56 +37,56 @@ TEST(Challenges, NoNearMissPasses) {
   for (const Challenge& challenge : all_challenges()) {
     EXPECT_FALSE(challenge.near_misses.empty()) << challenge.name;
     for (std::size_t i = 0; i < challenge.near_misses.size(); ++i) {
-      EXPECT_FALSE(judge(challenge, with(challenge, challenge.near_misses[i])).solved)
+      EXPECT_FALSE(check_answer(challenge, start_with(challenge, challenge.near_misses[i])).solved)
           << challenge.name << ", near miss " << i + 1;
     }
   }
 }
 
-TEST(Challenges, WhatHasToStayCantBeChangedForASolution) {
+TEST(Challenges, AnAnswerThatChangesAFixedValueIsRejected) {
   for (const Challenge& challenge : all_challenges()) {
-    Scenario answer = with(challenge, challenge.solution);
+    Scenario answer = start_with(challenge, challenge.solution);
     answer.seed += 1000;
-    EXPECT_FALSE(judge(challenge, answer).solved) << challenge.name;
-    EXPECT_EQ(within_the_rules(challenge, answer).seed, challenge.start.seed);
+    EXPECT_FALSE(check_answer(challenge, answer).solved) << challenge.name;
+    EXPECT_EQ(constrain_to_rules(challenge, answer).seed, challenge.start.seed);
   }
 }
 
-TEST(Challenges, ADetourLeavesNoTraces) {
+TEST(Challenges, EarlierEditsDoNotAffectTheSolution) {
   for (const Challenge& challenge : all_challenges()) {
     Scenario scenario = challenge.start;
-    for (const Challenge::Free& free : challenge.free) {
-      for (const std::string& word : free.words) {
-        ASSERT_EQ(change(scenario, free.place, word), std::nullopt) << challenge.name;
-        scenario = within_the_rules(challenge, scenario);
+    for (const Challenge::EditableField& field : challenge.editable) {
+      for (const std::string& word : field.allowed) {
+        ASSERT_EQ(apply_change(scenario, field.path, word), std::nullopt) << challenge.name;
+        scenario = constrain_to_rules(challenge, scenario);
       }
     }
-    for (const auto& [place, value] : challenge.solution) {
-      ASSERT_EQ(change(scenario, place, value), std::nullopt) << challenge.name;
-      scenario = within_the_rules(challenge, scenario);
+    for (const auto& [path, value] : challenge.solution) {
+      ASSERT_EQ(apply_change(scenario, path, value), std::nullopt) << challenge.name;
+      scenario = constrain_to_rules(challenge, scenario);
     }
-    EXPECT_TRUE(judge(challenge, scenario).solved) << challenge.name;
+    EXPECT_TRUE(check_answer(challenge, scenario).solved) << challenge.name;
   }
 }
 
-TEST(Challenges, AFileWithoutAGoalIsRefused) {
-  const auto read = read_challenge("9.toml", R"(title = "a"
+TEST(Challenges, AFileWithoutAGoalIsRejected) {
+  const std::string without_goal = R"(title = "a"
 ask = "b"
 hint = "c"
 praise = "d"
 scenario = "write-after-pause"
 free = [{place = "lock"}]
 [solution]
-"lock" = "redis-setpx")");
-  ASSERT_FALSE(read.has_value());
-  EXPECT_EQ(read.error().text, "there is no goal");
+"lock" = "redis-setpx")";
+  EXPECT_FALSE(read_challenge("9.toml", without_goal).has_value());
+  EXPECT_TRUE(read_challenge("9.toml", "keeps = ['no-lost-update']\n" + without_goal).has_value());
 }
 
-TEST(Challenges, ALengthThatIsPulledTooFarStopsAtItsLimit) {
+TEST(Challenges, ADurationIsClampedToItsLimit) {
   const Challenge& challenge = all_challenges().at(2);
-  const Scenario far = with(challenge, {{"lock_settings.lease", "50s"}});
-  EXPECT_FALSE(judge(challenge, far).solved);
-  EXPECT_EQ(within_the_rules(challenge, far).lock_settings.duration("lease"), 30s);
+  const Scenario too_long = start_with(challenge, {{"lock_settings.lease", "50s"}});
+  EXPECT_FALSE(check_answer(challenge, too_long).solved);
+  EXPECT_EQ(constrain_to_rules(challenge, too_long).lock_settings.duration("lease"), 30s);
 }
 
 }  // namespace

@@ -1,22 +1,22 @@
-# shellcheck shell=bash disable=SC2154  # root and jobs are given by ./dev
-# The heart of Lockstep for browsers, in one page. Sourced by ./dev.
+# shellcheck shell=bash disable=SC2154  # root and jobs are set by ./dev
+# `./dev playground`: builds the simulator as WebAssembly in one HTML page. Sourced by ./dev.
 
 do_playground() {
-  local folder=$root/build/playground
+  local build_dir=$root/build/playground
   need program playground
-  [[ -d $folder/lua/src ]] || fetch_lua "$folder"
-  cmake -S "$root" -B "$folder" -G Ninja --log-level=NOTICE -DLOCKSTEP_PLAYGROUND=ON \
-    --toolchain "$root/playground/wasm/toolchain.cmake" -DLOCKSTEP_LUA="$folder/lua" >&2
+  [[ -d $build_dir/lua/src ]] || fetch_lua "$build_dir"
+  cmake -S "$root" -B "$build_dir" -G Ninja --log-level=NOTICE -DLOCKSTEP_PLAYGROUND=ON \
+    --toolchain "$root/playground/wasm/toolchain.cmake" -DLOCKSTEP_LUA="$build_dir/lua" >&2
   compile playground
-  say "Made build/playground/playground.html ($(du -h "$folder/playground.html" | cut -f 1)): lockstep playground opens it"
+  say "Made build/playground/playground.html ($(du -h "$build_dir/playground.html" | cut -f 1)): lockstep playground opens it"
 }
 
-# The library that Debian has is for this machine only: its source is compiled for the browser. apt's
-# own lists stay as they are, for most machines have none of sources.
+# Fetches Lua's source package, because Debian's Lua library is not built for WebAssembly. It uses
+# private package lists, because most machines have no deb-src entries.
 fetch_lua() {
   local work=$1/apt key=/usr/share/keyrings/debian-archive-keyring.gpg options
   mkdir -p "$work/lists/partial"
-  # shellcheck disable=SC2016  # apt-get fills them in
+  # shellcheck disable=SC2016  # apt-get expands these placeholders
   apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
     sed -n "s|^Debian |deb-src [signed-by=$key] |p" | sort -u >"$work/sources.list"
   options=(-q -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null

@@ -1,5 +1,5 @@
-// Throws and catches in every way that the sources do. What it prints is to be the same on
-// WebAssembly, where exceptions are our own (playground/wasm/exceptions.cpp), as it is here.
+// Throws and catches in every way that Lockstep does. exceptions.sh checks that the output is the
+// same natively and on WebAssembly, which uses playground/wasm/exceptions.cpp.
 #include <cstdio>
 #include <exception>
 #include <stdexcept>
@@ -7,11 +7,11 @@
 
 namespace {
 
-struct Told {
-  explicit Told(const char* what) : name(what) {}
-  Told(const Told&) = delete;
-  Told& operator=(const Told&) = delete;
-  ~Told() { std::printf("~%s ", name); }
+struct DestructorLog {
+  explicit DestructorLog(const char* what) : name(what) {}
+  DestructorLog(const DestructorLog&) = delete;
+  DestructorLog& operator=(const DestructorLog&) = delete;
+  ~DestructorLog() { std::printf("~%s ", name); }
   const char* name;
 };
 
@@ -26,7 +26,7 @@ struct Second {
 struct Both : First, Second {};
 
 [[gnu::noinline]] void inner(int what) {
-  const Told told("inner");
+  const DestructorLog log("inner");
   switch (what) {
     case 0: throw std::invalid_argument("a logic_error");
     case 1: throw std::string("a string");
@@ -39,15 +39,15 @@ struct Both : First, Second {};
 
 [[gnu::noinline]] void outer(int what) {
   try {
-    const Told told("outer");
+    const DestructorLog log("outer");
     inner(what);
   } catch (const std::string& text) {
     std::printf("%s ", text.c_str());
   } catch (const std::logic_error& error) {
-    std::printf("%s, thrown again ", error.what());
+    std::printf("%s, rethrown ", error.what());
     throw;
-  } catch (const Second& base) {  // which does not begin where the object does
-    std::printf("the second base of it: %d ", base.two);
+  } catch (const Second& base) {  // a base class at a nonzero offset
+    std::printf("second base: %d ", base.two);
   }
 }
 
@@ -69,7 +69,7 @@ void keep_and_throw_later() {
     try {
       throw;
     } catch (const std::exception& again) {
-      std::printf("and again: %s, in the air: %d\n", again.what(), std::uncaught_exceptions());
+      std::printf("and again: %s, uncaught: %d\n", again.what(), std::uncaught_exceptions());
     }
   }
   try {
@@ -85,7 +85,7 @@ int main() {
   for (int what = 0; what < 6; ++what) {
     try {
       outer(what);
-      std::printf("went on\n");
+      std::printf("returned\n");
     } catch (const std::exception& error) {
       std::printf("%s\n", error.what());
     } catch (...) {

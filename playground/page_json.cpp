@@ -1,4 +1,4 @@
-#include "playground/told.hpp"
+#include "playground/page_json.hpp"
 
 #include <fmt/core.h>
 
@@ -10,8 +10,8 @@
 #include "harness/run.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "playground/challenge.hpp"
-#include "playground/grips.hpp"
-#include "playground/saved.hpp"
+#include "playground/drag_handles.hpp"
+#include "playground/scenarios.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/moments.hpp"
 #include "reports/html/picture/picture.hpp"
@@ -30,8 +30,8 @@ std::int64_t in_ms(WorldTime at) {
   return in_ms(at.time_since_epoch());
 }
 
-/// Lengths of time are whole milliseconds.
-struct Write {
+/// A visitor that writes a setting's value. Durations are written as whole milliseconds.
+struct SettingWriter {
   JsonWriter& json;
 
   void operator()(bool flag) const { json.value(flag); }
@@ -41,7 +41,7 @@ struct Write {
 };
 
 void write_parameters(JsonWriter& json, const std::vector<Parameter>& parameters) {
-  constexpr std::string_view kinds[] = {"flag", "number", "length", "text"};
+  constexpr std::string_view kinds[] = {"flag", "number", "duration", "text"};
   json.key("settings").array();
   for (const Parameter& parameter : parameters) {
     json.object().field("name", parameter.name).field("meaning", parameter.meaning);
@@ -106,11 +106,11 @@ void write_challenges(JsonWriter& json) {
   json.key("challenges").array();
   for (const Challenge& challenge : all_challenges()) {
     json.object().field("name", challenge.name).field("title", challenge.title);
-    json.field("ask", challenge.ask).field("hint", challenge.hint);
-    json.field("praise", challenge.praise).key("free").array();
-    for (const Challenge::Free& free : challenge.free) {
-      json.object().field("place", free.place).field("least", free.least).field("most", free.most);
-      json.field("words", free.words).end();
+    json.field("goal", challenge.goal).field("hint", challenge.hint);
+    json.field("takeaway", challenge.takeaway).key("editable").array();
+    for (const Challenge::EditableField& field : challenge.editable) {
+      json.object().field("path", field.path).field("min", field.min).field("max", field.max);
+      json.field("allowed", field.allowed).end();
     }
     json.end().end();
   }
@@ -121,12 +121,12 @@ void write_settings(JsonWriter& json, std::string_view name, const Settings& set
   json.key(name).object();
   for (const Settings::Entry& entry : settings.entries()) {
     json.key(entry.name);
-    std::visit(Write{json}, entry.value);
+    std::visit(SettingWriter{json}, entry.value);
   }
   json.end();
 }
 
-void write_scenario_of(JsonWriter& json, const Scenario& scenario) {
+void write_scenario_fields(JsonWriter& json, const Scenario& scenario) {
   json.key("scenario").object().field("lock", scenario.lock).field("workload", scenario.workload);
   json.field("resource", name_of(scenario.resource)).field("clients", scenario.clients);
   json.field("duration", in_ms(scenario.duration)).field("seed", std::to_string(scenario.seed));
@@ -141,25 +141,28 @@ void write_scenario_of(JsonWriter& json, const Scenario& scenario) {
   json.end().end();
 }
 
-void write_grips(JsonWriter& json, const Outcome& outcome) {
-  json.key("grips").array();
-  for (const DragHandle& grip : drag_handles_of(outcome)) {
-    json.object().field("place", grip.place).field("name", grip.name).field("text", grip.text);
-    json.field("lane", grip.lane).field("from", in_ms(grip.from)).field("to", in_ms(grip.to)).end();
+void write_drag_handles(JsonWriter& json, const Outcome& outcome) {
+  json.key("handles").array();
+  for (const DragHandle& handle : drag_handles_of(outcome)) {
+    json.object().field("path", handle.path).field("name", handle.name).field("text", handle.text);
+    json.field("lane", handle.lane)
+        .field("from", in_ms(handle.from))
+        .field("to", in_ms(handle.to))
+        .end();
   }
   json.end();
 }
 
-/// A run gives up here only at the end of a glance.
-reports::Summary upshot_so_far(const Outcome& outcome) {
-  reports::Summary upshot = reports::upshot(outcome);
-  if (outcome.gave_up.empty()) return upshot;
-  if (upshot.undecided) {
-    upshot.title = "Nothing so far";
-    upshot.text = fmt::format("The first {} went well.", reports::spoken(outcome.stats.simulated));
+/// The summary of a full run or of a preview. In the playground, only a preview ends early.
+reports::Summary summary_so_far(const Outcome& outcome) {
+  reports::Summary summary = reports::upshot(outcome);
+  if (outcome.gave_up.empty()) return summary;
+  if (summary.undecided) {
+    summary.title = "Nothing so far";
+    summary.text = fmt::format("The first {} went well.", reports::spoken(outcome.stats.simulated));
   }
-  if (upshot.severity != reports::Severity::harm) upshot.text += " Hold still for the rest.";
-  return upshot;
+  if (summary.severity != reports::Severity::harm) summary.text += " Hold still for the rest.";
+  return summary;
 }
 
 }  // namespace
@@ -176,21 +179,21 @@ std::string choices_as_json() {
   return json.text();
 }
 
-std::string told_as_json(const Outcome& outcome) {
-  const reports::Summary upshot = upshot_so_far(outcome);
+std::string outcome_as_json(const Outcome& outcome) {
+  const reports::Summary summary = summary_so_far(outcome);
   const reports::Picture picture(outcome);
   JsonWriter json(0);
   json.object().field("digest", fmt::format("{:016x}", outcome.digest));
-  json.field("gravity", name_of(upshot.severity)).field("title", upshot.title);
-  json.field("lead", tag_of(upshot) + " " + picture.named(upshot.text));
+  json.field("severity", name_of(summary.severity)).field("title", summary.title);
+  json.field("summary", tag_of(summary) + " " + picture.named(summary.text));
   json.field("picture", picture.empty() ? "" : picture.html());
   json.key("moments").array();
   for (const reports::Moment& moment : reports::scene_of(outcome).moments) {
     json.value(in_ms(moment.from));
   }
   json.end();
-  write_grips(json, outcome);
-  write_scenario_of(json, outcome.scenario);
+  write_drag_handles(json, outcome);
+  write_scenario_fields(json, outcome.scenario);
   const NodeNames names = node_names(outcome.scenario);
   json.key("nodes").array();
   for (const auto* nodes : {&names.clients, &names.servers, &names.resources}) {

@@ -1,4 +1,4 @@
-#include "playground/saved.hpp"
+#include "playground/scenarios.hpp"
 
 #include <fmt/core.h>
 
@@ -13,7 +13,7 @@
 namespace lockstep::playground {
 namespace {
 
-FileResult<Scenario> checked(const ScenarioFile& file) {
+FileResult<Scenario> validated(const ScenarioFile& file) {
   Scenario scenario = file.scenario;
   const Backend* backend = find_backend(scenario.lock);
   const Workload* workload = find_workload(scenario.workload);
@@ -36,7 +36,7 @@ FileResult<Scenario> checked(const ScenarioFile& file) {
   return scenario;
 }
 
-std::vector<SavedPair> read_all() {
+std::vector<SavedPair> read_built_in_scenarios() {
   std::vector<SavedPair> all;
   for (const scenario_files::File& file : scenario_files::files) {
     FileResult<SavedScenario> pair = read_saved_scenario(file.text);
@@ -54,21 +54,21 @@ std::vector<SavedPair> read_all() {
 
 }  // namespace
 
-FileResult<Scenario> read(std::string_view text) {
+FileResult<Scenario> load_scenario(std::string_view text) {
   const FileResult<ScenarioFile> file = read_scenario(text);
   if (!file) return misread(file.error());
-  return checked(*file);
+  return validated(*file);
 }
 
 const std::vector<SavedPair>& saved_pairs() {
-  static const std::vector<SavedPair> all = read_all();
+  static const std::vector<SavedPair> all = read_built_in_scenarios();
   return all;
 }
 
-FileResult<Scenario> saved(std::string_view name) {
+FileResult<Scenario> load_saved_scenario(std::string_view name) {
   for (const SavedPair& pair : saved_pairs()) {
-    if (name == pair.name) return checked(pair.broken);
-    if (name == pair.name + "-fixed") return checked(pair.fixed);
+    if (name == pair.name) return validated(pair.broken);
+    if (name == pair.name + "-fixed") return validated(pair.fixed);
   }
   return misread(whole_file, fmt::format("there is no saved scenario \"{}\"", name));
 }
