@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Sweeps four locks with two builds of the program, in turns, and prints how many times the second
-# one's runs a second are those of the first, by processor time: bench/sweeps.sh OLD NEW [ROUNDS].
+# Compares two builds of lockstep on sweeps of four locks. It alternates between the builds, and
+# prints the speedup of NEW over OLD by CPU time.
+# Usage: bench/sweeps.sh OLD NEW [ROUNDS]
 set -euo pipefail
 
 old=$1 new=$2 rounds=${3:-15}
 TIMEFORMAT='%U %S'
 
-# seconds PROGRAM LOCK RUNS
+# seconds PROGRAM LOCK RUNS: prints the CPU time of one sweep.
 seconds() {
   { time "$1" sweep "$2" --runs "$3" --faults gc-pause,partition --no-shrink -j 1 -q >/dev/null 2>&1 ||
     [[ $? == 1 ]]; } 2>&1 | awk '{ print $1 + $2 }'

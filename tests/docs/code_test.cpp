@@ -1,4 +1,4 @@
-// Code that the guide shows is code that is compiled.
+// Checks that each code block in the guide is quoted from a file that is compiled.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,18 +11,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
-TEST(Guide, EveryBlockOfCodeStandsInAFileThatIsCompiled) {
+TEST(Guide, EveryCodeBlockIsQuotedFromACompiledFile) {
   const fs::path root = LOCKSTEP_SOURCE_DIR;
   const std::set<std::string> code = {"cpp", "cmake", "json", "yaml"};
   std::size_t blocks = 0;
   for (const auto& entry : fs::directory_iterator(root / "docs" / "guide")) {
-    for (const Block& block : blocks_of(content(entry.path()))) {
+    for (const Block& block : blocks_of(read_file(entry.path()))) {
       if (!code.contains(block.language)) continue;
-      ASSERT_TRUE(block.mark.starts_with("from ")) << entry.path() << ":" << block.line;
-      const std::string file = block.mark.substr(5);
+      ASSERT_TRUE(block.marker.starts_with("from ")) << entry.path() << ":" << block.line;
+      const std::string file = block.marker.substr(5);
       std::string text;
       for (const std::string& line : block.lines) text += line + "\n";
-      EXPECT_THAT(content(root / file), testing::HasSubstr(text)) << entry.path() << ": " << file;
+      EXPECT_THAT(read_file(root / file), testing::HasSubstr(text)) << entry.path() << ": " << file;
       ++blocks;
     }
   }

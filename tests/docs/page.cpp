@@ -7,7 +7,7 @@
 namespace lockstep::pages {
 namespace {
 
-constexpr std::string_view elided = "...";
+constexpr std::string_view ellipsis = "...";
 
 std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines;
@@ -19,13 +19,13 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-std::vector<std::string> without_blank_end(std::vector<std::string> lines) {
+std::vector<std::string> without_trailing_blanks(std::vector<std::string> lines) {
   while (!lines.empty() && lines.back().empty()) lines.pop_back();
   return lines;
 }
 
-/// "from a.cpp" of "<!-- from a.cpp -->".
-std::string mark_in(const std::string& line) {
+/// Returns "from a.cpp" for "<!-- from a.cpp -->".
+std::string marker_in(const std::string& line) {
   const bool comment = line.starts_with("<!-- ") && line.ends_with(" -->");
   return comment ? line.substr(5, line.size() - 9) : "";
 }
@@ -37,7 +37,7 @@ std::string whole_command(const std::vector<std::string>& lines, std::size_t& at
   return command;
 }
 
-void add_session(const Block& block, std::vector<Step>& steps) {
+void add_console_steps(const Block& block, std::vector<Step>& steps) {
   for (std::size_t i = 0; i < block.lines.size(); ++i) {
     const std::size_t line = block.line + i;
     if (block.lines[i].starts_with("$ ")) {
@@ -55,36 +55,36 @@ void add_commands(const Block& block, std::vector<Step>& steps) {
   }
 }
 
-/// Is `line` the shown one, whose "..." may be anything?
-bool matches(std::string_view shown, std::string_view line) {
-  const std::size_t gap = shown.find(elided);
-  if (gap == std::string_view::npos) return shown == line;
-  if (!line.starts_with(shown.substr(0, gap))) return false;
-  const std::string_view rest = shown.substr(gap + elided.size());
+/// Whether `line` matches the expected line, in which "..." matches any text.
+bool matches(std::string_view expected, std::string_view line) {
+  const std::size_t gap = expected.find(ellipsis);
+  if (gap == std::string_view::npos) return expected == line;
+  if (!line.starts_with(expected.substr(0, gap))) return false;
+  const std::string_view rest = expected.substr(gap + ellipsis.size());
   for (std::size_t from = gap; from <= line.size(); ++from) {
     if (matches(rest, line.substr(from))) return true;
   }
   return false;
 }
 
-/// Looks for shown[i...] in said[j...], and notes how far it came.
-bool follows(const std::vector<std::string>& shown, std::size_t i,
-             const std::vector<std::string>& said, std::size_t j, std::size_t& furthest) {
+/// Matches expected[i...] against output[j...]. `furthest` records the last expected line reached.
+bool matches_from(const std::vector<std::string>& expected, std::size_t i,
+                  const std::vector<std::string>& output, std::size_t j, std::size_t& furthest) {
   furthest = std::max(furthest, i);
-  if (i == shown.size()) return j == said.size();
-  if (shown[i] != elided) {
-    return j < said.size() && matches(shown[i], said[j]) &&
-           follows(shown, i + 1, said, j + 1, furthest);
+  if (i == expected.size()) return j == output.size();
+  if (expected[i] != ellipsis) {
+    return j < output.size() && matches(expected[i], output[j]) &&
+           matches_from(expected, i + 1, output, j + 1, furthest);
   }
-  for (std::size_t from = j; from <= said.size(); ++from) {
-    if (follows(shown, i + 1, said, from, furthest)) return true;
+  for (std::size_t from = j; from <= output.size(); ++from) {
+    if (matches_from(expected, i + 1, output, from, furthest)) return true;
   }
   return false;
 }
 
 }  // namespace
 
-std::string content(const std::filesystem::path& file) {
+std::string read_file(const std::filesystem::path& file) {
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
   return text.str();
@@ -100,11 +100,11 @@ std::vector<Block> blocks_of(const std::string& page) {
     const bool indented = !fenced && line.starts_with("    ");
     if (line.starts_with("```")) {
       fenced = !fenced;
-      if (fenced) blocks.push_back({i + 2, line.substr(3), mark_in(before), {}});
+      if (fenced) blocks.push_back({i + 2, line.substr(3), marker_in(before), {}});
     } else if (fenced) {
       blocks.back().lines.push_back(line);
     } else if (indented) {
-      if (!before.starts_with("    ")) blocks.push_back({i + 1, "typed", "", {}});
+      if (!before.starts_with("    ")) blocks.push_back({i + 1, "indented", "", {}});
       blocks.back().lines.push_back(line.substr(4));
     }
     before = line;
@@ -115,11 +115,11 @@ std::vector<Block> blocks_of(const std::string& page) {
 std::vector<Step> steps_of(const std::vector<Block>& blocks) {
   std::vector<Step> steps;
   for (const Block& block : blocks) {
-    if (block.mark.starts_with("file ")) {
-      steps.push_back({block.line, block.mark.substr(5), "", block.lines});
+    if (block.marker.starts_with("file ")) {
+      steps.push_back({block.line, block.marker.substr(5), "", block.lines});
     } else if (block.language == "console") {
-      add_session(block, steps);
-    } else if (block.language == "typed") {
+      add_console_steps(block, steps);
+    } else if (block.language == "indented") {
       add_commands(block, steps);
     }
   }
@@ -139,12 +139,13 @@ std::vector<std::string> mentions_in(const std::string& page) {
   return found;
 }
 
-std::string difference(const std::vector<std::string>& shown, const std::string& said) {
+std::string output_mismatch(const std::vector<std::string>& expected, const std::string& output) {
   std::size_t furthest = 0;
-  const std::vector<std::string> wanted = without_blank_end(shown);
-  if (follows(wanted, 0, without_blank_end(lines_of(said)), 0, furthest)) return "";
-  if (furthest == wanted.size()) return "the page does not show the end of this:\n" + said;
-  return "the page shows\n" + wanted[furthest] + "\nand this was said:\n" + said;
+  const std::vector<std::string> trimmed = without_trailing_blanks(expected);
+  if (matches_from(trimmed, 0, without_trailing_blanks(lines_of(output)), 0, furthest)) return "";
+  if (furthest == trimmed.size())
+    return "the page does not show the end of this output:\n" + output;
+  return "the page shows\n" + trimmed[furthest] + "\nbut the output was:\n" + output;
 }
 
 }  // namespace lockstep::pages

@@ -1,5 +1,5 @@
 #pragma once
-// A page of the manual as a reader uses it: what it invites to type, and what is then to be seen.
+// Extracts the commands, their expected output and the example files from a Markdown page.
 
 #include <cstddef>
 #include <filesystem>
@@ -8,34 +8,33 @@
 
 namespace lockstep::pages {
 
-/// A fenced block, or one that is indented by four spaces, which holds commands and has no mark.
+/// A fenced code block, or a block of commands that is indented by four spaces.
 struct Block {
-  std::size_t line = 0;  // of its first line in the page, from 1
-  std::string language;  // "console", "cpp", "": as after the fence; "typed" when indented
-  std::string mark;      // "from a.cpp": the comment right before its fence
+  std::size_t line = 0;  // the line number of its first line, from 1
+  std::string language;  // the word after the fence, or "indented"
+  std::string marker;    // the HTML comment before the fence: "from a.cpp"
   std::vector<std::string> lines;
 };
 
-/// Something that a reader does, in the order of the page.
+/// One action of a reader: writing a file or running a command.
 struct Step {
   std::size_t line = 0;
-  std::string file;                // written with these lines, or
-  std::string command;             // typed, as printed; continued lines are joined
-  std::vector<std::string> lines;  // the content, or what the page shows of the answer
+  std::string file;                // the file to write; empty for a command
+  std::string command;             // with its continuation lines
+  std::vector<std::string> lines;  // the file's content, or the command's expected output
 };
 
-std::string content(const std::filesystem::path& file);
+std::string read_file(const std::filesystem::path& file);
 std::vector<Block> blocks_of(const std::string& page);
 
-/// A block marked `<!-- file NAME -->` is a file that the reader writes.
+/// A block after `<!-- file NAME -->` becomes a step that writes that file.
 std::vector<Step> steps_of(const std::vector<Block>& blocks);
 
-/// Every other mention of a command, `lockstep sweep LOCK --faults a,b` in a sentence or a line of
-/// a script: the words up to its end.
+/// Returns the `lockstep` commands that the page mentions in inline code or in a script.
 std::vector<std::string> mentions_in(const std::string& page);
 
-/// Why this is not what the page shows, or "". A shown "..." stands for any text within its line,
-/// and alone in a line for any number of lines. Everything else is to be there, and nothing more.
-std::string difference(const std::vector<std::string>& shown, const std::string& said);
+/// Describes how the output differs from the expected lines, or returns "" if it matches. "..."
+/// matches any text within a line. On a line of its own, it matches any number of lines.
+std::string output_mismatch(const std::vector<std::string>& expected, const std::string& output);
 
 }  // namespace lockstep::pages

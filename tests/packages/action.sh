@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The steps of action.yml, with a release that is a folder here: action.sh
+# Tests the steps of action.yml, with a local directory in place of GitHub's releases.
 set -euo pipefail
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 work=$(mktemp -d)
@@ -7,7 +7,7 @@ trap 'rm -rf "$work"' EXIT
 version=$(sed -n 's/^project(lockstep VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=lockstep-$version-linux-$(uname -m)
 
-# GitHub unpacks an action into a folder of this form.
+# GitHub unpacks an action into a directory of this form.
 action=$work/_actions/somebody/lockstep/v$version
 mkdir -p "$action/tools/packaging"
 cp "$source/tools/packaging/action.sh" "$action/tools/packaging/"
@@ -17,11 +17,11 @@ export GITHUB_SERVER_URL=file://$work/github GITHUB_OUTPUT=$work/output GITHUB_P
 export GITHUB_ENV=$work/env RUNNER_TOOL_CACHE=$work/tools
 release=$work/github/somebody/lockstep/releases/download/v$version
 
-# What a step has written for the next, by its name.
+# output NAME: prints the last value that a step wrote for that output.
 output() { sed -n "s/^$1=//p" "$GITHUB_OUTPUT" | tail -n 1; }
 expect() { [[ $1 == "$2" ]] || { echo "line ${BASH_LINENO[0]}: \"$1\", not \"$2\""; exit 1; }; }
 
-# Without a release: a key that depends on the sources and on nothing else.
+# Without a release, the action must build, and its cache key depends only on the sources.
 "$action/tools/packaging/action.sh" get 2>/dev/null
 expect "$(output built)" no
 key=$(output key)
@@ -29,9 +29,9 @@ key=$(output key)
 expect "$(output key)" "$key"
 echo '# changed' >>"$action/CMakeLists.txt"
 "$action/tools/packaging/action.sh" get 2>/dev/null
-[[ $(output key) != "$key" ]] || { echo "other sources, and the same key"; exit 1; }
+[[ $(output key) != "$key" ]] || { echo "the key did not change with the sources"; exit 1; }
 
-# With one.
+# With a release, the action downloads it.
 mkdir -p "$release" "$work/$name/bin" "$work/$name/lib/cmake/lockstep"
 printf '#!/bin/sh\necho "lockstep %s"\n' "$version" >"$work/$name/bin/lockstep"
 chmod +x "$work/$name/bin/lockstep"
@@ -42,4 +42,4 @@ expect "$(output built)" yes
 expect "$(env -u CXX "$action/tools/packaging/action.sh" use)" "lockstep $version"
 expect "$(cat "$GITHUB_PATH")" "$(output folder)/bin"
 ! command -v g++-12 >/dev/null || expect "$(cat "$GITHUB_ENV")" CXX=g++-12
-echo "the action takes the release, and tells what to build where there is none"
+echo "the action uses the release if there is one, and otherwise asks for a build"

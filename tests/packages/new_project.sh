@@ -1,11 +1,11 @@
 #!/bin/sh
-# What the guide does with a new project, in a folder of its own. FETCH may name a git URL that the
-# project fetches Lockstep from.
+# Follows the guide: creates, builds and tests a new lock project in a temporary directory. If FETCH
+# is set, the project fetches Lockstep from that git URL.
 set -eux
 cd "$(mktemp -d)"
 lockstep=lockstep
 if [ -n "${FETCH:-}" ]; then
-  # Nothing is installed: the project's own build makes the command.
+  # Lockstep is not installed, so use the command that the project's own build produces.
   cp -r /new_project mine
   cd mine
   sed "s|https://github.com/OWNER/lockstep|$FETCH|; s/v0.1.0/HEAD/" /fetch.cmake >fetch.cmake
@@ -20,5 +20,5 @@ cmake --build build --parallel "$(nproc)"
 ctest --test-dir build --output-on-failure
 code=0
 $lockstep sweep --plugin build/libmine.so mine --faults gc-pause --runs 200 || code=$?
-test $code = 1 # the gap that it was written with
+test $code = 1 # the template has a deliberate bug
 $lockstep ci --plugin build/libmine.so

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the tarball's command beside glibc and nothing else, then in a fresh Debian, where a new project
-# is built against the unpacked folder: tarball.sh FILE [SUITE]. 77: not possible here.
+# Runs the tarball's command in a chroot that has only glibc. Then builds and tests a new project
+# against the unpacked tarball, in a fresh Debian chroot.
+# Usage: tarball.sh FILE [SUITE]. Exits with 77 if this machine cannot run the test.
 set -euo pipefail
 # shellcheck source=tests/packages/clean_root.sh
 source "$(dirname "${BASH_SOURCE[0]}")/clean_root.sh"
@@ -8,27 +9,27 @@ tarball=$1
 
 enter_root "${2:-}"
 
-# A root with the files of libc6, /proc (where a program learns its own place), a folder to write into,
-# and not even a shell.
+# This chroot has only libc6, /tmp and /proc, where the program finds its own path. It has no shell.
 bare=$root/bare
 mkdir -p "$bare"/{usr/lib,usr/lib64,proc,tmp,lockstep}
 mount -t proc proc "$bare/proc"
 ln -s usr/lib usr/lib64 "$bare"
-inside sh -c 'dpkg -L libc6 | grep "\.so[.0-9]*$" | xargs cp --parents --dereference --target-directory=/bare'
+inside sh -c 'dpkg -L libc6 | grep "\.so[.0-9]*$" |
+  xargs cp --parents --dereference --target-directory=/bare'
 tar -xzf "$tarball" -C "$bare/lockstep" --strip-components=1
-chroot "$bare" /lockstep/bin/lockstep demo -o /tmp/demo >"$work/said" 2>&1 ||
-  { tail -n 40 "$work/said"; exit 1; }
-grep -q 'belief-exclusion' "$work/said"
+chroot "$bare" /lockstep/bin/lockstep demo -o /tmp/demo >"$work/output" 2>&1 ||
+  { tail -n 40 "$work/output"; exit 1; }
+grep -q 'belief-exclusion' "$work/output"
 umount "$bare/proc"
 rm -rf --one-file-system "$bare"
 
-# As somebody has it who unpacks it at home.
-mkdir "$root/home/somebody"
-tar -xzf "$tarball" -C "$root/home/somebody"
-bin=$(cd "$root" && echo home/somebody/lockstep-*/bin)
+# A user unpacks the tarball in their home directory.
+mkdir "$root/home/user"
+tar -xzf "$tarball" -C "$root/home/user"
+bin=$(cd "$root" && echo home/user/lockstep-*/bin)
 quietly "/$bin/lockstep" demo -o /tmp/demo
 quietly "/$bin/lockstep" sweep redis-setpx --faults gc-pause --runs 50 --expect violation -q
 compiler=g++-$(sed -n 's/.*GNU \([0-9]*\).*/\1/p' "$root/${bin%/bin}"/lib/cmake/lockstep/lockstep-made-by.cmake)
-installs "$compiler" cmake make
-judge_new_project PATH="/$bin:/usr/bin:/bin" CXX="$compiler"
-echo "$suite: the tarball ran beside glibc alone and in a fresh root, and a project was built and judged"
+apt_install "$compiler" cmake make
+test_new_project PATH="/$bin:/usr/bin:/bin" CXX="$compiler"
+echo "$suite: the tarball needs only glibc, and a project was built against it and tested"

@@ -1,4 +1,4 @@
-// A connection goes to a port, and is refused where nobody listens on it.
+// Tests ports: a connection is refused unless the peer listens on its port.
 #include <gmock/gmock.h>
 
 #include "tests/sim/plays.hpp"
@@ -8,8 +8,8 @@ namespace {
 
 using testing::ElementsAre;
 
-/// What becomes of a connection to each of `ports`, one after the other.
-struct Knocker {
+/// A client that connects to each of `ports` in turn, and logs each result.
+struct PortProbe {
   World& world;
   Log& log;
   NodeId peer;
@@ -28,44 +28,44 @@ Task<void> listen_on_80(Env& env) {
   return idle(env);
 }
 
-TEST(Ports, AreRefusedWhereNobodyListensOnThem) {
+TEST(Ports, AConnectionToAClosedPortIsRefused) {
   World world(exact(1ms));
   Log log;
   const Node& server = world.add("server", listen_on_80);
-  world.add("client", Knocker{world, log, server.id(), {80, 81, 80}});
+  world.add("client", PortProbe{world, log, server.id(), {80, 81, 80}});
   world.run_until(at(5s));
   EXPECT_THAT(log.words(), ElementsAre("open", "refused", "open"));
 }
 
-TEST(Ports, AreRefusedAgainOnceTheyAreClosedOrTheProcessEnded) {
+TEST(Ports, APortClosesWhenTheServerStopsListeningOrDies) {
   World world(exact(1ms));
   Log log;
   Node& server = world.add("server", listen_on_80);
-  world.call_at(at(1s), [&] { world.add("early", Knocker{world, log, server.id(), {80}}); });
+  world.call_at(at(1s), [&] { world.add("early", PortProbe{world, log, server.id(), {80}}); });
   world.call_at(at(2s), [&] { server.stop_listening(80); });
-  world.call_at(at(3s), [&] { world.add("late", Knocker{world, log, server.id(), {80}}); });
+  world.call_at(at(3s), [&] { world.add("late", PortProbe{world, log, server.id(), {80}}); });
   world.call_at(at(4s), [&] { server.kill(); });
-  world.call_at(at(5s), [&] { world.add("later", Knocker{world, log, server.id(), {80}}); });
+  world.call_at(at(5s), [&] { world.add("later", PortProbe{world, log, server.id(), {80}}); });
   world.call_at(at(6s), [&] { server.start(); });
-  world.call_at(at(7s), [&] { world.add("last", Knocker{world, log, server.id(), {80}}); });
+  world.call_at(at(7s), [&] { world.add("last", PortProbe{world, log, server.id(), {80}}); });
   world.run_until(at(9s));
   EXPECT_THAT(log.words(), ElementsAre("open", "refused", "refused", "open"));
 }
 
-TEST(Ports, AServerThatNamesNoneAnswersOnAllOnceItAccepts) {
+TEST(Ports, AcceptWithoutAPortAcceptsOnAllPorts) {
   World world(exact(1ms));
   Log log;
   const Node& server = world.add("server", [](Env& env) -> Task<void> {
     co_await env.sleep_for(1s);
     co_await echo(env);
   });
-  world.add("early", Knocker{world, log, server.id(), {6379}});
-  world.call_at(at(2s), [&] { world.add("late", Knocker{world, log, server.id(), {6379, 80}}); });
+  world.add("early", PortProbe{world, log, server.id(), {6379}});
+  world.call_at(at(2s), [&] { world.add("late", PortProbe{world, log, server.id(), {6379, 80}}); });
   world.run_until(at(5s));
   EXPECT_THAT(log.words(), ElementsAre("refused", "open", "open"));
 }
 
-TEST(Ports, EachHasConnectionsOfItsOwnAndKnowsBothNumbers) {
+TEST(Ports, EachPortAcceptsItsOwnConnectionsAndReportsBothPorts) {
   World world(exact(1ms));
   Log log;
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): it outlives the node
@@ -84,12 +84,12 @@ TEST(Ports, EachHasConnectionsOfItsOwnAndKnowsBothNumbers) {
     return accept_on(env, 81);
   });
   Log ignored;
-  world.add("client", Knocker{world, ignored, server.id(), {81, 80}});
+  world.add("client", PortProbe{world, ignored, server.id(), {81, 80}});
   world.run_until(at(5s));
   EXPECT_THAT(log.words(), ElementsAre("81 has 81 from 40000", "80 has 80 from 40000"));
 }
 
-TEST(Ports, AResetIsToldFromAnOrderlyEnd) {
+TEST(Ports, AResetIsDistinguishedFromAnOrderlyClose) {
   World world(exact(1ms));
   Log log;
   const Node& server = world.add("server", [](Env& env) -> Task<void> {

@@ -1,5 +1,6 @@
 #pragma once
-// How many runs a claim is tried on, where they cost CI more than it has: `./dev test --long`.
+// Chooses the sample size of an expensive test: small by default, and full with `./dev test
+// --long`.
 
 #include <cstdint>
 #include <cstdlib>
@@ -7,7 +8,7 @@
 namespace lockstep::tests {
 
 inline std::uint64_t sample_of(std::uint64_t usual, std::uint64_t in_long_tests) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets it
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no test changes the environment variable
   return std::getenv("LOCKSTEP_LONG_TESTS") == nullptr ? usual : in_long_tests;
 }
 

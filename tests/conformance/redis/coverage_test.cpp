@@ -51,11 +51,15 @@ TEST_F(RedisCoverage, NoRealCommandIsAnsweredAsUnknown) {
   const std::vector<std::string> names = texts_of(real.call({"COMMAND", "LIST"}));
   ASSERT_THAT(names, Contains("client|pause"));
   EXPECT_THAT(unsupported_commands(), IsSubsetOf(names));
+  // This wording is Redis's own. The two assertions show that the matcher can match.
+  const auto is_unknown = HasSubstr("ERR unknown ");
+  ASSERT_THAT(SimulatedServer().call({"NOSUCH"}), is_unknown);
+  ASSERT_THAT(SimulatedServer().call({"CLIENT", "NOSUCH"}), is_unknown);
   for (const std::string& name : names) {
     const Words command = split_at(name, '|');
     const bool listed = std::ranges::count(unsupported_commands(), name) > 0;
     SimulatedServer simulated;
-    EXPECT_THAT(simulated.call(command), Not(HasSubstr("unknown "))) << name;
+    EXPECT_THAT(simulated.call(command), Not(is_unknown)) << name;
     EXPECT_EQ(!simulated.unsupported.empty(), listed) << name;
   }
 }

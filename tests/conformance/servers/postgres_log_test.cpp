@@ -1,5 +1,5 @@
-// What a real PostgreSQL logs of advisory locks, however it is told to log and spoken to, is read
-// as the holds that it granted.
+// Checks that `lockstep check` reads the advisory locks in a real PostgreSQL's log, with several
+// log settings and with each query protocol.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -12,7 +12,7 @@
 namespace lockstep::sql {
 namespace {
 
-constexpr const char* turns_at_three_locks = R"(\set key 7
+constexpr const char* pgbench_script = R"(\set key 7
 SELECT pg_advisory_lock(:key);
 SELECT pg_advisory_lock(:key);
 SELECT pg_advisory_unlock(:key);
@@ -25,19 +25,25 @@ commit;
 SELECT pg_advisory_xact_lock(9);
 )";
 
-/// What `lockstep check` says of the log of three clients.
-std::string answer_with(const std::vector<std::string>& settings, const std::string& protocol) {
+struct CheckResult {
+  int exit_code = 0;
+  std::string output;
+};
+
+/// Runs three clients against a server with these settings, and checks the server's log.
+CheckResult check_log(const std::vector<std::string>& settings, const std::string& protocol) {
   const PostgresProcess server(settings);
   const std::string script = server.log() + ".sql";
-  const std::string answer = server.log() + ".answer";
-  std::ofstream(script) << turns_at_three_locks;
+  const std::string output_file = server.log() + ".output";
+  std::ofstream(script) << pgbench_script;
   EXPECT_EQ(
       real::run({.words = {"pgbench", "-h", "127.0.0.1", "-p", std::to_string(server.port()), "-U",
                            "postgres", "-n", "-c", "3", "-t", "20", "-M", protocol, "-f", script}}),
       0);
-  real::run({.words = {LOCKSTEP_PROGRAM, "check", server.log()}, .log = answer});
-  std::ifstream said(answer);
-  return {std::istreambuf_iterator<char>(said), {}};
+  const int exit_code =
+      real::run({.words = {LOCKSTEP_PROGRAM, "check", server.log()}, .log = output_file});
+  std::ifstream output(output_file);
+  return {exit_code, {std::istreambuf_iterator<char>(output), {}}};
 }
 
 class PostgresLog : public testing::TestWithParam<const char*> {
@@ -46,22 +52,23 @@ class PostgresLog : public testing::TestWithParam<const char*> {
   }
 };
 
-TEST_P(PostgresLog, OfAllStatementsShowsThatNoTwoHeld) {
+TEST_P(PostgresLog, ALogOfAllStatementsPasses) {
   for (const std::vector<std::string>& settings : std::vector<std::vector<std::string>>{
            {"log_min_duration_statement=0"},
            {"log_statement=all", "log_duration=on"},
            {"log_statement=all", "log_lock_waits=on", "deadlock_timeout=1ms"}}) {
-    EXPECT_THAT(answer_with(settings, GetParam()), testing::StartsWith("no two held a lock"))
-        << settings.back();
+    const CheckResult result = check_log(settings, GetParam());
+    EXPECT_EQ(result.exit_code, 0) << settings.back() << "\n" << result.output;
   }
 }
 
-TEST_P(PostgresLog, OfSlowStatementsAloneDecidesNothing) {
-  EXPECT_THAT(answer_with({"log_min_duration_statement=2"}, GetParam()),
-              testing::HasSubstr("lines are missing"));
+TEST_P(PostgresLog, ALogOfOnlySlowStatementsIsInconclusive) {
+  const CheckResult result = check_log({"log_min_duration_statement=2"}, GetParam());
+  EXPECT_EQ(result.exit_code, 2) << result.output;
+  EXPECT_THAT(result.output, testing::HasSubstr("log_statement=all")) << "the setting to change";
 }
 
-INSTANTIATE_TEST_SUITE_P(Spoken, PostgresLog, testing::Values("simple", "extended", "prepared"));
+INSTANTIATE_TEST_SUITE_P(Protocols, PostgresLog, testing::Values("simple", "extended", "prepared"));
 
 }  // namespace
 }  // namespace lockstep::sql

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Sweeps the same lock built in and as a plug-in, in turns, and prints the ratio of their runs a
-# second, by the clock and by processor time: bench/plug_ins.sh [BUILD [RUNS [ROUNDS]]].
+# Compares the speed of a built-in lock with the same lock as a plugin. It alternates between the
+# two, and prints their runs per second by wall-clock time and by CPU time.
+# Usage: bench/plugins.sh [BUILD [RUNS [ROUNDS]]]
 #
-# BUILD is a tree that has the tests' plug-ins (build/release by default; `./dev test` builds it).
+# BUILD must contain the test plugins. The default is build/release, which `./dev test` builds.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -13,8 +14,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 TIMEFORMAT='%R %U %S'
 
-# sweep NAME ARGUMENT...: a line of $work/NAME has the runs a second, and those a second of processor
-# time, children included.
+# sweep NAME ARGUMENT...: appends a line to $work/NAME with the runs per second of wall-clock time
+# and of CPU time, including child processes.
 sweep() {
   local name=$1
   shift

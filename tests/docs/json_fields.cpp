@@ -1,4 +1,4 @@
-#include "tests/docs/fields.hpp"
+#include "tests/docs/json_fields.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -24,22 +24,22 @@ void collect(const nlohmann::json& value, const std::string& path, std::set<std:
 
 }  // namespace
 
-std::vector<std::string> lost_fields(const std::string& before, const std::string& now) {
-  std::set<std::string> then;
-  std::set<std::string> today;
-  collect(nlohmann::json::parse(before), "", then);
-  collect(nlohmann::json::parse(now), "", today);
-  std::vector<std::string> lost;
-  std::ranges::set_difference(then, today, std::back_inserter(lost));
-  return lost;
+std::vector<std::string> missing_fields(const std::string& before, const std::string& now) {
+  std::set<std::string> old_fields;
+  std::set<std::string> new_fields;
+  collect(nlohmann::json::parse(before), "", old_fields);
+  collect(nlohmann::json::parse(now), "", new_fields);
+  std::vector<std::string> missing;
+  std::ranges::set_difference(old_fields, new_fields, std::back_inserter(missing));
+  return missing;
 }
 
-std::vector<std::string> json_files(const std::filesystem::path& folder) {
+std::vector<std::string> json_files(const std::filesystem::path& directory) {
   std::vector<std::string> found;
-  if (!std::filesystem::exists(folder)) return found;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+  if (!std::filesystem::exists(directory)) return found;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
     if (entry.path().extension() != ".json") continue;
-    found.push_back(entry.path().lexically_relative(folder).string());
+    found.push_back(entry.path().lexically_relative(directory).string());
   }
   std::ranges::sort(found);
   return found;

@@ -1,0 +1,108 @@
+// Runs the commands of each documentation page in order, in a fresh directory for each page.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "tests/docs/command_runner.hpp"
+#include "tests/docs/json_fields.hpp"
+#include "tests/docs/page.hpp"
+
+namespace lockstep::pages {
+namespace {
+
+namespace fs = std::filesystem;
+
+const fs::path root = LOCKSTEP_SOURCE_DIR;
+const std::string released = "tests/released/";
+
+/// Commands with this prefix need a build in the source tree, so only their flags are checked.
+const std::string build_prefix = "build/release/";
+
+bool has_steps(const std::string& page) {
+  return !steps_of(blocks_of(page)).empty();
+}
+
+bool has_mentions(const std::string& page) {
+  return !mentions_in(page).empty();
+}
+
+std::vector<std::string> pages_where(bool (*predicate)(const std::string& page)) {
+  std::vector<std::string> found = {"README.md", "CONTRIBUTING.md"};
+  for (const std::string directory : {"docs", "tests/released"}) {
+    for (const auto& entry : fs::recursive_directory_iterator(root / directory)) {
+      const std::string path = entry.path().lexically_relative(root).string();
+      if (path.ends_with(".md")) found.push_back(path);
+    }
+  }
+  std::erase_if(found, [&](const std::string& page) { return !predicate(read_file(root / page)); });
+  std::ranges::sort(found);
+  return found;
+}
+
+std::string test_name(const testing::TestParamInfo<std::string>& page) {
+  std::string name = page.param.substr(0, page.param.size() - 3);
+  std::ranges::replace_if(
+      name, [](char c) { return !std::isalnum(static_cast<unsigned char>(c)); }, '_');
+  return name;
+}
+
+/// Whether the exit code is acceptable if the page names none. Lockstep exits with 1 when it finds
+/// a violation, which many examples show. An inconclusive result is not acceptable.
+bool is_acceptable_exit(const std::string& command, int code) {
+  return code == 0 || (code == 1 && command.starts_with("lockstep "));
+}
+
+class Commands : public testing::TestWithParam<std::string> {};
+
+TEST_P(Commands, RunAsDocumented) {
+  // A page under tests/released/ works on the files that the release saved next to it.
+  const bool with_files = GetParam().starts_with(released);
+  const std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();
+  CommandRunner runner(fs::path(testing::TempDir()) / fs::path(name).filename(),
+                       with_files ? (root / GetParam()).parent_path() : "");
+  for (const Step& step : steps_of(blocks_of(read_file(root / GetParam())))) {
+    SCOPED_TRACE(GetParam() + ":" + std::to_string(step.line) + ": " + step.command);
+    if (!step.file.empty()) {
+      runner.write_file(step.file, step.lines);
+    } else if (step.command.starts_with("./dev ")) {
+      EXPECT_EQ(check_dev_usage(step.command), "");
+    } else if (step.command.starts_with(build_prefix)) {
+      EXPECT_EQ(check_lockstep_usage(step.command.substr(build_prefix.size())), "");
+    } else if (!needs_other_machines(step.command)) {
+      const Said result = runner.run(limit_runs(step.command));
+      const std::string announced = "exit code " + std::to_string(result.code);
+      ASSERT_TRUE(is_acceptable_exit(step.command, result.code) ||
+                  step.command.find(announced) != std::string::npos)
+          << announced << "\n"
+          << result.text;
+      EXPECT_EQ(step.lines.empty() ? "" : output_mismatch(step.lines, result.text), "");
+    }
+  }
+  // Such a page regenerates those files in again/. Their JSON must keep every released field.
+  for (const std::string& file : json_files(runner.start_directory() / "again")) {
+    const std::string now = read_file(runner.start_directory() / "again" / file);
+    EXPECT_THAT(missing_fields(read_file(runner.start_directory() / file), now), testing::IsEmpty())
+        << file;
+  }
+}
+
+TEST(Released, AMissingOrRetypedFieldIsReported) {
+  EXPECT_THAT(missing_fields(R"({"a": [{"b": 1}, {"c": "x"}]})", R"({"a": [{"c": 1, "b": 2}]})"),
+              testing::ElementsAre(".a[].c: string"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Pages, Commands, testing::ValuesIn(pages_where(has_steps)), test_name);
+
+class Mentions : public testing::TestWithParam<std::string> {};
+
+TEST_P(Mentions, UseOnlyExistingCommandsAndFlags) {
+  for (const std::string& mention : mentions_in(read_file(root / GetParam()))) {
+    EXPECT_EQ(check_lockstep_usage(mention), "") << mention;
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Pages, Mentions, testing::ValuesIn(pages_where(has_mentions)), test_name);
+
+}  // namespace
+}  // namespace lockstep::pages
