@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/destruction_order.hpp"
 #include "core/lock.hpp"
 #include "core/pen.hpp"
 #include "core/scenario.hpp"
@@ -87,7 +88,7 @@ class Session {
   Op begin(std::string_view f, std::string key);
   std::int64_t end(Op op, const Error* error);
 
-  std::vector<Handle> handles_;
+  OrderedVector<Handle> handles_;
   ResourceClient& resource_;
   Pen& pen_;
   Options options_;

@@ -32,6 +32,14 @@ struct Pool {
     while (sessions.size() < std::min(least, size)) idle.push_back(grow());
   }
 
+  /// Closes the connections of the waiting clients in queue order, but the first one last. Saved
+  /// runs have this order, and std::deque's own differs between libraries (destruction_order.hpp).
+  ~Pool() {
+    if (waiting.empty()) return;
+    const ClientPtr first = waiting.front().first;
+    while (!waiting.empty()) waiting.pop_front();
+  }
+
   std::size_t grow() {
     sessions.push_back(std::make_unique<Driver>(env, servers, driver));
     return sessions.size() - 1;

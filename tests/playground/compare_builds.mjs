@@ -17,4 +17,4 @@ for (const [index, line] of lines.entries()) {
   const scenario = `scenario ${index + 1}:\n${file}`;
   assert.deepEqual(simulator.openFile(file), JSON.parse(outcome), scenario);
 }
-console.log(`${lines.length} random scenarios: the same digests, summaries and pictures`);
+console.log(`${lines.length} scenarios: the same digests, summaries and pictures`);

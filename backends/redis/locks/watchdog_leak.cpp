@@ -7,16 +7,15 @@
 // Source: redisson#7272 (renewal outlives unlock), redisson#2714 (interrupted tryLock).
 // Fencing token: none.
 
-#include <map>
-
 #include "backends/redis/locks/entry.hpp"
 #include "backends/redis/locks/watchdog.hpp"
+#include "core/destruction_order.hpp"
 
 namespace lockstep::redis {
 namespace {
 
 /// The renewals under way, by owner, as the callbacks see them.
-using Renewals = std::map<std::string, std::shared_ptr<Renewal>>;
+using Renewals = OrderedMap<std::string, std::shared_ptr<Renewal>>;
 
 /// The acquire's callback.
 Task<void> begin_renewal(Env& env, std::shared_ptr<Renewals> renewals,
