@@ -17,7 +17,6 @@
 #include <cstring>
 #include <mutex>
 #include <new>
-#include <optional>
 #include <string>
 
 #include "backends/backend.hpp"
@@ -25,7 +24,6 @@
 #include "harness/isolation/child_process.hpp"
 #include "harness/isolation/divergence.hpp"
 #include "harness/isolation/packet.hpp"
-#include "harness/isolation/rewound_run.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 
@@ -43,9 +41,9 @@ std::uint64_t seconds_of(const Bounds& bounds) {
 
 void bind_child(const Bounds& bounds, int words) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  limit(RLIMIT_CORE, 0);
-  limit(RLIMIT_CPU, seconds_of(bounds));
-  limit(RLIMIT_FSIZE, most_output);
+  set_resource_limit(RLIMIT_CORE, 0);
+  set_resource_limit(RLIMIT_CPU, seconds_of(bounds));
+  set_resource_limit(RLIMIT_FSIZE, most_output);
   std::signal(SIGXFSZ, SIG_DFL);  // the command ignores it
   // What the code prints would come twice, and from many runs at once: only last words are kept.
   dup2(words, STDOUT_FILENO);
@@ -95,7 +93,7 @@ void end_by(int signal) {
   action.sa_handler = end_by;
   action.sa_flags = static_cast<int>(SA_RESETHAND) | SA_NODEFER;
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS}) sigaction(signal, &action, nullptr);
-  limit(RLIMIT_AS, mapped_now() + bounds.memory);
+  set_resource_limit(RLIMIT_AS, mapped_bytes() + bounds.memory);
 }
 
 [[noreturn]] void be_the_child(const Scenario& scenario, const Bounds& bounds, RunOptions options,
@@ -123,7 +121,7 @@ struct Child {
 };
 
 Child start_child(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
-  const std::lock_guard guard(one_fork_at_a_time());
+  const std::lock_guard guard(fork_mutex());
   std::array<int, 2> ends{-1, -1};
   Child child;
   if (pipe2(ends.data(), O_CLOEXEC) != 0) return child;
@@ -229,7 +227,6 @@ Try try_to_run(const Scenario& scenario, const Bounds& bounds, const RunOptions&
 }  // namespace
 
 Outcome contained_run(const Scenario& scenario, const Bounds& bounds, const RunOptions& options) {
-  if (std::optional<Outcome> made = rewound_run(scenario, bounds, options)) return std::move(*made);
   Try tried = try_to_run(scenario, bounds, options);
   // A child has locks, those of a plug-in's own statics among them, as another thread had them when
   // it was made, and may wait for that thread for ever. It is rare, and does not happen twice.

@@ -13,19 +13,19 @@
 
 namespace lockstep {
 
-std::mutex& one_fork_at_a_time() {
-  static std::mutex one_at_a_time;
-  static const std::string made_once = [] {
+std::mutex& fork_mutex() {
+  static std::mutex mutex;
+  static const std::string warm_up = [] {
     Scenario scenario;
     scenario.duration = 1s;
     fill_defaults(scenario);
     const Outcome outcome = run(scenario);
     return packed(outcome) + difference_between_runs(scenario, outcome, default_events);
   }();
-  return one_at_a_time;
+  return mutex;
 }
 
-std::uint64_t mapped_now() {
+std::uint64_t mapped_bytes() {
   std::uint64_t pages = 0;
   if (std::FILE* file = std::fopen("/proc/self/statm", "r")) {
     unsigned long long first = 0;
@@ -35,11 +35,11 @@ std::uint64_t mapped_now() {
   return pages * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
-void limit(int what, std::uint64_t most) {
+void set_resource_limit(int resource, std::uint64_t value) {
   rlimit limits{};
-  limits.rlim_cur = most;
-  limits.rlim_max = most;
-  setrlimit(static_cast<__rlimit_resource>(what), &limits);
+  limits.rlim_cur = value;
+  limits.rlim_max = value;
+  setrlimit(static_cast<__rlimit_resource>(resource), &limits);
 }
 
 }  // namespace lockstep

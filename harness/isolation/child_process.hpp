@@ -1,21 +1,22 @@
 #pragma once
-// What all processes have in common that are forked to run a plug-in's code.
+// Helpers for the child process that runs a plugin's code.
 
 #include <cstdint>
 #include <mutex>
 
 namespace lockstep {
 
-/// To be held from the making of a pipe until the child is there and its end is closed here: a
-/// child that inherits the writing end of another's pipe would keep it open. Whoever gets it finds
-/// made what the first run of a process makes once: a child gets the statics as another thread has
-/// them at that instant, and would wait for ever for one that is half made.
-std::mutex& one_fork_at_a_time();
+/// Hold this mutex from creating a child's pipe until the parent has closed the write end.
+/// Otherwise another child could inherit that end and keep the pipe open.
+///
+/// The first call runs a short simulation to initialize the function-local statics. A child would
+/// wait forever for a static that another thread was initializing at the time of the fork.
+std::mutex& fork_mutex();
 
-/// What this process has mapped, in bytes.
-std::uint64_t mapped_now();
+/// Returns the size of this process's address space, in bytes.
+std::uint64_t mapped_bytes();
 
-/// Sets a limit of this process (RLIMIT_...) for good.
-void limit(int what, std::uint64_t most);
+/// Sets the soft and the hard limit of a resource (RLIMIT_...), so that it cannot be raised again.
+void set_resource_limit(int resource, std::uint64_t value);
 
 }  // namespace lockstep
