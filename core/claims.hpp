@@ -24,6 +24,18 @@ struct Claims {
   Duration lock_delay{};
   /// The clients' own code is under test too, so a wait cycle among them violates a guarantee.
   bool includes_clients = false;
+
+  // The following traits select the explanation of a failure. They never change a result.
+
+  /// A grant ends with the client's session. Backend::lease names the session timeout.
+  bool held_by_session = false;
+  /// A grant has no lease and ends with the client's connection. Backend::lease names the time
+  /// after which the server closes a silent connection.
+  bool held_by_connection = false;
+  /// Several servers grant the lock at the same time, without asking each other.
+  bool independent_masters = false;
+  /// The lock is a semaphore, even if it has only one permit.
+  bool semaphore = false;
 };
 
 /// In words, for a person: "no two hold it at once; tells its client when to stop".

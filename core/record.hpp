@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/claims.hpp"
 #include "core/history.hpp"
 #include "core/note.hpp"
 
@@ -158,6 +159,10 @@ struct Record {
   bool grants_expire =
       true;  // Claims::expires: else a lease among the settings is only a time scale
   std::vector<SuspectedWait> suspected_waits{};
+  Claims claims{};  // the lock's guarantees and traits, with the run's settings applied
+  /// The setting that Backend::lease names: a lease, or a session or connection timeout, depending
+  /// on `claims`. Zero if it is unknown.
+  Duration grant_timeout{};
 };
 
 }  // namespace lockstep

@@ -37,7 +37,12 @@ class Run {
         recorder_(world_, backend_, outcome_.record,
                   claims_of(backend_, scenario.lock_settings).permits) {
     outcome_.scenario = scenario;
-    outcome_.record.grants_expire = claims_of(backend_, scenario.lock_settings).expires;
+    Record& record = outcome_.record;
+    record.claims = claims_of(backend_, scenario.lock_settings);
+    record.grants_expire = record.claims.expires;
+    if (scenario.lock_settings.contains(backend_.lease)) {
+      record.grant_timeout = scenario.lock_settings.duration(backend_.lease);
+    }
   }
 
   Outcome finish() {
@@ -315,7 +320,7 @@ class Run {
   void judge() {
     const Case judged{outcome_.scenario,
                       outcome_.record,
-                      claims_of(backend_, scenario_.lock_settings),
+                      outcome_.record.claims,
                       backend_.liveness_bound(scenario_.lock_settings),
                       locks_at_once(workload_, scenario_.workload_settings),
                       shortest_lease()};

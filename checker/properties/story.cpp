@@ -7,7 +7,6 @@
 #include "core/source_of.hpp"
 #include "core/time.hpp"
 
-#include "checker/held_by_a_connection.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep {
@@ -61,7 +60,7 @@ std::string fate_of(const Story& story, const ServiceEvent& end) {
   std::string verb;
   switch (end.change) {
     case GrantChange::expired:
-      if (is_held_by_a_connection(story.judged().scenario)) {
+      if (story.judged().claims.held_by_connection) {
         verb = "ended with its connection";
         break;
       }

@@ -173,24 +173,17 @@ std::string client_name(const Record& record, std::int64_t process) {
   return "process " + std::to_string(process);
 }
 
-std::int64_t permits_of(const Scenario& scenario) {
-  for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
-    const auto* count = std::get_if<std::int64_t>(&entry.value);
-    if (count != nullptr && entry.name == "permits") return *count;
-  }
-  return 1;
+std::int64_t permits_of(const Outcome& outcome) {
+  return outcome.record.claims.permits;
 }
 
-bool is_semaphore(const Scenario& scenario) {
-  return scenario.lock_settings.contains("permits");
+bool is_semaphore(const Outcome& outcome) {
+  return outcome.record.claims.semaphore;
 }
 
-Duration session_of(const Scenario& scenario) {
-  for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
-    const auto* length = std::get_if<Duration>(&entry.value);
-    if (length != nullptr && entry.name == "session") return *length;
-  }
-  return Duration::zero();
+Duration session_of(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  return record.claims.held_by_session ? record.grant_timeout : Duration::zero();
 }
 
 bool is_of_real_programs(const Scenario& scenario) {
@@ -198,19 +191,13 @@ bool is_of_real_programs(const Scenario& scenario) {
 }
 
 Duration lease_of(const Outcome& outcome) {
-  return outcome.record.grants_expire ? lease_of(outcome.scenario) : Duration::zero();
-}
-
-Duration lease_of(const Scenario& scenario) {
-  // What programs/workers/worker_lock.cpp assumes where nobody has said it, so that faults can be
-  // aimed.
+  const Record& record = outcome.record;
+  const Claims& claims = record.claims;
+  if (!record.grants_expire || claims.held_by_session || claims.held_by_connection) return {};
+  // programs/workers/worker_lock.cpp assumes this lease if the user gave none, to time faults.
   constexpr Duration assumed = 10s;
-  for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
-    const auto* length = std::get_if<Duration>(&entry.value);
-    if (length == nullptr || (entry.name != "lease" && entry.name != "ttl")) continue;
-    return is_of_real_programs(scenario) && *length == assumed ? Duration::zero() : *length;
-  }
-  return Duration::zero();
+  if (is_of_real_programs(outcome.scenario) && record.grant_timeout == assumed) return {};
+  return record.grant_timeout;
 }
 
 }  // namespace lockstep::reports

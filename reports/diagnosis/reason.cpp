@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/reason_clocks.hpp"
 #include "reports/diagnosis/reason_late_write.hpp"
 #include "reports/diagnosis/reason_missed_renewal.hpp"
@@ -12,7 +13,6 @@
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/diagnosis/lease_left.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -74,7 +74,7 @@ class Reasoner {
 
   /// The holds did not overlap, but an effect of the first came after the second's grant.
   std::optional<Reason> late_effect() const {
-    if (const auto copied = let_in_again(outcome_)) return *copied;
+    if (const auto copied = stale_write_reason(outcome_)) return *copied;
     if (const ServiceEvent* again = facts_.granted_again()) {
       return Reason{Assumption::renewed_or_lost, source(*again),
                     fmt::format("{} had lost the lock, took it anew at {} s as if that were a "
@@ -148,7 +148,7 @@ class Reasoner {
     if (granted_ == nullptr) return not_granted(second_, other_);
     if (own == nullptr) return not_granted(first_, holder_);
     if (record_.quorum <= 1 && own->server != granted_->server) {
-      const bool side_by_side = outcome_.scenario.lock_settings.contains("masters");
+      const bool side_by_side = record_.claims.independent_masters;
       return {side_by_side ? Assumption::one_for_all_servers : Assumption::survives_failover,
               source(*granted_),
               fmt::format("{} granted the lock to {} at {} s, and did not know of the grant that "
@@ -240,7 +240,7 @@ class Reasoner {
     if (ended_->by >= 0 && ended_->by != first_.process && !facts_.taken_over())
       return foreign_end();
     const WorldTime began = since != nullptr ? since->at : first_.from;
-    if (const auto unrenewed = nobody_renewed(outcome_, incident_)) return *unrenewed;
+    if (const auto unrenewed = dead_renewer_reason(outcome_, incident_)) return *unrenewed;
     const FaultSpan* pause = facts_.pause_at(ended_->at);
     const auto clock = wrong_clock(began);
     // A belief that its own deadline ended would have lasted as long in a client that was awake.
@@ -250,7 +250,7 @@ class Reasoner {
     }
     if (clock) return *clock;
     if (const auto slept = slept_until_shortly_before()) return *slept;
-    const FaultSpan* fault = kept_from_news(record_, incident_, began);
+    const FaultSpan* fault = communication_fault(record_, incident_, began);
     if (fault != nullptr && needs_network(outcome_)) {
       return {Assumption::holder_learns_in_time, source(*fault),
               fmt::format("{}: the grant of {} ended at {} s, and nothing told it so before {} was "
@@ -263,7 +263,7 @@ class Reasoner {
               fmt::format("The lease of {} ended at {} s; {} learned that only at {} s.", holder_,
                           to_text(ended_->at), holder_, to_text(first_.to))};
     }
-    if (session_of(outcome_.scenario) > Duration::zero()) {
+    if (session_of(outcome_) > Duration::zero()) {
       return {Assumption::lease_as_asked, source(*ended_),
               fmt::format("{} ended the session of {} at {} s, although {} was awake and nothing "
                           "kept it from its servers.",
@@ -318,7 +318,7 @@ class Reasoner {
                const std::optional<Promise>& promise = std::nullopt) const {
     const std::string measured =
         fmt::format("the lease of {} ended after {} of true time", brief(lease), brief(kept));
-    const ReasonClocks clocks(outcome_, incident_, ended_->at - kept);
+    const ClockAnalysis clocks(outcome_, incident_, ended_->at - kept);
     if (const FaultSpan* drift = clocks.ran_fast(lease - kept)) {
       return {Assumption::clocks_run_alike, source(*drift),
               fmt::format("{}: {}.", begun(drift->text), measured)};
@@ -363,7 +363,7 @@ class Reasoner {
 
   /// The service kept the lease for as long as it had to, by its own clock.
   std::optional<Reason> wrong_clock(WorldTime since) const {
-    const ReasonClocks clocks(outcome_, incident_, since);
+    const ClockAnalysis clocks(outcome_, incident_, since);
     const Duration kept = ended_->at - since;
     const Duration overrun = std::min(first_.to, record_.ended_at) - ended_->at;
     if (const FaultSpan* drift = clocks.ran_apart(overrun)) {
@@ -383,7 +383,7 @@ class Reasoner {
   /// Nothing came from the holder for most of a session, which ended as it ran on: a server that it
   /// then spoke to had not told the others yet.
   std::optional<Reason> slept_until_shortly_before() const {
-    const Duration session = session_of(outcome_.scenario);
+    const Duration session = session_of(outcome_);
     const FaultSpan* pause = facts_.pause_between(ended_->at - session, ended_->at);
     if (pause == nullptr || pause->to > ended_->at) return std::nullopt;
     if (pause->to - std::max(pause->from, ended_->at - session) < session / 2) return std::nullopt;
@@ -398,7 +398,7 @@ class Reasoner {
   Reason released() const {
     if (ended_->by == first_.process) return ended_by_itself();
     if (ended_->by >= 0) return foreign_end();
-    const FaultSpan* fault = kept_from_news(record_, incident_, first_.from);
+    const FaultSpan* fault = communication_fault(record_, incident_, first_.from);
     return {
         Assumption::holder_learns_in_time, fault != nullptr ? source(*fault) : source(*ended_),
         fmt::format("{} ended the grant of {} at {} s, and nothing told {} so before {} was let "

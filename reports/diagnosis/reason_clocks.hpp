@@ -1,33 +1,35 @@
 #pragma once
-// Which fault of a clock can have made two holds meet. One that comes to less than what has to be
-// explained, or of a clock that had no say in it, did not.
+// Finds the clock fault that made two holds overlap. A fault counts only if it is large enough, and
+// if it affected a clock that measured the lease.
 
 #include "reports/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 
-/// The clocks of a holder and of those who judged its lease, from `since`, when the lease was
-/// granted or last renewed, until it ended. Each answer is null where no clock explains so much.
-class ReasonClocks {
+/// Examines the clocks of a holder and of the nodes that timed its lease. The period is from
+/// `since`, the grant or last renewal, to the lease's end. Each function returns the fault that
+/// explains the given duration, or null.
+class ClockAnalysis {
  public:
-  ReasonClocks(const Outcome& outcome, const Incident& incident, WorldTime since);
+  ClockAnalysis(const Outcome& outcome, const Incident& incident, WorldTime since);
 
-  /// The lease ended so much too early, because who measured it has a fast clock.
+  /// The lease ended `missing` too early because the clock that timed it ran fast.
   const FaultSpan* ran_fast(Duration missing) const;
-  /// The same, because the server's clock was set ahead meanwhile.
+  /// The lease ended too early because the server's clock jumped forward.
   const FaultSpan* set_ahead(Duration missing) const;
-  /// The same, because who judged it by a time that the holder had written has another time.
+  /// The lease ended too early because another node compared the holder's timestamp with a clock
+  /// that differs.
   const FaultSpan* set_apart(Duration missing) const;
 
-  /// The holder believed for so much too long, because its clock ran slower than the judge's.
+  /// The holder continued `overrun` too long because its clock ran slower than the timing node's.
   const FaultSpan* ran_apart(Duration overrun) const;
-  /// The same, because the clock that its own deadline is on was set back under the hold.
+  /// The holder continued too long because the clock of its deadline jumped back during the hold.
   const FaultSpan* set_back(Duration overrun) const;
 
  private:
   Duration gained(const std::string& node, WorldTime until) const;
   Duration ahead(const std::string& node, WorldTime at) const;
-  const FaultSpan* greatest(std::string_view kind, const std::string& node) const;
+  const FaultSpan* largest_fault(std::string_view kind, const std::string& node) const;
   std::int64_t amount_of(const FaultSpan& fault) const;
   bool was_ignored(const ServiceEvent& event) const;
 
@@ -37,7 +39,8 @@ class ReasonClocks {
   WorldTime ended_;
   std::string holder_;
   std::vector<std::string>
-      judges_;  // the server, the clients that may have found it over, the other servers
+      /// The nodes that may have timed the lease: the server, then clients, then other servers.
+      timing_nodes_;
 };
 
 }  // namespace lockstep::reports

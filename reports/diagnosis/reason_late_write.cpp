@@ -7,7 +7,7 @@
 
 namespace lockstep::reports {
 
-std::optional<Reason> let_in_again(const Outcome& outcome) {
+std::optional<Reason> stale_write_reason(const Outcome& outcome) {
   if (outcome.scenario.resource != ResourcePolicy::same_store) return std::nullopt;
   const Record& record = outcome.record;
   const auto copy = first_late_copy(outcome.scenario, record);

@@ -1,5 +1,5 @@
 #pragma once
-// Why the lock's own store took a write that was too late.
+// Explains why the lock's own data store accepted a stale write.
 
 #include <optional>
 
@@ -7,7 +7,7 @@
 
 namespace lockstep::reports {
 
-/// None where it took none, or effects are not in the lock's own store.
-std::optional<Reason> let_in_again(const Outcome& outcome);
+/// Returns nothing if there was no such write, or if the resource is not in the lock's store.
+std::optional<Reason> stale_write_reason(const Outcome& outcome);
 
 }  // namespace lockstep::reports

@@ -10,7 +10,7 @@
 namespace lockstep::reports {
 namespace {
 
-/// The node that the work is done at. What is wrong with it, or on the way to it, no lock notices.
+/// The node of the protected resource. Faults on it or on its links do not affect the lock.
 constexpr std::string_view resource_node = "resource";
 
 bool is_server(const Record& record, const std::string& node) {
@@ -18,7 +18,7 @@ bool is_server(const Record& record, const std::string& node) {
          std::ranges::find(record.processes, node) == record.processes.end();
 }
 
-bool is_of_network(const FaultSpan& fault) {
+bool is_network_fault(const FaultSpan& fault) {
   return fault.kind == "partition" || fault.kind == "loss" || fault.kind == "delay";
 }
 
@@ -37,29 +37,30 @@ bool needs_network(const Outcome& outcome) {
          std::ranges::any_of(record.beliefs, stops);
 }
 
-const FaultSpan* kept_from_news(const Record& record, const Incident& incident, WorldTime since) {
+const FaultSpan* communication_fault(const Record& record, const Incident& incident,
+                                     WorldTime since) {
   const std::string holder = client_name(record, incident.first->process);
   const WorldTime over = incident.ended != nullptr ? incident.ended->at : incident.second->from;
   const FaultSpan* at_server = nullptr;
   for (const FaultSpan& fault : record.faults) {
     if (fault.from > over || fault.to < since) continue;
     const auto server = [&record](const std::string& node) { return is_server(record, node); };
-    const bool met = std::ranges::find(fault.targets, holder) != fault.targets.end() &&
-                     std::ranges::any_of(fault.targets, server);
-    if (is_of_network(fault) && (fault.targets.empty() || met)) return &fault;
-    const bool of_servers = !fault.targets.empty() && std::ranges::all_of(fault.targets, server);
+    const bool on_holder_link = std::ranges::find(fault.targets, holder) != fault.targets.end() &&
+                                std::ranges::any_of(fault.targets, server);
+    if (is_network_fault(fault) && (fault.targets.empty() || on_holder_link)) return &fault;
+    const bool only_servers = !fault.targets.empty() && std::ranges::all_of(fault.targets, server);
     const bool clock = fault.kind.starts_with("clock");
-    if (of_servers && !clock && at_server == nullptr) at_server = &fault;
+    if (only_servers && !clock && at_server == nullptr) at_server = &fault;
   }
   return at_server;
 }
 
-std::optional<Reason> nobody_renewed(const Outcome& outcome, const Incident& incident) {
+std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident& incident) {
   const Record& record = outcome.record;
   const std::string holder = client_name(record, incident.first->process);
-  // A session's renewer may have died before the hold began; one that died before a renewal was
-  // that of another hold.
-  WorldTime since = incident.first->from - session_of(outcome.scenario);
+  // A session's renewal thread may have died before the hold began. A thread that died before a
+  // later renewal belonged to another hold.
+  WorldTime since = incident.first->from - session_of(outcome);
   for (const ServiceEvent& event : record.service) {
     if (&event == incident.ended) break;
     const bool own = event.holder == incident.first->process && event.lock == incident.first->lock;

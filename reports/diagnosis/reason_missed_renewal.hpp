@@ -1,23 +1,23 @@
 #pragma once
-// What kept a holder from renewing its grant, and from hearing that it is over.
+// Finds what prevented a holder from renewing its grant, or from learning that it had ended.
 
 #include "reports/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 
-/// Whether messages have a say in how long a holder believes: it lives by a session or a
-/// connection, renews its lease, or counts it from an answer. Else a lease just ends, whatever the
-/// network does.
+/// Whether the network affects how long a client thinks it holds the lock. That is so if the lock
+/// uses a session or a connection, renews its lease, or measures the lease from a reply.
 bool needs_network(const Outcome& outcome);
 
-/// A fault between `since` and the end of the first's grant: on its links to the service, else on a
-/// server. Null when there was none.
-const FaultSpan* kept_from_news(const Record& record, const Incident& incident, WorldTime since);
+/// Returns a fault between `since` and the end of the first holder's grant, or null. Prefers a
+/// fault on the holder's links to the service over a fault on a server.
+const FaultSpan* communication_fault(const Record& record, const Incident& incident,
+                                     WorldTime since);
 
-/// The first's grant ran out because the thread that renews it had died; nothing if it had not.
-std::optional<Reason> nobody_renewed(const Outcome& outcome, const Incident& incident);
+/// Returns a reason if the first holder's grant expired because its renewal thread had died.
+std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident& incident);
 
-/// The other lock that the first holder waited for when its grant ended; empty: none.
+/// Returns the other lock that the first holder was waiting for when its grant ended, or "".
 std::string awaited_at_the_end(const Record& record, const Incident& incident);
 
 }  // namespace lockstep::reports

@@ -1,4 +1,4 @@
-// Which assumption broke where no two holds met: in the words of the verdict alone.
+// Finds the broken assumption from the verdict, for violations without two overlapping holds.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -13,8 +13,8 @@
 namespace lockstep::reports {
 namespace {
 
-/// Nobody got the lock any more.
-Reason of_progress(BreachKind kind) {
+/// Explains why no client could acquire the lock anymore.
+Reason no_progress_reason(BreachKind kind) {
   switch (kind) {
     case BreachKind::self_wait:
       return {Assumption::knows_its_own,
@@ -62,7 +62,7 @@ Reason of_progress(BreachKind kind) {
   }
 }
 
-Reason without_event(const Verdict& verdict) {
+Reason general_reason(const Verdict& verdict) {
   const std::string& property = verdict.property;
   const BreachKind kind = verdict.breach.kind;
   if (kind == BreachKind::wait_cycle) {
@@ -78,7 +78,7 @@ Reason without_event(const Verdict& verdict) {
         "Locks were taken in different orders, by clients that try again at the same pace: each "
         "has what the other lacks, gives it back, and they meet again."};
   }
-  if (property == "deadlock-freedom") return of_progress(kind);
+  if (property == "deadlock-freedom") return no_progress_reason(kind);
   if (property == "bounded-wait") {
     return {Assumption::first_come_first_served,
             {},
@@ -152,8 +152,8 @@ Reason without_event(const Verdict& verdict) {
   return {std::nullopt, {}, "What contradicts the property stands in its witness, piece by piece."};
 }
 
-/// The lock stays with a process in which nobody is left to give it back.
-std::optional<Reason> kept_for_a_dead_thread(const Record& record) {
+/// Explains a lock that stays with a process whose holding thread has died.
+std::optional<Reason> dead_holder_thread_reason(const Record& record) {
   for (const FaultSpan& fault : record.faults) {
     const auto ended_by_it = [&fault](const Belief& belief) {
       return belief.end == BeliefEnd::crashed && belief.to == fault.from;
@@ -169,14 +169,15 @@ std::optional<Reason> kept_for_a_dead_thread(const Record& record) {
   return std::nullopt;
 }
 
-/// That its holder does not know of a grant would not matter if its lease ended it.
-std::optional<Reason> never_expired(const Outcome& outcome, const Verdict& verdict) {
+/// Explains a grant that its holder does not know about and that outlived its lease. The missing
+/// expiry is the real cause.
+std::optional<Reason> missing_expiry_reason(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const Duration lease = lease_of(outcome);
-  const auto told = std::ranges::find(verdict.witness, Source::Of::service,
-                                      [](const Evidence& one) { return one.source.of; });
-  if (told == verdict.witness.end() || lease == Duration::zero()) return std::nullopt;
-  const ServiceEvent& grant = record.service[told->source.index];
+  const auto evidence = std::ranges::find(verdict.witness, Source::Of::service,
+                                          [](const Evidence& one) { return one.source.of; });
+  if (evidence == verdict.witness.end() || lease == Duration::zero()) return std::nullopt;
+  const ServiceEvent& grant = record.service[evidence->source.index];
   const ServiceEvent* last = &grant;
   for (const ServiceEvent& event : record.service) {
     if (event.lock == grant.lock && event.owner == grant.owner && event.at > last->at)
@@ -185,15 +186,15 @@ std::optional<Reason> never_expired(const Outcome& outcome, const Verdict& verdi
   if (record.ended_at - last->at < 2 * lease) return std::nullopt;
   const std::string command = Traced(outcome).command_of(grant);
   return Reason{
-      Assumption::left_behind_ends, source_of(verdict, *told),
+      Assumption::left_behind_ends, source_of(verdict, *evidence),
       fmt::format("{} does not know of its grant{}, which nobody renews, and which has not ended "
                   "after its lease of {}: it has no expiry, or one that is far too late.",
                   client_name(record, grant.holder),
                   command.empty() ? "" : " by \"" + command + "\"", brief(lease))};
 }
 
-/// No order explains that a release succeeded.
-bool is_of_a_release(const Record& record, const Verdict& verdict) {
+/// Whether the linearizability check failed at a successful release.
+bool failed_at_release(const Record& record, const Verdict& verdict) {
   if (verdict.property != "linearizable" || verdict.witness.empty()) return false;
   const Source& last = verdict.witness.back().source;
   return last.of == Source::Of::op && record.history[last.index].f == "release";
@@ -229,33 +230,35 @@ std::string race_in_one_process(const Outcome& outcome, const Verdict& verdict) 
 
 Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
   if (verdict.property == "no-lost-update") {
-    if (const auto copied = let_in_again(outcome)) return *copied;
+    if (const auto copied = stale_write_reason(outcome)) return *copied;
   }
   if (verdict.breach.kind == BreachKind::self_wait) {
-    if (const auto kept = never_expired(outcome, verdict)) return *kept;
+    if (const auto kept = missing_expiry_reason(outcome, verdict)) return *kept;
   }
-  Reason reason = without_event(verdict);
+  Reason reason = general_reason(verdict);
   if (std::string race = race_in_one_process(outcome, verdict); !race.empty()) {
     reason = {std::nullopt, {}, std::move(race)};
   }
-  if (is_of_a_release(outcome.record, verdict)) {
+  if (failed_at_release(outcome.record, verdict)) {
     reason = {Assumption::holder_learns_in_time,
               {},
               "A release was reported as done when its lock was gone already. So its caller never "
               "learns that it has worked without the lock."};
   }
   if (reason.assumption == Assumption::left_behind_ends) {
-    if (const auto kept = kept_for_a_dead_thread(outcome.record)) return *kept;
+    if (const auto kept = dead_holder_thread_reason(outcome.record)) return *kept;
   }
   if (verdict.witness.empty()) return reason;
-  const auto of_a_server = [&](const Evidence& evidence) {
+  const auto is_server_event = [&](const Evidence& evidence) {
     const std::vector<std::string>& clients = outcome.record.processes;
     return std::ranges::find(clients, evidence.who) == clients.end();
   };
-  // What a lock is stuck with is a grant; else it is what happened when it was violated, or last.
+  // For a stuck lock, the decisive evidence is the first server event. Otherwise it is the server
+  // event at the time of the violation. The fallback is the last evidence.
   const bool stuck = verdict.property == "deadlock-freedom";
   auto decisive = std::ranges::find_if(verdict.witness, [&](const Evidence& evidence) {
-    return stuck ? of_a_server(evidence) : evidence.at == verdict.at && of_a_server(evidence);
+    return stuck ? is_server_event(evidence)
+                 : evidence.at == verdict.at && is_server_event(evidence);
   });
   if (decisive == verdict.witness.end()) decisive = verdict.witness.end() - 1;
   reason.decisive = source_of(verdict, *decisive);

@@ -12,17 +12,17 @@
 namespace lockstep::reports {
 namespace {
 
-constexpr std::int64_t longest = 1'000'000'000;
+constexpr std::int64_t max_ttl_count = 1'000'000'000;
 
-/// A word before which, or after whose key, a length of time stands in a command of Redis.
-struct Timed {
+/// A Redis option or command that sets a TTL. The TTL is `distance` words after it.
+struct TtlSyntax {
   std::string_view word;
   std::size_t distance;
   Duration unit;
 };
-constexpr std::array timed = {Timed{"px", 1, 1ms},      Timed{"ex", 1, 1s},
-                              Timed{"psetex", 2, 1ms},  Timed{"setex", 2, 1s},
-                              Timed{"pexpire", 2, 1ms}, Timed{"expire", 2, 1s}};
+constexpr std::array ttl_syntaxes = {TtlSyntax{"px", 1, 1ms},      TtlSyntax{"ex", 1, 1s},
+                                     TtlSyntax{"psetex", 2, 1ms},  TtlSyntax{"setex", 2, 1s},
+                                     TtlSyntax{"pexpire", 2, 1ms}, TtlSyntax{"expire", 2, 1s}};
 
 std::string lowercase(std::string text) {
   std::ranges::transform(text, text.begin(), [](char c) {
@@ -31,7 +31,7 @@ std::string lowercase(std::string text) {
   return text;
 }
 
-std::vector<std::string> words_in(std::string_view text) {
+std::vector<std::string> split_words(std::string_view text) {
   std::vector<std::string> words;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find_first_of(" ;", at), text.size());
@@ -41,36 +41,36 @@ std::vector<std::string> words_in(std::string_view text) {
   return words;
 }
 
-Duration length_of(std::string_view number, Duration unit) {
+Duration parse_duration(std::string_view number, Duration unit) {
   std::int64_t count = 0;
   const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), count);
   const bool is_whole = error == std::errc() && end == number.data() + number.size();
-  return is_whole && count > 0 && count <= longest ? count * unit : Duration::zero();
+  return is_whole && count > 0 && count <= max_ttl_count ? count * unit : Duration::zero();
 }
 
-/// "SET job 81f0 NX PX 10000", "PEXPIRE job 10000".
-Duration length_in_command(const std::vector<std::string>& words) {
+/// Finds the TTL in a command such as "SET job 81f0 NX PX 10000" or "PEXPIRE job 10000".
+Duration ttl_in_command(const std::vector<std::string>& words) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string word = lowercase(words[i]);
-    for (const Timed& each : timed) {
+    for (const TtlSyntax& each : ttl_syntaxes) {
       const bool is_option = each.distance == 1;
       if (word != each.word || i + each.distance >= words.size()) continue;
-      if (is_option ? i >= 3 : i == 0) return length_of(words[i + each.distance], each.unit);
+      if (is_option ? i >= 3 : i == 0) return parse_duration(words[i + each.distance], each.unit);
     }
   }
   return {};
 }
 
-/// `EVAL "... 'PX', ARGV[2] ..." 1 job 81f0 10000`: which argument it is, the script says. Of one
-/// that is too long for the trace nothing is known.
-Duration length_in_script(const std::string& command) {
+/// Finds the TTL in `EVAL "... 'PX', ARGV[2] ..." 1 job 81f0 10000` from the argument that the
+/// script uses. Returns zero if the trace has truncated that part of the script.
+Duration ttl_in_script(const std::string& command) {
   const std::size_t end = command.rfind("\" ");
   if (end == std::string::npos) return {};
-  const std::vector<std::string> words = words_in(std::string_view(command).substr(end + 2));
+  const std::vector<std::string> words = split_words(std::string_view(command).substr(end + 2));
   const std::string script = lowercase(command.substr(0, end));
   const std::size_t keys =
-      words.empty() ? 0 : static_cast<std::size_t>(length_of(words[0], 1ns).count());
-  for (const Timed& each : timed) {
+      words.empty() ? 0 : static_cast<std::size_t>(parse_duration(words[0], 1ns).count());
+  for (const TtlSyntax& each : ttl_syntaxes) {
     for (const char quote : {'\'', '"'}) {
       std::size_t at = script.find(quote + std::string(each.word) + quote);
       for (std::size_t i = 0; i < each.distance && at != std::string::npos; ++i) {
@@ -85,29 +85,30 @@ Duration length_in_script(const std::string& command) {
       const std::size_t digits = begin + argument.size();
       const std::string_view number =
           std::string_view(script).substr(digits, script.find(']', digits) - digits);
-      const std::size_t place = keys + static_cast<std::size_t>(length_of(number, 1ns).count());
-      return place < words.size() ? length_of(words[place], each.unit) : Duration::zero();
+      const std::size_t place =
+          keys + static_cast<std::size_t>(parse_duration(number, 1ns).count());
+      return place < words.size() ? parse_duration(words[place], each.unit) : Duration::zero();
     }
   }
   return {};
 }
 
-/// {"TTL": 10}, which etcd's gateway is asked for.
-Duration length_for_etcd(std::string_view request) {
+/// Finds the TTL in a request to etcd's HTTP gateway, such as {"TTL": 10}.
+Duration ttl_in_etcd_request(std::string_view request) {
   constexpr std::string_view name = "\"TTL\":";
   const std::size_t at = request.find(name);
   if (at == std::string_view::npos) return {};
   const std::size_t begin = request.find_first_not_of(" \"", at + name.size());
   if (begin == std::string_view::npos) return {};
   const std::size_t end = request.find_first_not_of("0123456789", begin);
-  return length_of(request.substr(begin, end - begin), 1s);
+  return parse_duration(request.substr(begin, end - begin), 1s);
 }
 
-Duration length_in(const std::string& sent, const std::string& lock) {
-  const Duration of_etcd = length_for_etcd(sent);
-  if (of_etcd > Duration::zero() || sent.find(lock) == std::string::npos) return of_etcd;
-  return lowercase(sent.substr(0, 5)) == "eval " ? length_in_script(sent)
-                                                 : length_in_command(words_in(sent));
+Duration ttl_in_message(const std::string& sent, const std::string& lock) {
+  const Duration etcd_ttl = ttl_in_etcd_request(sent);
+  if (etcd_ttl > Duration::zero() || sent.find(lock) == std::string::npos) return etcd_ttl;
+  return lowercase(sent.substr(0, 5)) == "eval " ? ttl_in_script(sent)
+                                                 : ttl_in_command(split_words(sent));
 }
 
 }  // namespace
@@ -116,14 +117,14 @@ Duration lease_of(const Outcome& outcome, const Belief& hold) {
   const Duration known = lease_of(outcome);
   if (known > Duration::zero() || !is_of_real_programs(outcome.scenario)) return known;
   const std::string client = client_name(outcome.record, hold.process);
-  Duration asked{};
+  Duration requested{};
   for (const TraceEntry& entry : outcome.trace.entries) {
     if (entry.at > hold.from) break;
     if (entry.kind != TraceKind::send || outcome.trace.nodes[entry.node] != client) continue;
-    const Duration length = length_in(entry.text, hold.lock);
-    if (length > Duration::zero()) asked = length;
+    const Duration length = ttl_in_message(entry.text, hold.lock);
+    if (length > Duration::zero()) requested = length;
   }
-  return asked;
+  return requested;
 }
 
 }  // namespace lockstep::reports

@@ -1,15 +1,15 @@
 #pragma once
-// How long a hold's lease is. Of simulated locks the scenario says it; a real program tells its
-// service, in commands that the trace has.
+// Finds the lease of one hold. A simulated lock has it in its settings. For a real program, it is
+// parsed from the commands in the trace.
 
 #include "core/outcome.hpp"
 
 namespace lockstep::reports {
 
-/// Whether real programs were its clients: how long their leases are the scenario can only assume.
+/// Whether the clients are real programs. The scenario's lease is then only an assumption.
 bool is_of_real_programs(const Scenario& scenario);
 
-/// Zero: there is none, or nobody knows.
+/// Returns zero if the hold has no lease, or if its length is unknown.
 Duration lease_of(const Outcome& outcome, const Belief& hold);
 
 }  // namespace lockstep::reports

@@ -60,6 +60,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.replicated = true;
   backend.servers = 3;
   backend.server_names = server_nodes;
+  backend.claims.held_by_session = true;
   backend.lease = "session";
   backend.claims.ordered_token = true;
   backend.claims.guarded_store = true;

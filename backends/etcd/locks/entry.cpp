@@ -74,6 +74,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.product = "etcd";
   backend.server_names = names;
   backend.replicated = true;
+  backend.claims.held_by_session = true;
   backend.lease = "session";
   backend.serve = serve_with<no_mistakes>;
   backend.interpret = interpret;

@@ -50,6 +50,7 @@ Backend entry(EntryText text, std::string mistake,
   backend.leader_asks_majority = true;
   backend.servers = 3;
   backend.server_names = server_nodes;
+  backend.claims.held_by_session = true;
   backend.lease = "session";
   backend.claims.checks_lease = true;
   backend.claims.ordered_token = true;

@@ -39,6 +39,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.source = text.source;
   backend.claims.fifo = true;
   backend.parameters = sql_parameters_with(own);
+  backend.claims.held_by_connection = true;
   backend.lease = "keepalive";
   backend.one_handle = true;  // and so one session, for all locks of a client
   backend.server_names = deployment;

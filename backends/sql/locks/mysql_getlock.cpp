@@ -140,6 +140,7 @@ Backend backends::mysql_galera() {
   lock.parameters.push_back(
       {"masters", std::int64_t{3}, "among how many clients are spread", {}, from_to(1, 99)});
   lock.claims.fifo = false;
+  lock.claims.independent_masters = true;
   lock.server_names = sql::masters;
   lock.serve = sql::serve_as_master;
   lock.connect = sql::connect_by_balancer;

@@ -66,6 +66,7 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   append(client_parameters());
   append(own);
   append(server_parameters());
+  backend.claims.held_by_session = true;
   backend.lease = "session";
   backend.product = "zookeeper";
   backend.replicated = true;
