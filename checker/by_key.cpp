@@ -9,43 +9,43 @@
 namespace lockstep {
 namespace {
 
-struct OfKey {
+struct KeyCheck {
   std::string key;
-  std::vector<std::size_t> indices;  // of the operations
+  std::vector<std::size_t> indices;  // into the list of all operations
   std::unique_ptr<detail::Reading> reading;
   SearchResult found{};
 };
 
-/// Judges key by key. Where that takes long, each has a little first and then ever more, until
-/// one is violated or the budget is spent: the others need not be judged then.
-void judge_keys(std::vector<OfKey>& keys, const Terms& terms) {
+/// Checks the keys in rounds with a growing step budget, so that one expensive key does not hide a
+/// violation in another. Stops when a key is violated or the full budget is spent.
+void check_keys(std::vector<KeyCheck>& keys, const Terms& terms) {
   std::uint64_t steps = keys.size() == 1 ? terms.budget.steps : 10'000;
   for (bool open = true; open; steps *= 8) {
-    Terms some = terms;
-    some.budget.steps = std::min(steps, terms.budget.steps);
-    const auto judge_one = [&](std::size_t i) {
-      OfKey& of_key = keys[i];
-      if (of_key.found.status != Status::unknown) return;
-      of_key.found = of_key.reading->judged(some);
+    Terms limited = terms;
+    limited.budget.steps = std::min(steps, terms.budget.steps);
+    const auto check_one = [&](std::size_t i) {
+      KeyCheck& check = keys[i];
+      if (check.found.status != Status::unknown) return;
+      check.found = check.reading->judged(limited);
     };
     if (terms.spread && keys.size() > 1) {
-      terms.spread(keys.size(), judge_one);
+      terms.spread(keys.size(), check_one);
     } else {
-      for (std::size_t i = 0; i < keys.size(); ++i) judge_one(i);
+      for (std::size_t i = 0; i < keys.size(); ++i) check_one(i);
     }
     const auto any = [&](Status status) {
       return std::any_of(keys.begin(), keys.end(),
-                         [&](const auto& of_key) { return of_key.found.status == status; });
+                         [&](const auto& check) { return check.found.status == status; });
     };
     open = any(Status::unknown) && !any(Status::violated) && steps < terms.budget.steps;
   }
 }
 
-Finding finding_of(OfKey& of_key, const Operations& operations, const Terms& terms,
+Finding finding_of(KeyCheck& check, const Operations& operations, const Terms& terms,
                    const detail::ReadableKind& kind) {
-  const SearchResult& found = of_key.found;
-  const std::vector<std::size_t>& indices = of_key.indices;
-  Finding finding{.key = of_key.key, .status = found.status, .steps = found.steps};
+  const SearchResult& found = check.found;
+  const std::vector<std::size_t>& indices = check.indices;
+  Finding finding{.key = check.key, .status = found.status, .steps = found.steps};
   finding.order.reserve(found.order.size());
   for (const auto i : found.order) finding.order.push_back(indices[i]);
   if (found.stuck != SearchResult::nothing) finding.stuck = indices[found.stuck];
@@ -64,12 +64,12 @@ Finding finding_of(OfKey& of_key, const Operations& operations, const Terms& ter
       finding.cycle = order_cycle(operations, indices, finding.conflict, kind.has_tokens);
     }
     if (!held) {
-      finding.conflict.clear();  // explain_stuck finds it anew
-      explain_stuck(finding, operations, of_key.reading->state(found));
+      finding.conflict.clear();  // explain_stuck computes its own
+      explain_stuck(finding, operations, check.reading->state(found));
       explain_cycle(finding, operations);
     }
     if (!terms.core) return finding;
-    for (const auto i : of_key.reading->core(found)) {
+    for (const auto i : check.reading->core(found)) {
       finding.core.push_back(indices[i]);
     }
   }
@@ -80,7 +80,7 @@ Finding finding_of(OfKey& of_key, const Operations& operations, const Terms& ter
 
 Judged detail::judged_by_key(const Operations& operations, const Terms& terms,
                              const ReadableKind& kind) {
-  std::vector<OfKey> keys;
+  std::vector<KeyCheck> keys;
   for (auto& [key, indices] : partitions_of(operations)) {
     std::unique_ptr<Reading> reading = kind.begun(terms, indices.size());
     for (const auto i : indices) {
@@ -89,11 +89,11 @@ Judged detail::judged_by_key(const Operations& operations, const Terms& terms,
     }
     keys.push_back({std::move(key), std::move(indices), std::move(reading)});
   }
-  judge_keys(keys, terms);
+  check_keys(keys, terms);
   Judgement judgement;
-  for (OfKey& of_key : keys) {
-    judgement.findings.push_back(finding_of(of_key, operations, terms, kind));
-    judgement.status = worse(judgement.status, of_key.found.status);
+  for (KeyCheck& check : keys) {
+    judgement.findings.push_back(finding_of(check, operations, terms, kind));
+    judgement.status = worse(judgement.status, check.found.status);
   }
   return judgement;
 }

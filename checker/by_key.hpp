@@ -1,6 +1,6 @@
 #pragma once
-// Judges a history key by key and tells what was found: the part of `linearizable` that is the same
-// for every model, and so is compiled once.
+// Checks a history key by key and builds the findings. This part of `linearizable` does not depend
+// on the model, so it is compiled only once.
 
 #include <memory>
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace lockstep::detail {
 
-/// The operations on one key as a model reads them. Indices count what was read.
+/// The operations on one key, as parsed by a model. Indices refer to the order of `read` calls.
 class Reading {
  public:
   Reading() = default;
@@ -19,19 +19,19 @@ class Reading {
   Reading& operator=(const Reading&) = delete;
   virtual ~Reading() = default;
 
-  /// Adds an operation, or says what was expected instead.
+  /// Adds an operation. If the model cannot parse it, returns a description of what was expected.
   virtual std::optional<std::string> read(const Operation& operation) = 0;
   virtual SearchResult judged(const Terms& terms) const = 0;
-  /// Of a violation: what the object is after the longest prefix, in words.
+  /// For a violation: describes the object's state after the longest linearizable prefix.
   virtual std::string state(const SearchResult& found) = 0;
   virtual std::vector<std::size_t> core(const SearchResult& found) const = 0;
 };
 
 struct ReadableKind {
-  /// A reading with room for so many operations.
+  /// Creates an empty Reading with capacity for `count` operations.
   std::unique_ptr<Reading> (*begun)(const Terms& terms, std::size_t count) = nullptr;
-  bool owned = false;       // a lock whose holders have names
-  bool has_tokens = false;  // which rise with every grant
+  bool owned = false;       // the model is a lock with named owners
+  bool has_tokens = false;  // each grant has a higher fencing token
 };
 
 Judged judged_by_key(const Operations& operations, const Terms& terms, const ReadableKind& kind);

@@ -1,4 +1,4 @@
-// Finds a core by dropping intervals for as long as the rest cannot be ordered.
+// Finds a minimal conflict (a "core"): removes operations as long as the rest is not linearizable.
 #include "checker/core_of.hpp"
 
 #include <numeric>
@@ -8,22 +8,22 @@
 namespace lockstep {
 namespace {
 
-class Dropping {
+class ConflictMinimizer {
  public:
   using Indices = std::vector<std::size_t>;
 
-  explicit Dropping(const detail::CoreSought& sought)
-      : sought_(sought), place_of_stuck_(place_of(sought.stuck)) {}
+  explicit ConflictMinimizer(const detail::CoreSought& sought)
+      : sought_(sought), stuck_index_(index_of(sought.stuck)) {}
 
-  std::optional<Indices> beginning_with(const Indices& conflict) {
+  std::optional<Indices> initial_conflict(const Indices& conflict) {
     const std::size_t count = sought_.sources.size();
     if (!sought_.dropped_is_free) {
-      Indices small{place_of_stuck_};
+      Indices small{stuck_index_};
       if (violated(small)) return small;
       for (const auto i : conflict) {
-        const std::size_t place = place_of(i);
-        if (i != sought_.stuck && place < count && sought_.sources[place] == i) {
-          small.push_back(place);
+        const std::size_t index = index_of(i);
+        if (i != sought_.stuck && index < count && sought_.sources[index] == i) {
+          small.push_back(index);
         }
       }
       sort_stably(small);
@@ -36,8 +36,9 @@ class Dropping {
     return all;
   }
 
-  // Drops what can be dropped: halves first, then one by one until nothing more can go. First so
-  // that the rest could be ordered but for what got stuck; if more can go then, without that.
+  // Removes large chunks first, then single operations, until nothing more can be removed. The
+  // guided pass keeps the rest linearizable without the stuck operation. The second pass drops that
+  // condition. Returns false if a check was inconclusive.
   bool shrink(Indices& kept) {
     for (const bool guided : {true, false}) {
       for (std::size_t size = kept.size() / 2; size > 1; size /= 2) drop(kept, size, guided);
@@ -48,7 +49,7 @@ class Dropping {
   }
 
  private:
-  std::size_t place_of(std::size_t source) const {
+  std::size_t index_of(std::size_t source) const {
     const auto sources = sought_.sources;
     return static_cast<std::size_t>(std::lower_bound(sources.begin(), sources.end(), source) -
                                     sources.begin());
@@ -57,11 +58,11 @@ class Dropping {
   bool drop(Indices& kept, std::size_t size, bool guided) {
     bool dropped = false;
     for (std::size_t i = 0; i < kept.size();) {
-      Indices less = kept;
-      const auto from = less.begin() + static_cast<std::ptrdiff_t>(i);
-      less.erase(from, from + static_cast<std::ptrdiff_t>(std::min(size, kept.size() - i)));
-      if (violated(less) && (!guided || only_stuck_is_too_much(less))) {
-        kept = std::move(less);
+      Indices candidate = kept;
+      const auto from = candidate.begin() + static_cast<std::ptrdiff_t>(i);
+      candidate.erase(from, from + static_cast<std::ptrdiff_t>(std::min(size, kept.size() - i)));
+      if (violated(candidate) && (!guided || is_linearizable_without_stuck(candidate))) {
+        kept = std::move(candidate);
         dropped = true;
       } else {
         i += size;
@@ -70,9 +71,9 @@ class Dropping {
     return dropped;
   }
 
-  bool only_stuck_is_too_much(const Indices& kept) {
+  bool is_linearizable_without_stuck(const Indices& kept) {
     Indices others = kept;
-    return std::erase(others, place_of_stuck_) == 1 && !violated(others);
+    return std::erase(others, stuck_index_) == 1 && !violated(others);
   }
 
   bool violated(const Indices& kept) {
@@ -82,7 +83,7 @@ class Dropping {
   }
 
   const detail::CoreSought& sought_;
-  std::size_t place_of_stuck_;
+  std::size_t stuck_index_;
   bool gave_up_ = false;
 };
 
@@ -90,10 +91,10 @@ class Dropping {
 
 std::vector<std::size_t> detail::core_found(const CoreSought& sought,
                                             const std::vector<std::size_t>& conflict) {
-  Dropping dropping(sought);
-  auto kept = dropping.beginning_with(conflict);
-  if (!kept || !dropping.shrink(*kept)) return {};
-  for (std::size_t& place : *kept) place = sought.sources[place];
+  ConflictMinimizer minimizer(sought);
+  auto kept = minimizer.initial_conflict(conflict);
+  if (!kept || !minimizer.shrink(*kept)) return {};
+  for (std::size_t& index : *kept) index = sought.sources[index];
   return *kept;
 }
 

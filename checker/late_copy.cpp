@@ -13,56 +13,56 @@
 namespace lockstep {
 namespace {
 
-/// The last write of each value, and the releases that ended the hold, or holds, that it was made
-/// in.
-class Sendings {
+/// Tracks the last write of each value, and the releases that ended the holds in which it was sent.
+class SentWrites {
  public:
-  struct Sending {
+  struct SentWrite {
     const Op* sent = nullptr;
     std::vector<const Op*> releases{};
   };
 
-  void take(const Op& op) {
+  void add(const Op& op) {
     if (op.type != OpType::invoke) return;
-    std::vector<Sending*>& open = open_[op.process];
+    std::vector<SentWrite*>& open = open_[op.process];
     if (op.f == "write") {
       write(op, op.key, op.value);
     } else if (op.f == "release") {
-      for (Sending* sending : open) sending->releases.push_back(&op);
+      for (SentWrite* origin : open) origin->releases.push_back(&op);
     } else if (op.f == "acquire") {
-      std::erase_if(open, [](const Sending* sending) { return !sending->releases.empty(); });
+      std::erase_if(open, [](const SentWrite* origin) { return !origin->releases.empty(); });
     }
   }
 
-  /// Null when the record does not have that call.
-  const Sending* of(const ResourceEvent& write) const {
-    const auto at = sendings_.find({write.process, write.access.resource, write.access.value});
-    return at == sendings_.end() ? nullptr : &at->second;
+  /// Returns null if the history has no invocation of this write.
+  const SentWrite* of(const ResourceEvent& write) const {
+    const auto at = writes_.find({write.process, write.access.resource, write.access.value});
+    return at == writes_.end() ? nullptr : &at->second;
   }
 
  private:
-  /// A write of several resources has a list of values, and names joined by "and".
+  /// A write to several resources has a list of values, and its key joins their names with "and".
   void write(const Op& op, std::string_view resources, const OpValue& value) {
     if (const auto* values = std::get_if<OpValue::List>(&value.held)) {
-      constexpr std::string_view joint = " and ";
+      constexpr std::string_view separator = " and ";
       for (const OpValue& one : *values) {
-        const std::size_t end = resources.find(joint);
+        const std::size_t end = resources.find(separator);
         write(op, resources.substr(0, end), one);
-        resources.remove_prefix(end == resources.npos ? resources.size() : end + joint.size());
+        resources.remove_prefix(end == resources.npos ? resources.size() : end + separator.size());
       }
     } else if (const auto* number = std::get_if<std::int64_t>(&value.held)) {
-      Sending& sending = sendings_[{op.process, std::string(resources), *number}];
-      sending = {&op};
-      open_[op.process].push_back(&sending);
+      SentWrite& origin = writes_[{op.process, std::string(resources), *number}];
+      origin = {&op};
+      open_[op.process].push_back(&origin);
     }
   }
 
-  std::map<std::tuple<std::int64_t, std::string, std::int64_t>, Sending> sendings_;
-  std::map<std::int64_t, std::vector<Sending*>> open_;  // by process: of the holds that it has
+  std::map<std::tuple<std::int64_t, std::string, std::int64_t>, SentWrite> writes_;
+  // The writes of each process's current holds.
+  std::map<std::int64_t, std::vector<SentWrite*>> open_;
 };
 
-/// The grant by which the owner of a released hold has the lock at `until` for another one: granted
-/// or entered again since the release. Null when there is none.
+/// Returns the grant under which the owner holds the lock at `until`, if the owner acquired or
+/// re-entered the lock after `released`. Returns null otherwise.
 const ServiceEvent* granted_again(const Record& record, const Op& released, WorldTime until) {
   const ServiceEvent* grant = nullptr;
   bool again = false;
@@ -76,18 +76,17 @@ const ServiceEvent* granted_again(const Record& record, const Op& released, Worl
   return again ? grant : nullptr;
 }
 
-std::optional<LateCopy> after_its_release(const Record& record, const Sendings::Sending& sending,
+std::optional<LateCopy> after_its_release(const Record& record, const SentWrites::SentWrite& origin,
                                           const ResourceEvent& write) {
-  for (const Op* released : sending.releases) {
+  for (const Op* released : origin.releases) {
     const ServiceEvent* grant = granted_again(record, *released, write.at);
-    if (grant != nullptr) return LateCopy{&write, sending.sent, released, nullptr, grant};
+    if (grant != nullptr) return LateCopy{&write, origin.sent, released, nullptr, grant};
   }
   return std::nullopt;
 }
 
-/// Whether a copy of an acquire may come for an owner who has had the lock before. A name that is
-/// good for one hold, under a client that sends once, is granted again by nobody but a lock that
-/// hides its loss.
+/// Whether a late copy of an acquire can arrive for a previous owner. If owner names are unique and
+/// the client never retries, a second grant means that the lock hides its loss from the client.
 bool may_be_acquired_late(const Scenario& scenario, const Record& record, const Belief& belief) {
   const Settings& lock = scenario.lock_settings;
   if (lock.contains("retries") && lock.number("retries") > 0) return true;
@@ -96,8 +95,8 @@ bool may_be_acquired_late(const Scenario& scenario, const Record& record, const 
   });
 }
 
-/// A write under a grant that its hold had not: that one had been taken away, and the owner was
-/// granted the lock once more.
+/// Detects a write whose own grant was taken away, and which was accepted under a later grant to
+/// the same owner.
 std::optional<LateCopy> under_another_grant(const Ledger& ledger, const Belief& belief,
                                             const Op& sent, const ResourceEvent& write) {
   const Grant* own = ledger.of(belief);
@@ -115,23 +114,23 @@ std::optional<LateCopy> under_another_grant(const Ledger& ledger, const Belief& 
 
 std::optional<LateCopy> first_late_copy(const Scenario& scenario, const Record& record) {
   const Ledger ledger(record);
-  Sendings sendings;
+  SentWrites sent_writes;
   std::map<std::string_view, std::int64_t> stored;
   auto op = record.history.begin();
   for (const ResourceEvent& event : record.resource) {
-    for (; op != record.history.end() && op->time <= event.at; ++op) sendings.take(*op);
+    for (; op != record.history.end() && op->time <= event.at; ++op) sent_writes.add(*op);
     const ResourceAccess& access = event.access;
     if (!access.write || !access.accepted) continue;
     const auto [value, first] = stored.try_emplace(access.resource, access.value);
     const bool changes = !first && std::exchange(value->second, access.value) != access.value;
-    const Sendings::Sending* sending = sendings.of(event);
-    if (sending == nullptr) continue;
+    const SentWrites::SentWrite* origin = sent_writes.of(event);
+    if (origin == nullptr) continue;
     if (changes) {
-      if (const auto late = after_its_release(record, *sending, event)) return late;
+      if (const auto late = after_its_release(record, *origin, event)) return late;
     }
     const Belief* belief = belief_of(record, access.section);
     if (belief == nullptr || !may_be_acquired_late(scenario, record, *belief)) continue;
-    if (const auto late = under_another_grant(ledger, *belief, *sending->sent, event)) return late;
+    if (const auto late = under_another_grant(ledger, *belief, *origin->sent, event)) return late;
   }
   return std::nullopt;
 }

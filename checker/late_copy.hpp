@@ -1,5 +1,6 @@
 #pragma once
-// A lock's own store (RP4) that takes an old write, because its writer's name holds the lock again.
+// Detects a stale write that the lock's own data store (ResourcePolicy::same_store) accepted
+// because the same owner held the lock again.
 
 #include <optional>
 
@@ -8,21 +9,22 @@
 
 namespace lockstep {
 
-/// A write of a hold that was over, let in by a later grant to the same owner. TCP, or a client
-/// library that sends again what is unanswered, delivers a copy after the hold: of the write, of
-/// the acquire, or of both; or the client uses one name for all of its holds. The store asked
-/// whether that owner holds the lock, and it did: a guard that knows holders by name, and not by
-/// grant, keeps its word here and loses an update all the same.
+/// A write from a finished critical section that was accepted under a later grant to the same
+/// owner. This happens if TCP or a retrying client library delivers a late copy of the write, of
+/// the acquire, or of both. It also happens if the client uses one owner name for all acquisitions.
+/// The store correctly checks that the owner holds the lock. It still loses an update, because it
+/// identifies holders by name and not by grant.
 struct LateCopy {
   const ResourceEvent* write = nullptr;
   const Op* sent = nullptr;
-  const Op* released = nullptr;         // the call that ended its hold; null: nobody had, but it
-  const ServiceEvent* ended = nullptr;  // had lost its grant by this
-  const ServiceEvent* grant = nullptr;  // by which its owner has the lock now
+  /// The release that ended the critical section. Null if the grant was lost without one.
+  const Op* released = nullptr;
+  const ServiceEvent* ended = nullptr;  // if `released` is null: how the grant was lost
+  const ServiceEvent* grant = nullptr;  // the grant under which the write was accepted
 };
 
-/// The first of a record whose resources are in the lock's own store. A copy that changes nothing
-/// does not count.
+/// Returns the first late copy in a record whose resources are in the lock's own store. Ignores
+/// copies that change nothing.
 std::optional<LateCopy> first_late_copy(const Scenario& scenario, const Record& record);
 
 }  // namespace lockstep

@@ -12,7 +12,7 @@ WorldTime end_of(const CertainHold& hold, const Operations& operations, WorldTim
   return hold.release ? operations[*hold.release].invoked->time : last;
 }
 
-/// Who held when another came: of those in force the one that goes on for longest.
+/// Pairs each hold that begins during others with the one of them that ends last.
 void add_overlaps(const std::string& key, const std::vector<CertainHold>& holds,
                   const Operations& operations, WorldTime last, std::vector<Overlap>& out) {
   std::vector<CertainHold> active;
@@ -40,7 +40,7 @@ void add_overlaps(const std::string& key, const std::vector<CertainHold>& holds,
   }
 }
 
-/// Of each lock, the shortest time from one owner's release to another's acquire.
+/// Updates the shortest time from one owner's release to another owner's acquire.
 void find_closest(const std::string& key, const std::vector<CertainHold>& holds,
                   const Operations& operations, const SameClock& same_clock, Holdings& out) {
   struct Ended {

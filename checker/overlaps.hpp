@@ -1,5 +1,6 @@
 #pragma once
-// When two owners held one lock at once, in the times of a history, and how near others came to it.
+// Finds when two owners held a lock at the same time according to a history's timestamps, and the
+// closest handover between owners.
 
 #include <cstdint>
 #include <functional>
@@ -12,21 +13,22 @@
 
 namespace lockstep {
 
-/// Two certain holds (checker/holds.hpp) of one lock by different owners, both in force.
+/// Two overlapping certain holds (checker/holds.hpp) of one lock by different owners.
 struct Overlap {
   std::string key{};
-  std::size_t earlier = 0;             // the acquires, as indices of the operations
-  std::size_t later = 0;               // this one began while the other was in force
-  std::optional<std::size_t> ended{};  // the release that ended it; nothing where the history ends
-  std::optional<std::size_t> other{};  // the release of the other one, which held for longer
+  std::size_t earlier = 0;  // the operation index of the first acquire
+  std::size_t later = 0;    // the acquire that succeeded during that hold
+  /// The release that ended the overlap. Empty if the history ended first.
+  std::optional<std::size_t> ended{};
+  std::optional<std::size_t> other{};  // the release of the hold that ended later
   WorldTime from{};
   WorldTime to{};
-  Duration margin{};  // one clock may be wrong by less than this, and they still held at once
+  Duration margin{};  // a clock error below this value cannot explain the overlap
 
   Duration length() const { return to - from; }
 };
 
-/// One owner let go, and so much later another had the lock.
+/// One owner released the lock, and another acquired it `gap` later.
 struct Handover {
   std::string key{};
   std::size_t release = 0;
@@ -35,21 +37,21 @@ struct Handover {
 };
 
 struct Holdings {
-  std::vector<Overlap> overlaps{};    // one for each hold that began within another, in that order
-  std::size_t unlisted = 0;           // shorter ones, where there are too many to list
-  std::optional<Handover> closest{};  // of two that clocks could confuse
+  std::vector<Overlap> overlaps{};    // one per hold that began during another, in that order
+  std::size_t unlisted = 0;           // shorter overlaps that were omitted from a long list
+  std::optional<Handover> closest{};  // the shortest handover between different clocks
   std::size_t holds = 0;
   std::size_t locks = 0;
 };
 
-/// Do the times of both operations come from one clock?
+/// Whether the timestamps of both operations come from the same clock.
 using SameClock = std::function<bool(const Operation&, const Operation&)>;
 
-/// Reads acquire and release; other operations don't count. In O(n log n) where few hold at once.
+/// Considers only acquire and release operations. Takes O(n log n) time if few holds overlap.
 Holdings holdings_of(const Operations& operations, const SameClock& same_clock);
 
-/// Does the verdict stand where clocks may differ by `skew`? An overlap with no larger margin may
-/// be none, and a gap that is not longer may have been an overlap.
+/// Whether the result is certain even if clocks differ by up to `skew`. An overlap with a margin of
+/// at most `skew` may not be real, and a gap of at most `skew` may hide an overlap.
 bool decided_within(const Holdings& holdings, const Operations& operations, Duration skew,
                     const SameClock& same_clock);
 

@@ -1,6 +1,6 @@
 #pragma once
-// The questions that must never be mixed: what clients believed, what the service granted, what
-// the resource accepted, and whether anybody got on at all.
+// The categories of properties, which are always checked separately: what clients believed, what
+// the service granted, what the resource accepted, and whether clients made progress.
 
 #include <cstdint>
 #include <string_view>

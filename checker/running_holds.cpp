@@ -1,6 +1,5 @@
-// Whoever is granted a lock has it from the acquire's return to the release's call, as in
-// checker/holds.cpp: where that order is possible the history is linearizable, and where two
-// certain holds meet it is not.
+// As in checker/holds.cpp, a hold lasts from the acquire's response to the release's invocation.
+// The history is linearizable if these holds can be ordered, and not if two certain holds overlap.
 #include "checker/running_holds.hpp"
 
 #include <algorithm>
@@ -12,7 +11,7 @@
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_overlaps = 1000;  // that are kept, the longest
+constexpr std::size_t max_listed_overlaps = 1000;  // only the longest ones are listed
 
 }  // namespace
 
@@ -40,7 +39,7 @@ std::uint32_t RunningHolds::lock_of(const std::string& key) {
 bool RunningHolds::add(const Op& op, bool acquire, std::uint64_t at) {
   first_ = std::min(first_, op.time);
   last_ = std::max(last_, op.time);
-  if (op.time != WorldTime{}) {  // events without a time don't count
+  if (op.time != WorldTime{}) {  // zero means that the event has no timestamp
     if (op.time < latest_) return false;
     latest_ = op.time;
   }
@@ -95,13 +94,13 @@ bool RunningHolds::ends(const Op& op, Call& call, std::uint64_t at) {
   lock.first = std::min(lock.first, call.place);
   if (op.type == OpType::ok && call.acquire) return takes(op, call, lock, at);
   if (call.acquire) return true;
-  // Whose lock was let go of is known by now.
+  // The release must name the owner of the hold that its invocation ended.
   const std::string& owner = op.owner.empty() && !call.named ? op.owner : call.owner;
   if (owner != call.owner || (!op.owner.empty() && op.owner != call.owner)) return false;
   return op.type == OpType::ok || loses(owner, op.process, lock);
 }
 
-/// A release that failed: the hold goes on, if nobody has built on its end.
+/// Handles a failed release: the hold continues. Returns false if the lock was acquired meanwhile.
 bool RunningHolds::reopens(const Call& call, Lock& lock) {
   if (lock.acquires != call.acquires) return false;
   for (Hold& hold : lock.at_hand) {
@@ -113,13 +112,13 @@ bool RunningHolds::reopens(const Call& call, Lock& lock) {
   return false;
 }
 
-/// Nobody knows what came of a release. False where that is not the first of this owner: which of
-/// them ended which hold is a question for the search.
+/// Records a release with an unknown result. Returns false if the owner already has one, because
+/// only the full search can decide which release ended which hold.
 bool RunningHolds::loses(const std::string& owner, std::int64_t process, Lock& lock) {
   return lock.doubtful.emplace(owner, owner.empty() ? process : 0).second;
 }
 
-/// False where only a search tells whether another may have it now.
+/// Returns false if only the full search can decide whether this owner may acquire the lock now.
 bool RunningHolds::are_certain(const Lock& lock, const std::string& owner, std::int64_t process) {
   return std::none_of(lock.at_hand.begin(), lock.at_hand.end(), [&](const Hold& hold) {
     return hold.to == forever && (hold.doubtful || hold.is_of(owner, process));
@@ -146,7 +145,7 @@ bool RunningHolds::takes(const Op& op, const Call& call, Lock& lock, std::uint64
   return true;
 }
 
-/// The lock was free: what was done with it before is over.
+/// Checks and discards the collected holds. Called when the lock is free, and at the end.
 void RunningHolds::pass(std::uint32_t number) {
   Lock& lock = locks_[number];
   std::erase_if(lock.at_hand, [](const Hold& hold) { return hold.doubtful; });
@@ -161,7 +160,7 @@ void RunningHolds::pass(std::uint32_t number) {
   lock.at_hand.clear();
 }
 
-/// Who held when another came: of those in force the one that goes on for longest.
+/// Pairs each hold that begins during others with the one of them that ends last.
 void RunningHolds::find_overlaps(std::uint32_t number) {
   const auto end_of = [&](const Hold& hold) {
     return hold.to == forever ? known_until_ : hold.let_go;
@@ -192,7 +191,7 @@ void RunningHolds::find_closest(std::uint32_t number, const Hold& before, const 
   if (closest_ && gap > closest_->gap) return;
   if (before.to > hold.from || before.is_of(hold.owner, hold.process)) return;
   if (one_clock_(before.process, hold.process)) return;
-  if (closest_ && gap == closest_->gap) {  // the lock that the history knows first
+  if (closest_ && gap == closest_->gap) {  // prefer the lock that appeared first
     if (closest_->lock == number) return;
     tied_ = true;
     if (locks_[closest_->lock].called < locks_[number].called) return;
@@ -202,7 +201,7 @@ void RunningHolds::find_closest(std::uint32_t number, const Hold& before, const 
   closest_ = Closest{number, before, hold, gap};
 }
 
-/// What nobody has answered yet.
+/// Handles the invocations that never got a response.
 bool RunningHolds::end_calls() {
   const auto end = [&](std::int64_t process, const Call& call) {
     if (!call.open) return true;
@@ -236,7 +235,7 @@ std::optional<RunningAnswer> RunningHolds::end() {
   return answer;
 }
 
-/// The longest overlaps, and the one that is surest where clocks differ, in the order of the locks.
+/// Returns the longest overlaps and the one with the largest margin, ordered by lock.
 std::vector<const RunningHolds::Found*> RunningHolds::listed() const {
   std::vector<const Found*> overlaps;
   overlaps.reserve(overlaps_.size());
@@ -246,23 +245,24 @@ std::vector<const RunningHolds::Found*> RunningHolds::listed() const {
   };
   const auto in_order = [&](const Found* a, const Found* b) { return place(a) < place(b); };
   sort_stably(overlaps, in_order);
-  if (overlaps.size() <= most_overlaps) return overlaps;
+  if (overlaps.size() <= max_listed_overlaps) return overlaps;
   sort_stably(overlaps, [](const Found* a, const Found* b) {
     return a->overlap.length() > b->overlap.length();
   });
-  const auto rest = overlaps.begin() + most_overlaps;
+  const auto rest = overlaps.begin() + max_listed_overlaps;
   *rest = *std::max_element(rest, overlaps.end(), [](const Found* a, const Found* b) {
     return a->overlap.margin < b->overlap.margin;
   });
-  overlaps.resize(most_overlaps + 1);
+  overlaps.resize(max_listed_overlaps + 1);
   sort_stably(overlaps, in_order);
   return overlaps;
 }
 
-/// Names the operations that the answer is about by their places among those that are told.
+/// Copies the operations that the result refers to into `answer.told`, and converts history
+/// positions to indices into that list.
 void RunningHolds::tell(RunningAnswer& answer) const {
-  std::map<std::uint64_t, ToldOperation> told;  // by place in the history
-  const auto tell_hold = [&](std::uint32_t lock, const Hold& hold) {
+  std::map<std::uint64_t, ToldOperation> told;  // by position in the history
+  const auto add_hold = [&](std::uint32_t lock, const Hold& hold) {
     told[hold.from] = {locks_[lock].name, hold.owner,    hold.process,
                        hold.taken,        hold.taken_at, false};
     if (hold.to == forever) return;
@@ -271,14 +271,14 @@ void RunningHolds::tell(RunningAnswer& answer) const {
   };
   const std::vector<const Found*> overlaps = listed();
   for (const Found* one : overlaps) {
-    tell_hold(one->lock, one->earlier);
-    tell_hold(one->lock, one->later);
+    add_hold(one->lock, one->earlier);
+    add_hold(one->lock, one->later);
   }
   if (overlaps.empty() && closest_) {
-    tell_hold(closest_->lock, closest_->before);
-    tell_hold(closest_->lock, closest_->after);
+    add_hold(closest_->lock, closest_->before);
+    add_hold(closest_->lock, closest_->after);
   } else if (overlaps.empty() && some_) {
-    tell_hold(some_->first, some_->second);
+    add_hold(some_->first, some_->second);
   }
   std::map<std::uint64_t, std::size_t> number;
   for (auto& [place, operation] : told) {
@@ -300,8 +300,8 @@ void RunningHolds::tell(RunningAnswer& answer) const {
   }
   answer.holdings.unlisted = overlaps_.size() - overlaps.size();
   if (closest_) {
-    const bool is_told = number.contains(closest_->before.to);
-    if (!is_told) return;  // overlaps are told instead
+    const bool is_listed = number.contains(closest_->before.to);
+    if (!is_listed) return;  // overlaps are reported instead
     answer.holdings.closest = Handover{locks_[closest_->lock].name, number.at(closest_->before.to),
                                        number.at(closest_->after.from), closest_->gap};
   }

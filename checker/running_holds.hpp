@@ -1,6 +1,6 @@
 #pragma once
-// A history of locks, judged event by event: a hold that is over is compared with those beside it
-// and let go of. So a history takes the memory of what is open, however long it is.
+// A streaming mutual exclusion checker. It compares each finished hold with its neighbors and then
+// discards it, so its memory use depends on the open holds and not on the history's length.
 
 #include <cstdint>
 #include <deque>
@@ -19,47 +19,49 @@
 
 namespace lockstep {
 
-/// An operation that the answer is about: an acquire at its return, or a release at its call.
+/// An operation that the result refers to: an acquire's response, or a release's invocation.
 struct ToldOperation {
   std::string lock{};
   std::string owner{};  // Op::owner
   std::int64_t process = 0;
   WorldTime time{};
-  std::uint64_t at = 0;  // what the caller said of this event
+  std::uint64_t at = 0;  // the `at` that was passed to RunningHolds::add
   bool release = false;
 };
 
-/// What became of the whole history.
+/// The result for the whole history.
 struct RunningAnswer {
-  std::vector<ToldOperation> told{};  // in their order
-  Holdings holdings{};                // the operations that it names are places in `told`
+  std::vector<ToldOperation> told{};  // in history order
+  Holdings holdings{};                // its operation indices refer to `told`
   std::size_t events = 0;
   std::size_t operations = 0;
   std::size_t processes = 0;
-  std::size_t locks = 0;  // of those operations that did not fail
-  WorldTime first{};      // the span of all times
+  std::size_t locks = 0;  // the locks with an operation that did not fail
+  WorldTime first{};      // the earliest and the latest timestamp
   WorldTime last{};
 };
 
-/// Says of an owner-mutex what checker/model.hpp and checker/overlaps.hpp say of the whole history,
-/// or that it can't: where somebody lets go of what it does not have or takes it twice, where times
-/// go back, or where a reply has no call. Then the whole history has to be looked at.
+/// Gives the same result for an owner-mutex history as checker/model.hpp and checker/overlaps.hpp.
+/// It gives up if an owner releases a lock that it does not hold or acquires it twice, if time goes
+/// backward, or if a response has no invocation. The caller must then check the whole history.
 class RunningHolds {
  public:
-  /// Do both processes go by one clock?
+  /// Whether both processes use the same clock.
   using OneClock = std::function<bool(std::int64_t, std::int64_t)>;
 
   explicit RunningHolds(OneClock one_clock) : one_clock_(std::move(one_clock)) {}
 
-  /// The next event. `acquire`: what it does, unless it is a release. False: it can't be said.
+  /// Adds the next event, which belongs to an acquire or else to a release. `at` identifies it for
+  /// the caller. Returns false if the checker gives up.
   bool add(const Op& op, bool acquire, std::uint64_t at);
 
-  /// After the last event. With overlaps the history is violated for certain, and else it holds.
+  /// Call this after the last event. The history is violated if and only if the result has
+  /// overlaps. Returns nothing if the checker gives up.
   std::optional<RunningAnswer> end();
 
  private:
   struct Hold {
-    std::string owner{};  // as Op::owner has it; empty: the process
+    std::string owner{};  // Op::owner; if empty, the process is the owner
     std::int64_t process = 0;
     std::uint64_t from = 0;  // as in CertainHold
     std::uint64_t to = forever;
@@ -67,7 +69,7 @@ class RunningHolds {
     WorldTime let_go{};
     std::uint64_t taken_at = 0;
     std::uint64_t let_go_at = 0;
-    bool doubtful = false;  // not certain: an earlier release of this owner may end it
+    bool doubtful = false;  // an earlier release with an unknown result may end this hold
 
     bool is_of(std::string_view name, std::int64_t by) const {
       return owner == name && (!owner.empty() || process == by);
@@ -75,25 +77,26 @@ class RunningHolds {
   };
   struct Lock {
     std::string name{};
-    std::uint64_t called = 0;       // first, by anybody
-    std::uint64_t first = forever;  // call of the first operation that did not fail
+    std::uint64_t called = 0;       // the position of the first invocation
+    std::uint64_t first = forever;  // the same, ignoring operations that failed
     std::uint64_t acquires = 0;
     std::size_t holds = 0;
-    std::size_t open = 0;         // of those at hand
-    std::vector<Hold> at_hand{};  // since the lock was last free
+    std::size_t open = 0;         // the unreleased holds in `at_hand`
+    std::vector<Hold> at_hand{};  // the holds since the lock was last free
     std::optional<Hold> before{};
-    /// Owners, or processes without a name, of whose releases nobody knows what came.
+    /// The owners that have a release with an unknown result. Unnamed owners are identified by
+    /// their process.
     std::set<std::pair<std::string, std::int64_t>> doubtful{};
   };
-  /// What a process has called for.
+  /// The latest invocation of a process.
   struct Call {
     bool seen = false;
     bool open = false;
     bool acquire = false;
-    bool named = false;  // the call says who the owner is
+    bool named = false;  // the invocation names the owner
     std::uint32_t lock = 0;
     std::uint64_t place = 0;
-    std::uint64_t acquires = 0;  // of the lock, so far
+    std::uint64_t acquires = 0;  // Lock::acquires at the time of the invocation
     WorldTime time{};
     std::string owner{};
   };
@@ -101,7 +104,7 @@ class RunningHolds {
     std::uint32_t lock = 0;
     Hold earlier{};
     Hold later{};
-    Overlap overlap{};  // its times
+    Overlap overlap{};  // only the times are set
   };
   struct Closest {
     std::uint32_t lock = 0;
@@ -129,18 +132,19 @@ class RunningHolds {
   std::deque<Lock> locks_;
   HashIndex lock_index_;
   std::uint32_t last_lock_ = 0;
-  std::vector<Call> calls_;                 // of processes with small numbers
-  std::map<std::int64_t, Call> far_calls_;  // of the others
+  std::vector<Call> calls_;                 // indexed by process, for small numbers
+  std::map<std::int64_t, Call> far_calls_;  // for all other processes
   std::vector<Found> overlaps_;
   std::optional<Closest> closest_{};
-  std::optional<std::pair<std::uint32_t, Hold>> some_{};  // of a lock, so that there is one to tell
-  bool tied_ = false;        // two locks had handovers as close as the closest
-  bool disordered_ = false;  // what a lock was first called for has failed
+  /// Any one lock and hold, to report if there is neither an overlap nor a handover.
+  std::optional<std::pair<std::uint32_t, Hold>> some_{};
+  bool tied_ = false;        // two locks tie for the closest handover
+  bool disordered_ = false;  // the first operation on some lock failed
   std::uint64_t events_ = 0;
   std::size_t operations_ = 0;
   std::size_t processes_ = 0;
-  WorldTime latest_{};       // of the events that have a time
-  WorldTime known_until_{};  // what was done with locks
+  WorldTime latest_{};       // the latest nonzero timestamp
+  WorldTime known_until_{};  // the time of the latest lock operation
   WorldTime first_ = WorldTime::max();
   WorldTime last_ = WorldTime::min();
 };

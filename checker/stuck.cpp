@@ -1,11 +1,11 @@
-// Halves the returns of a history until the first one is left that no order explains.
+// Uses binary search to find the first response at which a history stops being linearizable.
 #include "checker/stuck.hpp"
 
 namespace lockstep {
 
 SearchResult detail::first_unexplained(std::span<const std::uint64_t> places_of_returns,
                                        const Monitored& found, const JudgedUpTo& judged) {
-  std::vector<std::uint32_t> returns;  // the intervals that have one, in its order
+  std::vector<std::uint32_t> returns;  // the operations that have a response, sorted by it
   for (std::uint32_t i = 0; i < places_of_returns.size(); ++i) {
     if (places_of_returns[i] != forever) returns.push_back(i);
   }
@@ -20,12 +20,12 @@ SearchResult detail::first_unexplained(std::span<const std::uint64_t> places_of_
       returns.begin(), returns.end(), found.place,
       [&](std::uint32_t i, std::uint64_t place) { return places_of_returns[i] < place; });
   auto last = static_cast<std::size_t>(at - returns.begin());
-  // What is called between two returns changes nothing about the first.
+  // Invocations between two responses do not affect the earlier response.
   Monitored before = judged(place_of(last) - 1, true);
   if (before.status == Status::violated || (!found.first_place && !violated(last))) {
     std::size_t first = before.status == Status::violated ? 0 : last + 1;
     if (before.status != Status::violated) last = returns.size();
-    --last;  // violated from here on, and no violation before first
+    --last;  // the first violation is in [first, last]
     while (first < last) {
       const std::size_t middle = first + (last - first) / 2;
       if (violated(middle)) {

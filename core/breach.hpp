@@ -1,5 +1,5 @@
 #pragma once
-// What a violation consists of, as data: the sentences that people read are made from it.
+// The details of a violation as data. The reports generate their sentences from it.
 
 #include <cstddef>
 #include <cstdint>
@@ -8,8 +8,8 @@
 
 namespace lockstep {
 
-// How a property broke, where its own name does not say it: what it is called in code and in files,
-// and what it means.
+// The ways in which a property can be violated, if its name alone does not say how. The columns are
+// the enumerator, the name in files, and a description.
 #define LOCKSTEP_BREACHES(X)                                                                  \
   X(unsorted, "unsorted", "what the property forbids")                                        \
   X(two_holds, "two-holds", "somebody held, or still acted, while another held")              \
@@ -47,7 +47,7 @@ constexpr std::string_view name_of(BreachKind kind) {
 
 struct Breach {
   BreachKind kind = BreachKind::unsorted;
-  /// Of two holds that met, the one that began first and the other: indices into Record::beliefs.
+  /// If two holds overlapped: the earlier and the later one, as indices into Record::beliefs.
   std::optional<std::size_t> first{};
   std::optional<std::size_t> second{};
 };

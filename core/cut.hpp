@@ -1,5 +1,5 @@
 #pragma once
-// Long text for people who need no more than its beginning.
+// Truncates long text for display.
 
 #include <cstddef>
 #include <string>
@@ -7,7 +7,8 @@
 
 namespace lockstep {
 
-/// `text`, or what of it fits into `most` bytes and an ellipsis. Characters of UTF-8 stay whole.
+/// Returns `text` if it has at most `most` bytes. Otherwise returns the prefix that fits, followed
+/// by an ellipsis. Never splits a UTF-8 character.
 inline std::string cut(std::string_view text, std::size_t most) {
   if (text.size() <= most) return std::string(text);
   std::size_t end = most;

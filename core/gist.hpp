@@ -1,5 +1,6 @@
 #pragma once
-// What a message means to whoever explains a run. Its text is for people, and may be reworded.
+// A machine-readable tag on a traced message. Reports use the tag instead of the message's text,
+// which may be reworded.
 
 #include <cstdint>
 
@@ -9,10 +10,10 @@ namespace lockstep {
 
 struct Gist {
   enum class Kind : std::uint8_t {
-    nothing,   // that an explanation asks for
-    leads,     // its sender acts as the leader of the term `number`
-    proposes,  // it hands a command to the leader
-    promises,  // the lease `number` lasts for so long from now on
+    nothing,   // no explanation needs this message
+    leads,     // the sender acts as the leader of term `number`
+    proposes,  // the message passes a command to the leader
+    promises,  // lease `number` is valid for `lasts` from now
   };
   Kind kind = Kind::nothing;
   std::uint64_t number = 0;

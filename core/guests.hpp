@@ -1,5 +1,5 @@
 #pragma once
-// Nodes of a run that real programs play instead of simulated clients and servers.
+// The interface through which real programs replace the simulated clients and servers of a run.
 
 #include <functional>
 #include <optional>
@@ -15,7 +15,7 @@
 
 namespace lockstep {
 
-/// Those of one run, which outlive its nodes.
+/// The real programs of one run. This object outlives the run's nodes.
 class Guests {
  public:
   struct Place {
@@ -23,7 +23,7 @@ class Guests {
     NodeId node{};
   };
 
-  /// What the run lends them.
+  /// The parts of the run that the programs may use.
   struct Host {
     const Scenario& scenario;
     const Record& record;
@@ -31,8 +31,8 @@ class Guests {
     std::vector<Place> servers;
     std::vector<Place> resources;
     std::vector<Place> clients;
-    /// A client has come to a named step of its protocol, as by Env::step. A fault that waits for
-    /// it strikes before that client goes on.
+    /// Reports that a client has reached a named protocol step, like Env::step. A fault that waits
+    /// for this step is injected before the client continues.
     std::function<void(Env& client, std::string_view step)> reached;
     /// Start each program from scratch, instead of copying one that an earlier run has started.
     bool fresh_start = false;
@@ -50,20 +50,21 @@ class Guests {
 
   virtual ~Guests() = default;
 
-  /// Called once, before any node begins.
+  /// Called once, before any node starts.
   virtual void arrive(Host host) = 0;
-  /// What a server runs, from its start and after each restart.
+  /// The main coroutine of a server. It runs at the start and after each restart.
   virtual Task<void> serve(Env& server, std::size_t number) = 0;
-  /// What a client runs, likewise; `process` is its number in the record. True: it failed, and is
-  /// started again, as whoever deploys it would.
+  /// The main coroutine of a client. `process` is its number in the record. Returns true if the
+  /// program failed. It is then restarted, as a process supervisor would do.
   virtual Task<bool> play(Env& client, std::int64_t process) = 0;
-  /// The run is over, and its record is about to be judged: what only they know is put right there.
+  /// Called after the run and before the checkers. Corrects the record with facts that only the
+  /// programs' side knows.
   virtual void leave(Record& record) = 0;
-  /// Why nothing can be said of this run; empty: all that happened was understood.
+  /// Why the run is inconclusive. Empty if everything that happened was understood.
   virtual std::string undecided() const = 0;
   /// Called after `leave`.
   virtual Problems problems() const { return {}; }
-  /// What the wall clocks show at the start, as the time since 1970. Called after `arrive`.
+  /// The wall-clock time at the start, as the time since 1970. Called after `arrive`.
   virtual std::optional<Duration> start_date() const { return std::nullopt; }
   /// Looks for the reason why two runs of these programs differ. This can be slow.
   virtual Nondeterminism find_nondeterminism() const { return {}; }

@@ -1,5 +1,5 @@
 #pragma once
-// Which line of what a program wrote says why it failed.
+// Finds the line in a program's output that says why it failed.
 
 #include <algorithm>
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace lockstep {
 
-/// Python and Java name the error in their last line that isn't indented, Go and Node.js before a
-/// list of places: "panic: ...", "TypeError: ...".
+/// Whether the line is unindented and mentions an error. Python and Java print such a line last. Go
+/// and Node.js print it before the stack trace: "panic: ...", "TypeError: ...".
 inline bool names_an_error(std::string_view line) {
   if (line.empty() || line.front() == ' ' || line.front() == '\t') return false;
   std::string small(line);

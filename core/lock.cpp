@@ -1,5 +1,5 @@
-// What a lock answers that has no readers, and no store of its own: once for all locks, for each
-// file that includes the header would compile four coroutines more.
+// The defaults for a lock that has no shared mode and no data store. They are not in the header,
+// because every file that includes it would compile four more coroutines.
 #include "core/lock.hpp"
 
 namespace lockstep {

@@ -1,11 +1,12 @@
 #pragma once
-// How the record numbers the accesses that a real program makes outside of any hold.
+// Section numbers for the resource accesses that a real program makes without holding a lock.
 
 #include <cstdint>
 
 namespace lockstep {
 
-/// Holds are numbered from 1. Each access outside of them gets a section of its own, from here on.
+/// Critical sections are numbered from 1. Each access outside of them gets its own section number,
+/// starting at this value.
 constexpr std::uint64_t first_lone_section = (std::uint64_t{1} << 63) + 1;
 
 }  // namespace lockstep

@@ -1,5 +1,5 @@
 #pragma once
-// The one wording of a program's error, for the terminal, pages and exports.
+// Formats a program's error in the same way for the terminal, pages and exports.
 
 #include <string>
 

@@ -1,6 +1,5 @@
 #pragma once
-// Sorting that keeps equal items in their order, so that every standard library gives the same
-// result.
+// Stable sorting, so that every standard library gives the same order of equal items.
 
 #include <algorithm>
 #include <cstddef>
@@ -18,7 +17,7 @@ void sort_stably(Items& items, const Less& less = {}) {
   std::stable_sort(items.begin(), items.end(), less);
 }
 
-/// By rising keys. `key` is a function of an item, or a pointer to a member of it.
+/// Sorts by ascending key. `key` is a function of an item, or a pointer to one of its members.
 template <class Items, class Key>
 void sort_stably_by(Items& items, const Key& key) {
   using Item = typename Items::value_type;

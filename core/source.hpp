@@ -1,13 +1,13 @@
 #pragma once
-// Where in an outcome something is told, for sentences that stand for it.
+// Links a sentence of a report to the event that it describes.
 
 #include <cstddef>
 #include <cstdint>
 
 namespace lockstep {
 
-/// An index into beliefs, service, resource, faults, nodes or history of an outcome's record, into
-/// the witness of a verdict, or into the entries of its trace.
+/// An index into one list of an Outcome: the record's beliefs, service, resource, faults, nodes or
+/// history, a verdict's witness, or the trace's entries.
 struct Source {
   enum class Of : std::uint8_t {
     none,

@@ -1,5 +1,5 @@
 #pragma once
-// Names the place of an event in its list, so that what is said of it can be traced back.
+// Makes the Source that refers to an event of the record.
 
 #include <type_traits>
 #include <vector>
@@ -20,7 +20,7 @@ constexpr Source::Of kind_of() {
   return Source::Of::none;
 }
 
-/// None when `event` is not one of `all`.
+/// Returns an empty Source if `event` is not an element of `all`. Compares addresses.
 template <class Event>
 Source source_of(const std::vector<Event>& all, const Event& event) {
   for (std::size_t i = 0; i < all.size(); ++i) {

@@ -1,6 +1,6 @@
 #pragma once
-// Which violation a run is about, where several properties broke: the one answer for its story, for
-// shrinking it, and for what is kept of it.
+// Chooses the main violation of a run that violated several properties. Explanations, shrinking and
+// saved results all use this choice.
 
 #include <string_view>
 
@@ -8,12 +8,12 @@
 
 namespace lockstep {
 
-/// The verdict of that property when it was violated, else null.
+/// Returns the property's verdict if it is violated, and null otherwise.
 const Verdict* violation_of(const Outcome& outcome, std::string_view property);
 
-/// Of a saved scenario, that of the first property that it is kept for and that broke. Else the
-/// first violation in the order of time, of promised properties if there is one, else of any. Null
-/// when nothing was violated.
+/// Returns the main violation, or null if there is none. For a saved scenario, it is the first
+/// violated property in Outcome::kept_for. Otherwise it is the earliest violation of a guaranteed
+/// property, or the earliest of all if no guarantee is violated.
 const Verdict* first_violation_of(const Outcome& outcome);
 
 }  // namespace lockstep

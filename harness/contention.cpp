@@ -8,7 +8,7 @@
 namespace lockstep {
 namespace {
 
-/// A grant that is left over, because a release or a reply got lost, has nobody who could go on.
+/// Ignores a grant that remains after a lost release or reply, because no client works under it.
 bool had_a_holder(const Record& record, const ServiceEvent& end) {
   const auto later = std::ranges::upper_bound(record.beliefs, end.at, {}, &Belief::from);
   const auto hold = std::find_if(
@@ -22,7 +22,7 @@ bool had_a_holder(const Record& record, const ServiceEvent& end) {
 
 std::uint64_t takeovers_in(const Record& record) {
   std::uint64_t count = 0;
-  std::vector<std::string_view> lost;  // locks that nobody was granted since
+  std::vector<std::string_view> lost;  // locks that have not been granted again yet
   for (const ServiceEvent& event : record.service) {
     const bool given_back = event.change == GrantChange::released && event.by == event.holder;
     if (event.change == GrantChange::renewed || given_back) continue;

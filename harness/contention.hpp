@@ -1,5 +1,5 @@
 #pragma once
-// How much the clients of a run got in each other's way.
+// Measures how much the clients of a run competed for locks.
 
 #include <cstdint>
 
@@ -7,7 +7,7 @@
 
 namespace lockstep {
 
-/// Grants of a lock that its last holder had lost before it was done with it.
+/// Counts the grants of a lock whose previous holder had lost it before finishing its work.
 std::uint64_t takeovers_in(const Record& record);
 
 /// Whether locks were held, but no two clients or threads asked for or held the same one.

@@ -1,5 +1,5 @@
-// What the recorder makes of reads and writes in the lock's own store (RP4), which knows nothing of
-// sections and versions.
+// Records reads and writes in the lock's own data store (ResourcePolicy::same_store). That store
+// has no critical sections or versions, so the recorder reconstructs them.
 #include <algorithm>
 #include <charconv>
 
@@ -18,7 +18,8 @@ void Recorder::send(std::int64_t process, std::uint64_t section, const std::stri
   sent_[{node->id(), resource, value}] = {process, acting_[{process, resource}]};
 }
 
-/// As part of what somebody turned to the lock's own store: for a write, when it was sent.
+/// Finds the process and critical section of an access. For a write, uses the state when it was
+/// sent.
 Recorder::Sent Recorder::sending_of(const ResourceAccess& access) const {
   const auto sent = sent_.find({access.by, access.resource, access.value});
   if (access.write && sent != sent_.end()) return sent->second;
@@ -27,7 +28,7 @@ Recorder::Sent Recorder::sending_of(const ResourceAccess& access) const {
   return {process, acting == acting_.end() ? Acting() : acting->second};
 }
 
-/// Which version of a value in the lock's own store (RP4) a client saw: the last that had it.
+/// Records which version a client read: the latest version with that value.
 void Recorder::write_stored_read(const Op& read) {
   const auto acting = acting_.find({read.process, read.key});
   const auto* value = std::get_if<std::int64_t>(&read.value.held);
@@ -35,12 +36,12 @@ void Recorder::write_stored_read(const Op& read) {
   std::vector<std::int64_t>& values = stored_[read.key];
   std::uint64_t version = values.size();
   while (version > 0 && values[version - 1] != *value) --version;
-  // A server that lost power may have lost the last writes, too: what is read now is all there is.
+  // A server that lost power may have lost its last writes, so the version just read is the latest.
   if (in_doubt_.erase(read.key) > 0) values.resize(version);
   acting->second.seen = version;
 }
 
-/// A server came back with this value on its disk: what was written after it is gone.
+/// Discards the versions after `text`, the value that a restarted server loaded from its disk.
 void Recorder::take_back(const std::string& resource, const std::string& text) {
   std::vector<std::int64_t>& values = stored_[resource];
   std::int64_t value = 0;
@@ -49,7 +50,7 @@ void Recorder::take_back(const std::string& resource, const std::string& text) {
   if (last != values.rend()) values.erase(last.base(), values.end());
 }
 
-/// A value in the lock's own store (RP4) was written.
+/// Records a write to a resource in the store.
 void Recorder::write_stored_effect(const KeyChange& change) {
   constexpr std::string_view prefix = "resource:";
   if (!change.key.starts_with(prefix) || !change.after) return;
@@ -71,7 +72,7 @@ void Recorder::write_stored_effect(const KeyChange& change) {
   event.process = sent.process;
   access.section = sent.as.section;
   access.based_on = sent.as.seen;
-  // Who is in another hold by now has not seen what it wrote in this one.
+  // If the client is already in another critical section, it has not seen this write.
   Acting& acting = acting_[{event.process, access.resource}];
   if (acting.section == access.section) acting.seen = access.version;
   record_.resource.push_back(std::move(event));

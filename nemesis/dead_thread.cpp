@@ -1,6 +1,6 @@
-// One thread of a client dies of an exception that nobody catches, and its process lives on. If it
-// was at work, nobody releases, and a watchdog or a session keeps the lock for good. If it was the
-// one that renews, the work goes on under a lease that runs out.
+// One thread of a client dies of an uncaught exception, and its process continues. If it was the
+// working thread, the lock is never released and a watchdog or session keeps it alive forever. If
+// it was the renewal thread, the work continues while the lease expires.
 
 #include "nemesis/fault_kind.hpp"
 
@@ -12,7 +12,7 @@ bool strikes_at(std::string_view step) {
          is_renewing_step(step);
 }
 
-/// Always of the first client: the others are there to show what comes of it.
+/// Always targets the first client, so that the others can show the effect.
 Fault draw(Random& random, const Cluster& cluster, Duration) {
   Fault fault;
   fault.kind = "dead-thread";

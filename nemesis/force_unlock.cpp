@@ -1,5 +1,5 @@
-// Somebody else ends a live grant: an operator who unlocks by force, a reaper that takes a lock for
-// forgotten, a key deleted by hand, a health check that fails. The holder is well, and is not told.
+// A third party ends an unexpired grant: a forced unlock, a cleanup job, a manually deleted key or
+// a failed health check. The holder is healthy and is not notified.
 
 #include "nemesis/node_trouble.hpp"
 

@@ -10,11 +10,11 @@
 namespace lockstep::redis {
 namespace {
 
-constexpr std::size_t longest_word = 80;  // a script; the value of a lock is shorter
-constexpr int deepest = 8;                // arrays in arrays
+constexpr std::size_t max_word_length = 80;  // truncates scripts, but not lock values
+constexpr int max_depth = 8;                 // the maximum nesting of arrays
 
-/// In quotes where a shell would want them, and all white space in it as one blank each.
-std::string typed(const std::string& word) {
+/// Collapses each run of white space to one space, and quotes a word that is empty or has any.
+std::string format_for_display(const std::string& word) {
   std::string text;
   bool is_plain = !word.empty();
   for (const char c : word) {
@@ -22,11 +22,11 @@ std::string typed(const std::string& word) {
     is_plain &= !blank;
     if (!blank || (!text.empty() && text.back() != ' ')) text += blank ? ' ' : c;
   }
-  text = cut(text, longest_word);
+  text = cut(text, max_word_length);
   return is_plain ? text : '"' + text + '"';
 }
 
-/// From which word on a command has a password: AUTH [user] password, HELLO 3 AUTH user password,
+/// Returns the index of the first word to redact: AUTH [user] password, HELLO 3 AUTH user password,
 /// CONFIG SET requirepass password.
 std::size_t first_secret(const Words& command) {
   if (command.empty() || equal_ignoring_case(command[0], "auth")) return 1;
@@ -38,9 +38,9 @@ std::size_t first_secret(const Words& command) {
   return static_cast<std::size_t>(auth - command.begin()) + 1;
 }
 
-std::optional<Reply> reply_in(RespReader& reader, int depth = 0) {
+std::optional<Reply> parse_reply(RespReader& reader, int depth = 0) {
   const auto head = reader.line();
-  if (!head || head->empty() || depth > deepest) return std::nullopt;
+  if (!head || head->empty() || depth > max_depth) return std::nullopt;
   const std::string rest = head->substr(1);
   const char kind = head->front();
   const bool sized = std::string_view("$*").find(kind) != std::string_view::npos;
@@ -60,7 +60,7 @@ std::optional<Reply> reply_in(RespReader& reader, int depth = 0) {
   if (kind == '%') size *= 2;
   std::vector<Reply> elements;
   for (; size > 0; --size) {
-    auto element = reply_in(reader, depth + 1);
+    auto element = parse_reply(reader, depth + 1);
     if (!element) return std::nullopt;
     elements.push_back(std::move(*element));
   }
@@ -73,7 +73,7 @@ bool is_command(const Reply& reply) {
                      [](const Reply& element) { return element.kind == Reply::Kind::bulk; });
 }
 
-std::string typed(const Reply& reply) {
+std::string format_for_display(const Reply& reply) {
   if (!is_command(reply)) return describe(reply);
   Words words;
   for (const Reply& element : reply.elements) words.push_back(element.text);
@@ -87,7 +87,7 @@ std::string as_typed(const Words& command) {
   std::string line;
   for (std::size_t i = 0; i < command.size(); ++i) {
     if (i > 0) line += ' ';
-    line += i < secret ? typed(command[i]) : "(redacted)";
+    line += i < secret ? format_for_display(command[i]) : "(redacted)";
   }
   return line;
 }
@@ -96,9 +96,9 @@ std::optional<std::string> as_typed(std::string_view bytes) {
   RespReader reader(bytes);
   std::string all;
   while (!reader.is_done()) {
-    const auto reply = reply_in(reader);
+    const auto reply = parse_reply(reader);
     if (!reply) return std::nullopt;
-    all += (all.empty() ? "" : "; ") + typed(*reply);
+    all += (all.empty() ? "" : "; ") + format_for_display(*reply);
   }
   return all.empty() ? std::nullopt : std::optional(all);
 }

@@ -1,6 +1,5 @@
 #pragma once
-// What Redis and its clients say to each other, as people write it: commands as they are typed,
-// replies as redis-cli shows them.
+// Formats Redis traffic for people: commands as they are typed, replies as redis-cli shows them.
 
 #include <optional>
 #include <string>
@@ -10,11 +9,11 @@
 
 namespace lockstep::redis {
 
-/// "SET job 3f NX PX 10000", "EVAL "if redis.call('get', KEYS[1])…" 1 job 3f". Long words are cut,
-/// and passwords left out, as MONITOR and SLOWLOG do it.
+/// Returns, for example, "SET job 3f NX PX 10000". Truncates long words and redacts passwords, as
+/// MONITOR and SLOWLOG do.
 std::string as_typed(const Words& command);
 
-/// The same of bytes that were sent, in either direction. None: they are no RESP, or not whole.
+/// Formats raw commands or replies. Returns nothing if the bytes are not complete RESP.
 std::optional<std::string> as_typed(std::string_view bytes);
 
 }  // namespace lockstep::redis

@@ -8,10 +8,10 @@
 namespace lockstep::redis {
 namespace {
 
-/// Longer than any run, and short enough to be added to a clock.
-constexpr std::chrono::milliseconds without_end = 24h * 3650;
+/// Longer than any run, but short enough to add to a clock without overflow.
+constexpr std::chrono::milliseconds no_timeout = 24h * 3650;
 
-/// True: the time is over. False: the connection is.
+/// Collects incoming frames. Returns true at the deadline, and false if the connection closes.
 Task<bool> listen_until(Connection& connection, Deadline until, std::vector<Frame>& backlog) {
   for (;;) {
     auto frame = co_await connection.receive(until);
@@ -29,7 +29,7 @@ Task<std::optional<Reply>> BlockedClients::wait(Session& session, Connection& co
   waiting_.push_back(&blocked);
   database_.track_ready_keys(true);
   const std::chrono::milliseconds asked(session.hold_ms);
-  const Duration length = asked > 0ms ? std::min(asked, without_end) : without_end;
+  const Duration length = asked > 0ms ? std::min(asked, no_timeout) : no_timeout;
   std::vector<Task<bool>> ends;
   ends.push_back(until_served(blocked));
   ends.push_back(listen_until(connection, env_.wall_now() + length, backlog));
@@ -52,7 +52,7 @@ void BlockedClients::serve_from(const ReadyKey& ready, Blocked& blocked, std::in
   const auto wait = std::find_if(session.waits.begin(), session.waits.end(),
                                  [&](const Session::Wait& each) { return each.key == ready.key; });
   if (wait == session.waits.end()) return;
-  // A key of another type leaves the client blocked. It is not an error, as it is at the start.
+  // A key of another type leaves the client blocked. Only the initial command reports an error.
   const Keyspace::Keys& keys = database_.keyspaces().at(ready.db).keys;
   const auto found = keys.find(ready.key);
   if (found == keys.end() || type_name(found->second.value) != session.awaited_type) return;

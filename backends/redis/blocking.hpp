@@ -1,7 +1,7 @@
 #pragma once
-// Clients that wait in a blocking command. They are served when a command, a transaction or a
-// script is over, who has waited longest first; what one of them got is gone, whether or not it
-// lives to hear of it (https://redis.io/docs/latest/commands/blpop/).
+// Clients that wait in a blocking command. They are served after each command, transaction or
+// script, the longest waiting first. A popped element is gone even if its client dies before the
+// reply arrives (https://redis.io/docs/latest/commands/blpop/).
 
 #include <optional>
 #include <vector>
@@ -16,13 +16,13 @@ class BlockedClients {
  public:
   BlockedClients(Env& env, Database& database) : env_(env), database_(database) {}
 
-  /// The reply to the command for which `session` is blocked; nothing: its client is gone. What the
-  /// client sends meanwhile is appended to `backlog`.
+  /// Returns the reply to the blocked command, or nothing if the client disconnects. Frames that
+  /// the client sends meanwhile are appended to `backlog`.
   Task<std::optional<Reply>> wait(Session& session, Connection& connection,
                                   std::vector<Frame>& backlog);
-  /// Serves those whose keys have something now.
+  /// Executes the blocked commands whose keys are ready now.
   void serve(std::int64_t now_us);
-  /// Lets those answer who were served: once that is on the disk, where it has to be.
+  /// Sends the replies that serve() prepared. Call this after any required disk sync.
   void answer() { served_.notify(); }
   bool empty() const { return waiting_.empty(); }
 

@@ -19,7 +19,7 @@ ProgramMessage protocol_error(std::string text) {
   return message;
 }
 
-/// As a person types it: SET job "my name" NX.
+/// Parses an inline command, such as: SET job "my name" NX.
 ProgramMessage inline_request(const std::string& line) {
   auto words = split_arguments(line);
   if (!words) return protocol_error("unbalanced quotes in request");

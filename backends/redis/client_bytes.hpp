@@ -1,6 +1,6 @@
 #pragma once
-// One connection of a real client: its bytes as commands of the simulated server, and replies as
-// the bytes that it expects. RESP2 and RESP3, as redis.io has them (Redis serialization protocol).
+// Translates between the bytes of a real client's connection and the simulated server's frames.
+// Supports RESP2 and RESP3 (redis.io, "Redis serialization protocol").
 
 #include <string>
 #include <utility>
@@ -16,7 +16,7 @@ class ClientBytes {
   explicit ClientBytes(UnsupportedHandler on_unsupported = {})
       : on_unsupported_(std::move(on_unsupported)) {}
 
-  /// Takes one whole command off the front of `bytes`; none when it isn't whole.
+  /// Removes one command from the front of `bytes`. Returns an empty frame if it is incomplete.
   Frame take(std::string& bytes);
   std::string bytes_of(const Frame& frame) const;
 

@@ -1,5 +1,5 @@
 #pragma once
-// Reads RESP from the front of a text, and knows when more has yet to come.
+// Reads RESP from a buffer. Each read returns nothing if its data has not fully arrived.
 
 #include <cstddef>
 #include <optional>
@@ -15,7 +15,7 @@ class RespReader {
   std::size_t at() const { return at_; }
   bool is_done() const { return at_ == bytes_.size(); }
 
-  /// A line without its end.
+  /// Reads a line, without its line ending.
   std::optional<std::string> line() {
     const std::size_t end = bytes_.find('\n', at_);
     if (end == std::string_view::npos) return std::nullopt;
@@ -25,13 +25,13 @@ class RespReader {
     return text;
   }
 
-  /// "$3\r\nSET\r\n".
+  /// Reads a bulk string, such as "$3\r\nSET\r\n".
   std::optional<std::string> bulk() {
     const auto head = line();
     return head ? text_of(number_in(*head)) : std::nullopt;
   }
 
-  /// What follows a head that told its size.
+  /// Reads the body of a bulk string whose header gave this size.
   std::optional<std::string> text_of(std::size_t size) {
     if (bytes_.size() < at_ + size + 2) return std::nullopt;
     std::string text(bytes_.substr(at_, size));
@@ -39,7 +39,7 @@ class RespReader {
     return text;
   }
 
-  /// That of "*3"; 0 where there is none.
+  /// Returns the number in a header such as "*3", or 0 if it has none.
   static std::size_t number_in(std::string_view head) {
     std::size_t number = 0;
     for (const char digit : head.substr(head.empty() ? 0 : 1)) {

@@ -1,6 +1,6 @@
-// P10: how long before the service a client gives a grant up. What it had begun is cut off, though
-// nobody else wanted the lock or could have got it. A figure: a lease that a client watches ends a
-// little early by design.
+// needless-loss (P10): how much earlier than the service a client considers its grant lost. The
+// client aborts its work although nobody else could have acquired the lock. This is a metric and
+// never fails, because a client that checks its lease stops slightly early by design.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view nobody = "no client gave up a grant that it still had";
+constexpr std::string_view no_early_loss = "no client gave up a grant that it still had";
 
 bool gave_up(const Belief& belief) {
   return belief.end == BeliefEnd::told || belief.end == BeliefEnd::deadline;
@@ -37,7 +37,7 @@ Verdict judge(const Case& judged) {
     kept_until = ended;
     first = &belief;
   }
-  if (first == nullptr) return holds(false, std::string(nobody));
+  if (first == nullptr) return holds(false, std::string(no_early_loss));
   const Story story(judged);
   return holds(false,
                fmt::format("{} gave {} up at {}, though the service kept it until {}: {} too "

@@ -1,5 +1,5 @@
-// P11: how long a lock stays taken after its holder has died, until somebody else gets it. A
-// figure: it is the price of a long lease, and the reason not to choose one.
+// recovery (P11): the time from a holder's crash until another client acquires the lock. This is a
+// metric and never fails. It shows the cost of a long lease.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 namespace lockstep {
 namespace {
 
-/// The first belief in that lock that begins after `since`; null: there is none.
+/// Returns the first hold of the lock that begins after `since`, or null.
 const Belief* next_after(const Record& record, const std::string& lock, WorldTime since) {
   const auto found = std::ranges::find_if(record.beliefs, [&](const Belief& belief) {
     return belief.lock == lock && belief.from > since;

@@ -16,51 +16,51 @@ namespace {
 constexpr std::string_view client_clock_jumps = "Jc";
 constexpr std::string_view slight_drift = "d";
 
-bool is_borne(const FaultClass& fault_class, const Backend& backend) {
+bool is_tolerated(const FaultClass& fault_class, const Backend& backend) {
   if (!can_strike(fault_class, backend)) return false;
-  switch (fault_class.borne_by) {
-    case BorneBy::right_locks: return true;
-    case BorneBy::where_one_fails:
+  switch (fault_class.tolerated_by) {
+    case ToleratedBy::all_locks: return true;
+    case ToleratedBy::redundant_locks:
       return backend.replicated || backend.standby_knows_all || backend.quorum > 1;
-    case BorneBy::right_groups: return backend.replicated;
-    case BorneBy::nobody: break;
+    case ToleratedBy::consensus_groups: return backend.replicated;
+    case ToleratedBy::nobody: break;
   }
   return false;
 }
 
-/// What right locks of this kind bear besides, and the matrix has no column for.
-std::vector<FaultClass> further_troubles(const Backend& backend) {
-  std::vector<FaultClass> troubles;
+/// Returns the faults that correct locks of this kind tolerate, but that are not in the matrix.
+std::vector<FaultClass> extra_fault_classes(const Backend& backend) {
+  std::vector<FaultClass> classes;
   if (backend.leader_asks_majority) {
-    troubles.push_back({"", "a leader whose clock is slow", aim::slow_leader, aim::fault_met_hold});
+    classes.push_back({"", "a leader whose clock is slow", aim::slow_leader, aim::fault_met_hold});
   }
   if (backend.claims.checks_lease && !aim::renewing_step(backend).empty()) {
-    troubles.push_back({"", "a renewal's reply slower than the lease, no client timeout",
-                        aim::late_renewal, aim::fault_met_hold});
+    classes.push_back({"", "a renewal's reply slower than the lease, no client timeout",
+                       aim::late_renewal, aim::fault_met_hold});
   }
-  return troubles;
+  return classes;
 }
 
-/// One seed in so many tries one of those.
-constexpr std::uint64_t further_one_in = 8;
+/// One seed in this many uses one of extra_fault_classes().
+constexpr std::uint64_t extra_one_in = 8;
 
-/// Where a lock takes two commands for what has to be one, no step may be marked between them.
+/// Finds locks that use two commands for an atomic action and mark no protocol step between them.
 FaultClass between_commands() {
   return {"", "a client paused or killed between any two commands", aim::between_commands,
           aim::fault_met_hold};
 }
 constexpr std::uint64_t between_commands_one_in = 7;
 
-/// What was given stays as it is: clients, settings, and all that hangs on them.
-class Given {
+/// The values that the user set explicitly, which a generated scenario must keep.
+class FixedValues {
  public:
-  explicit Given(const DrawOptions& options) : options_(options) {}
+  explicit FixedValues(const DrawOptions& options) : options_(options) {}
 
   bool has(std::string_view name) const {
     return std::ranges::find(options_.given, name) != options_.given.end();
   }
 
-  void put_into(Scenario& scenario) const {
+  void apply_to(Scenario& scenario) const {
     const Scenario& base = options_.base;
     if (has("clients")) scenario.clients = base.clients;
     if (has("duration")) scenario.duration = base.duration;
@@ -76,7 +76,7 @@ class Given {
     }
   }
 
-  /// One client more than there are permits, or nobody ever waits.
+  /// Ensures that there are more clients than permits. Otherwise no client would ever wait.
   void fit_permits(Scenario& scenario) const {
     const std::int64_t permits = scenario.lock_settings.number("permits");
     if (!has("clients")) {
@@ -90,20 +90,20 @@ class Given {
   const DrawOptions& options_;
 };
 
-/// A lock with readers is read in every other run.
+/// A lock with a shared mode gets a workload with readers in half of the runs.
 std::string workload_for(const Backend& backend, Random& random) {
   return backend.claims.readers && random.below(2) == 0 ? "document" : "";
 }
 
-/// Some work takes longer than a lease: what renews one has to do so, more than once.
-void work_beyond(Scenario& scenario, Duration lease) {
+/// Makes some work take longer than the lease, so that the lease must be renewed more than once.
+void outlast_lease(Scenario& scenario, Duration lease) {
   scenario.workload_settings.put("work_max", lease * 5 / 2);
   scenario.duration = lease * 8;
 }
 
-/// Who trusts a wall clock goes on for too long when it is set back under a hold that lasts.
-void set_back_under_a_hold(Scenario& scenario, Duration lease) {
-  work_beyond(scenario, lease);
+/// Sets the holder's wall clock back during long work. A lock that trusts it then stops too late.
+void set_clock_back_during_hold(Scenario& scenario, Duration lease) {
+  outlast_lease(scenario, lease);
   for (Fault& fault : scenario.faults) {
     if (fault.kind != "clock-jump" || fault.when.step.empty()) continue;
     fault.targets = {"self"};
@@ -111,21 +111,21 @@ void set_back_under_a_hold(Scenario& scenario, Duration lease) {
   }
 }
 
-/// Who allows for no drift goes on for too long when its clock is slow, the servers' are fast, and
-/// its work fills the lease.
-void drift_against_a_hold(Scenario& scenario, Duration lease) {
-  work_beyond(scenario, lease);
+/// Slows the clients' clocks, speeds up the servers' clocks, and makes the work fill the lease. A
+/// lock without a drift allowance then stops too late.
+void drift_clocks_during_hold(Scenario& scenario, Duration lease) {
+  outlast_lease(scenario, lease);
   scenario.workload_settings.put("work_min", lease);
   const std::vector<std::string> clients = node_names(scenario).clients;
   for (Fault& fault : scenario.faults) {
     if (fault.kind != "clock-drift") continue;
-    const bool of_client = std::ranges::find(clients, fault.targets.front()) != clients.end();
-    fault.amount = of_client ? -aim::drift_allowed_ppb : aim::drift_allowed_ppb;
+    const bool is_client = std::ranges::find(clients, fault.targets.front()) != clients.end();
+    fault.amount = is_client ? -aim::drift_allowed_ppb : aim::drift_allowed_ppb;
   }
 }
 
-/// What the lock claims to be good for is used: its tokens, its own store. Readers come in any
-/// order, which a resource that counts tokens on reads would take for lateness.
+/// Chooses among the resource policies that the lock supports. Workloads with readers get no
+/// fencing, because readers arrive in any order and would be rejected as stale.
 ResourcePolicy resource_for(const Backend& backend, const std::string& workload, Random& random) {
   std::vector<ResourcePolicy> policies = {ResourcePolicy::none};
   if (!workload.empty() && find_workload(workload)->needs_readers) return policies.front();
@@ -149,20 +149,20 @@ std::vector<std::string> usual_kinds() {
   return {"gc-pause", "crash", "partition", "delay", "loss"};
 }
 
-Scenario usual_trial(const DrawOptions& options, std::uint64_t seed) {
+Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) {
   const Backend& backend = *find_backend(options.base.lock);
   Random random(seed, "usual trial");
-  std::vector<const FaultClass*> borne;
+  std::vector<const FaultClass*> tolerated;
   for (const FaultClass& one : all_fault_classes()) {
-    if (is_borne(one, backend)) borne.push_back(&one);
+    if (is_tolerated(one, backend)) tolerated.push_back(&one);
   }
-  FaultClass chosen = *random.pick(borne);
+  FaultClass chosen = *random.pick(tolerated);
   Random unmarked(seed, "between commands");
   if (unmarked.below(between_commands_one_in) == 0) chosen = between_commands();
-  const std::vector<FaultClass> further = further_troubles(backend);
+  const std::vector<FaultClass> extra = extra_fault_classes(backend);
   Random other(seed, "further trouble");
-  if (!further.empty() && other.below(further_one_in) == 0) chosen = other.pick(further);
-  const Given given(options);
+  if (!extra.empty() && other.below(extra_one_in) == 0) chosen = other.pick(extra);
+  const FixedValues given(options);
   Circumstances circumstances;
   circumstances.workload = given.has("workload") ? options.base.workload  //
                                                  : workload_for(backend, random);
@@ -173,30 +173,29 @@ Scenario usual_trial(const DrawOptions& options, std::uint64_t seed) {
   }
   const bool long_work = random.below(3) == 0;
   circumstances.given = [&](Scenario& scenario) {
-    if (long_work) work_beyond(scenario, scenario.lock_settings.duration(backend.lease));
-    // Who comes early goes on as long as the others: a lock that nobody asks for has no faults.
+    if (long_work) outlast_lease(scenario, scenario.lock_settings.duration(backend.lease));
+    // Keep the base's operation count, so that no client stops early. An unused lock shows no bugs.
     const std::string operations = "operations";
     scenario.workload_settings.put(operations, options.base.workload_settings.number(operations));
-    // In which order several locks are taken is for their users to choose, and no trouble of a
-    // lock.
+    // Keep the base's lock order. It is the application's choice, and not a fault to tolerate.
     const std::string order = "order";
     if (scenario.workload_settings.contains(order) &&
         options.base.workload_settings.contains(order)) {
       scenario.workload_settings.put(order, options.base.workload_settings.text(order));
     }
-    given.put_into(scenario);
+    given.apply_to(scenario);
   };
   const ResourcePolicy resource = given.has("resource")
                                       ? options.base.resource
                                       : resource_for(backend, circumstances.workload, random);
   Scenario scenario = aimed_scenario(backend, chosen, resource, seed, circumstances);
   if (chosen.code == client_clock_jumps && random.below(2) == 0) {
-    set_back_under_a_hold(scenario, scenario.lock_settings.duration(backend.lease));
+    set_clock_back_during_hold(scenario, scenario.lock_settings.duration(backend.lease));
   }
   if (chosen.code == slight_drift && backend.claims.checks_lease) {
-    drift_against_a_hold(scenario, scenario.lock_settings.duration(backend.lease));
+    drift_clocks_during_hold(scenario, scenario.lock_settings.duration(backend.lease));
   }
-  given.put_into(scenario);
+  given.apply_to(scenario);
   return scenario;
 }
 
@@ -209,14 +208,14 @@ TrialNames usual_trials_of(const Scenario& base) {
   const Backend& backend = *find_backend(base.lock);
   TrialNames names;
   for (const FaultClass& one : all_fault_classes()) {
-    if (is_borne(one, backend)) {
+    if (is_tolerated(one, backend)) {
       names.tried.push_back(one.summary);
     } else if (can_strike(one, backend)) {
       names.left_out.push_back(one.summary);
     }
   }
   names.tried.push_back(between_commands().summary);
-  for (const FaultClass& one : further_troubles(backend)) names.tried.push_back(one.summary);
+  for (const FaultClass& one : extra_fault_classes(backend)) names.tried.push_back(one.summary);
   return names;
 }
 

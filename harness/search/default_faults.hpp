@@ -1,7 +1,7 @@
 #pragma once
-// What a lock is tried with when nobody says what is to go wrong: in each seed one of the troubles
-// that a right lock bears, aimed at it as the cells of the verdict matrix are. So a violation is
-// the lock's own fault, and what was not tried can be named.
+// The default fault set, which a sweep uses if the user names no faults. Each seed injects one
+// fault that a correct lock tolerates, targeted as in the matrix. So every violation is a bug in
+// the lock, and the report can list the faults that were not tested.
 
 #include <string>
 #include <string_view>
@@ -12,25 +12,24 @@
 
 namespace lockstep {
 
-/// Stands for these trials where kinds of faults are named.
+/// The name of the default fault set in a list of faults.
 inline constexpr std::string_view usual_faults = "usual";
 
-/// Whether they are asked for.
+/// Whether the options select the default fault set.
 bool draws_usual_trials(const DrawOptions& options);
 
-/// Whether they can be made of this base: a lock with a lease of its own, not a program.
+/// Whether the default fault set applies: the lock is simulated and has a lease setting.
 bool has_usual_trials(const Scenario& base);
-/// The kinds of faults to draw from where they can't.
+/// The fault kinds to choose from at random if the default fault set does not apply.
 std::vector<std::string> usual_kinds();
 
-/// The trial of one seed, with what was given (DrawOptions::given) as it is in the base.
-Scenario usual_trial(const DrawOptions& options, std::uint64_t seed);
+/// Generates the scenario for one seed. Values in DrawOptions::given are copied from the base.
+Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed);
 
-/// Whether the trouble of a trial met a hold. Some have no fault: work that is too long is one.
+/// Whether the run's fault affected a hold. Some classes, such as long work, inject no Fault.
 bool trial_met_hold(const Outcome& outcome);
 
-/// "work longer than the lease", ...: what seeds are tried with, and what is left out for this
-/// lock.
+/// The summaries of the fault classes that are tested for a lock, and of those that are left out.
 struct TrialNames {
   std::vector<std::string_view> tried;
   std::vector<std::string_view> left_out;

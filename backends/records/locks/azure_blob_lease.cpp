@@ -1,34 +1,35 @@
-// azure-blob-lease: the storage service counts a lease on a blob; its holder renews it every third
-// of it, and is told that it is lost when one renewal fails.
+// azure-blob-lease: the storage service times a lease on a blob. The holder renews it after each
+// third of the lease, and is notified of the loss if one renewal fails.
 //
-// Claims mutual exclusion for holds of any length, while the client runs and a request ends in
-// time: the holder watches no deadline while it waits for an answer. Azure takes leases of 15 to 60
-// s, and does not say by which clock it counts them: here by one that never jumps. Source: Azure
-// Storage REST API, "Lease Blob"; DistributedLock, AzureBlobLeaseDistributedLock.cs and
-// LeaseMonitor.cs.
+// Guarantees mutual exclusion for holds of any length, if the client keeps running and requests
+// finish in time. The holder checks no deadline while it waits for a reply. Azure allows leases of
+// 15 to 60 s and does not document its clock. This model uses a monotonic clock.
+// Source: Azure Storage REST API, "Lease Blob"; DistributedLock, AzureBlobLeaseDistributedLock.cs
+// and LeaseMonitor.cs.
 // Fencing token: none.
 
 #include <string>
 #include <utility>
 
 #include "backends/records/locks/entry.hpp"
-#include "backends/records/locks/kept_record.hpp"
+#include "backends/records/locks/renewed_record.hpp"
 
 namespace lockstep::records {
 namespace {
 
-class BlobLease final : public KeptRecord {
+class BlobLease final : public RenewedRecord {
  public:
-  using KeptRecord::KeptRecord;
+  using RenewedRecord::RenewedRecord;
 
-  Task<Result<void>> take() override {
+  Task<Result<void>> try_acquire() override {
     Request acquire = request(Action::put);
     acquire.condition.absent = true;
     acquire.lease = lease_;
-    const auto leased = co_await ask(std::move(acquire));
+    const auto leased = co_await send(std::move(acquire));
     if (!leased) co_return fail(leased.error());
-    // It reads the blob's metadata under the lease, which fails where another has it by now.
-    const auto read = co_await ask(if_own(Action::get));
+    // The library reads the blob's metadata next. That fails if another client has the lease by
+    // now.
+    const auto read = co_await send(request_if_owner(Action::get));
     if (!read) co_return fail(ErrorCode::timeout, "the lease was granted, and could not be used");
     answered_ = env_.steady_now();
     co_return Result<void>();
@@ -36,9 +37,9 @@ class BlobLease final : public KeptRecord {
 
   Task<bool> renew() override {
     if (env_.steady_now() - answered_ > lease_) co_return false;
-    Request renewal = if_own(Action::patch);
+    Request renewal = request_if_owner(Action::patch);
     renewal.lease = lease_;
-    const auto renewed = co_await ask(std::move(renewal));
+    const auto renewed = co_await send(std::move(renewal));
     answered_ = env_.steady_now();
     co_return renewed.has_value();
   }
@@ -63,7 +64,7 @@ Backend backends::azure_blob_lease() {
       {"DistributedLock (.NET)", "1", "AzureBlobLeaseDistributedLock, with HandleLostToken"}};
   lock.claims.checks_lease = true;
   lock.clients_time_leases = false;
-  return records::keeping<records::BlobLease>(std::move(lock));
+  return records::with_renewed_record<records::BlobLease>(std::move(lock));
 }
 
 }  // namespace lockstep

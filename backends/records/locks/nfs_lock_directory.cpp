@@ -1,37 +1,39 @@
-// nfs-lock-directory: who makes the directory has the lock, and touches it every half of the lease;
-// who finds it untouched for a lease removes it, and makes it anew.
+// nfs-lock-directory: the client that creates the directory holds the lock, and touches it after
+// each half of the lease. A client that finds it untouched for a whole lease removes and recreates
+// it.
 //
-// Claims mutual exclusion for holds of any length, while the client runs and the clients' clocks
-// agree. A file system has no "remove it if it is still the same": of two that find it stale, the
-// slower may remove what the faster has just made. The owner in the record is for our eyes alone,
-// and no client caches attributes. Source: proper-lockfile, lib/lockfile.js: acquireLock,
-// updateLock and unlock. Fencing token: none.
+// Guarantees mutual exclusion for holds of any length, if the client keeps running and the clients'
+// clocks agree. A file system has no compare-and-delete. If two clients find the directory stale,
+// the slower one may remove the new directory of the faster one. The owner field exists only for
+// the checkers, and attribute caching is not modeled.
+// Source: proper-lockfile, lib/lockfile.js: acquireLock, updateLock and unlock.
+// Fencing token: none.
 
 #include <string>
 #include <utility>
 
 #include "backends/records/locks/entry.hpp"
-#include "backends/records/locks/kept_record.hpp"
+#include "backends/records/locks/renewed_record.hpp"
 
 namespace lockstep::records {
 namespace {
 
-class LockDirectory final : public KeptRecord {
+class LockDirectory final : public RenewedRecord {
  public:
-  using KeptRecord::KeptRecord;
+  using RenewedRecord::RenewedRecord;
 
-  Task<Result<void>> take() override {
+  Task<Result<void>> try_acquire() override {
     auto made = co_await make_directory();
     if (made || made.error().code != ErrorCode::held) co_return made;
-    const auto found = co_await ask(request(Action::get));
+    const auto found = co_await send(request(Action::get));
     if (!found && found.error().code != ErrorCode::lost) co_return made;
     if (found) {
       if (!is_stale(std::stoll(found->field("mtime")))) co_return made;
       co_await env_.step("found-stale");
       Request rmdir = request(Action::erase);
       rmdir.reason = "stale";
-      rmdir.fields = found->fields;  // what it takes itself to remove: for the record alone
-      const auto removed = co_await ask(std::move(rmdir));
+      rmdir.fields = found->fields;  // only for the checkers: what it intends to remove
+      const auto removed = co_await send(std::move(rmdir));
       if (!removed && removed.error().code != ErrorCode::lost) co_return made;
     }
     made = co_await make_directory();
@@ -39,22 +41,22 @@ class LockDirectory final : public KeptRecord {
   }
 
   Task<bool> renew() override {
-    const auto found = co_await ask(request(Action::get));
+    const auto found = co_await send(request(Action::get));
     if (!found) co_return tries_again(found.error());
     if (std::stoll(found->field("mtime")) != mtime_) co_return false;
     const std::int64_t now = wall_ms();
     Request utimes = request(Action::patch);
     utimes.fields["mtime"] = std::to_string(now);
-    const auto touched = co_await ask(std::move(utimes));
+    const auto touched = co_await send(std::move(utimes));
     if (!touched) co_return tries_again(touched.error());
     mtime_ = now;
     failed_ = false;
     co_return true;
   }
 
-  /// Whoever's it is by now.
-  Task<Result<void>> give_back() override {
-    const auto removed = co_await ask(request(Action::erase));
+  /// Removes the directory, even if another client owns it by now.
+  Task<Result<void>> release() override {
+    const auto removed = co_await send(request(Action::erase));
     if (!removed) co_return fail(removed.error());
     co_return Result<void>();
   }
@@ -67,7 +69,7 @@ class LockDirectory final : public KeptRecord {
     Request mkdir = request(Action::put);
     mkdir.condition.absent = true;
     mkdir.fields["mtime"] = std::to_string(mtime_);
-    const auto made = co_await ask(std::move(mkdir));
+    const auto made = co_await send(std::move(mkdir));
     if (!made) co_return fail(made.error());
     co_return Result<void>();
   }
@@ -96,7 +98,7 @@ Backend backends::nfs_lock_directory() {
   lock.retells = {{"proper-lockfile (npm)", "4", "lock, with onCompromised"}};
   lock.claims.checks_lease = true;
   lock.steps.emplace_back("found-stale");
-  return records::keeping<records::LockDirectory>(std::move(lock));
+  return records::with_renewed_record<records::LockDirectory>(std::move(lock));
 }
 
 }  // namespace lockstep

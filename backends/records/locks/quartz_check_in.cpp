@@ -1,9 +1,10 @@
-// quartz-check-in: a scheduler that runs a job writes its own time to the database every 7.5 s;
-// another, which finds that time more than 15 s old by its own clock, runs the job again.
+// quartz-check-in: a scheduler that runs a job writes its own time to the database every 7.5 s.
+// Another scheduler runs the job again if that time is more than 15 s old by its own clock.
 //
-// Claims mutual exclusion for holds of any length, while the client runs and reaches the database,
-// and the clients' clocks agree. A scheduler that was taken for dead is not stopped. The rows of a
-// scheduler and of its job are one record here, and the transaction over both a compare-and-set.
+// Guarantees mutual exclusion for holds of any length, if the client keeps running and reaches the
+// database, and the clients' clocks agree. A scheduler that is presumed dead is not stopped. This
+// model merges the scheduler's and the job's rows into one record, and replaces the transaction
+// with a compare-and-set.
 // Source: Quartz, JobStoreSupport: clusterCheckIn, calcFailedIfAfter and clusterRecover.
 // Fencing token: none.
 
@@ -12,32 +13,32 @@
 #include <utility>
 
 #include "backends/records/locks/entry.hpp"
-#include "backends/records/locks/kept_record.hpp"
+#include "backends/records/locks/renewed_record.hpp"
 
 namespace lockstep::records {
 namespace {
 
-class CheckIn final : public KeptRecord {
+class CheckIn final : public RenewedRecord {
  public:
-  using KeptRecord::KeptRecord;
+  using RenewedRecord::RenewedRecord;
 
-  Task<Result<void>> take() override {
-    const auto found = co_await ask(request(Action::get));
+  Task<Result<void>> try_acquire() override {
+    const auto found = co_await send(request(Action::get));
     const bool may = found ? has_failed(*found) : found.error().code == ErrorCode::lost;
     if (found) looked_ = wall_ms();
     if (!may) co_return fail(ErrorCode::held);
     Request fire = stamped(request(Action::put));
     fire.condition.absent = !found;
     if (found) fire.condition.version = found->version;
-    const auto fired = co_await ask(std::move(fire));
+    const auto fired = co_await send(std::move(fire));
     if (fired) co_return Result<void>();
     if (fired.error().definite()) co_return fail(ErrorCode::held);
     co_return fail(fired.error());
   }
 
   Task<bool> renew() override {
-    const auto checked_in = co_await ask(stamped(if_own(Action::patch)));
-    (void)checked_in;  // a warning in the log, at most
+    const auto checked_in = co_await send(stamped(request_if_owner(Action::patch)));
+    (void)checked_in;  // Quartz only logs a failure
     co_return true;
   }
 
@@ -49,7 +50,7 @@ class CheckIn final : public KeptRecord {
     return change;
   }
 
-  /// Who has been away itself allows the others as much.
+  /// If this scheduler has not checked for a long time, it allows the other one the same delay.
   bool has_failed(const Record& other) const {
     const std::int64_t half = lease_ / 2ms;
     const std::int64_t now = wall_ms();
@@ -70,7 +71,7 @@ Backend backends::quartz_check_in() {
                       "Quartz, JobStoreSupport"},
                      15s, {}, false);
   lock.retells = {{"Quartz", "2", "JobStoreSupport.clusterCheckIn"}};
-  return records::keeping<records::CheckIn>(std::move(lock));
+  return records::with_renewed_record<records::CheckIn>(std::move(lock));
 }
 
 }  // namespace lockstep

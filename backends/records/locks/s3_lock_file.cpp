@@ -1,9 +1,9 @@
-// s3-lock-file: an object that is created only if it is not there; who releases reads whose it is,
-// and then deletes it, whatever it is by then.
+// s3-lock-file: acquire creates an object if it does not exist. Release reads the object's owner,
+// and then deletes the object unconditionally.
 //
-// Claims mutual exclusion for holds of any length, and that every holder lives to release: nothing
-// ends the lock of one that died but a person (force-unlock). Between the two requests of a release
-// the object can become another's only if somebody else deletes it.
+// Guarantees mutual exclusion for holds of any length, but assumes that every holder releases. Only
+// an operator (force-unlock) can free a dead holder's lock. The owner can change between the two
+// requests of a release only if somebody else deletes the object.
 // Source: Terraform, internal/backend/remote-state/s3/client.go, lockWithFile and unlockWithFile.
 // Fencing token: none.
 
@@ -25,7 +25,7 @@ class S3LockFile final : public Lock {
         settings_(std::move(options.settings)),
         client_(env, options.servers.front(), client_options(settings_)) {}
 
-  /// One attempt, unless a -lock-timeout is given: then one after the other.
+  /// Terraform tries once, or retries until its -lock-timeout if one is given.
   Task<Result<Lease>> acquire(std::string name, Duration patience) override {
     const SteadyTime give_up = env_.steady_now() + patience;
     const Duration pause = settings_.duration("retry_pause");

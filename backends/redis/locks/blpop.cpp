@@ -1,14 +1,14 @@
-// redis-blpop: SET NX PX; who finds the lock held sleeps in BLPOP on a list, to which each release
-// pushes one element.
+// redis-blpop: SET NX PX. A client that finds the lock held waits in BLPOP on a list, and each
+// release pushes one element to that list.
 //
-// Claims what redis-setpx does. A wake-up that is stale costs one more SET. One that is lost, with
-// the waiter that got it, costs the others a lease, after which they look again.
+// Has the same guarantees as redis-setpx. A stale wake-up costs one more SET. If a woken waiter
+// dies, the others wait for one lease before they retry.
 // Source: python-redis-lock, src/redis_lock/__init__.py, Lock.acquire and UNLOCK_SCRIPT.
 // Fencing token: none.
 //
-// redis-blpop-forever: without an expiry, which is that library's default, nobody looks again. With
-// deletes_signal a release takes its element back at once, as versions 3.2 and 3.3 did: who is
-// between its SET and its BLPOP then sleeps beside a free lock, though nothing has failed.
+// redis-blpop-forever has no expiry, which is the library's default, so waiters never retry on
+// their own. With deletes_signal, a release deletes its element at once, as versions 3.2 and 3.3
+// did. A client between its SET and its BLPOP then waits for a free lock, even without a fault.
 
 #include <fmt/format.h>
 
@@ -35,7 +35,7 @@ class BlpopLock final : public PollingLock {
  public:
   using PollingLock::PollingLock;
 
-  /// An error leaves it at once, as the library's exceptions do.
+  /// Returns at the first error, because the library raises an exception.
   Task<Result<Lease>> acquire(std::string name, Duration patience) override {
     const SteadyTime give_up = env_.steady_now() + patience;
     const std::string owner = new_owner();

@@ -1,8 +1,9 @@
 // redis-setnx-owned: SET lock owner NX; compare and delete.
 //
-// Claims mutual exclusion for holds of any length, and that every holder lives to release: nothing
-// ends the lock of one that died, as of redis-setnx, but nobody frees another's.
-// Source: redis-py, redis/lock.py, whose Lock has no timeout unless it is given one.
+// Guarantees mutual exclusion for holds of any length, but assumes that every holder releases. As
+// with redis-setnx, a dead holder's lock never expires. Unlike there, only the owner can release
+// it.
+// Source: redis-py, redis/lock.py, whose Lock has no timeout by default.
 // Fencing token: none.
 
 #include "backends/redis/locks/entry.hpp"
@@ -23,7 +24,7 @@ class OwnedNxLock final : public PollingLock {
     co_return lease_of(std::move(name), std::move(owner));
   }
 
-  // An exception leaves acquire(), and with it the only place where the token stood.
+  // The library cannot undo a failed attempt: the token is a local variable of acquire().
   Task<bool> withdraw(std::string, std::string) override { co_return false; }
 };
 

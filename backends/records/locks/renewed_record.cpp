@@ -1,4 +1,4 @@
-#include "backends/records/locks/kept_record.hpp"
+#include "backends/records/locks/renewed_record.hpp"
 
 #include <utility>
 
@@ -7,67 +7,67 @@
 namespace lockstep::records {
 namespace {
 
-constexpr std::string_view keeper_field = "owner";
+constexpr std::string_view record_owner_field = "owner";
 
-Task<void> keep_renewed(Env& env, std::shared_ptr<KeptRecord> kept) {
+Task<void> keep_renewed(Env& env, std::shared_ptr<RenewedRecord> record) {
   for (;;) {
-    co_await env.sleep_for(kept->renewal_pause());
-    if (kept->over()) co_return;
+    co_await env.sleep_for(record->renewal_pause());
+    if (record->has_ended()) co_return;
     co_await env.step("renewing");
-    if (kept->over()) co_return;
-    const bool goes_on = co_await kept->renew();
-    if (kept->over()) co_return;
-    if (!goes_on) break;
+    if (record->has_ended()) co_return;
+    const bool still_valid = co_await record->renew();
+    if (record->has_ended()) co_return;
+    if (!still_valid) break;
     co_await env.step("renewed");
   }
-  kept->end();
-  env.note(BeliefLost{kept->hold().lock, kept->hold().owner});
+  record->end();
+  env.note(BeliefLost{record->hold().lock, record->hold().owner});
 }
 
-class KeepingLock final : public Lock {
+class RenewingLock final : public Lock {
  public:
-  KeepingLock(Env& env, LockOptions options, MakeKeptRecord make)
+  RenewingLock(Env& env, LockOptions options, MakeRenewedRecord make)
       : env_(env), options_(std::move(options)), make_(make) {}
 
   Task<Result<Lease>> acquire(std::string name, Duration patience) override {
     const SteadyTime give_up = env_.steady_now() + patience;
     const Duration lease = options_.settings.duration("lease");
-    const std::shared_ptr<KeptRecord> kept = make_(env_, options_, std::move(name));
+    const std::shared_ptr<RenewedRecord> record = make_(env_, options_, std::move(name));
     for (;;) {
-      const auto taken = co_await kept->take();
+      const auto taken = co_await record->try_acquire();
       if (taken) break;
       const Duration pause = env_.random().between(lease / 120, lease / 30);
       const bool again = taken.error().definite() && env_.steady_now() + pause < give_up;
       if (!again) co_return fail(taken.error());
       co_await env_.sleep_for(pause);
     }
-    kept_ = kept;
-    env_.spawn(keep_renewed(env_, kept));
-    co_return kept->hold();
+    record_ = record;
+    env_.spawn(keep_renewed(env_, record));
+    co_return record->hold();
   }
 
   Task<Result<void>> release(Lease lease) override {
     if (!still_held(lease)) co_return fail(ErrorCode::lost, "it was lost before");
-    const std::shared_ptr<KeptRecord> kept = std::move(kept_);
-    kept->end();
-    auto given = co_await kept->give_back();
-    co_return given;
+    const std::shared_ptr<RenewedRecord> record = std::move(record_);
+    record->end();
+    auto result = co_await record->release();
+    co_return result;
   }
 
   bool still_held(const Lease& lease) const override {
-    return kept_ && kept_->hold().owner == lease.owner && !kept_->over();
+    return record_ && record_->hold().owner == lease.owner && !record_->has_ended();
   }
 
  private:
   Env& env_;
   LockOptions options_;
-  MakeKeptRecord make_;
-  std::shared_ptr<KeptRecord> kept_;
+  MakeRenewedRecord make_;
+  std::shared_ptr<RenewedRecord> record_;
 };
 
 }  // namespace
 
-KeptRecord::KeptRecord(Env& env, const LockOptions& options, std::string lock)
+RenewedRecord::RenewedRecord(Env& env, const LockOptions& options, std::string lock)
     : env_(env),
       lease_(options.settings.duration("lease")),
       client_(env, options.servers.front(), client_options(options.settings)) {
@@ -75,29 +75,29 @@ KeptRecord::KeptRecord(Env& env, const LockOptions& options, std::string lock)
   hold_.owner = env.name() + "_" + env.random().token();
 }
 
-Task<Result<void>> KeptRecord::give_back() {
-  const auto erased = co_await ask(if_own(Action::erase));
+Task<Result<void>> RenewedRecord::release() {
+  const auto erased = co_await send(request_if_owner(Action::erase));
   if (erased) co_return Result<void>();
   if (erased.error().code != ErrorCode::held) co_return fail(erased.error());
   co_return fail(ErrorCode::lost, "the record is another's");
 }
 
-Request KeptRecord::request(Action action) const {
+Request RenewedRecord::request(Action action) const {
   Request about;
   about.action = action;
   about.key = lock_key(hold_.lock);
-  if (action == Action::put) about.fields[std::string(keeper_field)] = hold_.owner;
+  if (action == Action::put) about.fields[std::string(record_owner_field)] = hold_.owner;
   return about;
 }
 
-Request KeptRecord::if_own(Action action) const {
+Request RenewedRecord::request_if_owner(Action action) const {
   Request own = request(action);
-  own.condition.field = keeper_field;
+  own.condition.field = record_owner_field;
   own.condition.value = hold_.owner;
   return own;
 }
 
-Task<Result<Record>> KeptRecord::ask(Request request) {
+Task<Result<Record>> RenewedRecord::send(Request request) {
   auto response = co_await client_.call(std::move(request));
   if (!response) co_return fail(response.error());
   if (response->status == Status::unavailable) co_return fail(ErrorCode::refused, "503");
@@ -106,16 +106,16 @@ Task<Result<Record>> KeptRecord::ask(Request request) {
   co_return std::move(response->record);
 }
 
-std::int64_t KeptRecord::wall_ms() const {
+std::int64_t RenewedRecord::wall_ms() const {
   return env_.wall_now().time_since_epoch() / 1ms;
 }
 
-std::unique_ptr<Lock> lock_of_kept_records(Env& client, LockOptions options, MakeKeptRecord make) {
-  return std::make_unique<KeepingLock>(client, std::move(options), make);
+std::unique_ptr<Lock> make_renewing_lock(Env& client, LockOptions options, MakeRenewedRecord make) {
+  return std::make_unique<RenewingLock>(client, std::move(options), make);
 }
 
-void interpret_kept_record(const KeyChange& change, std::vector<GrantNote>& out) {
-  interpret_record(change, keeper_field, out);
+void interpret_renewed_record(const KeyChange& change, std::vector<GrantNote>& out) {
+  interpret_record(change, record_owner_field, out);
 }
 
 }  // namespace lockstep::records
