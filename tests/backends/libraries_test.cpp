@@ -1,5 +1,5 @@
-// What a published library does, the lock that is told after it does, too: each test names the
-// place in the library's source.
+// Checks that each lock that models a published library behaves like it. Each test names the
+// relevant place in the library's source.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -10,34 +10,34 @@
 namespace lockstep {
 namespace {
 
-void slow_down(LocksPlay& play, const std::string& client, Duration by) {
+void delay_requests(LocksPlay& play, const std::string& client, Duration by) {
   for (sim::Node* server : play.servers) {
     sim::Link& there = play.world.link(play.client(client).node.id(), server->id());
     there.trouble.delay_min = there.trouble.delay_max = by;
   }
 }
 
-// RedissonMultiLock.tryLock: after each lock it looks what remains of the wait.
-TEST(Redisson, GivesUpAMultiLockThatTookLongerThanItsWait) {
+// RedissonMultiLock.tryLock checks the remaining wait time after each lock.
+TEST(Redisson, AbandonsAMultiLockThatExceededItsWaitTime) {
   LocksPlay play("redlock-expire-tail", {{"wait", Duration(20ms)}});
-  slow_down(play, "ann", 10ms);
+  delay_requests(play, "ann", 10ms);
   EXPECT_FALSE(play.acquire("ann", 2s));
   EXPECT_TRUE(play.gets_it("bob", 2s));
 }
 
-// The same: where a majority has the key and the next instance fails, it does not look.
+// It skips that check if a majority has the key and the next instance fails.
 TEST(Redisson, HoldsAMultiLockWhoseKeysWereGoneWhileItWaitedForADeadServer) {
   LocksPlay play("redlock-expire-tail", {{"wait", Duration(400ms)}});
   const sim::Node& ann = play.client("ann").node;
   play.world.cut(ann.id(), play.servers[3]->id());
   play.world.cut(play.servers[3]->id(), ann.id());
-  const auto hers = play.begin_acquire("ann");
+  const auto first_attempt = play.begin_acquire("ann");
   play.pass(900ms);
   EXPECT_TRUE(play.gets_it("bob", 1s));
-  EXPECT_TRUE(play.outcome(hers));
+  EXPECT_TRUE(play.outcome(first_attempt));
 }
 
-/// Ann holds it for 10 s, and a second later her wall clock jumps an hour ahead.
+/// Ann has a 10 s lease, and after 1 s her wall clock jumps an hour ahead.
 bool holds_on_when_the_clock_jumps(std::string_view lock) {
   LocksPlay play(lock);
   const auto ann = play.acquire("ann");
@@ -48,35 +48,35 @@ bool holds_on_when_the_clock_jumps(std::string_view lock) {
   return play.believes("ann", *ann);
 }
 
-// Redlock::Client.monotonic_time, 1.0.0 on, is Process.clock_gettime(CLOCK_MONOTONIC); node-redlock
-// has Date.now.
-TEST(RedlockRb, CountsItsValidityOnAClockThatNeverJumps) {
+// Since 1.0.0, Redlock::Client.monotonic_time is Process.clock_gettime(CLOCK_MONOTONIC).
+// node-redlock uses Date.now.
+TEST(RedlockRb, MeasuresValidityOnAMonotonicClock) {
   EXPECT_TRUE(holds_on_when_the_clock_jumps("redlock"));
   EXPECT_FALSE(holds_on_when_the_clock_jumps("redlock-wall"));
 }
 
-/// Ann reaches two of five instances, and tries for a while. Bob needs one of these two. Can he get
-/// in while she still tries?
+/// Ann reaches two of five instances and keeps retrying. Bob needs one of these two. Returns
+/// whether he acquires the lock meanwhile.
 bool failed_tries_leave_room(std::string_view lock) {
   LocksPlay play(lock, {{"retry_min", Duration(2s)}, {"retry_max", Duration(3s)}});
   const NodeId ann = play.client("ann").node.id();
   const NodeId bob = play.client("bob").node.id();
   for (const std::size_t i : {0u, 1u, 2u}) play.world.cut(ann, play.servers[i]->id());
   play.world.cut(bob, play.servers[0]->id());
-  const auto hers = play.begin_acquire("ann");
+  const auto first_attempt = play.begin_acquire("ann");
   play.pass(1500ms);
   return play.gets_it("bob", 1s);
 }
 
-// Redlock._execute, 5.0.0: `acquire` releases when all its tries have failed. Redlock._lock, 4.2.0:
-// each try that fails undoes what it did.
-TEST(NodeRedlock, TakesItsKeysBackAfterTheLastTrySinceVersion5) {
+// In 5.0.0 (Redlock._execute), `acquire` releases only after all attempts have failed. In 4.2.0
+// (Redlock._lock), each failed attempt releases its keys.
+TEST(NodeRedlock, ReleasesItsKeysOnlyAfterTheLastAttemptSinceVersion5) {
   EXPECT_FALSE(failed_tries_leave_room("redlock-no-release"));
   EXPECT_TRUE(failed_tries_leave_room("redlock-wall"));
 }
 
 // RedisLockRegistry.unlock: the local lock is freed in `finally`.
-TEST(SpringIntegration, FreesItsLocalLockThoughTheRemoteOneWasOver) {
+TEST(SpringIntegration, FreesItsLocalLockAfterTheRemoteOneExpired) {
   LocksPlay play("redis-local-first", {{"lease", Duration(1s)}});
   const auto first = play.acquire("ann");
   ASSERT_TRUE(first);
@@ -85,7 +85,7 @@ TEST(SpringIntegration, FreesItsLocalLockThoughTheRemoteOneWasOver) {
   EXPECT_TRUE(play.gets_it("ann"));
 }
 
-/// Ann leads, and is paused until Bob does: how long does she believe after she wakes?
+/// Ann is the leader, and is paused until Bob is. Returns whether she still thinks that she leads.
 bool still_leads_after_waking(bool careful) {
   LocksPlay play("k8s-lease", {{"careful", careful}});
   const auto ann = play.acquire("ann");
@@ -96,14 +96,14 @@ bool still_leads_after_waking(bool careful) {
   return play.believes("ann", *ann);
 }
 
-// LeaderElector.renew: every round of tries has the whole renew deadline.
-TEST(ClientGo, LeadsOnAfterAPauseUntilItHasTriedToRenew) {
+// LeaderElector.renew gives every round of attempts the whole renew deadline.
+TEST(ClientGo, StillLeadsAfterAPauseUntilARenewalFails) {
   EXPECT_TRUE(still_leads_after_waking(false));
   EXPECT_FALSE(still_leads_after_waking(true));
 }
 
-// InterProcessMutex.internalLock: who is in enters again, whatever became of the session.
-TEST(Curator, EntersAMutexAgainThoughItsSessionIsOver) {
+// InterProcessMutex.internalLock lets the holder re-enter without checking the session.
+TEST(Curator, ReentersAMutexAfterItsSessionExpired) {
   LocksPlay play("zk-reentrant");
   ASSERT_TRUE(play.acquire("ann"));
   play.client("ann").node.pause();
@@ -113,7 +113,8 @@ TEST(Curator, EntersAMutexAgainThoughItsSessionIsOver) {
   EXPECT_TRUE(play.gets_it("ann"));
 }
 
-/// Answers reach Ann late, and then she reaches nobody. Does she believe when Bob gets in?
+/// Replies to Ann are delayed, and then she is partitioned. Returns whether she still thinks she
+/// holds the lock when Bob acquires it.
 bool believes_when_the_next_gets_in(bool from_request) {
   LocksPlay play("etcd-session-done", {{"from_request", from_request}});
   const NodeId ann = play.client("ann").node.id();
@@ -121,22 +122,22 @@ bool believes_when_the_next_gets_in(bool from_request) {
     sim::Link& back = play.world.link(server->id(), ann);
     back.trouble.delay_min = back.trouble.delay_max = 400ms;
   }
-  const auto hers = play.acquire("ann");
-  EXPECT_TRUE(hers);
+  const auto first_attempt = play.acquire("ann");
+  EXPECT_TRUE(first_attempt);
   for (sim::Node* server : play.servers) play.world.cut(ann, server->id());
   EXPECT_TRUE(play.gets_it("bob", 200s));
-  return play.believes("ann", *hers);
+  return play.believes("ann", *first_attempt);
 }
 
-// lessor.recvKeepAlive: the deadline is the time of the answer and the lease's length; deadlineLoop
-// looks at it once a second.
-TEST(EtcdClient, CountsItsSessionFromTheAnswer) {
+// lessor.recvKeepAlive sets the deadline to the reply's time plus the TTL. deadlineLoop checks it
+// once a second.
+TEST(EtcdClient, MeasuresItsSessionFromTheReply) {
   EXPECT_TRUE(believes_when_the_next_gets_in(false));
   EXPECT_FALSE(believes_when_the_next_gets_in(true));
 }
 
-/// Ann gives it back and takes it again, and then her first release arrives once more.
-bool a_doubled_release_frees_the_next_hold(std::string_view lock) {
+/// Ann releases the lock and acquires it again. Then a duplicate of her release arrives.
+bool duplicate_release_frees_next_hold(std::string_view lock) {
   LocksPlay play(lock);
   const auto first = play.acquire("ann");
   EXPECT_TRUE(first && play.release("ann", *first));
@@ -146,13 +147,13 @@ bool a_doubled_release_frees_the_next_hold(std::string_view lock) {
   return play.gets_it("bob");
 }
 
-// Mutex.Unlock deletes the key of its session's name, whichever hold made it (etcd#22082).
+// Mutex.Unlock deletes its session's key, whichever acquisition created it (etcd#22082).
 TEST(EtcdClient, UnlocksWhateverHoldHasTheNameOfItsSession) {
-  EXPECT_TRUE(a_doubled_release_frees_the_next_hold("etcd-unlock-by-name"));
-  EXPECT_FALSE(a_doubled_release_frees_the_next_hold("etcd-mutex"));
+  EXPECT_TRUE(duplicate_release_frees_next_hold("etcd-unlock-by-name"));
+  EXPECT_FALSE(duplicate_release_frees_next_hold("etcd-mutex"));
 }
 
-/// Ann is in twice and leaves once. She hears no answer, and her client sends it again.
+/// Ann acquires twice and releases once. The reply is lost, so her client resends the release.
 bool a_resent_unlock_counts_twice(std::string_view lock, bool answers_once) {
   LocksPlay play(lock, {{"answers_once", answers_once}, {"retries", std::int64_t{3}}});
   EXPECT_TRUE(play.acquire("ann"));
@@ -165,16 +166,16 @@ bool a_resent_unlock_counts_twice(std::string_view lock, bool answers_once) {
   return play.gets_it("bob");
 }
 
-// RedissonBaseLock.unlockAsync0: since 3.24.0 an unlock carries the id of its request, under which
-// the script keeps its answer.
-TEST(Redisson, AnswersAResentUnlockWithoutLeavingTwice) {
+// RedissonBaseLock.unlockAsync0: since 3.24.0, an unlock carries a request ID, and the script
+// caches its reply under that ID.
+TEST(Redisson, AppliesAResentUnlockOnlyOnce) {
   for (const char* lock : {"redis-reentrant", "redis-fair"}) {
     EXPECT_FALSE(a_resent_unlock_counts_twice(lock, true)) << lock;
     EXPECT_TRUE(a_resent_unlock_counts_twice(lock, false)) << lock;
   }
 }
 
-/// Ann's work outlasts her lease, and Bob gets in: does her release free his lock?
+/// Ann's lease expires and Bob acquires the lock. Returns whether her release frees his lock.
 bool a_late_release_frees_the_next(std::string_view lock) {
   LocksPlay play(lock, {{"lease", Duration(1s)}});
   const auto ann = play.acquire("ann");
@@ -187,13 +188,13 @@ bool a_late_release_frees_the_next(std::string_view lock) {
 }
 
 // SqlStatementsSource.getUnlockStatement: by name, and since 7.0.0 by locked_by as well.
-TEST(ShedLock, FreesWhateverTheRowSaysBeforeVersion7) {
+TEST(ShedLock, ReleasesWithoutCheckingTheOwnerBeforeVersion7) {
   EXPECT_TRUE(a_late_release_frees_the_next("row-ttl-by-name"));
   EXPECT_FALSE(a_late_release_frees_the_next("row-ttl-clienttime"));
 }
 
-// lockWithFile and redis/lock.py: nothing says when the lock of somebody who died is over.
-TEST(LocksWithoutALease, OfTerraformAndRedisPyStayWithTheDead) {
+// lockWithFile and redis/lock.py set no expiry, so a dead holder keeps the lock.
+TEST(LocksWithoutALease, StayLockedAfterTheHolderCrashes) {
   for (const char* lock : {"s3-lock-file", "redis-setnx-owned"}) {
     LocksPlay play(lock);
     ASSERT_TRUE(play.acquire("ann")) << lock;
@@ -202,22 +203,22 @@ TEST(LocksWithoutALease, OfTerraformAndRedisPyStayWithTheDead) {
   }
 }
 
-TEST(Retold, LocksNameLibraryVersionsAndPlace) {
-  std::size_t told = 0;
+TEST(ModeledLibraries, LocksNameTheirLibraryVersionsAndSource) {
+  std::size_t modeled = 0;
   for (const Backend& backend : all_backends()) {
     for (const Retold& one : backend.retells) {
-      ++told;
+      ++modeled;
       EXPECT_FALSE(one.library.empty() || one.versions.empty() || one.place.empty())
           << backend.name;
     }
   }
-  EXPECT_GT(told, 40u);
+  EXPECT_GT(modeled, 40u);
   EXPECT_EQ(libraries_of(*find_backend("redlock-expire-tail")),
             "Redisson 3.2.0 on (RedissonRedLock.tryLock with a wait and a lease)");
 }
 
-// Lock.acquire: BLPOP waits for `expire`, and without one for ever.
-TEST(PythonRedisLock, SleepsBesideAFreeLockWhenTheWaiterThatWasWokenNeverActs) {
+// Lock.acquire: BLPOP waits for `expire`, or forever if that is not set.
+TEST(PythonRedisLock, WaitsForAFreeLockIfTheWokenWaiterIsPaused) {
   for (const bool expires : {true, false}) {
     LocksPlay play(expires ? "redis-blpop" : "redis-blpop-forever");
     const auto ann = play.acquire("ann");
@@ -251,8 +252,8 @@ TEST(PythonRedisLock, MissedAReleaseBetweenItsSetAndItsBlpopBefore34) {
   }
 }
 
-// acquireLock: stat, isLockStale, removeLock, and nothing that ties them together.
-TEST(ProperLockfile, LetsInBothWhoFoundTheLockOfADeadHolderStale) {
+// acquireLock calls stat, isLockStale and removeLock, which are not atomic together.
+TEST(ProperLockfile, AdmitsBothClientsThatFoundTheLockStale) {
   LocksPlay play("nfs-lock-directory");
   ASSERT_TRUE(play.acquire("ann"));
   play.crash("ann");
@@ -281,8 +282,8 @@ TEST(AzureBlobLease, IsGivenUpAtTheFirstFailedRenewalAndKeptByTheServiceUntilItE
   EXPECT_TRUE(play.gets_it("bob", 3s));
 }
 
-// JobStoreSupport.calcFailedIfAfter compares the other's stamp with its own clock.
-TEST(Quartz, RunsTheJobOfALivingSchedulerAgainWhereAnothersClockIsAhead) {
+// JobStoreSupport.calcFailedIfAfter compares the other scheduler's timestamp with its own clock.
+TEST(Quartz, RerunsARunningJobIfAnotherSchedulersClockIsAhead) {
   LocksPlay play("quartz-check-in");
   const auto ann = play.acquire("ann");
   ASSERT_TRUE(ann);

@@ -7,7 +7,7 @@ namespace {
 
 const SameClock never_same = [](const Operation&, const Operation&) { return false; };
 
-/// An owner holds from one time to another.
+/// One hold, with times in milliseconds.
 struct Held {
   std::int64_t process;
   int from;
@@ -43,7 +43,7 @@ TEST(Overlaps, ReachFromTheLaterAcquireToTheEarlierRelease) {
   EXPECT_EQ(all.closest.value_or(Handover{}).gap, 10ms);
 }
 
-TEST(Overlaps, ClocksThatDifferByMoreLeaveItOpen) {
+TEST(Overlaps, AreInconclusiveIfTheSkewReachesTheMargin) {
   const History history = history_of({{0, 10, 40}, {1, 30, 90}});
   const Operations operations = *operations_of(history);
   const Holdings all = holdings_of(operations, never_same);
@@ -52,13 +52,13 @@ TEST(Overlaps, ClocksThatDifferByMoreLeaveItOpen) {
   EXPECT_TRUE(decided_within(all, operations, 1s, [](auto&&...) { return true; }));
 }
 
-TEST(Overlaps, AShortHoldWithinALongOneStandsWhateverItsLength) {
+TEST(Overlaps, AShortHoldInsideALongOneHasALargeMargin) {
   const History history = history_of({{0, 0, 1000}, {1, 500, 501}});
   const Operations operations = *operations_of(history);
   EXPECT_TRUE(decided_within(holdings_of(operations, never_same), operations, 400ms, never_same));
 }
 
-TEST(Overlaps, AHandoverWithinTheSkewMayHaveBeenOne) {
+TEST(Overlaps, AHandoverWithinTheSkewIsInconclusive) {
   const History history = history_of({{0, 0, 10}, {1, 15, 20}});
   const Operations operations = *operations_of(history);
   const Holdings all = holdings_of(operations, never_same);

@@ -1,4 +1,4 @@
-// Of what a failed program wrote, the line that says why is told.
+// Tests finding the error line in a failed program's output, and truncating text.
 #include "core/last_words.hpp"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 namespace lockstep {
 namespace {
 
-TEST(LastWords, NameTheErrorInAnyLanguage) {
+TEST(LastWords, RecognizesErrorLinesOfSeveralLanguages) {
   for (const char* line :
        {"redis.exceptions.LockNotOwnedError: Cannot release a lock that's no longer owned",
         "LockError: Unable to fully release the lock on resource \"job\".",
@@ -18,14 +18,14 @@ TEST(LastWords, NameTheErrorInAnyLanguage) {
   }
 }
 
-TEST(LastWords, OfPlacesAndVersionsNameNone) {
+TEST(LastWords, IgnoresStackFramesAndVersionLines) {
   for (const char* line : {"", "Node.js v20.20.2", "    at Error (node:internal)",
                            "\tat Worker.main(Worker.java:12)", "goroutine 1 [running]:"}) {
     EXPECT_FALSE(names_an_error(line)) << line;
   }
 }
 
-TEST(Cut, LeavesCharactersWhole) {
+TEST(Cut, NeverSplitsAUtf8Character) {
   EXPECT_EQ(cut("short", 5), "short");
   EXPECT_EQ(cut("longer", 5), "longe…");
   EXPECT_EQ(cut("aä", 2), "a…");

@@ -9,8 +9,8 @@
 namespace lockstep {
 namespace {
 
-TEST(Sorting, GivesWhatTheStandardsStableSortGivesOfEveryShortList) {
-  using Item = std::pair<int, std::string>;  // a key, and a text that a wrong move would empty
+TEST(Sorting, MatchesStdStableSortOnEveryShortList) {
+  using Item = std::pair<int, std::string>;  // a key, and a text that an extra move would empty
   for (int length = 0; length <= 6; ++length) {
     for (int keys = 0; keys < 1 << (2 * length); ++keys) {
       std::vector<Item> ours;

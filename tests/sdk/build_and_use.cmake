@@ -1,7 +1,7 @@
-# Builds and runs other people's projects against the Lockstep that is installed in PREFIX, with no
-# look at the sources: cmake -DPREFIX= -DWORK= -DCOMPILER= -DLAUNCHER= -DFLAGS= -DPROJECTS= -P this.
-# A project is a folder, or "new:<arguments of lockstep new>". One that is the same as an earlier one,
-# as most of what a release had are today, is built once.
+# Builds and runs users' projects against the Lockstep that is installed in PREFIX, without access to
+# the source tree: cmake -DPREFIX= -DWORK= -DCOMPILER= -DLAUNCHER= -DFLAGS= -DPROJECTS= -P this.
+# A project is a directory, or "new:<arguments of lockstep new>". Identical projects are built once,
+# because most projects of earlier releases have not changed.
 cmake_minimum_required(VERSION 3.25)
 
 function(must)
@@ -13,7 +13,7 @@ function(must)
   endif()
 endfunction()
 
-# What it is made of, whatever it is called.
+# Identifies a project by its content, independently of its name.
 function(content_of source out)
   set(content "")
   file(GLOB files ${source}/*.cpp ${source}/*.hpp ${source}/CMakeLists.txt)
@@ -25,7 +25,7 @@ function(content_of source out)
   set(${out} "${content}" PARENT_SCOPE)
 endfunction()
 
-# The checks of a project, with the plug-in that was built in a tree.
+# Runs a project's checks with the plugin from a build tree.
 function(check source tree)
   if(EXISTS ${source}/lockstep.json)
     file(GLOB plugin ${tree}/*.so)
@@ -57,7 +57,7 @@ foreach(project IN LISTS PROJECTS)
   endif()
   list(APPEND built ${content})
   list(APPEND trees ${source}/build)
-  # A header of the project's own that has the name of one of ours.
+  # A project header with the same name as a Lockstep header must not shadow it.
   file(WRITE ${source}/core/time.hpp "#error \"this is not Lockstep's\"\n")
   must(${CMAKE_COMMAND} -S ${source} -B ${source}/build -G Ninja -DCMAKE_PREFIX_PATH=${PREFIX}
     -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_CXX_COMPILER_LAUNCHER=${LAUNCHER}

@@ -13,7 +13,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using testing::HasSubstr;
-using testing::Not;
 
 /// Everything is typed in a folder of its own, where `lockstep` is found by its name.
 class Pasted : public testing::Test {
@@ -114,7 +113,9 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   EXPECT_EQ(one.code, 1) << one.text;
   EXPECT_THAT(one.text, HasSubstr("FAIL     belief-exclusion"));
   EXPECT_FALSE(exists("PWNED"));
-  EXPECT_THAT(told.text, Not(HasSubstr("campaign q $")));
+  for (const char* label : {"make small   ", "see one      "}) {
+    EXPECT_THAT(after(label, told.text), testing::StartsWith("lockstep campaign " + name));
+  }
 }
 
 TEST_F(Pasted, ARunIsReplayedFromAFolderOfTwoWords) {

@@ -4,10 +4,12 @@
 
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "core/sanitized.hpp"
 #include "tests/sdk/command.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
@@ -216,47 +218,50 @@ TEST(Mischief, ACrashIsToldWithItsLastWords) {
   EXPECT_THAT(said.text, HasSubstr("an assertion did not hold"));
 }
 
-TEST(Mischief, WhatNeverReturnsIsGivenUp) {
-  const Said said = mischief("never-returns --max-cpu 1");
+/// Checks that the run is inconclusive, and compares the reason with a golden file.
+void expect_gives_up(const std::string& lock, const std::string& limit) {
+  const Said said = mischief(lock + " --json -q " + limit);
   EXPECT_EQ(said.code, 2) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("some function does not return"));
+  expect_golden("sdk/gave_up/" + lock, json_of(said).at("gave_up").get<std::string>());
+}
+
+TEST(Mischief, WhatNeverReturnsIsGivenUp) {
+  expect_gives_up("never-returns", "--max-cpu 1");
 }
 
 TEST(Mischief, WhatSleepsWithoutUsingTheProcessorIsGivenUp) {
-  const Said said = mischief("sleeps --max-wait 1");
-  EXPECT_EQ(said.code, 2) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("gave up after 1 s of real time"));
-  EXPECT_THAT(said.text, HasSubstr("sleeps or waits outside of the simulation"));
+  expect_gives_up("sleeps", "--max-wait 1");
 }
 
 TEST(Mischief, WhatPrintsForEverIsGivenUp) {
-  const Said said = mischief("prints");
-  EXPECT_EQ(said.code, 2) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("gave up after 64 MiB of printed text"));
+  expect_gives_up("prints", "");
 }
 
 TEST(Mischief, AFloodIsGivenUpAfterTheEventsThatItMayUse) {
-  const Said said = mischief("floods --max-events 200000");
-  EXPECT_EQ(said.code, 2) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("gave up after 200000 events"));
+  expect_gives_up("floods", "--max-events 200000");
 }
 
 TEST(Mischief, ALeakIsGivenUpAfterTheMemoryThatItMayUse) {
 #if LOCKSTEP_SANITIZED
   GTEST_SKIP() << "sanitizers map more memory than any limit";
 #endif
-  const Said said = mischief("leaks --max-memory 256");
-  EXPECT_EQ(said.code, 2) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("gave up after 256 MiB of memory"));
+  expect_gives_up("leaks", "--max-memory 256");
 }
 
 TEST(Mischief, EndsNoComparisonAndNoEnvelope) {
   const Said compared = with_plugin("mischief", "compare", "obedient crashes --runs 3");
   EXPECT_EQ(compared.code, 70) << compared.text;
   EXPECT_THAT(compared.text, HasSubstr("3 runs ended early"));
-  const Said measured = with_plugin(
-      "mischief", "envelope", "crashes --x pause=0..2s --y drift=0..10% --seeds 1 --columns 2");
-  EXPECT_THAT(measured.text, testing::Not(HasSubstr("safe from")));
+  const Said measured =
+      with_plugin("mischief", "envelope",
+                  "crashes --x pause=0..2s --y drift=0..10% --seeds 1 --columns 2 --json -q");
+  EXPECT_EQ(measured.code, 70) << measured.text;
+  const nlohmann::json columns = json_of(measured).at("columns");
+  ASSERT_EQ(columns.size(), 2U);
+  for (const nlohmann::json& column : columns) {
+    ASSERT_EQ(column.at("stretches").size(), 1U);
+    EXPECT_EQ(column.at("stretches").at(0).at("state"), "undecided");
+  }
 }
 
 TEST(Mischief, IsToldByTheExitCodesOfComparisonsAndEnvelopes) {
@@ -278,18 +283,19 @@ TEST(Mischief, IsToldByTheExitCodesOfComparisonsAndEnvelopes) {
   }
 }
 
+/// Sweeps without faults, checks the exit code, and returns the summary.
+nlohmann::json mischief_sweep(const std::string& arguments, int code) {
+  const Said said = with_plugin("mischief", "sweep", arguments + " --faults none --json -q");
+  EXPECT_EQ(said.code, code) << said.text;
+  return json_of(said);
+}
+
 TEST(Mischief, ASweepGoesOnAndTellsTheFirstSeed) {
-  const Said said = with_plugin("mischief", "sweep", "crashes --runs 8 --faults none");
-  EXPECT_EQ(said.code, 70) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("8 runs"));
-  EXPECT_THAT(said.text, HasSubstr("seed 1: the process of the run died"));
-  const Said diverging = with_plugin("mischief", "sweep", "keeps-state --runs 8 --faults none");
-  EXPECT_EQ(diverging.code, 3);
-  EXPECT_THAT(diverging.text, HasSubstr("8 runs diverged"));
-  const Said sleeping =
-      with_plugin("mischief", "sweep", "sleeps --runs 4 -j 4 --max-wait 1 --faults none");
-  EXPECT_EQ(sleeping.code, 2) << sleeping.text;
-  EXPECT_THAT(sleeping.text, HasSubstr("4 runs gave up"));
+  const nlohmann::json crashing = mischief_sweep("crashes --runs 8", 70);
+  EXPECT_EQ(crashing.at("failures"), 8);
+  EXPECT_EQ(crashing.at("first_failure_seed"), 1);
+  EXPECT_EQ(mischief_sweep("keeps-state --runs 8", 3).at("diverged"), 8);
+  EXPECT_EQ(mischief_sweep("sleeps --runs 4 -j 4 --max-wait 1", 2).at("given_up"), 4);
 }
 
 TEST(Mischief, OtherRunsAreJudgedAllTheSame) {
@@ -311,10 +317,7 @@ TEST(Mischief, EveryKindOfItEndsItsOwnRunsAlone) {
        {std::pair("throws", 70), std::pair("throws-no-exception", 70),
         std::pair("never-returns --max-cpu 1", 2), std::pair("floods --max-events 20000", 2),
         std::pair("prints", 2), std::pair("draws-from-rand", 3), std::pair("reads-the-clock", 3)}) {
-    const Said said =
-        with_plugin("mischief", "sweep", std::string(line) + " --runs 2 --faults none");
-    EXPECT_EQ(said.code, code) << line << "\n" << said.text;
-    EXPECT_THAT(said.text, HasSubstr("2 runs, seeds 1 to 2")) << line;
+    EXPECT_EQ(mischief_sweep(std::string(line) + " --runs 2", code).at("runs"), 2) << line;
   }
 }
 

@@ -1,4 +1,4 @@
-# Plug-ins as other people build them: sdk/templates/ as they stand, and one that breaks every rule.
+# Plugins, built as users build them: the templates in sdk/templates/, and some with deliberate bugs.
 include(LockstepProject)
 foreach(ground redis zookeeper etcd sql raft own_server)
   lockstep_add_plugin(template_${ground} ${CMAKE_SOURCE_DIR}/sdk/templates/lock_on_${ground}.cpp)
@@ -9,10 +9,11 @@ foreach(kind workload fault model)
   list(APPEND plugins template_${kind})
 endforeach()
 lockstep_add_plugin(mischief sdk/plugins/mischief.cpp)
-lockstep_add_plugin(lasting sdk/plugins/lasting.cpp)
-lockstep_add_plugin(slips sdk/plugins/slips.cpp)
+lockstep_add_plugin(stateful sdk/plugins/stateful.cpp)
+lockstep_add_plugin(common_bugs sdk/plugins/common_bugs.cpp)
 lockstep_add_plugin(unrenewed sdk/plugins/unrenewed.cpp)
-list(APPEND plugins mischief lasting slips unrenewed)
+lockstep_add_plugin(traits sdk/plugins/traits.cpp)
+list(APPEND plugins traits mischief stateful common_bugs unrenewed)
 set_target_properties(${plugins} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/plugins)
 foreach(plugin IN LISTS plugins)
   target_link_libraries(${plugin}_objects PRIVATE lockstep_compiler)
@@ -31,12 +32,12 @@ add_test(NAME CheckerAlone.IsInstalledAndUsedWithoutTheRest
     -P ${CMAKE_CURRENT_LIST_DIR}/checker_alone/install_and_use.cmake)
 set_tests_properties(CheckerAlone.IsInstalledAndUsedWithoutTheRest PROPERTIES LABELS sdk)
 
-# One Lockstep is installed, for all tests that use it as other people do.
+# Installs Lockstep once, for all tests that use an installation.
 add_test(NAME Installed COMMAND ${CMAKE_COMMAND} -DBUILD=${CMAKE_BINARY_DIR}
   -DPREFIX=${LOCKSTEP_INSTALLED} -P ${CMAKE_CURRENT_LIST_DIR}/install.cmake)
 set_tests_properties(Installed PROPERTIES LABELS sdk FIXTURES_SETUP installed)
 
-# examples/, a project that the command writes, and those of earlier releases, built against it.
+# Builds examples/, the projects of `lockstep new` and those of earlier releases against it.
 file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt
   ${CMAKE_SOURCE_DIR}/tests/released/*/projects/*/CMakeLists.txt)
 list(TRANSFORM projects REPLACE "/CMakeLists.txt$" "")
@@ -61,7 +62,7 @@ lockstep_install_test(ANewLockOnEachOtherGroundIsBuiltAndItsGapFound "${grounds}
 set_tests_properties(Installed.NewPlugInsOfOtherKindsAreBuilt
   Installed.ANewLockOnEachOtherGroundIsBuiltAndItsGapFound PROPERTIES LABELS real)
 
-# The API reference, where Doxygen is.
+# Builds the API reference, if Doxygen is installed.
 add_test(NAME Reference.IsMadeWithoutAWarning
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DOUTPUT=${CMAKE_BINARY_DIR}/reference
     -P ${CMAKE_SOURCE_DIR}/docs/reference/reference.cmake)
@@ -74,7 +75,7 @@ add_test(NAME Package.InstallsWorksAndLeavesNothing
 set_tests_properties(Package.InstallsWorksAndLeavesNothing PROPERTIES LABELS real
   SKIP_RETURN_CODE 77)
 
-# action.yml's steps, with a release in a folder.
+# Runs the steps of action.yml with a release in a local directory.
 add_test(NAME Action.TakesTheReleaseOrTellsWhatToBuild
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages/action.sh)
 set_tests_properties(Action.TakesTheReleaseOrTellsWhatToBuild PROPERTIES LABELS sdk)

@@ -1,4 +1,4 @@
-// What real clients send is understood, in either version of the protocol, in pieces or at once.
+// Tests the parsing of real clients' bytes, complete or in pieces, and replies in RESP2 and RESP3.
 #include "backends/redis/client_bytes.hpp"
 
 #include <gmock/gmock.h>
@@ -14,7 +14,7 @@ Words words_of(const Frame& frame) {
   return frame ? content_of<ProgramMessage>(frame)->command.words : Words();
 }
 
-TEST(ClientBytes, AreCommandsOnceTheyAreWhole) {
+TEST(ClientBytes, ParsesACommandOnlyWhenItIsComplete) {
   ClientBytes client;
   const std::string all = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\na\r\nbc\r\n";
   for (std::size_t size = 0; size < all.size(); ++size) {

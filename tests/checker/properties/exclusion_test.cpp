@@ -4,11 +4,11 @@
 #include <rapidcheck/gtest.h>
 
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::HasSubstr;
 using tests::at_ms;
 using tests::is_witnessed;
 using tests::paused_holder;
@@ -28,11 +28,10 @@ TEST(BeliefExclusion, NamesThePauseTheExpiryAndTheSecondGrant) {
 
 TEST(BeliefExclusion, TellsOfDamageThatOutlastsItsFault) {
   Play play = paused_holder();
-  EXPECT_THAT(play.judge("belief-exclusion").explanation, ::testing::Not(HasSubstr("broke again")));
+  expect_golden("checker/belief_exclusion_1", play.judge("belief-exclusion").explanation);
   play.believe(0, 20'000, 21'000, "c");
   play.believe(1, 20'500, 21'500, "d");
-  EXPECT_THAT(play.judge("belief-exclusion").explanation,
-              HasSubstr("; with no fault in force any more it broke again at 20.500 s"));
+  expect_golden("checker/belief_exclusion_2", play.judge("belief-exclusion").explanation);
 }
 
 TEST(BeliefExclusion, AFirstBreakAfterTheFaultIsNotToldTwice) {
@@ -42,7 +41,7 @@ TEST(BeliefExclusion, AFirstBreakAfterTheFaultIsNotToldTwice) {
   play.believe(1, 20'500, 21'500, "d");
   const Verdict verdict = play.judge("belief-exclusion");
   EXPECT_EQ(verdict.at, at_ms(20'500));
-  EXPECT_THAT(verdict.explanation, ::testing::Not(HasSubstr("broke again")));
+  expect_golden("checker/belief_exclusion_3", verdict.explanation);
 }
 
 TEST(BeliefExclusion, CanFailWhileTheServiceExcludes) {
@@ -85,8 +84,7 @@ TEST(BeliefExclusion, BlamesTheClientWhoseGrantEndedFirst) {
   play.believe(0, 11'000, 12'000, "a");
   const Verdict verdict = play.judge("belief-exclusion");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation,
-              HasSubstr("client-1's lease of lock-1 expired at 10.100 s, client-2 was granted"));
+  expect_golden("checker/belief_exclusion_4", verdict.explanation);
 }
 
 TEST(ServiceExclusion, TakesTheServersOfAQuorumForOneService) {
@@ -140,9 +138,7 @@ TEST(EffectExclusion, FailsWhenAnAccessFallsIntoAnothersSection) {
   const Verdict verdict = play.judge("effect-exclusion");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_FALSE(verdict.claimed) << "no lock alone can promise it under a pause";
-  EXPECT_THAT(verdict.explanation,
-              ::testing::AllOf(HasSubstr("client-2's read at 11.150 s fell into client-1's"),
-                               HasSubstr("client-1 paused for 11.4 s")));
+  expect_golden("checker/effect_exclusion_1", verdict.explanation);
 }
 
 TEST(EffectExclusion, DoesNotCountWhatWasRefused) {

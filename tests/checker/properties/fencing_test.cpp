@@ -3,12 +3,11 @@
 #include <rapidcheck/gtest.h>
 
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::AllOf;
-using ::testing::HasSubstr;
 using tests::at_ms;
 using tests::is_witnessed;
 using tests::paused_holder;
@@ -49,12 +48,9 @@ TEST(NoLostUpdate, SeesAStaleWriteBetweenAReadAndAWrite) {
   play.writes(11'160, 0, 1, 0, 1, 1).writes(11'200, 1, 2, 0, 2, 2);
   const Verdict verdict = play.judge("no-lost-update");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation,
-              AllOf(HasSubstr("client-1's stale write of 1 at 11.160 s was accepted between "
-                              "client-2's read and write"),
-                    HasSubstr("client-1 paused for 11.4 s")));
+  expect_golden("checker/no_lost_update_1", verdict.explanation);
   const Verdict fenced = play.judge("fenced-safety");
-  EXPECT_THAT(fenced.explanation, HasSubstr("(c) no serial order"));
+  expect_golden("checker/no_lost_update_2", fenced.explanation);
   EXPECT_FALSE(fenced.claimed) << "RP1 does not promise it";
   EXPECT_TRUE(is_witnessed(play.record, fenced));
 }
@@ -163,10 +159,7 @@ TEST(NoLostUpdate, IsNotPromisedWhereALateAcquireLetsAnOldHoldIn) {
   EXPECT_EQ(verdict.status, Status::violated);
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_FALSE(verdict.claimed);
-  EXPECT_THAT(
-      verdict.explanation,
-      HasSubstr("client-1's write of 1 at 0.300 s was let in, though its grant had ended at "
-                "0.200 s, because the same owner was granted the lock once more at 0.270 s"));
+  expect_golden("checker/no_lost_update_3", verdict.explanation);
   EXPECT_FALSE(play.judge("effect-exclusion").claimed);
 }
 
@@ -220,13 +213,13 @@ TEST(FencedSafety, SeesTokensFall) {
   play.writes(13'000, 0, 1, 1, 2, 1);
   const Verdict verdict = play.judge("fenced-safety");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("(a) tokens fell: counter accepted client-1's write"));
+  expect_golden("checker/fenced_safety_1", verdict.explanation);
 }
 
 TEST(FencedSafety, SeesTokensFallOnReadsWhereTheyAreChecked) {
   Play play = fenced();
   play.reads(13'000, 0, 1, 1, 1);
-  EXPECT_THAT(play.judge("fenced-safety").explanation, HasSubstr("(b) tokens fell"));
+  expect_golden("checker/fenced_safety_2", play.judge("fenced-safety").explanation);
   play.scenario.resource = ResourcePolicy::fence_writes;
   EXPECT_EQ(play.judge("fenced-safety").status, Status::holds) << "RP1 looks at writes alone";
 }
@@ -241,7 +234,7 @@ TEST(FencedSafety, SeesALiveHolderFenced) {
   play.writes(40, 0, one, 0, 1, 2).refused(50, 1, two, 1, 1);
   const Verdict verdict = play.judge("fenced-safety");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("(d) live holder fenced: counter refused client-2's"));
+  expect_golden("checker/fenced_safety_3", verdict.explanation);
   EXPECT_EQ(play.judge("token-order").status, Status::violated);
 }
 
@@ -264,9 +257,9 @@ TEST(TokenOrder, IsJudgedInTheOrderOfTheGrants) {
   Play fell = two_grants(2, 1);
   const Verdict verdict = fell.judge("token-order");
   EXPECT_TRUE(is_witnessed(fell.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("tokens fell: client-2 got token 1"));
+  expect_golden("checker/token_order_1", verdict.explanation);
   Play twice = two_grants(7, 7);
-  EXPECT_THAT(twice.judge("token-order").explanation, HasSubstr("a token was given twice"));
+  expect_golden("checker/token_order_2", twice.judge("token-order").explanation);
 }
 
 TEST(TokenOrder, IsUnknownWithoutTheServicesLogOrTheTokens) {

@@ -1,13 +1,13 @@
-// Clients that take one lock, miss the other, and give back what they have: told when it goes on.
+// Tests no-livelock with clients that acquire one lock, fail to get the other, and release again.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::HasSubstr;
 using tests::is_witnessed;
 using tests::Play;
 
@@ -18,7 +18,7 @@ class Locks : public Play {
     lock = std::move(name);
     believe(process, from, to, lock + "-of-" + std::to_string(process));
   }
-  /// Two clients take a lock each and give it back, so many times.
+  /// Two clients each acquire and release a different lock, `times` times.
   void collide(int times) {
     for (int i = 0; i < times; ++i, now += 100) {
       holds(0, "lock-1", now, now + 10);
@@ -28,16 +28,16 @@ class Locks : public Play {
   std::int64_t now = 100;
 };
 
-TEST(Livelock, IsToldWhenLocksAreTakenAndDroppedAgainAndAgain) {
+TEST(Livelock, IsReportedIfLocksAreRepeatedlyAcquiredAndReleased) {
   Locks play;
   play.collide(30);
   const Verdict verdict = play.judge("no-livelock");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_FALSE(verdict.claimed);
-  EXPECT_THAT(verdict.explanation, HasSubstr("each lock was taken 30 times and given back"));
+  expect_golden("checker/livelock_1", verdict.explanation);
 }
 
-TEST(Livelock, IsNoneWhenSomebodyHoldsAllNowAndThen) {
+TEST(Livelock, IsNotReportedIfAClientSometimesHoldsAllLocks) {
   Locks play;
   play.collide(15);
   play.holds(0, "lock-1", play.now, play.now + 50);
@@ -47,7 +47,7 @@ TEST(Livelock, IsNoneWhenSomebodyHoldsAllNowAndThen) {
   EXPECT_EQ(play.judge("no-livelock").status, Status::holds);
 }
 
-TEST(Livelock, IsNoneWhileADeadClientKeepsOneOfTheLocks) {
+TEST(Livelock, IsNotReportedWhileADeadClientHoldsALock) {
   Locks play;
   play.holds(2, "lock-1", 50, -1);
   for (int i = 0; i < 50; ++i) play.holds(0, "lock-2", 100 + i * 100, 110 + i * 100);

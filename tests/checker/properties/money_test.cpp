@@ -3,11 +3,11 @@
 #include <rapidcheck/gtest.h>
 
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::HasSubstr;
 using tests::at_ms;
 using tests::is_witnessed;
 using tests::Play;
@@ -110,9 +110,7 @@ TEST(Money, BlamesTheSectionAndNotTheLockWhenAHolderDiesBetweenDebitAndCredit) {
   EXPECT_TRUE(is_witnessed(bank.record, verdict));
   EXPECT_FALSE(verdict.claimed);
   EXPECT_EQ(verdict.at, at_ms(110));
-  EXPECT_THAT(verdict.explanation,
-              HasSubstr("non-atomic section: client-1 took 30 out of account-1 at 0.110 s and "
-                        "crashed before its other write; the accounts hold 170 of 200"));
+  expect_golden("checker/money_1", verdict.explanation);
 }
 
 TEST(Money, BlamesTheSectionWhenAHolderIsFencedBetweenDebitAndCredit) {
@@ -123,8 +121,7 @@ TEST(Money, BlamesTheSectionWhenAHolderIsFencedBetweenDebitAndCredit) {
   const Verdict verdict = judged(bank);
   EXPECT_TRUE(is_witnessed(bank.record, verdict));
   EXPECT_FALSE(verdict.claimed);
-  EXPECT_THAT(verdict.explanation, HasSubstr("its write of account-2 was refused (token 1 is older "
-                                             "than 2)"));
+  expect_golden("checker/money_2", verdict.explanation);
 }
 
 TEST(Money, TheNextReaderSeesWhatACutSectionLeftAndTheLockIsStillNotToBlame) {
@@ -133,7 +130,7 @@ TEST(Money, TheNextReaderSeesWhatACutSectionLeftAndTheLockIsStillNotToBlame) {
   bank.reads(104, 0, one, 1, 100).reads(106, 0, one + 1, 2, 100).writes(110, 0, one, 1, 70);
   const auto two = bank.enter(1, 300, 400);
   bank.moves(310, 1, two, 70, 100, 20);
-  EXPECT_THAT(judged(bank).explanation, HasSubstr("non-atomic section"));
+  expect_golden("checker/money_3", judged(bank).explanation);
 }
 
 TEST(Money, BlamesTheLockWhenWholeSectionsOverlap) {
@@ -157,8 +154,7 @@ TEST(Money, BlamesTheLockWhenWholeSectionsOverlap) {
   torn.writes(400, 0, first + 1, 2, 130);
   const Verdict verdict = judged(torn);
   EXPECT_TRUE(is_witnessed(torn.record, verdict));
-  EXPECT_THAT(verdict.explanation,
-              HasSubstr("lock broken: client-2 read 170 in all under both locks at 0.212 s"));
+  expect_golden("checker/money_4", verdict.explanation);
   EXPECT_TRUE(verdict.claimed) << "nothing was done to the run";
   torn.fault("client-1", 191, 390, "client-1 paused for 199 ms");
   EXPECT_FALSE(judged(torn).claimed) << "RP0 promises nothing";
@@ -183,7 +179,7 @@ TEST(Money, AnEntryInTheJournalCountsAsDone) {
   bank.writes(130, 0, one, 0, 0);  // cleared too early: nobody will finish it
   const Verdict verdict = judged(bank);
   EXPECT_EQ(verdict.status, Status::violated);
-  EXPECT_THAT(verdict.explanation, HasSubstr("lock broken"));
+  expect_golden("checker/money_5", verdict.explanation);
 }
 
 TEST(Money, ABalanceBelowNothingIsALockBroken) {
@@ -191,7 +187,7 @@ TEST(Money, ABalanceBelowNothingIsALockBroken) {
   const auto one = bank.enter(0, 100, 120);
   bank.reads(104, 0, one, 1, 100).reads(106, 0, one + 1, 2, 100);
   bank.writes(110, 0, one, 1, -20).writes(110, 0, one + 1, 2, 220);
-  EXPECT_THAT(judged(bank).explanation, HasSubstr("account-1 fell to -20 at 0.110 s"));
+  expect_golden("checker/money_6", judged(bank).explanation);
 }
 
 TEST(Money, IsUnknownWithoutALogOfTheResource) {

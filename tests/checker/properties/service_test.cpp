@@ -4,12 +4,11 @@
 
 #include "checker/properties/lease_mutex.hpp"
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::AllOf;
-using ::testing::HasSubstr;
 using tests::at_ms;
 using tests::is_witnessed;
 using tests::paused_holder;
@@ -46,11 +45,10 @@ TEST(Linearizable, NamesWhatTookTheGrantAwayWithinItsLease) {
   evicted.service(20, GrantChange::evicted, "a", 0, -1).granted(31, "b", 1);
   const Verdict verdict = evicted.judge("linearizable");
   EXPECT_TRUE(is_witnessed(evicted.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("(redis-1 evicted it at 0.020 s)"));
+  expect_golden("checker/linearizable_1", verdict.explanation);
   Play foreign = second_acquire();
   foreign.released(20, "a", 0, 2).granted(31, "b", 1);
-  EXPECT_THAT(foreign.judge("linearizable").explanation,
-              HasSubstr("(the service let client-3 release it at 0.020 s)"));
+  expect_golden("checker/linearizable_2", foreign.judge("linearizable").explanation);
 }
 
 TEST(Linearizable, LetsTheLeaseOfALostGrantRunOut) {
@@ -58,7 +56,7 @@ TEST(Linearizable, LetsTheLeaseOfALostGrantRunOut) {
   play.service(20, GrantChange::forgotten, "a", 0, -1).granted(31, "b", 1);
   EXPECT_EQ(play.judge("linearizable").status, Status::violated) << "there is no lease";
   play.lease = 25ms;
-  EXPECT_THAT(play.judge("linearizable").explanation, HasSubstr("redis-1 forgot it at 0.020"));
+  expect_golden("checker/linearizable_3", play.judge("linearizable").explanation);
   play.lease = 15ms;
   EXPECT_EQ(play.judge("linearizable").status, Status::holds) << "granted at 10, over at 25";
 }
@@ -107,7 +105,7 @@ TEST(Linearizable, IsUnknownWhenTheHistoryMakesNoSense) {
   play.record.history.push_back({.type = OpType::ok, .f = "acquire"});
   const Verdict verdict = play.judge("linearizable");
   EXPECT_EQ(verdict.status, Status::unknown);
-  EXPECT_THAT(verdict.explanation, HasSubstr("never invoked"));
+  expect_golden("checker/linearizable_4", verdict.explanation);
 }
 
 TEST(Linearizable, FindsTheOwnerOfAnAcquireThatNobodyHeardOf) {
@@ -259,7 +257,7 @@ TEST(ReleaseRights, ALateReleaseEndsNoNewerHold) {
   play.believe(0, 12, 90, "a");
   const Verdict verdict = play.judge("release-rights");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("a late release of client-1 ended client-1's newer"));
+  expect_golden("checker/release_rights_1", verdict.explanation);
 }
 
 TEST(ReleaseRights, HoldForTheOwnersOwnRelease) {
@@ -322,8 +320,7 @@ TEST(BoundedWait, IsViolatedWhenOneWhoQueuedLaterIsGrantedFirst) {
   EXPECT_EQ(verdict.status, Status::violated);
   EXPECT_TRUE(verdict.claimed);
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("client-2 was granted lock-1 at 0.055 s, though "
-                                             "client-1 had queued for it since 0.020 s"));
+  expect_golden("checker/bounded_wait_1", verdict.explanation);
 }
 
 TEST(BoundedWait, IsViolatedWhenOthersPurgedTheEarlierWaiterAndNotWhenItLeft) {
@@ -358,10 +355,9 @@ TEST(Ledger, AGrantThatWasReadBackFromDiskHasNotEnded) {
   Play play;
   play.granted(10, "a", 0).service(20, GrantChange::forgotten, "a", 0, -1);
   play.believe(0, 12, 90, "a");
-  EXPECT_THAT(play.judge("loss-detection").explanation,
-              HasSubstr("client-1 believed for 70 ms after its grant of lock-1 was forgotten"));
+  expect_golden("checker/ledger_1", play.judge("loss-detection").explanation);
   play.service(30, GrantChange::granted, "a", 0, -1);
-  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client lost a lock"));
+  expect_golden("checker/ledger_2", play.judge("loss-detection").explanation);
   play.granted(40, "b", 1);
   EXPECT_EQ(play.judge("service-exclusion").status, Status::violated);
 }
@@ -397,7 +393,7 @@ TEST(LossDetection, DoesNotCountTheOwnersOwnRelease) {
   Play play;
   play.granted(10, "a", 0).released(20, "a", 0, 0);
   play.believe(0, 12, 90, "a");
-  EXPECT_THAT(play.judge("loss-detection").explanation, HasSubstr("no client lost a lock"));
+  expect_golden("checker/loss_detection_1", play.judge("loss-detection").explanation);
 }
 
 }  // namespace

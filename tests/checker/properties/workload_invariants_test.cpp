@@ -3,11 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "tests/checker/play.hpp"
+#include "tests/support/golden.hpp"
 
 namespace lockstep {
 namespace {
 
-using ::testing::HasSubstr;
 using tests::at_ms;
 using tests::is_witnessed;
 using tests::Play;
@@ -78,7 +78,7 @@ TEST(JobOnce, OneThatWasUndertakenAfterTheHealMustRunIfThatIsThePromise) {
   play.operation(0, "read", "done-7", 2'000, 2'001, OpType::ok, "", 0, OpValue{std::int64_t{0}});
   const Verdict verdict = play.judge("job-once");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("job 7 was undertaken after the heal and never ran"));
+  expect_golden("checker/job_once_1", verdict.explanation);
   play.scenario.workload_settings.put("promise", std::string("at-most-once"));
   EXPECT_EQ(play.judge("job-once").status, Status::holds);
   play.scenario.workload_settings.put("promise", std::string("at-least-once"));
@@ -112,8 +112,7 @@ TEST(NoOverselling, FailsWhenOrdersTookMoreThanThereWas) {
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_EQ(verdict.at, at_ms(400));
   EXPECT_TRUE(verdict.claimed);
-  EXPECT_THAT(verdict.explanation,
-              HasSubstr("oversold: warehouse 1 had 5 items, and orders had taken 7"));
+  expect_golden("checker/no_overselling_1", verdict.explanation);
 }
 
 TEST(NoOverselling, FailsWhenAnOrderIsForgottenThoughStockRemains) {
@@ -122,8 +121,7 @@ TEST(NoOverselling, FailsWhenAnOrderIsForgottenThoughStockRemains) {
   const auto two = play.believe(1, 200, 300, "b");
   at_resource(play, 210, 1, two, "sold-2", 1, 0, 1);
   at_resource(play, 400, 0, one, "sold-2", 2, 0, 2);
-  EXPECT_THAT(play.judge("no-overselling").explanation,
-              HasSubstr("warehouse 2 counts 2 sold and 3 left of 5, though orders had taken 3"));
+  expect_golden("checker/no_overselling_2", play.judge("no-overselling").explanation);
 }
 
 // Permits
@@ -152,7 +150,7 @@ TEST(Permits, LeakWhenAClientIsTurnedAwayWhileSomeAreLeft) {
   const Verdict verdict = play.judge("permits-conserved");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_TRUE(verdict.claimed);
-  EXPECT_THAT(verdict.explanation, HasSubstr("1 of 2 permits leaked: client-3 asked"));
+  expect_golden("checker/permits_1", verdict.explanation);
 }
 
 TEST(Permits, MayBeGoneForAWhileAfterAFault) {
@@ -199,7 +197,7 @@ TEST(Permits, BoundTheUsersOfTheServiceToo) {
   at_resource(play, 310, 1, two, "service", 2, 1, 2);
   const Verdict verdict = play.judge("permits-conserved");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
-  EXPECT_THAT(verdict.explanation, HasSubstr("service had 2 users at 0.310 s, and there are 1"));
+  expect_golden("checker/permits_2", verdict.explanation);
 }
 
 TEST(Permits, AreNotJudgedByPropertiesOfMutexes) {
@@ -215,7 +213,7 @@ TEST(DeadlockFreedom, WithPermitsLeftIsNotExcusedByOneHolder) {
   play.op(2, "acquire", 2'000, -1, OpType::info);
   play.granted(100, "a", 0);
   play.believe(0, 102, -1, "a");
-  EXPECT_THAT(play.judge("deadlock-freedom").explanation, HasSubstr("lost wake-up"));
+  expect_golden("checker/deadlock_freedom_1", play.judge("deadlock-freedom").explanation);
   play.granted(200, "b", 1);
   play.believe(1, 202, -1, "b");
   EXPECT_EQ(play.judge("deadlock-freedom").status, Status::unknown);

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
+
 #include "harness/run.hpp"
 #include "harness/search/witness_pattern.hpp"
 
@@ -114,10 +117,14 @@ TEST(NoReturn, AGroupOfServersIsToldAsOne) {
   options.futures = 1;
   const auto found = point_of_no_return(scenario, "belief-exclusion", options);
   ASSERT_TRUE(found);
-  std::string events;
-  for (const Chance& chance : found->chances) events += chance.event + "\n";
-  EXPECT_NE(events.find("consul: lock-1 of client-"), std::string::npos) << events;
-  EXPECT_EQ(events.find("consul-"), std::string::npos) << events;
+  std::set<std::string> service_names;
+  for (const Chance& chance : found->chances) {
+    const std::string& event = chance.event;
+    const std::size_t at = event.find("consul");
+    if (at == std::string::npos) continue;
+    service_names.insert(event.substr(at, event.find_first_of(": ", at) - at));
+  }
+  EXPECT_EQ(service_names, std::set<std::string>{"consul"});
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// A fault can be aimed behind any command of a client, though its lock marks no step there.
+// A fault can be injected after any command of a client, even if the lock marks no step there.
 #include <gtest/gtest.h>
 
 #include "harness/run.hpp"
@@ -6,8 +6,8 @@
 namespace lockstep {
 namespace {
 
-/// Its only client would send SETNX, EXPIRE, and DEL after its work; it dies behind one of them.
-Outcome killed_behind(std::uint32_t command) {
+/// The only client would send SETNX, EXPIRE and later DEL. It crashes after the given command.
+Outcome crash_after_command(std::uint32_t command) {
   Scenario scenario;
   scenario.lock = "redis-setnx-expire";
   scenario.clients = 1;
@@ -22,7 +22,7 @@ Outcome killed_behind(std::uint32_t command) {
   return run(scenario);
 }
 
-/// The last that the service did before the client came back.
+/// Returns the service's last event before the client restarted.
 GrantChange last_change(const Outcome& outcome) {
   GrantChange last = GrantChange::forgotten;
   for (const ServiceEvent& event : outcome.record.service) {
@@ -32,12 +32,12 @@ GrantChange last_change(const Outcome& outcome) {
 }
 
 TEST(BetweenCommands, TheCommandBeforeArrivesAndTheNextIsNeverSent) {
-  EXPECT_EQ(last_change(killed_behind(1)), GrantChange::granted);
-  EXPECT_EQ(last_change(killed_behind(2)), GrantChange::expired);
+  EXPECT_EQ(last_change(crash_after_command(1)), GrantChange::granted);
+  EXPECT_EQ(last_change(crash_after_command(2)), GrantChange::expired);
 }
 
-TEST(BetweenCommands, WhatGoesToTheResourceIsNotCounted) {
-  EXPECT_EQ(last_change(killed_behind(3)), GrantChange::released);
+TEST(BetweenCommands, RequestsToTheResourceAreNotCounted) {
+  EXPECT_EQ(last_change(crash_after_command(3)), GrantChange::released);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// A thread dies and its process lives: what renews a lock keeps it for the dead, or stops doing so
-// for the living.
+// Tests the fault dead-thread. Either renewals continue for a dead working thread, or they stop
+// while the work continues.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace lockstep {
 namespace {
 
-/// The work takes two leases.
+/// The work takes twice as long as the lease.
 Scenario thread_dies(const char* lock, const char* step) {
   Scenario scenario;
   scenario.lock = lock;
@@ -26,36 +26,36 @@ Scenario thread_dies(const char* lock, const char* step) {
   return scenario;
 }
 
-Verdict judged_for(const Scenario& scenario, std::string_view property) {
+Verdict verdict_of(const Scenario& scenario, std::string_view property) {
   for (const Verdict& verdict : run(scenario).verdicts) {
     if (verdict.property == property) return verdict;
   }
   throw std::logic_error("it was not judged");
 }
 
-TEST(DeadThread, AtWorkLeavesALeaseThatEnds) {
+TEST(DeadThread, InTheWorkerLetsALeaseExpire) {
   const Scenario scenario = thread_dies("redis-setpx-lease", "read");
-  EXPECT_EQ(judged_for(scenario, "deadlock-freedom").status, Status::holds);
+  EXPECT_EQ(verdict_of(scenario, "deadlock-freedom").status, Status::holds);
   EXPECT_EQ(run(scenario).record.beliefs.front().end, BeliefEnd::crashed);
 }
 
-TEST(DeadThread, AtWorkLeavesALockThatItsProcessKeepsForGoodAndNoneHadPromisedOtherwise) {
+TEST(DeadThread, InTheWorkerBlocksARenewedLockWithoutViolatingAGuarantee) {
   for (const char* lock : {"redis-watchdog", "zk-seq", "etcd-mutex", "pg-session"}) {
-    const Verdict verdict = judged_for(thread_dies(lock, "read"), "deadlock-freedom");
+    const Verdict verdict = verdict_of(thread_dies(lock, "read"), "deadlock-freedom");
     EXPECT_EQ(verdict.status, Status::violated) << lock;
     EXPECT_FALSE(verdict.claimed) << lock;
   }
 }
 
-TEST(DeadThread, ThatRenewsLetsTwoInUnlessTheHolderWatchesItsDeadline) {
+TEST(DeadThread, InTheRenewerAllowsTwoHoldersUnlessTheHolderChecksItsDeadline) {
   const auto status = [](const char* lock) {
-    return judged_for(thread_dies(lock, "renewing"), "belief-exclusion").status;
+    return verdict_of(thread_dies(lock, "renewing"), "belief-exclusion").status;
   };
   EXPECT_EQ(status("redis-watchdog-notify"), Status::violated);
   EXPECT_EQ(status("redis-watchdog-lease"), Status::holds);
 }
 
-TEST(DeadThread, IsWhatTheStoryBlames) {
+TEST(DeadThread, IsNamedAsTheCause) {
   for (const char* step : {"renewing", "read"}) {
     const Outcome outcome = run(thread_dies("redis-watchdog-notify", step), {.trace = true});
     const reports::Story story = reports::first_violation(outcome).value_or(reports::Story());
@@ -65,7 +65,7 @@ TEST(DeadThread, IsWhatTheStoryBlames) {
   }
 }
 
-TEST(DeadThread, IsRefusedAtAnInstantWhereNobodyKnowsWhichOne) {
+TEST(DeadThread, IsRejectedWithoutAProtocolStep) {
   Scenario scenario = thread_dies("redis-watchdog", "");
   scenario.faults.front().targets = {"client-1"};
   const std::vector<Problem> problems = problems_of(scenario);

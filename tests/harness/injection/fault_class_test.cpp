@@ -7,8 +7,8 @@
 namespace lockstep {
 namespace {
 
-// Some locks read 0 as "for ever", others as "at once": who gives up at once never gets a lock.
-TEST(FaultClass, NeverMakesAClientWaitForNoTimeAtAll) {
+// Some locks interpret a timeout of 0 as "none", but others give up at once and never acquire.
+TEST(FaultClass, NeverSetsAZeroRequestTimeout) {
   const Backend* lock = find_backend("redis-setpx");
   ASSERT_NE(lock, nullptr);
   for (const FaultClass& fault : all_fault_classes()) {

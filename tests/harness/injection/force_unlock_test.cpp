@@ -1,4 +1,4 @@
-// Somebody else ends a live grant: no lease survives that, and a resource that checks tokens does.
+// Tests the fault force-unlock. No lease tolerates it, but fencing tokens prevent lost updates.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace lockstep {
 namespace {
 
-/// Its first holder works on while an operator unlocks by force and others want the lock.
+/// An operator forces an unlock while the first holder is working and other clients are waiting.
 Scenario unlocked_by_force(std::string_view lock, ResourcePolicy resource, std::uint64_t seed) {
   Scenario scenario;
   scenario.lock = std::string(lock);
@@ -38,7 +38,7 @@ bool was_revoked(const Outcome& outcome) {
   });
 }
 
-TEST(ForceUnlock, EndsAGrantOfEveryLockThatSaysHow) {
+TEST(ForceUnlock, RevokesAGrantOfEveryLockThatSupportsIt) {
   int ended = 0;
   for (const Backend& backend : all_backends()) {
     if (backend.end_grant == nullptr) continue;
@@ -65,14 +65,14 @@ TEST(ForceUnlock, LosesAnUpdateUnlessTheResourceChecksTokens) {
   EXPECT_EQ(count_of(fenced, "no-lost-update").violated, 0u);
 }
 
-TEST(ForceUnlock, IsNotHeldAgainstARightLock) {
+TEST(ForceUnlock, ViolatesNoGuaranteeOfACorrectLock) {
   for (const char* lock : {"redis-setpx-lease", "redis-watchdog-lease", "redlock", "dynamodb-lock",
                            "k8s-lease", "etcd-session-done", "consul-lock"}) {
     EXPECT_EQ(sweep_by_force(lock, ResourcePolicy::none).violations, 0u) << lock;
   }
 }
 
-TEST(ForceUnlock, IsRefusedWhereNobodyCanDoIt) {
+TEST(ForceUnlock, IsRejectedIfTheLockDoesNotSupportIt) {
   const std::vector<Problem> problems =
       problems_of(unlocked_by_force("raft-lock", ResourcePolicy::none, 1));
   ASSERT_EQ(problems.size(), 1u);

@@ -1,5 +1,5 @@
-// What `lockstep sweep LOCK` tries when it is told of no faults: a wrong lock breaks, and the right
-// one beside it does not.
+// The default fault set of `lockstep sweep LOCK` must break buggy locks, and not their fixed
+// versions.
 #include "harness/search/default_faults.hpp"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@
 namespace lockstep {
 namespace {
 
-SweepResult usual_sweep(std::string_view lock, std::uint64_t runs) {
+SweepResult default_sweep(std::string_view lock, std::uint64_t runs) {
   DrawOptions options;
   options.base.lock = std::string(lock);
   options.faults = {std::string(usual_faults)};
@@ -24,20 +24,20 @@ SweepResult usual_sweep(std::string_view lock, std::uint64_t runs) {
   return sweep([&](std::uint64_t seed) { return draw(options, seed); }, sweeping);
 }
 
-struct Siblings {
-  std::string_view wrong;
-  std::string_view right;
+struct Variants {
+  std::string_view buggy;
+  std::string_view correct;
 };
 
-class UsualTrials : public testing::TestWithParam<Siblings> {};
+class DefaultFaultsOnVariants : public testing::TestWithParam<Variants> {};
 
-TEST_P(UsualTrials, BreakAWrongLockAndNotTheRightOneBesideIt) {
-  EXPECT_EQ(usual_sweep(GetParam().wrong, 600).violations, 1u) << GetParam().wrong;
-  EXPECT_EQ(usual_sweep(GetParam().right, 300).violations, 0u) << GetParam().right;
+TEST_P(DefaultFaultsOnVariants, BreakTheBuggyLockButNotTheCorrectOne) {
+  EXPECT_EQ(default_sweep(GetParam().buggy, 600).violations, 1u) << GetParam().buggy;
+  EXPECT_EQ(default_sweep(GetParam().correct, 300).violations, 0u) << GetParam().correct;
 }
 
-/// The promises that the trial of one seed breaks.
-std::string accusations(const std::string& lock, std::uint64_t seed) {
+/// Returns the explanations of the guarantees that this seed violates.
+std::string violated_guarantees(const std::string& lock, std::uint64_t seed) {
   DrawOptions options;
   options.base.lock = lock;
   options.faults = {std::string(usual_faults)};
@@ -49,29 +49,29 @@ std::string accusations(const std::string& lock, std::uint64_t seed) {
   return all;
 }
 
-TEST(UsualTrial, InWhichALateCopyOfItsOwnAcquireSweepsOutAHolderAccusesNobody) {
-  EXPECT_EQ(accusations("sem-zset-lua", 21692), "");
+TEST(DefaultFaults, AHolderEvictedByItsOwnDuplicatedAcquireIsNoViolation) {
+  EXPECT_EQ(violated_guarantees("sem-zset-lua", 21692), "");
 }
 
-TEST(UsualTrial, InWhichAnAcquireComesRightBehindAnExpiryKeepsTheLockDelay) {
-  EXPECT_EQ(accusations("chubby", 7977), "");
-  EXPECT_EQ(accusations("chubby", 20682), "");
+TEST(DefaultFaults, AnAcquireRightAfterAnExpiryRespectsTheLockDelay) {
+  EXPECT_EQ(violated_guarantees("chubby", 7977), "");
+  EXPECT_EQ(violated_guarantees("chubby", 20682), "");
 }
 
-TEST(UsualTrial, InWhichAnEarlierHolderComesLaterThanTheLockDelayAccusesNobody) {
-  EXPECT_EQ(accusations("chubby", 25922), "");
+TEST(DefaultFaults, AWriteDelayedBeyondTheLockDelayIsNoViolation) {
+  EXPECT_EQ(violated_guarantees("chubby", 25922), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Locks, UsualTrials,
-                         testing::Values(Siblings{"dynamodb-hold-on-503", "dynamodb-lock"},
-                                         Siblings{"redlock-replicated", "redlock"},
-                                         Siblings{"redlock-no-drift", "redlock"},
-                                         Siblings{"redlock-extend-late", "redlock-extend"},
-                                         Siblings{"pg-read-then-update", "pg-for-update"},
-                                         Siblings{"raft-lease-read", "raft-lock"},
-                                         Siblings{"chubby-no-lock-delay", "chubby"}),
+INSTANTIATE_TEST_SUITE_P(Locks, DefaultFaultsOnVariants,
+                         testing::Values(Variants{"dynamodb-hold-on-503", "dynamodb-lock"},
+                                         Variants{"redlock-replicated", "redlock"},
+                                         Variants{"redlock-no-drift", "redlock"},
+                                         Variants{"redlock-extend-late", "redlock-extend"},
+                                         Variants{"pg-read-then-update", "pg-for-update"},
+                                         Variants{"raft-lease-read", "raft-lock"},
+                                         Variants{"chubby-no-lock-delay", "chubby"}),
                          [](const auto& test) {
-                           std::string name(test.param.wrong);
+                           std::string name(test.param.buggy);
                            std::erase(name, '-');
                            return name;
                          });

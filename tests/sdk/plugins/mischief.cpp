@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/sdk/plugins/deed.hpp"
+#include "tests/sdk/plugins/release_hook.hpp"
 
 namespace lockstep {
 namespace {

@@ -1,5 +1,5 @@
-// A lock whose watchdog never starts again once a release has failed, as in
-// github.com/redisson/redisson/issues/3712: the damage of one fault stays.
+// A lock whose watchdog never restarts after a failed release, so that one fault causes lasting
+// damage. Based on github.com/redisson/redisson/issues/3712.
 #include <lockstep/plugin.hpp>
 #include <lockstep/redis.hpp>
 
@@ -59,7 +59,7 @@ class UnrenewedLock final : public Lock {
     std::string script(delete_own);
     const auto reply = co_await redis_.eval(std::move(script), std::move(keys), std::move(values));
     if (!reply) co_return fail(reply.error());
-    if (!reply->is(1)) co_return fail(ErrorCode::lost);  // the slip: it stays among the watched
+    if (!reply->is(1)) co_return fail(ErrorCode::lost);  // the bug: watched_ stays set
     watched_ = nullptr;
     co_return Result<void>();
   }

@@ -1,5 +1,4 @@
-// A plug-in for the tests: locks on Redis that ask nothing of the world outside, so that many of
-// their runs are made in one process, and that try to leave something there for the next run.
+// Redis locks that try to leave state behind for the next run, or that fail in a few runs.
 #include <lockstep/plugin.hpp>
 #include <lockstep/redis.hpp>
 
@@ -7,37 +6,37 @@
 #include <string>
 #include <vector>
 
-#include "tests/sdk/plugins/deed.hpp"
+#include "tests/sdk/plugins/release_hook.hpp"
 
 namespace lockstep {
 namespace {
 
-/// More releases than two runs have, and fewer than fifty.
+/// More releases than two runs make, and fewer than fifty runs make.
 constexpr int many = 1000;
 
-/// Another lock from then on: no two runs in a row would tell.
-void tires(Env& env) {
+/// Changes its behavior after many releases, which comparing two consecutive runs cannot detect.
+void changes_later(Env& env) {
   static int releases = 0;
   if (++releases > many) (void)env.random().next();
 }
 
-/// The same, but what it remembers is no variable of the library.
-std::vector<int>& remembered = *new std::vector<int>(1);
-void tires_on_the_heap(Env& env) {
-  if (++remembered.front() > many) (void)env.random().next();
+/// The same, with the state on the heap instead of in a variable of the library.
+std::vector<int>& heap_state = *new std::vector<int>(1);
+void changes_later_on_the_heap(Env& env) {
+  if (++heap_state.front() > many) (void)env.random().next();
 }
 
-/// Made when it is first needed, as tables and texts often are.
-void knows_a_text(Env&) {
+/// Initializes a static lazily, as is common for tables and strings.
+void uses_a_lazy_static(Env&) {
   static const std::string text(100, 'x');
   if (text.size() != 100) std::abort();
 }
 
-/// In one run of a minute in twenty or so.
+/// True in about one of twenty 60 s runs.
 bool is_rare(Env& env) {
   return env.random().below(1200) == 0;
 }
-void draws_as_they_do(Env& env) {
+void only_draws(Env& env) {
   (void)is_rare(env);
 }
 void crashes_rarely(Env& env) {
@@ -49,10 +48,10 @@ void loops_rarely(Env& env) {
 }
 void overwrites_rarely(Env& env) {
   if (!is_rare(env)) return;
-  for (char* at = reinterpret_cast<char*>(&remembered);; ++at) *at = 'x';
+  for (char* at = reinterpret_cast<char*>(&heap_state);; ++at) *at = 'x';
 }
 
-/// A megabyte at each release.
+/// Leaks 1 MiB at each release.
 void leaks(Env&) {
   static std::vector<char>* last = nullptr;
   last = new std::vector<char>(std::size_t{1} << 20, 'x');
@@ -67,10 +66,10 @@ LOCKSTEP_PLUGIN(plugin) {
   Backend twin = redis::entry({"redis-twin", "redis-setpx once more", "tests/plugins"});
   twin.connect = redis::make_lock<redis::SetPxLock>;
   plugin.locks.push_back(twin);
-  plugin.locks.push_back(lock_named<tires>("tires"));
-  plugin.locks.push_back(lock_named<tires_on_the_heap>("tires-on-the-heap"));
-  plugin.locks.push_back(lock_named<knows_a_text>("knows-a-text"));
-  plugin.locks.push_back(lock_named<draws_as_they_do>("redis-rare"));
+  plugin.locks.push_back(lock_named<changes_later>("changes-later"));
+  plugin.locks.push_back(lock_named<changes_later_on_the_heap>("changes-later-on-the-heap"));
+  plugin.locks.push_back(lock_named<uses_a_lazy_static>("lazy-static"));
+  plugin.locks.push_back(lock_named<only_draws>("redis-rare"));
   plugin.locks.push_back(lock_named<crashes_rarely>("crashes-rarely"));
   plugin.locks.push_back(lock_named<loops_rarely>("loops-rarely"));
   plugin.locks.push_back(lock_named<overwrites_rarely>("overwrites-rarely"));

@@ -1,5 +1,5 @@
 #pragma once
-// Locks for the tests of plug-ins: redis-setpx, each with something of its own before each release.
+// Locks for plugin tests: redis-setpx with a hook that runs before each release.
 
 #include <lockstep/redis.hpp>
 
@@ -11,28 +11,28 @@
 
 namespace lockstep {
 
-using Deed = void (*)(Env& env);
+using ReleaseHook = void (*)(Env& env);
 
-class DoingLock : public redis::SetPxLock {
+class HookedLock : public redis::SetPxLock {
  public:
-  DoingLock(Env& env, LockOptions options, Deed deed)
-      : redis::SetPxLock(env, std::move(options)), deed_(deed) {}
+  HookedLock(Env& env, LockOptions options, ReleaseHook hook)
+      : redis::SetPxLock(env, std::move(options)), hook_(hook) {}
 
   Task<Result<void>> release(Lease lease) override {
-    deed_(env_);
+    hook_(env_);
     auto released = co_await redis::SetPxLock::release(std::move(lease));
     co_return released;
   }
 
  private:
-  Deed deed_;
+  ReleaseHook hook_;
 };
 
-template <Deed deed>
+template <ReleaseHook hook>
 Backend lock_named(std::string_view name) {
   Backend lock = redis::entry({name, "a lock for the tests of plug-ins", "tests/plugins"});
   lock.connect = [](Env& client, LockOptions options) -> std::unique_ptr<Lock> {
-    return std::make_unique<DoingLock>(client, std::move(options), deed);
+    return std::make_unique<HookedLock>(client, std::move(options), hook);
   };
   return lock;
 }

@@ -1,5 +1,5 @@
-// A sweep to which nobody says what is to go wrong finds the slips that people make in a lock
-// (tests/sdk/plugins/slips.cpp), and does not accuse the lock that has none.
+// A sweep with the default fault set must find each common bug in
+// tests/sdk/plugins/common_bugs.cpp, and must pass the correct lock.
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,56 +20,57 @@ using testing::HasSubstr;
 constexpr int violation = 1;
 
 Said sweep(const std::string& lock, int runs) {
-  return with_plugin("slips", "sweep", lock + " -q --runs " + std::to_string(runs));
+  return with_plugin("common_bugs", "sweep", lock + " -q --runs " + std::to_string(runs));
 }
 
-class Slip : public testing::TestWithParam<std::string> {};
+class CommonBug : public testing::TestWithParam<std::string> {};
 
-TEST_P(Slip, IsFoundWithoutOptions) {
+TEST_P(CommonBug, IsFoundWithoutOptions) {
   const Said said = sweep(GetParam(), 200);
   EXPECT_EQ(said.code, violation) << said.text;
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, Slip,
+INSTANTIATE_TEST_SUITE_P(Each, CommonBug,
                          testing::Values("never-renews", "renews-by-key", "deaf-to-loss",
                                          "counts-from-the-reply", "whole-seconds",
                                          "looks-then-takes", "looks-then-deletes",
                                          "any-key-is-mine", "remembers-by-name",
                                          "tokens-start-anew"));
 
-TEST(Slips, AreNotSeenWhereThereIsNone) {
+TEST(CommonBugs, AreNotReportedForTheCorrectLock) {
   const Said said = sweep("no-slip", LOCKSTEP_SANITIZED ? 200 : 2000);
   EXPECT_EQ(said.code, 0) << said.text;
 }
 
-TEST(Damage, ThatOutlastsItsFaultIsToldWithEachLaterBreak) {
+TEST(Damage, ThatOutlastsItsFaultIsReportedWithEachLaterViolation) {
   const Said said =
       with_plugin("unrenewed", "run",
                   "--json " LOCKSTEP_SOURCE_DIR "/tests/data/stories/damage-that-stays.toml");
   const nlohmann::json outcome = nlohmann::json::parse(said.text);
   const nlohmann::json& beliefs = outcome.at("record").at("beliefs");
-  const std::int64_t calm = outcome.at("record").at("faults").at(0).at("to_ns");
+  const std::int64_t fault_end = outcome.at("record").at("faults").at(0).at("to_ns");
   std::vector<std::string> breaks;
   for (std::size_t i = 1; i < beliefs.size(); ++i) {
     const std::int64_t from = beliefs[i].at("from_ns");
-    if (from > calm && from < beliefs[i - 1].at("to_ns")) {
+    if (from > fault_end && from < beliefs[i - 1].at("to_ns")) {
       breaks.push_back(" at " + to_text(WorldTime(Duration(from))) + " s");
     }
   }
   ASSERT_GE(breaks.size(), 3U);
-  const std::string told = outcome.at("verdicts").at(0).at("explanation");
-  EXPECT_THAT(told, HasSubstr(fmt::format("broke again{},{},{}", breaks[0], breaks[1], breaks[2])));
+  const std::string explanation = outcome.at("verdicts").at(0).at("explanation");
+  EXPECT_THAT(explanation,
+              HasSubstr(fmt::format("broke again{},{},{}", breaks[0], breaks[1], breaks[2])));
 }
 
-TEST(Sweep, SaysWhatItTriedAndWhatItDidNot) {
+TEST(Sweep, ListsTestedAndUntestedFaults) {
   const Said said = sweep("no-slip", 50);
   EXPECT_THAT(said.text, HasSubstr("tried     "));
   EXPECT_THAT(said.text, HasSubstr("client pause longer than the lease"));
   EXPECT_THAT(said.text, HasSubstr("untested  what locks of its kind do not bear: server restart"));
 }
 
-TEST(Sweep, SaysThatNobodyOutlivedALeaseWhereWorkIsShort) {
-  const Said said = with_plugin("slips", "sweep", "no-slip -q --runs 20 --faults none");
+TEST(Sweep, WarnsThatShortWorkNeverNeedsARenewal) {
+  const Said said = with_plugin("common_bugs", "sweep", "no-slip -q --runs 20 --faults none");
   EXPECT_THAT(said.text, HasSubstr("no renewal was needed"));
   EXPECT_THAT(said.text, HasSubstr("nobody took over"));
 }

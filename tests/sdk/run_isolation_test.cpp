@@ -1,4 +1,4 @@
-// Many runs of a plug-in are made in one process: none may tell what was made there before it.
+// The result of a plugin's run must not depend on the runs before it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,14 +11,12 @@
 namespace lockstep {
 namespace {
 
-using testing::HasSubstr;
-
 Said sweep(const std::string& arguments) {
-  return with_plugin("lasting", "sweep", arguments + " --faults gc-pause --json -q");
+  return with_plugin("stateful", "sweep", arguments + " --faults gc-pause --json -q");
 }
 
-/// What JSON says of a name; empty when it is not there.
-std::string told(const Said& said, const std::string& name) {
+/// Returns the text of the first JSON field with this name, or "" if there is none.
+std::string field(const Said& said, const std::string& name) {
   const std::string mark = "\"" + name + "\": ";
   const std::size_t at = said.text.find(mark);
   if (at == std::string::npos) return {};
@@ -30,63 +28,64 @@ std::string seeds(int first, int runs) {
   return " --seed " + std::to_string(first) + " --runs " + std::to_string(runs);
 }
 
-TEST(ManyRuns, AreEachTheRunThatIsMadeAlone) {
+TEST(RunIsolation, StateFromEarlierRunsDoesNotChangeADigest) {
   const Said twin = sweep("redis-twin" + seeds(1, 60) + " -j 2");
   const Said last_twin = sweep("redis-twin" + seeds(60, 1));
-  for (const std::string lock : {"tires", "tires-on-the-heap", "knows-a-text", "leaks"}) {
+  for (const std::string lock :
+       {"changes-later", "changes-later-on-the-heap", "lazy-static", "leaks"}) {
     const Said all = sweep(lock + seeds(1, 60) + " -j 1");
-    EXPECT_EQ(told(all, "runs"), "60") << all.text;
-    EXPECT_EQ(told(all, "diverged"), "0") << all.text;
-    EXPECT_EQ(told(all, "digest"), told(twin, "digest")) << lock;
+    EXPECT_EQ(field(all, "runs"), "60") << all.text;
+    EXPECT_EQ(field(all, "diverged"), "0") << all.text;
+    EXPECT_EQ(field(all, "digest"), field(twin, "digest")) << lock;
     const Said last = sweep(lock + seeds(60, 1));
-    EXPECT_EQ(told(last, "digest"), told(last_twin, "digest")) << lock;
+    EXPECT_EQ(field(last, "digest"), field(last_twin, "digest")) << lock;
   }
 }
 
-TEST(ManyRuns, LeakNoMoreThanOneOfThemMay) {
+TEST(RunIsolation, LeaksDoNotAccumulateAcrossRuns) {
   const Said said = sweep("leaks --max-memory 256" + seeds(1, 60));
-  EXPECT_EQ(told(said, "failures"), "0") << said.text;
-  EXPECT_EQ(told(said, "given_up"), "0") << said.text;
+  EXPECT_EQ(field(said, "failures"), "0") << said.text;
+  EXPECT_EQ(field(said, "given_up"), "0") << said.text;
 }
 
-/// The first seed that ends early is named, does the same alone, and takes no other with it.
+/// Checks that the first failing seed is reported, also fails alone, and affects no earlier seed.
 void expect_bad_seeds(const std::string& lock, int runs, const std::string& count,
                       const std::string& first) {
   const Said all = sweep(lock + seeds(1, runs));
-  const std::string bad = told(all, count);
+  const std::string bad = field(all, count);
   ASSERT_FALSE(bad.empty()) << all.text;
   ASSERT_GT(std::stoi(bad), 0) << all.text;
   ASSERT_LT(std::stoi(bad), runs / 2) << all.text;
-  EXPECT_EQ(told(all, "runs"), std::to_string(runs));
-  const int seed = std::stoi(told(all, first));
+  EXPECT_EQ(field(all, "runs"), std::to_string(runs));
+  const int seed = std::stoi(field(all, first));
   ASSERT_GT(seed, 1) << "choose a rarer accident";
   const Said alone = sweep(lock + seeds(seed, 1));
-  EXPECT_EQ(told(alone, count), "1") << alone.text;
+  EXPECT_EQ(field(alone, count), "1") << alone.text;
   const Said before = sweep(lock + seeds(1, seed - 1));
-  EXPECT_EQ(told(before, count), "0") << before.text;
-  EXPECT_EQ(told(before, "digest"), told(sweep("redis-rare" + seeds(1, seed - 1)), "digest"));
+  EXPECT_EQ(field(before, count), "0") << before.text;
+  EXPECT_EQ(field(before, "digest"), field(sweep("redis-rare" + seeds(1, seed - 1)), "digest"));
 }
 
-TEST(ManyRuns, OneThatCrashesIsNamedAndTheOthersKeepTheirResults) {
+TEST(RunIsolation, ACrashAffectsOnlyItsOwnRun) {
   expect_bad_seeds("crashes-rarely", 100, "failures", "first_failure_seed");
 }
 
-TEST(ManyRuns, OneThatOverwritesMemoryIsNamedAndTheOthersKeepTheirResults) {
+TEST(RunIsolation, MemoryCorruptionAffectsOnlyItsOwnRun) {
   expect_bad_seeds("overwrites-rarely", 100, "failures", "first_failure_seed");
 }
 
-TEST(ManyRuns, OneThatNeverReturnsIsNamedAndTheOthersKeepTheirResults) {
+TEST(RunIsolation, AnEndlessLoopAffectsOnlyItsOwnRun) {
   expect_bad_seeds("loops-rarely --max-cpu 1 --max-wait 20", 10, "given_up", "first_given_up_seed");
 }
 
-/// Whether a process is left whose command line has this word.
+/// Whether any process has this word in its command line.
 bool is_left(const std::string& word) {
   return shell("pgrep -f '[" + word.substr(0, 1) + "]" + word.substr(1) + "'").code == 0;
 }
 
-TEST(ManyRuns, LeaveNoProcessBehindWhenTheyAreInterrupted) {
+TEST(RunIsolation, AnInterruptedSweepLeavesNoProcessBehind) {
   const auto copy = std::filesystem::path(testing::TempDir()) / "liblockstep-left-behind.so";
-  std::filesystem::copy_file(std::string(LOCKSTEP_PLUGINS) + "/liblasting.so", copy,
+  std::filesystem::copy_file(std::string(LOCKSTEP_PLUGINS) + "/libstateful.so", copy,
                              std::filesystem::copy_options::overwrite_existing);
   for (const auto& [signal, code] : {std::pair("INT", 130), std::pair("KILL", 137)}) {
     const Said said = shell(std::string("timeout --foreground --preserve-status -s ") + signal +
