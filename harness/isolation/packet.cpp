@@ -1,5 +1,6 @@
 #include "harness/isolation/packet.hpp"
 
+#include <cereal/cereal.hpp>
 #include <cereal/types/chrono.hpp>
 #include <optional>
 #include <utility>
