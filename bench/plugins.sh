@@ -29,7 +29,7 @@ printf '%-8s %10s %10s %7s %16s %10s %7s\n' workers built-in plug-in ratio 'by p
 for workers in 1 2; do
   for ((round = 0; round < rounds; ++round)); do
     sweep built_in redis-setpx -j "$workers"
-    sweep plug_in --plugin "$build/plugins/liblasting.so" redis-twin -j "$workers"
+    sweep plug_in --plugin "$build/plugins/libstateful.so" redis-twin -j "$workers"
     cmp "$work/digest-built_in" "$work/digest-plug_in"
     paste "$work/built_in" "$work/plug_in" | tail -n 1 | awk -v workers="$workers" '
       { printf "%-8d %10.0f %10.0f %7.2f %16.0f %10.0f %7.2f\n", workers, $1, $3, $3 / $1, $2, $4, $4 / $2 }'

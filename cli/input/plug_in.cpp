@@ -7,7 +7,6 @@
 #include <optional>
 
 #include "formats/history/detect.hpp"
-#include "harness/isolation/plug_in_library.hpp"
 #include "include/lockstep/plugin.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -65,7 +64,6 @@ Checked<void> load(const std::string& file, PlugIn& added) {
   }
   const auto entrance = reinterpret_cast<Entrance>(dlsym(library, "lockstep_plugin"));
   if (entrance == nullptr) return refuse(file, "this plug-in has no function lockstep_plugin");
-  remember_library(library);
   try {
     entrance(added);
   } catch (const std::exception& thrown) {

@@ -23,7 +23,7 @@ std::optional<Duration> left_of_lease(const Outcome& outcome, const ServiceEvent
 
 bool takes_by_rank(const Outcome& outcome, const ServiceEvent& end) {
   const bool foreign = end.by >= 0 && end.by != end.holder && end.change == GrantChange::expired;
-  if (!foreign || !is_semaphore(outcome.scenario) || !left_of_lease(outcome, end)) return false;
+  if (!foreign || !is_semaphore(outcome) || !left_of_lease(outcome, end)) return false;
   return std::ranges::any_of(outcome.record.service, [&](const ServiceEvent& grant) {
     return grant.change == GrantChange::granted && grant.at == end.at && grant.holder == end.by;
   });

@@ -33,7 +33,7 @@ std::string headline(const Outcome& outcome, WorldTime violated_at, const Incide
   const std::string first = client_name(record, incident.first->process);
   const std::string second = client_name(record, incident.second->process);
   const WorldTime at = incident.second->from;
-  const std::int64_t permits = permits_of(outcome.scenario);
+  const std::int64_t permits = permits_of(outcome);
   if (incident.first->to > at && violated_at < incident.first->to) {
     if (permits > 1) {
       return fmt::format("at {} s {} believed that they held a permit of {}, which has {}",

@@ -113,17 +113,15 @@ std::string harm(const Outcome& outcome, const Incident& incident);
 std::string client_name(const Record& record, std::int64_t process);
 
 /// How many may hold at once: 1, but for semaphores.
-std::int64_t permits_of(const Scenario& scenario);
+std::int64_t permits_of(const Outcome& outcome);
 /// It gives permits, be it only one.
-bool is_semaphore(const Scenario& scenario);
+bool is_semaphore(const Outcome& outcome);
 
-/// The lease that the lock's settings name, zero where there is none.
-Duration lease_of(const Scenario& scenario);
-/// The same; zero for a lock whose grants never end by themselves.
+/// Returns the lease, or zero if grants never expire or end with a session or a connection.
 Duration lease_of(const Outcome& outcome);
 
 /// The length of the sessions that its grants live by, zero where there are none.
-Duration session_of(const Scenario& scenario);
+Duration session_of(const Outcome& outcome);
 
 /// Was the node down or paused at that instant? The span it was in, else null.
 const NodeSpan* out_of_action(const Record& record, const std::string& node, WorldTime at);

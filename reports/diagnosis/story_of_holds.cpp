@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checker/held_by_a_connection.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
 #include "reports/diagnosis/lease_left.hpp"
@@ -117,7 +116,7 @@ class Teller {
     if (&belief == &first_ && lease > Duration::zero()) {
       text += fmt::format(", for a lease of {}", brief(lease));
     }
-    const Duration session = session_of(outcome_.scenario);
+    const Duration session = session_of(outcome_);
     if (&belief == &first_ && session > Duration::zero()) {
       text += fmt::format(", in a session of {}", brief(session));
     }
@@ -293,7 +292,7 @@ class Teller {
                  : fmt::format("counts the lease of {} as over, when {} asks", holder, next);
       mark = "expiry";
     } else if (event.change == GrantChange::expired && !foreign) {
-      text = is_held_by_a_connection(outcome_.scenario)
+      text = outcome_.record.claims.held_by_connection
                  ? fmt::format("frees the lock with the connection of {}", holder)
                  : fmt::format("the lease of {} expires", holder);
       mark = "expiry";

@@ -119,12 +119,12 @@ class CauseExplainer {
 
   /// Returns " of 10 s", or an empty string if the lease length is unknown.
   std::string lease_length_text() const {
-    const Duration lease = std::max(lease_of(outcome_), session_of(outcome_.scenario));
+    const Duration lease = std::max(lease_of(outcome_), session_of(outcome_));
     return lease > Duration::zero() ? " of " + spoken(lease) : "";
   }
   /// Returns "lease of 10 s", or "session of 10 s" if grants end with a session.
   std::string lease_text() const {
-    const bool session = session_of(outcome_.scenario) > Duration::zero();
+    const bool session = session_of(outcome_) > Duration::zero();
     return (session ? "session" : "lease") + lease_length_text();
   }
 
@@ -342,7 +342,7 @@ class CauseExplainer {
   std::string released_by_another() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->by < 0) return "";
-    if (is_semaphore(outcome_.scenario)) {
+    if (is_semaphore(outcome_)) {
       const auto count = std::ranges::count_if(record_.service, [&](const ServiceEvent& event) {
         return event.at == end->at && event.by == end->by && event.change == end->change;
       });
@@ -389,7 +389,7 @@ class CauseExplainer {
     if (pause == nullptr) {
       return fmt::format("{} went in, though it was not its turn at the service", name);
     }
-    const Duration session = session_of(outcome_.scenario);
+    const Duration session = session_of(outcome_);
     const bool over = session > Duration::zero() && pause->to - pause->from > session;
     if (!over) {
       return fmt::format(

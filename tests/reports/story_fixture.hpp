@@ -27,6 +27,7 @@ class StoryFixture {
   void add_scenario() {
     Scenario& scenario = out_.scenario;
     scenario.lock_settings.put("lease", SettingValue(Duration(10s)));
+    out_.record.grant_timeout = 10s;
     scenario.workload_settings.put("check", SettingValue(true));
     scenario.clients = 2;
     scenario.seed = 42;

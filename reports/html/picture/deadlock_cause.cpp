@@ -234,7 +234,7 @@ class DeadlockAnalysis {
   /// this also adds a step for each of those grants.
   std::string describe_crash() {
     std::vector<std::string> dead;
-    if (permits_of(outcome_.scenario) > 1) {
+    if (permits_of(outcome_) > 1) {
       for (const ServiceEvent& grant : record_.service) {
         const std::string name = client_name(record_, grant.holder);
         const bool stays = grant.change == GrantChange::granted && grant.holder >= 0 &&
@@ -308,7 +308,7 @@ class DeadlockAnalysis {
   /// Says that the grant should have expired without its holder, and what prevented that.
   std::string describe_missed_expiry() {
     const Duration lease = lease_of(outcome_);
-    const Duration lasts = lease > Duration::zero() ? lease : session_of(outcome_.scenario);
+    const Duration lasts = lease > Duration::zero() ? lease : session_of(outcome_);
     if (lasts == Duration::zero()) {
       return is_of_real_programs(outcome_.scenario) ? "" : ", which nothing else ends";
     }

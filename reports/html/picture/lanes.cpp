@@ -218,9 +218,9 @@ std::string_view Lanes::end_label(const Moment& moment) const {
       case GrantChange::expired: {
         const bool foreign = change->by >= 0 && change->by != change->holder;
         const bool early = foreign && left_of_lease(outcome_, *change).has_value();
-        return early                                              ? "taken"
-               : session_of(outcome_.scenario) > Duration::zero() ? "session over"
-                                                                  : "lease over";
+        return early                                     ? "taken"
+               : session_of(outcome_) > Duration::zero() ? "session over"
+                                                         : "lease over";
       }
       case GrantChange::revoked:
       case GrantChange::evicted:

@@ -31,8 +31,7 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
       continue;
     }
     const Belief* hold = event_of(step, record.beliefs);
-    const auto permits =
-        static_cast<std::size_t>(std::max<std::int64_t>(permits_of(outcome.scenario), 1));
+    const auto permits = static_cast<std::size_t>(std::max<std::int64_t>(permits_of(outcome), 1));
     const bool one_lock = scene.participants.locks().size() < 2;
     if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
         believers(scene, hold->from) > permits) {

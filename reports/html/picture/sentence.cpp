@@ -41,7 +41,7 @@ class SentenceBuilder {
         scene_(scene),
         moment_(moment),
         name_(client_name(record_, moment.who)),
-        lease_(session_of(outcome.scenario) > Duration::zero() ? "session" : "lease") {}
+        lease_(session_of(outcome) > Duration::zero() ? "session" : "lease") {}
 
   std::string build() const {
     const StoryStep& first = moment_.steps.front();
@@ -69,8 +69,8 @@ class SentenceBuilder {
 
   /// Returns "the lock", unless the picture has several locks or the lock is a semaphore.
   std::string lock_name(const std::string& lock) const {
-    if (permits_of(outcome_.scenario) > 1) return "a permit";
-    if (is_semaphore(outcome_.scenario)) return "the permit";
+    if (permits_of(outcome_) > 1) return "a permit";
+    if (is_semaphore(outcome_)) return "the permit";
     return scene_.participants.locks().size() > 1 ? lock : "the lock";
   }
 
@@ -150,7 +150,7 @@ class SentenceBuilder {
       case GrantChange::released:
       case GrantChange::granted:
         text = fmt::format("{} releases {} of {}.", other,
-                           is_semaphore(outcome_.scenario) ? "the permit" : "the lock", name_);
+                           is_semaphore(outcome_) ? "the permit" : "the lock", name_);
         break;
     }
     const ClientView view = scene_.participants.client_at(moment_.who, moment_.to);
@@ -321,7 +321,7 @@ class SentenceBuilder {
   /// Trusts the client if the record has no service events, or if permits are interchangeable.
   bool is_granted(const Belief& hold) const {
     const ServiceEvent* last = last_change(hold);
-    return record_.service.empty() || permits_of(outcome_.scenario) > 1 ||
+    return record_.service.empty() || permits_of(outcome_) > 1 ||
            (last != nullptr && is_live(*last) &&
             (last->holder < 0 || last->holder == hold.process));
   }
@@ -439,7 +439,7 @@ class SentenceBuilder {
   std::string describe_other_holders() const {
     const Belief* hold = last_of(moment_, record_.beliefs, [](const Belief&) { return true; });
     if (hold == nullptr || moment_.again) return "";
-    const std::int64_t permits = permits_of(outcome_.scenario);
+    const std::int64_t permits = permits_of(outcome_);
     if (permits > 1) {
       const auto all = std::ranges::count_if(record_.beliefs, [&](const Belief& one) {
         return one.lock == hold->lock && one.from <= hold->from && one.to > hold->from;

@@ -370,7 +370,7 @@ class StepSelector {
     if (holds > most_holds) return;
     for (const StoryStep& step : selected) {
       const Belief* hold = event_of(step, record_.beliefs);
-      if (hold == nullptr || permits_of(outcome_.scenario) > 1) continue;
+      if (hold == nullptr || permits_of(outcome_) > 1) continue;
       for (const StoryStep& other : selected) {
         const Belief* before = event_of(other, record_.beliefs);
         const bool there = before != nullptr && before->lock == hold->lock &&

@@ -417,7 +417,7 @@ TEST(Summary, NamesAPauseDuringTheWaitAsTheCause) {
 
 TEST(Summary, ExplainsASemaphoreEvictionByRankAndNotByExpiry) {
   Outcome outcome = story_outcome();
-  outcome.scenario.lock_settings.put("permits", SettingValue(std::int64_t{1}));
+  outcome.record.claims.semaphore = true;
   ServiceEvent& end = outcome.record.service[1];
   end.at = outcome.record.service[2].at = ms(12000);
   end.by = outcome.record.service[2].by;
