@@ -45,7 +45,7 @@ bool breaks(const Scenario& scenario) {
 std::optional<Scenario> find(const Backend& backend, const ExpectedRow& row, std::size_t column,
                              std::uint64_t most) {
   const FaultClass& fault_class = all_fault_classes()[column];
-  const Circumstances needed = circumstances_of(row, row.cells[column]);
+  const RunConditions needed = circumstances_of(row, row.cells[column]);
   const std::uint64_t known = row.first_seed(std::string(fault_class.code));
   for (std::uint64_t seed = known > 0 ? 0 : 1; seed <= most; ++seed) {
     Scenario scenario =

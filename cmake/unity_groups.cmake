@@ -11,14 +11,14 @@ lockstep_unity_group(backends backend limits queue chubby/caches chubby/cell chu
   raft/consensus raft/election raft/entry raft/log raft/member raft/member_options raft/member_pump
   raft/membership raft/messages raft/reads raft/replicated_server raft/replication
   raft/service/client_session raft/service/variant records/record records/locks/azure_blob_lease
-  records/locks/dynamodb_lock records/locks/k8s_lease records/locks/kept_record
-  records/locks/nfs_lock_directory records/locks/quartz_check_in records/locks/s3_lock_file
-  redis/blocking redis/client_bytes)
+  records/locks/dynamodb_lock records/locks/k8s_lease records/locks/nfs_lock_directory
+  records/locks/quartz_check_in records/locks/renewed_record records/locks/s3_lock_file
+  redis/blocking redis/commands_server)
 lockstep_unity_group(backends chubby/server chubby/locks/chubby_lock etcd/messages etcd/session
   raft/fail_over raft/fail_over_with_client records/client records/storage records/store
-  redis/commands redis/commands_bits redis/commands_config redis/commands_connection
-  redis/commands_hash redis/commands_list redis/commands_pop redis/commands_pubsub
-  redis/commands_script redis/commands_server redis/commands_set redis/commands_transaction
+  redis/client_bytes redis/commands redis/commands_bits redis/commands_config
+  redis/commands_connection redis/commands_hash redis/commands_list redis/commands_pop
+  redis/commands_pubsub redis/commands_script redis/commands_set redis/commands_transaction
   redis/commands_zrange redis/config redis/deployment redis/functions redis/lua_bit redis/lua_cjson
   redis/lua_cmsgpack redis/lua_functions redis/lua_struct redis/reply redis/script
   redis/script_memory)
@@ -55,9 +55,9 @@ lockstep_unity_group(backends raft/service/lock_machine records/locks/gcs_lock r
 lockstep_unity_group(backends redis/commands_string redis/replication redis/server redis/locks/fair
   redis/locks/watchdog redis/locks/watchdog_leak redis/semaphores/permit_expirable)
 lockstep_unity_group(backends redis/redlock/key_shared_node redis/semaphores/semaphore
-  redis/semaphores/zset_lua sql/locks/autoreconnect zookeeper/machine zookeeper/locks/entry
-  zookeeper/tutorial/lock)
-lockstep_unity_group(backends redis/semaphores/zset_fair zookeeper/server)
+  redis/semaphores/zset_lua sql/locks/autoreconnect zookeeper/machine zookeeper/server
+  zookeeper/locks/entry zookeeper/tutorial/lock)
+lockstep_unity_group(backends redis/semaphores/zset_fair zookeeper/locks/belief)
 lockstep_unity_group(workloads counter resource session several turns workload)
 lockstep_unity_group(checker by_key check_result core_of holds late_copy linearizable lock_input
   model operation order_cycle overlaps stuck models/kv models/leader models/lease models/mutex
@@ -71,98 +71,95 @@ lockstep_unity_group(checker models/semaphore properties/deadlock_freedom proper
 lockstep_unity_group(nemesis clock_drift fault_kind link_trouble node_trouble)
 lockstep_unity_group(nemesis duplicate nemesis)
 lockstep_unity_group(formats history/csv history/detect history/edn history/file
-  history/independent_keys history/jsonl history/op_field history/parts history/plain_line
-  history/plain_record history/stream import/directories import/event_gaps import/recorded_files
-  import/recording import/time_order logs/clock_skew_bounds logs/date_inference logs/disjoint_holds
-  logs/host_owners logs/last_activity logs/line_pattern logs/line_shapes logs/lock_event
-  logs/lock_log logs/nested_holds logs/newest_first logs/regular_holds logs/rotated_logs
-  logs/heuristics/handle_ids logs/records/user_fields)
-lockstep_unity_group(formats history/json_operation history/op_words logs/time_context
-  logs/heuristics/lease_text logs/heuristics/lock_acts logs/heuristics/lock_words
-  logs/heuristics/log_tokens logs/heuristics/name_boundaries logs/heuristics/name_resolution
+  history/independent_keys history/jsonl history/op_field history/op_words history/parts
+  history/stream import/directories import/event_gaps import/recorded_files import/recording
+  import/time_order logs/clock_skew_bounds logs/date_inference logs/disjoint_holds logs/host_owners
+  logs/last_activity logs/line_pattern logs/line_shapes logs/lock_event logs/nested_holds
+  logs/newest_first logs/regular_holds logs/rotated_logs logs/time_context
+  logs/heuristics/handle_ids logs/heuristics/lock_acts)
+lockstep_unity_group(formats history/json_operation import/initial_state logs/lock_log
+  logs/heuristics/lease_text logs/heuristics/lock_words logs/heuristics/log_tokens
   logs/heuristics/vocabulary logs/records/export_columns logs/records/hold_table
-  logs/records/json_record logs/records/log_line logs/records/query_results logs/servers/lock_queue
-  logs/servers/postgres_calls logs/servers/postgres_entries scenario/fields scenario/lesson
-  scenario/write syntax/edn syntax/flat_object syntax/json_depth syntax/json_objects
+  logs/records/json_record logs/records/log_line logs/records/query_results
+  logs/records/record_fields logs/records/trace_spans logs/records/user_fields
+  logs/records/xml_events logs/servers/lock_queue logs/servers/mysql_log logs/servers/postgres_calls
+  logs/servers/postgres_entries logs/servers/postgres_locks logs/servers/redis_commands
+  logs/servers/redis_monitor logs/servers/zookeeper_log scenario/fields scenario/lesson
+  scenario/write)
+lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
+  logs/heuristics/name_resolution logs/servers/etcd_watch logs/servers/postgres_log
+  scenario/saved_outcome syntax/edn syntax/flat_object syntax/json_depth syntax/json_objects
   syntax/json_writer syntax/placed_json syntax/table_rows syntax/toml_depth text/blank_lines
-  text/clean_name text/decoding text/gzip text/pages_ahead)
-lockstep_unity_group(formats history/log import/initial_state logs/records/record_fields
-  logs/records/trace_spans logs/records/xml_events logs/servers/mysql_log
-  logs/servers/postgres_locks logs/servers/postgres_log logs/servers/redis_commands
-  logs/servers/redis_monitor scenario/saved_outcome syntax/lenient_json text/shell_word text/unicode
-  text/utf8 time/month_names time/zone_names)
-lockstep_unity_group(formats history/proto logs/servers/etcd_watch logs/servers/zookeeper_log
-  scenario/toml time/timestamp)
-lockstep_unity_group(formats scenario/saved_scenario text/code_pages)
+  text/clean_name text/decoding text/gzip text/pages_ahead text/shell_word text/unicode text/utf8
+  time/month_names time/zone_names)
+lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json
+  time/timestamp)
 lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left
   diagnosis/question diagnosis/reason diagnosis/reason_clocks diagnosis/reason_late_write
   diagnosis/reason_missed_renewal diagnosis/reason_of_verdict diagnosis/remedy
   diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story
-  diagnosis/timeline_lanes diagnosis/warnings export/check_report export/edn export/outcome_json
-  export/shiviz html/campaign_page html/html html/run_summary html/picture/lanes
-  html/picture/moments html/picture/money html/picture/picture html/picture/quiet html/picture/steps
-  html/picture/takeover html/picture/waits html/picture/witnesses text/summary_effect text/text
-  wording/plain)
-lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds diagnosis/traced
-  export/graphviz export/markdown export/perfetto export/sarif html/library_report
-  html/recording_page html/timeline_data html/picture/blockade html/picture/fault_words
-  html/picture/late_release html/picture/names html/picture/remarks html/picture/sentence
-  text/summary text/summary_without_overlap text/violation_words)
-lockstep_unity_group(reports html/libraries_page html/prevention text/summary_cause)
-lockstep_unity_group(reports html/matrix_page text/sweep_text)
-lockstep_unity_group(reports html/odds_page html/timeline)
+  diagnosis/timeline_lanes diagnosis/traced diagnosis/warnings export/check_report export/edn
+  export/graphviz export/markdown export/perfetto export/sarif export/shiviz html/campaign_page
+  html/html html/library_report html/recording_page html/run_summary html/timeline
+  html/picture/failover html/picture/fault_text)
+lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds export/outcome_json
+  html/libraries_page html/prevention html/picture/lanes html/picture/moments
+  html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
+  html/picture/steps html/picture/transfer_values html/picture/waits text/summary
+  text/summary_effect text/summary_without_overlap)
+lockstep_unity_group(reports html/matrix_page html/timeline_data html/picture/deadlock_cause
+  html/picture/late_release html/picture/names html/picture/passing_run text/summary_cause
+  text/sweep_text text/text wording/plain)
 lockstep_unity_group(harness/campaign campaign_file error merge missing rows sqlite tables)
 lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder
   recorder_store run shrink analysis/counterfactual analysis/envelope injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
-  isolation/packet matrix/fencing search/state_count search/strategies/guided
-  search/strategies/random search/strategies/strategy search/strategies/stroke
-  search/strategies/swarm search/strategies/targeted shrink/clients)
+  isolation/packet matrix/fencing search/exhaust search/state_count search/strategies/random
+  search/strategies/strategy)
 lockstep_unity_group(harness sweep analysis/odds matrix/expected_verdicts matrix/matrix
-  search/default_faults search/exhaust search/witness_pattern shrink/faults)
-lockstep_unity_group(harness analysis/compare isolation/rewound_run matrix/scoreboard)
-lockstep_unity_group(harness analysis/no_return analysis/thresholds isolation/run_request
+  search/default_faults search/witness_pattern search/strategies/guided search/strategies/stroke
+  search/strategies/swarm search/strategies/targeted shrink/clients shrink/faults)
+lockstep_unity_group(harness analysis/compare matrix/scoreboard shrink/settings)
+lockstep_unity_group(harness analysis/no_return analysis/thresholds search/lock_states
   shrink/afresh)
-lockstep_unity_group(harness isolation/divergence isolation/plug_in_library shrink/settings)
 lockstep_unity_group(programs/workers command cpu_time_watch failure_log library lock_keys
-  output_tail protocol_reader resource_log simulated_redis start_date waiters worker_cluster
-  worker_lock worker_session write_basis)
-lockstep_unity_group(programs/workers redis_watch service)
-lockstep_unity_group(programs host_support program files/file_times files/host_files files/journal
-  files/location files/node_files files/proc_files files/record_locks files/system_files
-  kernel/clocks kernel/cycle_counter kernel/memory_map kernel/output kernel/process_lifecycle
-  kernel/signals kernel/stall_detector kernel/symbols kernel/thread kernel/timers kernel/vdso_image
-  net/address net/interfaces net/network net/resolver net/socket net/socket_options
-  net/socket_tables sandbox/confinement sandbox/exec sandbox/machine sandbox/overlay_mounts
-  sandbox/supervisor snapshot/fork_server snapshot/startup)
-lockstep_unity_group(programs files/dirty_pages kernel/kernel sandbox/launch
+  output_tail protocol_reader redis_watch resource_log simulated_redis start_date waiters
+  worker_cluster worker_lock worker_session write_basis)
+lockstep_unity_group(programs host_support program files/dirty_pages files/file_times
+  files/host_files files/journal files/location files/node_files files/proc_files files/record_locks
+  files/system_files kernel/clocks kernel/cycle_counter kernel/kernel kernel/memory_map
+  kernel/output kernel/process_lifecycle kernel/signals kernel/stall_detector kernel/symbols
+  kernel/thread kernel/timers kernel/vdso_image net/address net/interfaces net/network net/resolver
+  net/socket net/socket_options net/socket_tables sandbox/confinement sandbox/exec sandbox/launch
+  sandbox/machine snapshot/startup)
+lockstep_unity_group(programs sandbox/overlay_mounts sandbox/seccomp_filter snapshot/fork_server
   snapshot/prng_state_patch syscalls/attributes syscalls/clocks syscalls/datagrams
   syscalls/directories syscalls/futex syscalls/interfaces syscalls/locks syscalls/machine
   syscalls/open syscalls/paths syscalls/poll syscalls/processes syscalls/read syscalls/signals
-  syscalls/sockets syscalls/stat syscalls/sync syscalls/table syscalls/timers syscalls/unix_sockets
-  syscalls/write)
+  syscalls/sockets syscalls/stat syscalls/sync syscalls/timers syscalls/unix_sockets syscalls/write)
+lockstep_unity_group(programs sandbox/supervisor syscalls/table)
 lockstep_unity_group(cli cli command_line browse/browser browse/lesson_pages browse/lesson_site
   browse/playground_location browse/verb_lesson browse/verb_open browse/verb_playground
   check/in_parts check/incident check/input check/output check/page ci/ci_file ci/evidence
   commands/manual commands/matrix_legend commands/verb_doctor commands/verb_manual
   commands/verb_scoreboard commands/verb_version input/plug_in libraries/files
-  libraries/other_version libraries/terminal_table output/exports output/folder output/manifest
-  output/signature output/staging scaffold/install_location scaffold/new_project support/descriptor)
+  libraries/other_version libraries/terminal_table output/exports output/folder output/guard
+  output/manifest output/signature output/staging scaffold/install_location support/descriptor
+  support/memory_pressure support/spread support/workflow_filter)
 lockstep_unity_group(cli check/follow output/file support/complaint support/interrupt
-  support/memory_pressure support/out_of_memory support/spread support/workflow_filter)
-lockstep_unity_group(cli check/initial_state check/order_graph check/streaming check/while_written
-  ci/corpus ci/verb_ci commands/verb_envelope commands/verb_shrink output/envelope_files
-  output/guard sweep/coverage sweep/see_again)
-lockstep_unity_group(cli check/verb_check libraries/trial sweep/campaign_rows)
+  support/out_of_memory)
+lockstep_unity_group(cli check/follow_check check/initial_state check/order_graph check/streaming
+  check/verb_check ci/corpus ci/verb_ci commands/verb_shrink output/envelope_files
+  output/envelope_page scaffold/new_project sweep/coverage sweep/see_again)
 lockstep_unity_group(cli commands/verb_compare commands/verb_demo sweep/job)
-lockstep_unity_group(cli commands/verb_exhaust commands/verb_replay scaffold/verb_new
-  sweep/progress)
+lockstep_unity_group(cli commands/verb_envelope commands/verb_replay input/saved_scenarios
+  libraries/trial output/shrink_files sweep/progress)
+lockstep_unity_group(cli commands/verb_exhaust scaffold/verb_new)
 lockstep_unity_group(cli commands/verb_explain commands/verb_run commands/verb_versus
-  input/scenario_source output/run_files sweep/verdict)
-lockstep_unity_group(cli commands/verb_list commands/verb_matrix)
-lockstep_unity_group(cli commands/verb_odds input/saved_scenarios)
+  input/scenario_source output/run_files sweep/verb_sweep sweep/verdict)
+lockstep_unity_group(cli commands/verb_list commands/verb_matrix sweep/campaign_rows)
+lockstep_unity_group(cli commands/verb_odds sweep/verb_campaign)
 lockstep_unity_group(cli libraries/verb_libraries sweep/files)
-lockstep_unity_group(cli output/envelope_page output/shrink_files)
 lockstep_unity_group(sdk/testing judge_lock linked_plug_in scenario_builder)
-lockstep_unity_group(playground challenge change glance grips told)
+lockstep_unity_group(playground challenge change drag_handles page_json preview scenarios)

@@ -117,7 +117,7 @@ Scenario calm_scenario(const DrawOptions& options, std::uint64_t seed) {
 }
 
 Scenario draw(const DrawOptions& options, std::uint64_t seed) {
-  if (draws_usual_trials(options)) return default_fault_scenario(options, seed);
+  if (uses_default_faults(options)) return default_fault_scenario(options, seed);
   Scenario scenario = calm_scenario(options, seed);
   const Random root(seed, "draw");
   const auto kinds = choose_kinds(options, root.fork(2));

@@ -4,7 +4,7 @@ cmake_policy(SET CMP0007 NEW)
 set(here ${CMAKE_CURRENT_LIST_DIR})
 set(style "")
 foreach(file reports/html/page.css reports/html/picture/picture.css
-    reports/html/run_summary/tale.css playground/page/play.css)
+    reports/html/run_summary/run_summary.css playground/page/play.css)
   file(READ ${here}/../${file} text)
   string(APPEND style "${text}")
 endforeach()

@@ -155,11 +155,12 @@ void write_drag_handles(JsonWriter& json, const Outcome& outcome) {
 
 /// The summary of a full run or of a preview. In the playground, only a preview ends early.
 reports::Summary summary_so_far(const Outcome& outcome) {
-  reports::Summary summary = reports::upshot(outcome);
+  reports::Summary summary = reports::summarize(outcome);
   if (outcome.gave_up.empty()) return summary;
   if (summary.undecided) {
     summary.title = "Nothing so far";
-    summary.text = fmt::format("The first {} went well.", reports::spoken(outcome.stats.simulated));
+    summary.text =
+        fmt::format("The first {} went well.", reports::format_rounded(outcome.stats.simulated));
   }
   if (summary.severity != reports::Severity::harm) summary.text += " Hold still for the rest.";
   return summary;
@@ -185,7 +186,7 @@ std::string outcome_as_json(const Outcome& outcome) {
   JsonWriter json(0);
   json.object().field("digest", fmt::format("{:016x}", outcome.digest));
   json.field("severity", name_of(summary.severity)).field("title", summary.title);
-  json.field("summary", tag_of(summary) + " " + picture.named(summary.text));
+  json.field("summary", summary_badge(summary) + " " + picture.named(summary.text));
   json.field("picture", picture.empty() ? "" : picture.html());
   json.key("moments").array();
   for (const reports::Moment& moment : reports::scene_of(outcome).moments) {

@@ -31,11 +31,11 @@ std::optional<WorldTime> preview_horizon(const Outcome& full) {
   }
   const auto parts = static_cast<std::int64_t>(full.stats.events / min_preview_events);
   const bool violated = std::ranges::count(full.verdicts, Status::violated, &Verdict::status) > 0;
-  const std::string title = reports::upshot(full).title;
+  const std::string title = reports::summarize(full).title;
   for (Duration length = std::max(shown + shown / 16 + 1ms, full.scenario.duration / (parts + 1));
        length < full.scenario.duration; length += length / 2) {
     const WorldTime horizon(length);
-    if (!violated || reports::upshot(run(full.scenario, {.horizon = horizon})).title == title) {
+    if (!violated || reports::summarize(run(full.scenario, {.horizon = horizon})).title == title) {
       return horizon;
     }
   }

@@ -25,13 +25,13 @@ Result<void> check_host_support() {
   const Descriptor copy(
       static_cast<int>(::syscall(SYS_pidfd_getfd, self.number(), self.number(), 0)));
   if (!copy) {
-    return fail(ErrorCode::unsupported,
-                fmt::format("pidfd_getfd is refused; it is permitted {}", in_containers));
+    return fail(ErrorCode::unsupported, fmt::format("pidfd_getfd is refused; it is permitted {}",
+                                                    container_permission_help));
   }
   return {};
 }
 
-std::string missing_here() {
+std::string missing_host_feature() {
   Run run;
   const Result<Machine*> machine = run.machines().boot(NodeId{0}, run.limits, "");
   return machine ? (*machine)->supervisor->missing_feature() : machine.error().text;

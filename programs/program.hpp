@@ -161,7 +161,7 @@ Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program);
 /// profiles/seccomp/default.json and profiles/apparmor/template.go of github.com/moby/moby. Ubuntu
 /// gives user namespaces no capabilities:
 /// https://ubuntu.com/blog/ubuntu-23-10-restricted-unprivileged-user-namespaces
-constexpr const char* in_containers =
+constexpr const char* container_permission_help =
     "in a container, by docker run --security-opt seccomp=unconfined --security-opt "
     "apparmor=unconfined; in a chroot, by mount --bind of its root onto itself; on Ubuntu, by "
     "sysctl kernel.apparmor_restrict_unprivileged_userns=0";
@@ -172,6 +172,6 @@ Result<void> check_host_support();
 /// An optional feature that this host refuses, and its purpose; empty if there is none. Without it,
 /// runs of one seed may differ. For example: "personality, for the same addresses in each run:
 /// Operation not permitted".
-std::string missing_here();
+std::string missing_host_feature();
 
 }  // namespace lockstep::programs

@@ -11,7 +11,7 @@ reports::Background background_of(const LessonRuns& runs) {
   return {.title = runs.lesson.title,
           .bug = runs.bug,
           .source = runs.source,
-          .mended = runs.after,
+          .fixed_outcome = runs.after,
           .remedy = fixed ? "With the fix" : "With " + runs.lesson.instead};
 }
 
@@ -20,7 +20,8 @@ std::string lesson_html(const LessonRuns& runs, const std::string& home,
   const Lesson& lesson = runs.lesson;
   const reports::Background background = background_of(runs);
   const reports::RunSummaryView summary(runs.before, background);
-  return reports::render_page(page_files::lesson_html, lesson.title, reports::PageMay::run_scripts,
+  return reports::render_page(page_files::lesson_html, lesson.title,
+                              reports::PagePolicy::run_scripts,
                               {{"summary_style", reports::run_summary_style()},
                                {"style", page_files::lesson_css},
                                {"home", home},
@@ -29,7 +30,7 @@ std::string lesson_html(const LessonRuns& runs, const std::string& home,
                                {"text", lesson.text},
                                {"question", lesson.question},
                                {"lead", summary.lead()},
-                               {"picture", summary.drawn()},
+                               {"picture", summary.picture_section()},
                                {"story", runs.story},
                                {"result_before", result_before(runs)},
                                {"answer", lesson.answer},
@@ -47,7 +48,7 @@ std::string lesson_index() {
     lessons.push_back({{"name", one.name}, {"title", one.title}, {"question", one.question}});
   }
   return reports::render_page(page_files::lesson_index_html, "Why locks break",
-                              reports::PageMay::nothing,
+                              reports::PagePolicy::nothing,
                               {{"style", page_files::lesson_css}, {"lessons", lessons}});
 }
 

@@ -98,7 +98,7 @@ std::vector<OutputFile> files_of(const LessonRuns& shown, const std::string& hom
   reports::Background before = background_of(shown);
   before.question = shown.lesson.question;
   reports::Background after = background_of(shown);
-  after.mended = nullptr;
+  after.fixed_outcome = nullptr;
   after.fixed = true;
   return {{"index.html", lesson_html(shown, home, playground)},
           {"broken.html", reports::timeline_page(shown.before, before)},

@@ -26,12 +26,12 @@ struct CleanPart {
 
 class PartChecker {
  public:
-  PartChecker(const Model& model, const Terms& terms, const RecordingTerms& recording)
+  PartChecker(const Model& model, const Terms& terms, const RecordingOptions& recording)
       : model_(model), terms_(terms), recording_(recording) {}
 
   /// Returns false if the history must be read as a whole instead.
   bool add(HistoryFile part) {
-    if (!settle(part, recording_) || !check_calls(part)) return false;
+    if (!normalize_recording(part, recording_) || !check_calls(part)) return false;
     const auto operations = operations_of(part.history);
     if (!operations) return false;
     const Judged judged = model_.check(*operations, terms_);
@@ -88,7 +88,7 @@ class PartChecker {
                          std::make_move_iterator(part.history.end()));
     kept_.places.insert(kept_.places.end(), part.places.begin(), part.places.end());
     for (std::string& note : part.notes) add_note(kept_, std::move(note));
-    if (!kept_.east) kept_.east = part.east;
+    if (!kept_.utc_offset_minutes) kept_.utc_offset_minutes = part.utc_offset_minutes;
   }
 
   void discard_last() {
@@ -168,7 +168,7 @@ class PartChecker {
 
   const Model& model_;
   const Terms& terms_;
-  const RecordingTerms& recording_;
+  const RecordingOptions& recording_;
   HistoryFile kept_;
   std::optional<CleanPart> last_;  // kept so that the output has a part to describe
   DiscardedCounts discarded_;
@@ -185,7 +185,7 @@ class PartChecker {
 bool can_be_split(const CheckRequest& request, std::uintmax_t min_size) {
   const std::optional<PlainHistory> plain = plain_history(request, min_size);
   return plain && (plain->format == HistoryFormat::jsonl || plain->format == HistoryFormat::csv ||
-                   HistoryParts::can_be_lines(plain->beginning));
+                   HistoryParts::is_array_of_lines(plain->beginning));
 }
 
 }  // namespace
@@ -196,7 +196,7 @@ std::optional<CheckCase> check_in_parts(const CheckRequest& request, const Model
   const bool parts_are_independent = model->name == "owner-mutex" || model->name == "mutex";
   const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
   if (!parts_are_independent || !unit || !can_be_split(request, min_size)) return std::nullopt;
-  const RecordingTerms recording{.unit = *unit};
+  const RecordingOptions recording{.unit = *unit};
   PartChecker checker(*model, terms, recording);
   HistoryParts parts(request.files.front());
   while (true) {

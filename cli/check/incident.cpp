@@ -22,8 +22,8 @@ class TimeFormatter {
  public:
   explicit TimeFormatter(const CheckCase& checked)
       : timed_(has_timestamps(checked)),
-        dated_(checked.file().east.has_value()),
-        utc_offset_minutes_(checked.file().east.value_or(0)) {
+        dated_(checked.file().utc_offset_minutes.has_value()),
+        utc_offset_minutes_(checked.file().utc_offset_minutes.value_or(0)) {
     if (!dated_) return;
     if (checked.running) {
       one_day_ = day_of(checked.running->first) == day_of(checked.running->last);
@@ -47,7 +47,7 @@ class TimeFormatter {
 
   std::string operator()(WorldTime at) const {
     if (!dated_) return length(at - WorldTime{});
-    const std::string text = clock_text(nanos(at), utc_offset_minutes_);
+    const std::string text = format_timestamp(nanos(at), utc_offset_minutes_);
     const bool no_day = text.starts_with("1970-01-0");  // the files have only times of day
     if (one_day_ || no_day) return text.substr(text.find(' ') + 1);
     return text.starts_with("1972-") || text.starts_with("1973-") ? text.substr(5)
@@ -63,7 +63,7 @@ class TimeFormatter {
 
  private:
   std::string day_of(WorldTime at) const {
-    return clock_text(nanos(at), utc_offset_minutes_).substr(0, 10);
+    return format_timestamp(nanos(at), utc_offset_minutes_).substr(0, 10);
   }
 
   bool timed_;
@@ -77,7 +77,7 @@ std::string lock_label(const std::string& key) {
 }
 
 bool is_inferred_release(const Operation& release) {
-  return release.invoked->error == unseen_release;
+  return release.invoked->error == unlogged_release;
 }
 
 /// Returns the source line at `at`. Reads it from disk if the file's content was not kept.
@@ -195,8 +195,8 @@ class IncidentPrinter {
   }
 
   void print_no_overlap() {
-    if (!incident_.checked.file().doubts.empty()) {
-      print_ambiguities(incident_.checked.file().doubts);
+    if (!incident_.checked.file().ambiguities.empty()) {
+      print_ambiguities(incident_.checked.file().ambiguities);
       return;
     }
     const Holdings& all = incident_.holdings;
@@ -251,13 +251,13 @@ std::vector<std::string> Incident::ambiguities() const {
 }
 
 bool Incident::decided() const {
-  if (holdings.overlaps.empty() && !checked.file().doubts.empty()) return false;
+  if (holdings.overlaps.empty() && !checked.file().ambiguities.empty()) return false;
   if (!ambiguities().empty()) return false;
   return !skew || decided_within(holdings, operations, *skew, checked.same_clock());
 }
 
 bool is_incident(const CheckCase& checked) {
-  const bool dated = checked.file().east.has_value();
+  const bool dated = checked.file().utc_offset_minutes.has_value();
   const bool only_locks =
       std::all_of(checked.file().history.begin(), checked.file().history.end(), [](const Op& op) {
         return op.process == nemesis_process || op.f == "acquire" || op.f == "release";

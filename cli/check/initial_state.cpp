@@ -25,14 +25,14 @@ bool is_lock(const Model& model) {
 /// history.
 std::map<std::string, OpValue> infer_initial_values(const CheckCase& checked, Terms terms) {
   terms.witness = terms.core = false;
-  auto possible = possible_beginnings(checked.file().history);
+  auto possible = possible_initial_values(checked.file().history);
   std::map<std::string, OpValue> chosen;
   for (const auto& [key, values] : possible) chosen.emplace(key, values.front());
   std::map<std::string, std::size_t> tried;
   for (bool more = true; more;) {
     more = false;
     HistoryFile file = checked.file();
-    begin_with(file, chosen);
+    prepend_initial_writes(file, chosen);
     const auto operations = operations_of(file.history);
     if (!operations) break;
     const Judged judged = checked.model.check(*operations, terms);
@@ -64,7 +64,7 @@ Checked<void> apply_initial_state(CheckCase& checked, const Terms& terms) {
       return wrong_usage("of a lock it is known who held it first, or not", "--initial " + initial,
                          "add --initial unknown: who releases first held it before");
     }
-    begin_held(file);
+    prepend_initial_acquires(file);
     return {};
   }
   if (!has_values(checked.model)) {
@@ -74,11 +74,12 @@ Checked<void> apply_initial_state(CheckCase& checked, const Terms& terms) {
   }
   if (initial != "unknown") {
     const auto number = whole_number(initial);
-    begin_with(file, each_key(file.history, number ? OpValue{*number} : OpValue{initial}));
+    prepend_initial_writes(
+        file, value_for_each_key(file.history, number ? OpValue{*number} : OpValue{initial}));
     return {};
   }
   const std::map<std::string, OpValue> chosen = infer_initial_values(checked, terms);
-  begin_with(file, chosen);
+  prepend_initial_writes(file, chosen);
   for (const auto& [key, value] : chosen) {
     if (file.notes.size() > 20) break;
     add_note(file, fmt::format("{} is taken to have begun with {}",
@@ -90,12 +91,12 @@ Checked<void> apply_initial_state(CheckCase& checked, const Terms& terms) {
 std::string initial_state_hint(const CheckCase& checked, const Judgement& judgement) {
   if (judgement.status != Status::violated || checked.request.initial) return {};
   if (is_lock(checked.model)) {
-    if (!may_begin_held(checked.file().history)) return {};
+    if (!starts_with_release(checked.file().history)) return {};
     return "somebody releases what it has not acquired: if it held the lock when the recording "
            "began, add --initial unknown";
   }
   if (!has_values(checked.model)) return {};
-  const auto possible = possible_beginnings(checked.file().history);
+  const auto possible = possible_initial_values(checked.file().history);
   for (const Finding& finding : judgement.findings) {
     const auto values = possible.find(finding.key);
     if (finding.status != Status::violated || values == possible.end()) continue;

@@ -35,8 +35,8 @@ Checked<std::vector<LinePattern>> line_patterns_of(const CheckRequest& request) 
 }
 
 /// Parses --dates and --word.
-Checked<GapTerms> gap_terms_of(const CheckRequest& request) {
-  GapTerms terms;
+Checked<GapOptions> gap_terms_of(const CheckRequest& request) {
+  GapOptions terms;
   if (request.dates) {
     if (*request.dates != "day-first" && *request.dates != "month-first") {
       return wrong_usage("dates are day-first or month-first", "--dates " + *request.dates);
@@ -54,10 +54,10 @@ Checked<GapTerms> gap_terms_of(const CheckRequest& request) {
   return terms;
 }
 
-Checked<std::vector<OwnField>> own_fields_of(const CheckRequest& request) {
-  std::vector<OwnField> fields;
+Checked<std::vector<UserField>> own_fields_of(const CheckRequest& request) {
+  std::vector<UserField> fields;
   for (const std::string& text : request.fields) {
-    std::optional<OwnField> field = own_field(text);
+    std::optional<UserField> field = parse_user_field(text);
     if (!field) {
       return wrong_usage("a field tells the lock, the owner or the host", "--field " + text,
                          "as in --field account_id=lock");
@@ -250,19 +250,19 @@ Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* mo
   if (!lines) return complain(lines.error());
   const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
   if (!unit) return complain(unit.error());
-  const Checked<GapTerms> gaps = gap_terms_of(request);
+  const Checked<GapOptions> gaps = gap_terms_of(request);
   if (!gaps) return complain(gaps.error());
-  const Checked<std::vector<OwnField>> fields = own_fields_of(request);
+  const Checked<std::vector<UserField>> fields = own_fields_of(request);
   if (!fields) return complain(fields.error());
-  const ReadingTerms terms{.recording = {.keyed = request.keyed,
-                                         .unit = *unit,
-                                         .gaps = *gaps,
-                                         .is_understood = understood_by(model)},
-                           .lines = std::move(*lines),
-                           .code_page = request.encoding,
-                           .in_brief = !keep_all_events && can_be_brief(request, model),
-                           .fields = *fields,
-                           .reentrant = model != nullptr && model->name.starts_with("reentrant")};
+  const ImportOptions terms{.recording = {.keyed = request.keyed,
+                                          .unit = *unit,
+                                          .gaps = *gaps,
+                                          .is_understood = understood_by(model)},
+                            .lines = std::move(*lines),
+                            .code_page = request.encoding,
+                            .skip_regular_holds = !keep_all_events && can_be_brief(request, model),
+                            .fields = *fields,
+                            .reentrant = model != nullptr && model->name.starts_with("reentrant")};
   auto recorded = read_recorded_files(request.files, terms);
   if (!recorded) {
     const UnreadableFile& why = recorded.error();
@@ -279,7 +279,7 @@ Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* mo
                      "record when each call and each reply was, or judge it as owner-mutex"});
   }
   if (model->name.ends_with("fenced-mutex")) note_missing_tokens(recorded->file);
-  const LeftOut& left_out = recorded->left_out;
+  const OmittedCounts& left_out = recorded->left_out;
   const DiscardedCounts discarded{left_out.events, left_out.operations, left_out.holds};
   return CheckCase{request, *model, std::move(*recorded), discarded, {}};
 }

@@ -128,14 +128,16 @@ std::vector<OutputFile> check_page_files(const Incident& incident, const Judgeme
   const HistoryFile& file = incident.checked.file();
   std::size_t all = 0;
   const std::vector<DrawnHold> holds = holds_to_draw(incident, all);
-  reports::RecordingTold view{.names = incident.checked.names(),
-                              .answer = summary.substr(0, summary.find('\n')),
-                              .notes = file.notes,
-                              .words = summary,
-                              .command = command};
+  reports::RecordingReport view{.names = incident.checked.names(),
+                                .answer = summary.substr(0, summary.find('\n')),
+                                .notes = file.notes,
+                                .words = summary,
+                                .command = command};
   // JavaScript numbers are exact only up to 2^53, and nanoseconds since 1970 exceed that.
-  const WorldTime begins = !file.east || holds.empty() ? WorldTime{} : holds.front().from();
-  if (file.east) view.begins = clock_text(nanos(begins), *file.east);
+  const WorldTime begins =
+      !file.utc_offset_minutes || holds.empty() ? WorldTime{} : holds.front().from();
+  if (file.utc_offset_minutes)
+    view.begins = format_timestamp(nanos(begins), *file.utc_offset_minutes);
   if (all > holds.size()) {
     view.notes.push_back(fmt::format("{} of {} are drawn, those nearest to the answer",
                                      reports::grouped(holds.size()),

@@ -24,7 +24,7 @@ class LockOperationNames {
     for (const bool acquire : {false, true}) {
       if (names_.at(acquire ? 1 : 0) == f) return acquire;
     }
-    const std::string meaning = operation_meant(f);
+    const std::string meaning = canonical_operation(f);
     const bool acquire = meaning == "acquire";
     std::string& name = names_.at(acquire ? 1 : 0);
     if ((!acquire && meaning != "release") || !name.empty()) return std::nullopt;
@@ -67,10 +67,10 @@ class StreamingCheck {
 
   /// Fills `checked` with the operations that the answer refers to, normalized as the whole history
   /// would have been. Returns false if the history must be read as a whole instead.
-  bool fill_case(CheckCase& checked, const RecordingTerms& terms) {
+  bool fill_case(CheckCase& checked, const RecordingOptions& terms) {
     HistoryFile& file = checked.recorded.file;
     file.notes = std::move(stream_.file().notes);
-    file.east = stream_.file().east;
+    file.utc_offset_minutes = stream_.file().utc_offset_minutes;
     for (const ToldOperation& one : answer_.told) {
       for (const OpType type : {OpType::invoke, OpType::ok}) {
         Op op{.time = one.time, .process = one.process, .type = type};
@@ -89,7 +89,7 @@ class StreamingCheck {
     const bool other_names =
         operation_names_.name(true) != "acquire" || operation_names_.name(false) != "release";
     if (other_names && answer_.told.size() < 2) return false;  // each name needs a note
-    if (!settle(file, terms) || !rescale_times(file, terms.unit)) return false;
+    if (!normalize_recording(file, terms) || !rescale_times(file, terms.unit)) return false;
     checked.running = std::move(answer_);
     return true;
   }
@@ -147,7 +147,8 @@ class StreamingCheck {
     if (timed == answer_.told.end()) return true;
     const auto place = static_cast<std::size_t>(timed - answer_.told.begin());
     const std::int64_t unit = nanos(file.history[2 * place].time) / nanos(timed->time);
-    const bool found = file.east && !stream_.file().east && !requested_unit;
+    const bool found =
+        file.utc_offset_minutes && !stream_.file().utc_offset_minutes && !requested_unit;
     if (found && (nanos(answer_.first) < 1'000'000'000'000'000'000 / unit ||
                   nanos(answer_.last) >= 4'000'000'000'000'000'000 / unit)) {
       return false;  // the guessed unit does not fit the whole history
@@ -191,7 +192,7 @@ std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uint
   in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
   beginning.resize(static_cast<std::size_t>(in.gcount()));
   const FileResult<HistoryFormat> format = detect_history(beginning);
-  if (!format || readable_text(beginning)) return std::nullopt;
+  if (!format || decode_text(beginning)) return std::nullopt;
   return PlainHistory{*format, std::move(beginning)};
 }
 

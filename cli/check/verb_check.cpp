@@ -145,7 +145,7 @@ void print_result(const Incident& incident, const Judgement& judgement, VerbCont
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
   // An ambiguity explains why there is no answer, even if the history has no hold.
-  const bool answered = incident.holdings.holds > 0 || !checked.file().doubts.empty();
+  const bool answered = incident.holdings.holds > 0 || !checked.file().ambiguities.empty();
   if (answered) print_incident(incident, context.terminal.out);
   std::ostream& out = context.terminal.out;
   out << context.terminal.paint(status_text(judgement.status), judgement.status)
@@ -170,7 +170,7 @@ void print_result(const Incident& incident, const Judgement& judgement, VerbCont
       if (checked.request.witness) print_witness(checked, operations, finding, context);
       continue;
     }
-    if (answered && !checked.file().doubts.empty()) continue;  // already explained
+    if (answered && !checked.file().ambiguities.empty()) continue;  // already explained
     print_finding(checked, operations, finding, context);
   }
 }
@@ -229,7 +229,7 @@ void print_result_json(const Incident& incident, const Judgement& judgement, Ver
     json.end();
   }
   json.end();
-  std::vector<std::string> notes = checked.file().doubts;
+  std::vector<std::string> notes = checked.file().ambiguities;
   const std::vector<std::string> ambiguities = incident.ambiguities();
   notes.insert(notes.begin(), ambiguities.begin(), ambiguities.end());
   notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());

@@ -8,8 +8,8 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -99,8 +99,9 @@ Checked<ExitCode> demo(const DemoRequest& request, VerbContext context) {
           "old "
           "ones.",
           pause_after_check("redis-fence-atomic", ResourcePolicy::fence_all), request.output)};
-  const reports::Background beside{.mended = std::make_shared<const Outcome>(acts[1].timed.outcome),
-                                   .remedy = "With a fencing token"};
+  const reports::Background beside{
+      .fixed_outcome = std::make_shared<const Outcome>(acts[1].timed.outcome),
+      .remedy = "With a fencing token"};
   for (Act& one : acts) {
     add_counterfactuals(one.timed.outcome);
     const bool first = &one == acts.data();

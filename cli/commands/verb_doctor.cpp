@@ -73,14 +73,14 @@ Capability real_redis() {
 
 Capability real_programs() {
   const Result<void> possible = programs::check_host_support();
-  const std::string missing = programs::missing_here();
+  const std::string missing = programs::missing_host_feature();
   std::string detail = "lockstep run ./worker.py";
   if (!possible) detail = possible.error().text;
   if (possible && !missing.empty()) {
     detail = fmt::format(
         "but one that writes files may end undecided, and runs of one seed may differ. This "
         "machine refuses {}; it is permitted {}",
-        missing, programs::in_containers);
+        missing, programs::container_permission_help);
   }
   return {"your own programs", possible.has_value(), std::move(detail)};
 }

@@ -47,7 +47,7 @@ bool looks_like_file(const std::string& word) {
 Checked<void> check_program(const Scenario& scenario) {
   if (scenario.lock != worker_lock) return {};
   const std::string& command = scenario.lock_settings.text("command");
-  const std::vector<std::string> words = workers::words_in(command);
+  const std::vector<std::string> words = workers::split_command(command);
   std::error_code absent;
   const bool is_path = !words.empty() && words.front().find('/') != std::string::npos;
   if (!words.empty() && (!is_path || fs::is_regular_file(words.front(), absent))) return {};
@@ -226,7 +226,7 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
     return wrong_usage(fmt::format("{} brings its own service", scenario.lock), where,
                        "--service is for a program of yours: lockstep run ./worker.py");
   }
-  const Result<workers::Service> service = workers::service_in(*request.service);
+  const Result<workers::Service> service = workers::parse_service(*request.service);
   if (!service) return wrong_usage(service.error().text, where);
   scenario.lock_settings.put("service", *request.service);
   return {};
@@ -255,7 +255,7 @@ Checked<void> apply(Scenario& scenario, const ScenarioRequest& request) {
 constexpr std::string_view no_faults = "none";
 
 Checked<void> check_faults(const std::vector<std::string>& faults) {
-  for (const std::string_view alone : {no_faults, usual_faults}) {
+  for (const std::string_view alone : {no_faults, default_faults_name}) {
     if (std::ranges::find(faults, alone) == faults.end()) continue;
     if (faults.size() == 1) return {};
     return wrong_usage(fmt::format("\"{}\" stands alone", alone),
@@ -295,9 +295,9 @@ std::vector<std::string> given_in(const ScenarioRequest& request) {
 std::vector<std::string> kinds_of(const ScenarioRequest& request, const Scenario& base) {
   if (request.faults.size() != 1) return request.faults;
   if (request.faults.front() == no_faults) return {};
-  const bool usual = request.faults.front() == usual_faults;
-  const bool trials = find_backend(request.lock) != nullptr && has_usual_trials(base);
-  return usual && (!trials || request.fault_every) ? usual_kinds() : request.faults;
+  const bool usual = request.faults.front() == default_faults_name;
+  const bool trials = find_backend(request.lock) != nullptr && supports_default_faults(base);
+  return usual && (!trials || request.fault_every) ? fallback_fault_kinds() : request.faults;
 }
 
 /// A file's scenario with its settings resolved against the tables.

@@ -26,7 +26,7 @@ bool needs_maintainer_report(const LibraryRow& row, const LibraryCell& cell) {
   const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
   const bool fails_without_faults =
       no_fault != row.cells.end() && no_fault->result > LibraryResult::excludes;
-  return cell.answerable == reports::Answerable::library &&
+  return cell.answerable == reports::ResponsibleParty::library &&
          (!fails_without_faults || cell.fault == "none");
 }
 

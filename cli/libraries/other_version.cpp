@@ -62,7 +62,7 @@ Checked<workers::Library> other_version(const workers::Library& library,
   const std::string file = copy_with_version(library, version, folder.lexically_normal());
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
-  Result<workers::Library> other = workers::library_in(text.str(), file);
+  Result<workers::Library> other = workers::parse_library(text.str(), file);
   if (!other) return complain({ExitCode::bad_file, other.error().text, file});
   if (installed(*other).missing.empty()) return std::move(*other);
   std::string command = fmt::format(

@@ -22,14 +22,15 @@ struct CellLabel {
 
 constexpr CellLabel cell_labels[] = {
     {LibraryResult::excludes, "ok", "excluded in all runs"},
-    {LibraryResult::stands_still, "stuck", "nobody gets the lock any more"},
+    {LibraryResult::deadlock, "stuck", "nobody gets the lock any more"},
     {LibraryResult::two_held, "two", "two held at once, and no update was lost"},
     {LibraryResult::update_lost, "lost", "two held at once, and an update was lost"},
     {LibraryResult::undecided, "?", "the run could not be judged"},
 };
 
 bool is_library_bug(const LibraryCell& cell) {
-  return cell.result > LibraryResult::excludes && cell.answerable == reports::Answerable::library;
+  return cell.result > LibraryResult::excludes &&
+         cell.answerable == reports::ResponsibleParty::library;
 }
 
 bool any_cell(const LibraryTable& table, const auto& condition) {

@@ -8,8 +8,8 @@
 namespace lockstep {
 namespace {
 
-using reports::Answerable;
 using reports::LibraryResult;
+using reports::ResponsibleParty;
 using workers::Lifetime;
 
 constexpr Duration library_lease = 10s;  // used by all programs in data/libraries/
@@ -87,39 +87,40 @@ void add_client_crash(Scenario& scenario, Random& random) {
 }
 
 Remedy library_bug_remedy(Lifetime) {
-  return {Answerable::library, "other libraries exclude here"};
+  return {ResponsibleParty::library, "other libraries exclude here"};
 }
 Remedy pause_remedy(Lifetime) {
-  return {Answerable::nobody,
+  return {ResponsibleParty::nobody,
           "who stands still can't see that the lock is lost: have the resource refuse old fencing "
           "tokens"};
 }
 Remedy long_work_remedy(Lifetime lifetime) {
   if (lifetime != Lifetime::lease) return library_bug_remedy(lifetime);
-  return {Answerable::user, "ask for a lease that is longer than the work, or extend it meanwhile"};
+  return {ResponsibleParty::user,
+          "ask for a lease that is longer than the work, or extend it meanwhile"};
 }
 Remedy clock_jump_remedy(Lifetime) {
-  return {Answerable::service,
+  return {ResponsibleParty::service,
           "this server ends leases by its wall clock: let NTP slew it, and never step it"};
 }
 Remedy restart_remedy(Lifetime lifetime) {
   if (lifetime != Lifetime::connection) return library_bug_remedy(lifetime);
-  return {Answerable::user,
+  return {ResponsibleParty::user,
           "the lock ended with the connection: write in the transaction or by the "
           "connection that holds it"};
 }
 Remedy state_loss_remedy(Lifetime) {
-  return {Answerable::service, "the lock was on that disk alone: use several servers"};
+  return {ResponsibleParty::service, "the lock was on that disk alone: use several servers"};
 }
 Remedy partition_remedy(Lifetime lifetime) {
   if (lifetime == Lifetime::lease) return library_bug_remedy(lifetime);
-  return {Answerable::library,
+  return {ResponsibleParty::library,
           "its clock could tell it when the lock ends: it has to say so before that"};
 }
 
 Remedy crash_remedy(Lifetime lifetime) {
   if (lifetime != Lifetime::nothing) return library_bug_remedy(lifetime);
-  return {Answerable::library,
+  return {ResponsibleParty::library,
           "what a dead holder left has to be removed by hand: other libraries' locks end by "
           "themselves"};
 }
@@ -231,7 +232,7 @@ reports::LibraryCell cell_for_outcome(const Outcome& outcome) {
   const Verdict* const stuck = violated_verdict(outcome, "deadlock-freedom");
   cell.result = lost    ? LibraryResult::update_lost
                 : two   ? LibraryResult::two_held
-                : stuck ? LibraryResult::stands_still
+                : stuck ? LibraryResult::deadlock
                         : LibraryResult::excludes;
   const Verdict* const worst = two ? two : lost ? lost : stuck;
   if (worst) cell.sentence = worst->explanation;

@@ -15,7 +15,7 @@ namespace lockstep {
 
 /// Who can prevent a failure, and how.
 struct Remedy {
-  reports::Answerable answerable{};
+  reports::ResponsibleParty answerable{};
   std::string_view text;
 };
 

@@ -88,7 +88,7 @@ LibraryTable empty_table(const Libraries& libraries, const Trials& trials) {
                    found.version,
                    library->language(),
                    library->service.substr(library->service.rfind('/') + 1),
-                   std::string(words_of(library->lifetime)),
+                   std::string(lifetime_name(library->lifetime)),
                    library->source,
                    found.missing,
                    {}};
@@ -118,11 +118,11 @@ LibraryCell measure_cell(const Library& library, const LibraryTrial& trial,
   const Remedy remedy = trial.remedy(library.lifetime);
   worst.answerable = remedy.answerable;
   worst.remedy = remedy.text;
-  const bool is_service_issue = remedy.answerable == reports::Answerable::service;
+  const bool is_service_issue = remedy.answerable == reports::ResponsibleParty::service;
   // A notification cannot prevent every lost update: it may arrive between a check and the write.
   const bool would_help = worst.told == "in time" && worst.result == LibraryResult::two_held;
   if (would_help && !is_service_issue) {
-    worst.answerable = reports::Answerable::user;
+    worst.answerable = reports::ResponsibleParty::user;
     worst.remedy = "the library said so in time: look before each write";
   }
   const std::string folder = library.file.substr(0, library.file.rfind('/'));
@@ -178,7 +178,7 @@ void attribute_failures(LibraryRow& row) {
   const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
   if (no_fault == row.cells.end() || no_fault->result <= LibraryResult::excludes) return;
   for (LibraryCell& cell : row.cells) {
-    cell.answerable = reports::Answerable::library;
+    cell.answerable = reports::ResponsibleParty::library;
     if (cell.fault != "none") cell.remedy = "it lets two in when nothing happens, too";
   }
 }
@@ -271,20 +271,20 @@ bool is_one_run(const Job& job) {
 Checked<void> check_disks(const std::vector<const Library*>& libraries) {
   const auto is_run = [](const Library* library) { return installed(*library).missing.empty(); };
   if (std::ranges::none_of(libraries, is_run)) return {};
-  const std::string missing = programs::missing_here();
+  const std::string missing = programs::missing_host_feature();
   if (missing.empty()) return {};
   return complain({ExitCode::undecided,
                    "each node needs a disk of its own, and this machine refuses: " + missing,
                    "libraries",
                    {},
-                   fmt::format("it is permitted {}", programs::in_containers)});
+                   fmt::format("it is permitted {}", programs::container_permission_help)});
 }
 
 }  // namespace
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
   const std::string folder = request.folder.empty() ? default_folder() : request.folder;
-  const auto all = workers::libraries_in(folder);
+  const auto all = workers::load_libraries(folder);
   if (!all) {
     const bool is_elsewhere = !std::filesystem::exists(folder);
     return complain({ExitCode::bad_file,

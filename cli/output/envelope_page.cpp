@@ -91,7 +91,7 @@ std::string lead_of(const EnvelopeReport& report) {
       return std::ranges::find(column.stretches, state, &Stretch::state) != column.stretches.end();
     });
   };
-  const std::string what = "that " + reports::violation_in_words(report.options.property);
+  const std::string what = "that " + reports::describe_violation(report.options.property);
   const bool open = envelope.undecided() || envelope.interrupted;
   if (!seen(PointState::unsafe)) {
     if (!seen(PointState::safe)) return "Nothing is known: no point was decided.";
@@ -140,7 +140,7 @@ std::string page_of(const EnvelopeReport& report) {
     columns.push_back(line_of(envelope, envelope.columns[i]));
   }
   return reports::render_page(page_files::envelope_html, report.base.lock + ": safety envelope",
-                              reports::PageMay::nothing,
+                              reports::PagePolicy::nothing,
                               {{"runs", reports::counted(report.options.seeds, "run")},
                                {"property", report.options.property},
                                {"lock", report.base.lock},

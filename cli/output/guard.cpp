@@ -22,7 +22,7 @@ struct CommandPaths {
 
 void add_check_inputs(const CheckRequest& request, std::vector<fs::path>& inputs) {
   for (const std::string& path : request.files) {
-    const auto files = files_of(fs::path(path)).value_or(std::vector<fs::path>());
+    const auto files = input_files(fs::path(path)).value_or(std::vector<fs::path>());
     inputs.insert(inputs.end(), files.begin(), files.end());
   }
   for (const std::string& pattern : request.lines) {

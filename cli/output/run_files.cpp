@@ -97,7 +97,7 @@ reports::Background background_of(const Outcome& outcome, const NamedScenario& s
   const bool token = scenario.resource == ResourcePolicy::fence_all &&
                      outcome.scenario.resource == ResourcePolicy::none;
   if (token) background.remedy = "With a fencing token";
-  background.mended = std::make_shared<const Outcome>(watched_run(scenario));
+  background.fixed_outcome = std::make_shared<const Outcome>(watched_run(scenario));
   return background;
 }
 

@@ -187,7 +187,7 @@ CampaignHead campaign_head(const DrawOptions& options, const std::string& strate
   CampaignHead head;
   head.build = build_identity();
   head.settings = write_draw_settings({strategy, options.faults, to_text(options.fault_every)});
-  if (draws_usual_trials(options) && !options.given.empty()) {
+  if (uses_default_faults(options) && !options.given.empty()) {
     head.settings += fmt::format("# as given: {}\n", fmt::join(options.given, ", "));
   }
   head.settings += write_scenario(options.base);

@@ -48,8 +48,8 @@ std::vector<std::string> coverage_gaps(const FinishedSweep& sweep) {
   if (lost && backend->claims.guarded_store && base.resource != ResourcePolicy::same_store) {
     gaps.emplace_back("data in the lock's own store, which this lock can guard: --resource RP4");
   }
-  if (draws_usual_trials(sweep.options)) {
-    const TrialNames names = usual_trials_of(base);
+  if (uses_default_faults(sweep.options)) {
+    const FaultClassNames names = default_fault_names(base);
     if (!names.left_out.empty()) {
       gaps.push_back(
           fmt::format("what locks of its kind do not bear: {}", fmt::join(names.left_out, "; ")));

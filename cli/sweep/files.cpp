@@ -45,9 +45,9 @@ std::string odds_text(const FinishedSweep& sweep, const PropertyCount& count) {
 std::string drawn(const FinishedSweep& sweep) {
   const DrawOptions& options = sweep.options;
   if (!sweep.drawn.empty()) return "Faults " + sweep.drawn + " on average.";
-  if (draws_usual_trials(options)) {
+  if (uses_default_faults(options)) {
     return fmt::format("In each run one of these, aimed at the lock: {}.",
-                       fmt::join(usual_trials_of(options.base).tried, "; "));
+                       fmt::join(default_fault_names(options.base).tried, "; "));
   }
   if (options.faults.empty() && options.base.faults.empty()) return "Without faults.";
   if (options.faults.empty()) return "The faults are those of the scenario.";
@@ -124,9 +124,9 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
   reports::SweepSummary summary;
   summary.what = fmt::format("{} {}, {}, {}", base.lock, base.workload, name_of(base.resource),
                              reports::counted(static_cast<std::uint64_t>(base.clients), "client"));
-  if (draws_usual_trials(sweep.options)) {
+  if (uses_default_faults(sweep.options)) {
     summary.what = fmt::format("{} under what a right lock bears", base.lock);
-    summary.tried = fmt::format("{}", fmt::join(usual_trials_of(base).tried, "; "));
+    summary.tried = fmt::format("{}", fmt::join(default_fault_names(base).tried, "; "));
   }
   if (sweep.shard.count > 1) {
     summary.what += fmt::format(", shard {} of {}", sweep.shard.index + 1, sweep.shard.count);

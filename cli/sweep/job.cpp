@@ -134,7 +134,7 @@ class Work {
     sweeping.bounds = job_.bounds;
     sweeping.count_states = !terminal_.quiet;  // Progress tells of them
     sweeping.interrupted = &interrupt_.flag();
-    if (draws_usual_trials(job_.options)) sweeping.met = trial_met_hold;
+    if (uses_default_faults(job_.options)) sweeping.met = default_fault_affected_hold;
     return sweeping;
   }
 
@@ -244,7 +244,8 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   if (!options) return complain(options.error());
   options->swarm = true;
   // The other strategies aim faults themselves.
-  if (request.strategy != "swarm" && draws_usual_trials(*options)) options->faults = usual_kinds();
+  if (request.strategy != "swarm" && uses_default_faults(*options))
+    options->faults = fallback_fault_kinds();
   SweepJob job;
   job.options = std::move(*options);
   job.strategy = request.strategy;

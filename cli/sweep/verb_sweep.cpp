@@ -169,7 +169,7 @@ SweepRequest with_usual_faults(SweepRequest request) {
   const std::string& lock = request.scenario.lock;
   const bool is_lock = find_backend(lock) != nullptr || workers::names_program(lock);
   if (is_lock && request.scenario.faults.empty()) {
-    request.scenario.faults = {std::string(usual_faults)};
+    request.scenario.faults = {std::string(default_faults_name)};
   }
   return request;
 }

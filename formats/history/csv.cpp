@@ -65,7 +65,7 @@ std::optional<Header> find_header(std::string_view text) {
   std::size_t begin = 0;
   for (std::size_t number = 0; number < lines_above_header && begin < text.size(); ++number) {
     const std::string_view line = text.substr(begin, text.find('\n', begin) - begin);
-    const Header here{number, begin, separator_of(line)};
+    const Header here{number, begin, detect_separator(line)};
     begin += line.size() + 1;
     if (line.size() > 10'000 || line.find('{') != std::string_view::npos) continue;
     TableRows rows(line, here.separator);
@@ -126,7 +126,7 @@ bool is_row_of_totals(std::span<const Cell> row) {
   if (!std::all_of(row.begin() + 1, row.end(), is_sum)) return false;
   constexpr std::string_view words =
       " total totals grandtotal sum summe gesamt totale итого 合计 合計 ";
-  return words.find(" " + plain_word(row.front().text) + " ") != std::string_view::npos;
+  return words.find(" " + fold_word(row.front().text) + " ") != std::string_view::npos;
 }
 
 class TableReader {
@@ -184,7 +184,7 @@ bool begins_as_history_csv(std::string_view text) {
 std::optional<FileError> missing_history_column(std::string_view text) {
   TextLines lines(text.substr(0, 65536));
   for (auto line = lines.next(); line && line->at.line <= lines_above_header; line = lines.next()) {
-    TableRows rows(line->text, separator_of(line->text));
+    TableRows rows(line->text, detect_separator(line->text));
     const std::vector<Column> columns = columns_of(rows.next().value_or(std::span<const Cell>()));
     std::vector<std::string_view> missing;
     for (const auto& [field, name] :

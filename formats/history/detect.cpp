@@ -140,7 +140,7 @@ FileResult<std::string> read_file(
 
 FileResult<HistoryFile> read_operations(std::string_view content, EdnKeys keys) {
   if (!begins_as_history_proto(content)) {
-    if (const std::optional<std::string> plain = readable_text(content)) {
+    if (const std::optional<std::string> plain = decode_text(content)) {
       return read_operations(*plain, keys);
     }
   }
@@ -153,14 +153,14 @@ FileResult<HistoryFile> read_operations(std::string_view content, EdnKeys keys) 
   return file;
 }
 
-FileResult<HistoryFile> read_recording(std::string_view content, const RecordingTerms& terms) {
+FileResult<HistoryFile> read_recording(std::string_view content, const RecordingOptions& terms) {
   const EdnKeys keys = terms.keyed ? EdnKeys::independent : EdnKeys::none;
   FileResult<HistoryFile> file = read_operations(content, keys);
   if (!file) return file;
   if (const FileResult<void> filled = fill_gaps(*file, terms.gaps); !filled) {
     return misread(filled.error());
   }
-  if (const FileResult<void> settled = settle(*file, terms); !settled) {
+  if (const FileResult<void> settled = normalize_recording(*file, terms); !settled) {
     return misread(settled.error());
   }
   if (const FileResult<void> calls = check_calls(*file); !calls) return misread(calls.error());
@@ -179,10 +179,10 @@ FileResult<std::string> read_history_content(const std::filesystem::path& path,
   }
   const auto begins_well = [&](std::string_view beginning) {
     if (is_gzip(beginning) || begins_as_history_proto(beginning)) return FileResult<void>();
-    const std::optional<std::string> plain = readable_text(beginning, code_page);
+    const std::optional<std::string> plain = decode_text(beginning, code_page);
     const FileResult<HistoryFormat> format = detect_history(plain ? *plain : beginning);
     const std::string_view text = plain ? std::string_view(*plain) : beginning;
-    if (begins_in_lines(text) || log_kind_of(text) != nullptr) return FileResult<void>();
+    if (starts_like_log(text) || detect_log_kind(text) != nullptr) return FileResult<void>();
     return format ? FileResult<void>() : FileResult<void>(misread(format.error()));
   };
   FileResult<std::string> content = read_file(path, begins_well);
@@ -192,7 +192,7 @@ FileResult<std::string> read_history_content(const std::filesystem::path& path,
     if (const FileResult<void> ok = begins_well(*content); !ok) return misread(ok.error());
   }
   if (!content || begins_as_history_proto(*content)) return content;
-  if (std::optional<std::string> plain = readable_text(*content, code_page)) {
+  if (std::optional<std::string> plain = decode_text(*content, code_page)) {
     content = std::move(*plain);
   }
   return content;

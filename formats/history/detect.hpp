@@ -53,7 +53,7 @@ FileResult<HistoryFile> read_operations(std::string_view content, EdnKeys keys =
 
 /// Reads a history of any format, settles what it leaves open (settle), and checks its calls and
 /// replies (check_calls).
-FileResult<HistoryFile> read_recording(std::string_view content, const RecordingTerms& terms);
+FileResult<HistoryFile> read_recording(std::string_view content, const RecordingOptions& terms);
 
 /// The same on ordinary terms.
 FileResult<HistoryFile> read_history(std::string_view content, EdnKeys keys = EdnKeys::none);

@@ -136,14 +136,14 @@ std::optional<FileError> read_integer(const Edn& edn, std::string_view name, std
 }
 
 /// A whole number, or a date with its time.
-std::optional<FileError> read_time(const Edn& edn, Op& op, std::optional<int>& east) {
+std::optional<FileError> read_time(const Edn& edn, Op& op, std::optional<int>& utc_offset_minutes) {
   if (const auto* text = std::get_if<std::string>(&edn.held)) {
-    const std::optional<ClockText> clock = read_clock(*text);
+    const std::optional<Timestamp> clock = parse_timestamp(*text);
     if (!clock || clock->length != text->size()) {
       return FileError{edn.at, "expected :time to be a whole number or a date with its time"};
     }
     op.time = WorldTime(Duration(clock->ns));
-    east = clock->east.value_or(0);
+    utc_offset_minutes = clock->utc_offset_minutes.value_or(0);
     return std::nullopt;
   }
   std::int64_t number = 0;
@@ -154,7 +154,7 @@ std::optional<FileError> read_time(const Edn& edn, Op& op, std::optional<int>& e
 
 struct Seen {
   ProcessNames& processes;
-  std::optional<int>& east;
+  std::optional<int>& utc_offset_minutes;
   bool process = false;
   bool type = false;
   bool f = false;
@@ -175,7 +175,7 @@ std::optional<FileError> read_field(const std::string& name, const Edn& edn, Op&
     seen.f = true;
     op.f = text_from(edn);
   } else if (name == "time") {
-    error = read_time(edn, op, seen.east);
+    error = read_time(edn, op, seen.utc_offset_minutes);
   } else if (name == "index") {
     error = read_integer(edn, name, number);
   } else if (name == "token") {
@@ -240,7 +240,8 @@ FileResult<HistoryFile> read_history_edn(std::string_view text, EdnKeys keys,
     FileResult<std::optional<Edn>> edn = *inside ? reader.next_item() : reader.next();
     if (!edn) return misread(edn.error());
     if (!edn->has_value()) break;
-    FileResult<Op> op = op_from(**edn, keys, {processes == nullptr ? own : *processes, file.east});
+    FileResult<Op> op =
+        op_from(**edn, keys, {processes == nullptr ? own : *processes, file.utc_offset_minutes});
     if (!op) return misread(op.error());
     op->index = static_cast<std::int64_t>(file.history.size());
     file.history.push_back(std::move(*op));

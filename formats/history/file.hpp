@@ -38,10 +38,10 @@ struct HistoryFile {
   std::vector<std::string> notes{};
   /// Why it can't be said that no two held a lock at once, even where none are seen to: one
   /// sentence each.
-  std::vector<std::string> doubts{};
+  std::vector<std::string> ambiguities{};
   std::vector<Unsettled> unsettled{};
   /// Times are instants since 1970; the file tells them so many minutes east of UTC.
-  std::optional<int> east{};
+  std::optional<int> utc_offset_minutes{};
   /// Whose clock told the times of a process, where the file says so.
   std::map<std::int64_t, std::string> clocks{};
   /// What fill_gaps is to settle, and which stands first in the file's dates, where one says so.

@@ -115,7 +115,8 @@ bool begins_as_history_log(std::string_view text) {
   const std::string_view line = text.substr(first, text.find('\n', first) - first);
   if (operation_in(line)) return true;
   const std::size_t jepsens = text.substr(0, 100'000).find("jepsen.");
-  return jepsens != std::string_view::npos && (has_level(line) || read_clock(line).has_value());
+  return jepsens != std::string_view::npos &&
+         (has_level(line) || parse_timestamp(line).has_value());
 }
 
 FileResult<HistoryFile> read_history_log(std::string_view text) {
@@ -134,9 +135,9 @@ FileResult<HistoryFile> read_history_log(std::string_view text) {
     }
     FileResult<Op> op = op_from(line, *found);
     if (!op) return misread(op.error());
-    if (const std::optional<ClockText> clock = read_clock(line.text); clock && *found > 0) {
+    if (const std::optional<Timestamp> clock = parse_timestamp(line.text); clock && *found > 0) {
       op->time = WorldTime(Duration(clock->ns));
-      file.east = clock->east.value_or(0);
+      file.utc_offset_minutes = clock->utc_offset_minutes.value_or(0);
     }
     op->index = static_cast<std::int64_t>(file.history.size());
     file.history.push_back(std::move(*op));

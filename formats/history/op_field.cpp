@@ -93,7 +93,7 @@ bool read_number(std::string_view text, std::int64_t& out) {
 bool is_missing(std::string_view text) {
   if (!text.empty() && text.front() >= '0' && text.front() <= '9') return false;
   if (text.find_first_not_of("-?. ") == std::string_view::npos) return true;
-  const std::string plain = plain_word(text);
+  const std::string plain = fold_word(text);
   // Excel errors
   if (text.starts_with('#')) return list_contains("div0 ref value name num na null", plain);
   return list_contains("na nan null none nil inf infinity", plain);
@@ -134,7 +134,7 @@ std::optional<NamedField> field_named(std::string_view name) {
     return std::nullopt;
   };
   if (const auto exact = find(name)) return exact;
-  const std::string plain = plain_word(name);
+  const std::string plain = fold_word(name);
   if (const auto known = find(plain)) return known;
   for (const auto& [means, names] : field_aliases) {
     if (list_contains(names, plain)) return means;
@@ -173,9 +173,9 @@ bool OpFieldParser::read_time(std::int64_t unit, std::string_view text, Op& op) 
   if (whole && unit > 0) {
     if (*whole > INT64_MAX / unit || *whole < INT64_MIN / unit) return false;
     op.time = WorldTime(Duration(*whole * unit));
-  } else if (const std::optional<ClockText> clock = read_clock(text);
+  } else if (const std::optional<Timestamp> clock = parse_timestamp(text);
              clock && clock->length == text.size()) {
-    if (!has_dates_) utc_offset_minutes_ = clock->east.value_or(0);
+    if (!has_dates_) utc_offset_minutes_ = clock->utc_offset_minutes.value_or(0);
     has_dates_ = true;
     op.time = WorldTime(Duration(clock->ns));
     if (clock->open.order == DayOrder::open) {
@@ -263,7 +263,7 @@ void OpFieldParser::end(HistoryFile& file) {
     file.gaps.push_back(std::move(gap));
   }
   gaps_.clear();
-  if (has_dates_) file.east = utc_offset_minutes_;
+  if (has_dates_) file.utc_offset_minutes = utc_offset_minutes_;
   if (dates_ != DayOrder::settled) file.dates = dates_;
 }
 

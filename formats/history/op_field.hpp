@@ -60,7 +60,9 @@ class OpFieldParser {
   bool read_time(std::int64_t unit, std::string_view text, Op& op);
   void read_process(std::string_view text, Op& op, ProcessNames& processes);
 
-  std::string_view name_in(std::string_view text) { return exact_ ? text : bare_name(text, copy_); }
+  std::string_view name_in(std::string_view text) {
+    return exact_ ? text : clean_name(text, copy_);
+  }
 
   bool exact_ = false;
   bool has_dates_ = false;      // a time had a date, so all times are Unix times

@@ -80,7 +80,7 @@ bool list_contains(std::string_view list, std::string_view word) {
 }
 
 std::optional<OpType> type_from_synonym(std::string_view word) {
-  const std::string plain = plain_word(word);
+  const std::string plain = fold_word(word);
   for (const auto& [type, names] : type_synonyms) {
     if (list_contains(names, plain)) return type;
   }
@@ -88,7 +88,7 @@ std::optional<OpType> type_from_synonym(std::string_view word) {
 }
 
 std::string_view lock_operation_from_synonym(std::string_view word) {
-  const std::string plain = plain_word(word);
+  const std::string plain = fold_word(word);
   if (list_contains(acquire_synonyms, plain)) return "acquire";
   return list_contains(release_synonyms, plain) ? "release" : "";
 }

@@ -28,12 +28,12 @@ HistoryParts::HistoryParts(const std::string& path, std::size_t events)
   std::string beginning(4096, '\0');
   in_.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
   beginning.resize(static_cast<std::size_t>(in_.gcount()));
-  is_array_ = can_be_lines(beginning);
+  is_array_ = is_array_of_lines(beginning);
   in_.clear();
   in_.seekg(0);
 }
 
-bool HistoryParts::can_be_lines(std::string_view beginning) {
+bool HistoryParts::is_array_of_lines(std::string_view beginning) {
   return beginning.starts_with("[\n{\"") &&
          beginning.substr(0, beginning.find('\n', 2)).ends_with("},");
 }
@@ -118,7 +118,7 @@ HistoryFile HistoryParts::take_part(bool all) {
   HistoryFile& file = stream_.file();
   HistoryFile part;
   part.notes = file.notes;
-  part.east = file.east;
+  part.utc_offset_minutes = file.utc_offset_minutes;
   if (all) {
     part.history = std::move(file.history);
     part.places = std::move(file.places);

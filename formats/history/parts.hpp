@@ -22,7 +22,7 @@ class HistoryParts {
   explicit HistoryParts(const std::string& path, std::size_t events = 200'000);
 
   /// True for a JSON array with one object per line, which can be read like JSON Lines.
-  static bool can_be_lines(std::string_view beginning);
+  static bool is_array_of_lines(std::string_view beginning);
 
   /// Returns the next part in file order, or nothing at the end. Locks may still be held at the end
   /// of the last part. Fails if the file cannot be split: its times decrease, a release precedes

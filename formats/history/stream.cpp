@@ -53,7 +53,7 @@ FileResult<void> HistoryStream::add(std::string_view piece) {
     if (!begun) return begun;
   }
   if (*format_ == HistoryFormat::json) {
-    if (!plain_lines(piece)) return take_objects();
+    if (!normalize_lines(piece)) return take_objects();
     return misread(next_, "text like this can't be read in pieces");
   }
   const std::string_view fresh = std::string_view(rest_).substr(scanned_);
@@ -77,7 +77,7 @@ FileResult<void> HistoryStream::end() {
 
 FileResult<void> HistoryStream::begin() {
   if (rest_.starts_with("\xEF\xBB\xBF")) rest_.erase(0, 3);
-  if (!is_gzip(rest_) && readable_text(rest_) != plain_lines(rest_)) {
+  if (!is_gzip(rest_) && decode_text(rest_) != normalize_lines(rest_)) {
     return misread(Place{0, 0, 0}, "text like this can't be read while it grows",
                    "write UTF-8 with lines that end in \\n, or leave --follow out");
   }
@@ -114,7 +114,7 @@ FileResult<void> HistoryStream::take(std::size_t size, bool over) {
     return misread(Place{line_ + 1, 1, byte_}, "text in a code page can't be read while it grows",
                    "write UTF-8, or leave --follow out");
   }
-  if (std::optional<std::string> plain = plain_lines(text)) text = std::move(*plain);
+  if (std::optional<std::string> plain = normalize_lines(text)) text = std::move(*plain);
   rest_.erase(0, size);
   scanned_ -= std::min(scanned_, size);
   return *format_ == HistoryFormat::jsonl ? take_lines(text) : take_others(text, over);
@@ -182,7 +182,7 @@ FileResult<void> HistoryStream::take_whole(std::string_view text, bool over) {
     error.at = moved(error.at);
     return misread(std::move(error));
   }
-  if (read_now->east) file().east = read_now->east;
+  if (read_now->utc_offset_minutes) file().utc_offset_minutes = read_now->utc_offset_minutes;
   for (std::string& note : read_now->notes) add_note(file(), std::move(note));
   for (std::size_t i = 0; i < read_now->history.size(); ++i) {
     Op& op = file().history.emplace_back(std::move(read_now->history[i]));

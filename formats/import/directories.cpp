@@ -53,7 +53,7 @@ bool collect_files(const fs::path& directory, DirectoryFiles& found, int depth =
 
 }  // namespace
 
-FileResult<std::vector<fs::path>> files_of(const fs::path& path) {
+FileResult<std::vector<fs::path>> input_files(const fs::path& path) {
   std::error_code error;
   if (!fs::is_directory(path, error)) return std::vector<fs::path>{path};
   DirectoryFiles found;

@@ -16,7 +16,7 @@ namespace {
 
 class GapFiller {
  public:
-  GapFiller(HistoryFile& file, const GapTerms& options) : file_(file), options_(options) {
+  GapFiller(HistoryFile& file, const GapOptions& options) : file_(file), options_(options) {
     for (EventGap& gap : file.gaps) {
       if (gap.of == EventGap::Of::type) types_.emplace(gap.event, &gap);
       if (gap.of == EventGap::Of::process) processes_.emplace(gap.event, &gap);
@@ -251,7 +251,7 @@ class GapFiller {
   }
 
   HistoryFile& file_;
-  const GapTerms& options_;
+  const GapOptions& options_;
   std::map<std::size_t, const EventGap*> types_;  // by event
   std::map<std::size_t, const EventGap*> processes_;
   std::vector<std::size_t> order_;
@@ -268,7 +268,7 @@ void apply_word_map(HistoryFile& file, const std::map<std::string, std::string>&
 
 }  // namespace
 
-FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& options) {
+FileResult<void> fill_gaps(HistoryFile& file, const GapOptions& options) {
   apply_word_map(file, options.words);
   if (file.gaps.empty()) return {};
   FileResult<void> filled = GapFiller(file, options).fill();

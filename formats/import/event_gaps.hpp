@@ -10,7 +10,7 @@
 
 namespace lockstep {
 
-struct GapTerms {
+struct GapOptions {
   std::optional<bool> day_first{};             // the order in ambiguous dates
   std::map<std::string, std::string> words{};  // maps the file's words to known ones (--word)
 };
@@ -24,7 +24,7 @@ struct GapTerms {
 /// - In 5/12/26, the day comes first if another date proves it, or if the dates are then closer
 ///   together.
 /// Fails if a field cannot be inferred. The error says how to provide it.
-FileResult<void> fill_gaps(HistoryFile& file, const GapTerms& options = {});
+FileResult<void> fill_gaps(HistoryFile& file, const GapOptions& options = {});
 
 /// The error for a field that cannot be inferred.
 FileError unresolved_gap_error(const EventGap& gap);

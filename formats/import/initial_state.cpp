@@ -70,7 +70,7 @@ std::vector<Op> first_releases(const History& history) {
 
 }  // namespace
 
-std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& history) {
+std::map<std::string, std::vector<OpValue>> possible_initial_values(const History& history) {
   std::map<std::string, std::vector<OpValue>> values;
   std::set<std::string> written;
   // processes whose open call began before the key's first write completed
@@ -94,7 +94,7 @@ std::map<std::string, std::vector<OpValue>> possible_beginnings(const History& h
   return values;
 }
 
-void begin_with(HistoryFile& file, const std::map<std::string, OpValue>& values) {
+void prepend_initial_writes(HistoryFile& file, const std::map<std::string, OpValue>& values) {
   const bool texts = std::any_of(file.history.begin(), file.history.end(), [](const Op& op) {
     return op.f == "put" || op.f == "get" || op.f == "append";
   });
@@ -105,7 +105,7 @@ void begin_with(HistoryFile& file, const std::map<std::string, OpValue>& values)
   prepend_operations(file, std::move(writes));
 }
 
-void begin_held(HistoryFile& file) {
+void prepend_initial_acquires(HistoryFile& file) {
   std::vector<Op> acquires;
   for (Op& release : first_releases(file.history)) {
     if (release.owner.empty()) release.owner = "process " + std::to_string(release.process);
@@ -117,11 +117,11 @@ void begin_held(HistoryFile& file) {
   prepend_operations(file, std::move(acquires));
 }
 
-bool may_begin_held(const History& history) {
+bool starts_with_release(const History& history) {
   return !first_releases(history).empty();
 }
 
-std::map<std::string, OpValue> each_key(const History& history, const OpValue& value) {
+std::map<std::string, OpValue> value_for_each_key(const History& history, const OpValue& value) {
   std::map<std::string, OpValue> values;
   for (const Op& op : history) {
     if (op.process != nemesis_process) values.emplace(op.key, value);

@@ -75,19 +75,20 @@ bool has_one_line(std::string_view content) {
 
 class FilesReader {
  public:
-  explicit FilesReader(const ReadingTerms& options) : options_(options) {}
+  explicit FilesReader(const ImportOptions& options) : options_(options) {}
 
   tl::expected<RecordedFiles, UnreadableFile> read(const std::vector<std::string>& paths) {
     for (const std::string& path : paths) {
-      for (const fs::path& file : files_of(path).value_or(std::vector<fs::path>())) {
+      for (const fs::path& file : input_files(path).value_or(std::vector<fs::path>())) {
         ++files_per_base_name_[name_before_rotation(file.string())];
       }
     }
     for (const std::string& path : paths) {
-      const FileResult<std::vector<fs::path>> files = files_of(path);
+      const FileResult<std::vector<fs::path>> files = input_files(path);
       if (!files) return unreadable({path}, files.error());
       const bool chosen = files->size() == 1;
-      if (options_.in_brief && chosen && paths.size() == 1 && add_long_log(files->front()))
+      if (options_.skip_regular_holds && chosen && paths.size() == 1 &&
+          add_long_log(files->front()))
         continue;
       for (const fs::path& file : *files) {
         if (auto added = add({file.string()}, chosen); !added) return tl::unexpected(added.error());
@@ -155,7 +156,7 @@ class FilesReader {
     const bool history =
         options_.lines.empty() && format && begins_with_operation(*format, source.content);
     if (!history) {
-      const LogKind* kind = options_.lines.empty() ? log_kind_of(source.content) : nullptr;
+      const LogKind* kind = options_.lines.empty() ? detect_log_kind(source.content) : nullptr;
       const std::string name = name_before_rotation(source.path);
       const bool deferred =
           kind != nullptr && files_per_base_name_[name] > 1;  // read in add_rotated
@@ -183,7 +184,7 @@ class FilesReader {
         error = {whole_file, "nothing in it tells of a lock", no_lock_advice};
       } else if (const auto column = missing_history_column(source.content); column && !format) {
         error = *column;
-      } else if (begins_in_lines(source.content)) {
+      } else if (starts_like_log(source.content)) {
         error = has_one_line(source.content)
                     ? FileError{whole_file, "there is one line in it, and that tells of no lock"}
                     : FileError{whole_file, "nothing in it tells of a lock", no_lock_advice};
@@ -235,7 +236,7 @@ class FilesReader {
   void report_empty_files(RecordedFiles& all) const {
     for (const auto& [source, chosen] : empty_) {
       if (is_of_another_host(source, chosen, all.sources)) {
-        all.file.doubts.push_back(
+        all.file.ambiguities.push_back(
             fmt::format("{} is empty: what its host did is not known", source.path));
       } else {
         all.file.notes.push_back(fmt::format("{} is empty", source.path));
@@ -253,15 +254,15 @@ class FilesReader {
     for (const auto& [name, files] : rotated_) {
       std::vector<LogPart> parts;
       for (const std::size_t file : files) parts.push_back({file, sources_[file].content});
-      const LogKind* kind = options_.lines.empty() ? log_kind_of(parts.front().text) : nullptr;
-      if (parts.size() > 1 && put_in_sequence(parts)) {
+      const LogKind* kind = options_.lines.empty() ? detect_log_kind(parts.front().text) : nullptr;
+      if (parts.size() > 1 && sort_rotated_parts(parts)) {
         for (const std::size_t file : files)
           hosts_[file] = fs::path(name.first).filename().string();
         notes_.push_back(fmt::format(
             "{} files from {} to {} are taken for one log that was rotated", parts.size(),
             sources_[parts.front().file].path, sources_[parts.back().file].path));
         continued_ += parts.size() - 1;
-        if (kind != nullptr) add(read_in_sequence(*kind, parts));
+        if (kind != nullptr) add(read_rotated_parts(*kind, parts));
       } else if (kind != nullptr) {
         for (const LogPart& part : parts) add(kind->read(part.text), part.file);
       }
@@ -288,9 +289,9 @@ class FilesReader {
                          std::make_move_iterator(log.events.end()));
     }
     for (std::string& note : log.notes) log_.notes.push_back(std::move(note));
-    for (std::string& doubt : log.doubts) log_.doubts.push_back(std::move(doubt));
+    for (std::string& doubt : log.ambiguities) log_.ambiguities.push_back(std::move(doubt));
     for (Unsettled& one : log.unsettled) log_.unsettled.push_back(std::move(one));
-    if (!log_.east) log_.east = log.east;
+    if (!log_.utc_offset_minutes) log_.utc_offset_minutes = log.utc_offset_minutes;
   }
 
   void translate(LockEvent& event) const {
@@ -306,7 +307,8 @@ class FilesReader {
   }
 
   /// Bounds the clock skew between the hosts that hold locks, from the messages in their logs.
-  std::optional<ClockBound> clock_skew_from_messages(const std::vector<SourceFile>& sources) const {
+  std::optional<ClockSkewBound> clock_skew_from_messages(
+      const std::vector<SourceFile>& sources) const {
     constexpr std::size_t most_hosts = 50;
     if (hosts_.size() < 2) return std::nullopt;
     std::set<std::string> hosts;
@@ -318,7 +320,7 @@ class FilesReader {
         lines.push_back(std::move(line));
       }
     }
-    return clock_bound(lines, {hosts.begin(), hosts.end()});
+    return clock_skew_bound(lines, {hosts.begin(), hosts.end()});
   }
 
   /// Names the hosts of web-1/app.log and web-2/app.log after the last path component that differs.
@@ -376,10 +378,10 @@ class FilesReader {
       std::vector<std::string> names;
       for (const SourceFile& source : all.sources) names.push_back(source.path);
       for (const auto& [file, name] : hosts_) {
-        hear_other_lines(log_, file, all.sources[file].content, hosts_.size() > 1);
+        add_time_context(log_, file, all.sources[file].content, hosts_.size() > 1);
       }
-      put_on_one_calendar(log_, names, options_.recording.gaps.day_first);
-      doubt_silent_hosts(log_, names);
+      infer_dates(log_, names, options_.recording.gaps.day_first);
+      report_disjoint_time_ranges(log_, names);
       all.clocks = clock_skew_from_messages(all.sources);
       if (all.clocks) {
         notes_.push_back(
@@ -388,9 +390,9 @@ class FilesReader {
                         std::chrono::ceil<std::chrono::milliseconds>(all.clocks->most).count(),
                         all.clocks->message));
       }
-      if (!options_.reentrant) doubt_nested_holds(log_);
-      if (options_.lines.empty()) settle_names(log_);
-      if (hosts_.size() > 1) tell_what_cannot_meet(log_, names);
+      if (!options_.reentrant) report_nested_holds(log_);
+      if (options_.lines.empty()) resolve_names(log_);
+      if (hosts_.size() > 1) report_disjoint_holds(log_, names);
       FileResult<HistoryFile> file = lock_history(std::move(log_));
       if (!file) return fail(file.error());
       if (all.writers > 1) loosen_ties(*file);  // equal times in two files have no known order
@@ -402,13 +404,13 @@ class FilesReader {
       return fail(put.error());
     }
     if (all.file.history.empty() && all.of_locks) {
-      all.file.doubts.emplace_back(
+      all.file.ambiguities.emplace_back(
           "the lines tell only that a lock was refused or waited for, not who had it: add the log "
           "of whoever did, or lines of lower levels such as INFO");
     } else if (all.file.history.empty()) {
       return fail({Place{1, 1, 0}, "there is no operation in this history"});
     }
-    if (FileResult<void> settled = settle(all.file, options_.recording); !settled) {
+    if (FileResult<void> settled = normalize_recording(all.file, options_.recording); !settled) {
       return fail(settled.error());
     }
     if (FileResult<void> calls = check_calls(all.file); !calls) return fail(calls.error());
@@ -449,20 +451,21 @@ class FilesReader {
         all.file.places.push_back(one.file.places[i]);
       }
       for (std::string& note : one.file.notes) add_note(all.file, std::move(note));
-      for (std::string& doubt : one.file.doubts) all.file.doubts.push_back(std::move(doubt));
+      for (std::string& doubt : one.file.ambiguities)
+        all.file.ambiguities.push_back(std::move(doubt));
       for (Unsettled& one_more : one.file.unsettled) {
         all.file.unsettled.push_back(std::move(one_more));
       }
-      if (!all.file.east) all.file.east = one.file.east;
+      if (!all.file.utc_offset_minutes) all.file.utc_offset_minutes = one.file.utc_offset_minutes;
     }
     return {};
   }
 
-  const ReadingTerms& options_;
+  const ImportOptions& options_;
   std::vector<SourceFile> sources_;
   std::vector<SourceHistory> histories_;
   LockLog log_;
-  LeftOut left_out_;
+  OmittedCounts left_out_;
   std::size_t continued_ = 0;                 // the number of files that continue a rotated log
   std::map<std::size_t, std::string> hosts_;  // the host name of each log, by file index
   std::map<std::string, std::size_t>
@@ -476,7 +479,7 @@ class FilesReader {
 }  // namespace
 
 tl::expected<RecordedFiles, UnreadableFile> read_recorded_files(
-    const std::vector<std::string>& paths, const ReadingTerms& options) {
+    const std::vector<std::string>& paths, const ImportOptions& options) {
   return FilesReader(options).read(paths);
 }
 

@@ -29,7 +29,7 @@ FileResult<void> split_keys(HistoryFile& file, bool keyed) {
 /// Detects Unix times by their size, and converts times to nanoseconds. The guess can be wrong:
 /// Unix milliseconds, read as nanoseconds, are 17 to 67 minutes.
 void convert_time_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
-  if (file.east) return;  // the times were dates
+  if (file.utc_offset_minutes) return;  // the times were dates
   constexpr std::array<std::pair<std::int64_t, std::string_view>, 3> units = {
       {{1'000'000, "milliseconds"}, {1'000, "microseconds"}, {1, "nanoseconds"}}};
   const auto all_within = [&](std::int64_t least, std::int64_t most) {
@@ -49,7 +49,7 @@ void convert_time_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
   if (!unit) return;
   for (Op& op : file.history) op.time = WorldTime(Duration(nanos(op.time) * *unit));
   if (name.empty()) return;
-  file.east = 0;
+  file.utc_offset_minutes = 0;
   if (*unit == 1) return;
   add_note(file, fmt::format("times are taken for {} since 1970; if they are nanoseconds, add "
                              "--time-unit ns",
@@ -59,7 +59,7 @@ void convert_time_unit(HistoryFile& file, std::optional<std::int64_t> unit) {
 /// Maps each operation name that the model knows to itself. Tests the first event of each type,
 /// because the value may be in the call or in the reply.
 std::map<std::string, std::string> names_known_to_model(const History& history,
-                                                        const RecordingTerms& options) {
+                                                        const RecordingOptions& options) {
   std::map<std::string, std::string> names;
   if (!options.is_understood) return names;
   std::set<std::pair<std::string_view, OpType>> tested;
@@ -70,12 +70,12 @@ std::map<std::string, std::string> names_known_to_model(const History& history,
   return names;
 }
 
-void canonicalize_operations(HistoryFile& file, const RecordingTerms& options) {
+void canonicalize_operations(HistoryFile& file, const RecordingOptions& options) {
   std::map<std::string, std::string> meanings = names_known_to_model(file.history, options);
   for (Op& op : file.history) {
     if (op.f == "acquire" || op.f == "release" || op.process == nemesis_process) continue;
     const auto [meaning, is_new] = meanings.try_emplace(op.f);
-    if (is_new) meaning->second = operation_meant(op.f);
+    if (is_new) meaning->second = canonical_operation(op.f);
     if (meaning->second == op.f) continue;
     if (is_new) add_note(file, fmt::format("\"{:.60}\" is taken for {}", op.f, meaning->second));
     op.f = meaning->second;
@@ -149,10 +149,10 @@ void add_calls(HistoryFile& file) {
 
 }  // namespace
 
-std::string operation_meant(std::string_view f) {
+std::string canonical_operation(std::string_view f) {
   constexpr auto known = std::to_array<std::string_view>(
       {"acquire", "release", "renew", "read", "write", "cas", "get", "put", "append", "add"});
-  std::string plain = plain_word(f);
+  std::string plain = fold_word(f);
   if (std::find(known.begin(), known.end(), plain) != known.end()) return plain;
   const std::string_view act = lock_operation_from_synonym(f);
   return std::string(act.empty() ? f : act);
@@ -169,7 +169,7 @@ std::optional<std::size_t> first_out_of_order(const History& history) {
   return std::nullopt;
 }
 
-FileResult<void> settle(HistoryFile& file, const RecordingTerms& options) {
+FileResult<void> normalize_recording(HistoryFile& file, const RecordingOptions& options) {
   if (const FileResult<void> split = split_keys(file, options.keyed); !split) return split;
   convert_time_unit(file, options.unit);
   canonicalize_operations(file, options);

@@ -13,10 +13,10 @@
 
 namespace lockstep {
 
-struct RecordingTerms {
+struct RecordingOptions {
   bool keyed = false;                  // values are [key value]
   std::optional<std::int64_t> unit{};  // nanoseconds per unit of time
-  GapTerms gaps{};                     // applied to each file separately
+  GapOptions gaps{};                   // applied to each file separately
   bool sort_by_time = true;            // sort the events by time
   /// Returns true if the model accepts the event as it is. Its operation is then not renamed.
   std::function<bool(const Op&)> is_understood{};
@@ -30,10 +30,10 @@ struct RecordingTerms {
 /// - If the file has numeric values, a number in quotes is a number too.
 /// - If the file has no calls at all, each reply gets a call at the same time.
 /// - If times decrease, the events are sorted by time.
-FileResult<void> settle(HistoryFile& file, const RecordingTerms& options = {});
+FileResult<void> normalize_recording(HistoryFile& file, const RecordingOptions& options = {});
 
 /// Returns the canonical name of an operation, or `f` itself if it is unknown.
-std::string operation_meant(std::string_view f);
+std::string canonical_operation(std::string_view f);
 
 /// Returns the index of the first event whose time is earlier than a previous event's. Ignores
 /// events without a time.

@@ -24,7 +24,7 @@ std::optional<bool> direction_of(std::string_view word) {
       std::to_array<std::string_view>({"sent", "sending", "sends", "publishing", "published"});
   constexpr auto receives = std::to_array<std::string_view>(
       {"received", "receiving", "receives", "consumed", "consuming", "got"});
-  const std::string plain = plain_word(word);
+  const std::string plain = fold_word(word);
   if (std::ranges::find(sends, plain) != sends.end()) return true;
   if (std::ranges::find(receives, plain) != receives.end()) return false;
   return std::nullopt;
@@ -59,7 +59,7 @@ std::vector<MessageLine> message_lines(std::string_view text, const std::string&
   while (const std::optional<PlacedText> line = lines.next()) {
     if (found.size() >= max_message_lines || !may_mention_message(line->text)) continue;
     const LogRecord record = read_log_line(line->text, line->at);
-    if (!record.time || record.time->open.day != ClockDay::whole) continue;
+    if (!record.time || record.time->open.day != DateParts::whole) continue;
     std::optional<bool> sent;
     for (std::size_t at = 0; at < record.text.size();) {
       const std::size_t end = std::min(record.text.find(' ', at), record.text.size());
@@ -77,8 +77,8 @@ std::vector<MessageLine> message_lines(std::string_view text, const std::string&
   return found;
 }
 
-std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
-                                      const std::vector<std::string>& hosts) {
+std::optional<ClockSkewBound> clock_skew_bound(const std::vector<MessageLine>& lines,
+                                               const std::vector<std::string>& hosts) {
   struct Endpoints {
     const MessageLine* sent = nullptr;
     const MessageLine* received = nullptr;
@@ -98,7 +98,7 @@ std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
     const Duration latency = ends.received->time - ends.sent->time;
     if (latency < route.latency) route = {latency, id};
   }
-  std::optional<ClockBound> bound;
+  std::optional<ClockSkewBound> bound;
   bool differ = false;
   for (const std::string& one : hosts) {
     for (const std::string& other : hosts) {
@@ -108,8 +108,8 @@ std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
       const Duration most = std::max(route->second.latency, -route->second.latency);
       differ = differ || route->second.latency < Duration(0);
       if (bound && bound->most >= most) continue;
-      bound = ClockBound{.most = most,
-                         .message = fmt::format("{} from {} to {}", route->second.id, one, other)};
+      bound = ClockSkewBound{
+          .most = most, .message = fmt::format("{} from {} to {}", route->second.id, one, other)};
     }
   }
   if (bound) bound->differ = differ;

@@ -24,14 +24,14 @@ struct MessageLine {
 /// digit and at least four characters. `host` is the default for lines that name no host.
 std::vector<MessageLine> message_lines(std::string_view text, const std::string& host);
 
-struct ClockBound {
+struct ClockSkewBound {
   Duration most{};        // upper bound on the skew between any two hosts
   bool differ = false;    // a message arrived before it was sent, so the clocks certainly differ
   std::string message{};  // the message that sets the bound, with its sender and receiver
 };
 
 /// Returns nullopt unless every pair of `hosts` has exchanged messages in both directions.
-std::optional<ClockBound> clock_bound(const std::vector<MessageLine>& lines,
-                                      const std::vector<std::string>& hosts);
+std::optional<ClockSkewBound> clock_skew_bound(const std::vector<MessageLine>& lines,
+                                               const std::vector<std::string>& hosts);
 
 }  // namespace lockstep

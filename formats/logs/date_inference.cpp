@@ -87,7 +87,7 @@ class DateResolver {
     constexpr Duration few_weeks = days(60);
     EventList lines;
     for (LockEvent& event : log_.events) {
-      if (event.open.day == ClockDay::without_year) lines.push_back(&event);
+      if (event.open.day == DateParts::without_year) lines.push_back(&event);
     }
     if (lines.size() < 2) return;
     std::sort(lines.begin(), lines.end(),
@@ -110,8 +110,8 @@ class DateResolver {
     int later = 0;
     std::optional<WorldTime> before;
     for (LockEvent* event : lines) {
-      const bool time_only = event->open.day == ClockDay::none;
-      if (event->open.day == ClockDay::whole) continue;
+      const bool time_only = event->open.day == DateParts::none;
+      if (event->open.day == DateParts::whole) continue;
       const WorldTime logged = event->time;
       const bool rolled_over =
           before && *before - logged > (time_only ? one_day / 2 : 180 * one_day);
@@ -131,14 +131,14 @@ class DateResolver {
   TimeRange known_range() const {
     TimeRange range;
     for (const LockEvent& event : log_.events) {
-      const bool is_known = event.open.day == ClockDay::whole && event.time != WorldTime{} &&
+      const bool is_known = event.open.day == DateParts::whole && event.time != WorldTime{} &&
                             event.open.order != DayOrder::open;
       if (is_known) range.add(event.time);
     }
     return range;
   }
 
-  static bool has(const EventList& lines, ClockDay day) {
+  static bool has(const EventList& lines, DateParts day) {
     return std::ranges::any_of(lines,
                                [&](const LockEvent* event) { return event->open.day == day; });
   }
@@ -192,7 +192,7 @@ class DateResolver {
         const TimeRange& other = day_first ? as_read : swapped;
         if (!others.is_empty() && taken.gap_to(others) > one_day &&
             other.gap_to(others) < one_day) {
-          log_.doubts.push_back(
+          log_.ambiguities.push_back(
               fmt::format("{} is of the same day as the others only if its dates are written in "
                           "another order than theirs; if they are not, add --dates {}",
                           files_[file], day_first ? "day-first" : "month-first"));
@@ -220,7 +220,7 @@ class DateResolver {
     const TimeRange others = known_range();
     if (others.is_empty()) return;
     for (auto& [file, lines] : by_file_) {
-      if (!has(lines, ClockDay::without_year)) continue;
+      if (!has(lines, DateParts::without_year)) continue;
       const TimeRange logged = range_of(lines);
       std::pair<Duration, int> nearest(Duration::max(), 0);
       for (int year = year_of(others.first) - 1; year <= year_of(others.last) + 1; ++year) {
@@ -230,9 +230,9 @@ class DateResolver {
         nearest = std::min(nearest, one);
       }
       for (LockEvent* event : lines) {
-        if (event->open.day != ClockDay::without_year) continue;
+        if (event->open.day != DateParts::without_year) continue;
         event->time = years_later(event->time, nearest.second);
-        event->open.day = ClockDay::whole;
+        event->open.day = DateParts::whole;
       }
       note(fmt::format("{} names no year: it is taken for {}, as in the others", files_[file],
                        year_of(range_of(lines).first)));
@@ -242,11 +242,11 @@ class DateResolver {
   void resolve_days() {
     TimeRange others = known_range();
     for (const auto& [file, lines] : by_file_) {
-      if (others.is_empty() && has(lines, ClockDay::without_year)) others = range_of(lines);
+      if (others.is_empty() && has(lines, DateParts::without_year)) others = range_of(lines);
     }
     const bool dated = !others.is_empty();
     for (auto& [file, lines] : by_file_) {
-      if (!has(lines, ClockDay::none)) continue;
+      if (!has(lines, DateParts::none)) continue;
       const TimeRange logged = range_of(lines);
       if (!dated && others.is_empty()) {
         others = logged;
@@ -262,10 +262,10 @@ class DateResolver {
         if (within > 1) break;
       }
       if (dated && within > 1) {
-        log_.doubts.push_back(fmt::format(
+        log_.ambiguities.push_back(fmt::format(
             "{} names no day, and the other files tell of several: it can't be put beside them",
             files_[file]));
-        log_.unsettled.push_back({.file = file, .why = log_.doubts.back()});
+        log_.unsettled.push_back({.file = file, .why = log_.ambiguities.back()});
       }
       // If no file has a date, shift only a file that follows shortly after midnight.
       if (!dated && nearest.first > logged.gap_to(others) / 12) continue;
@@ -295,12 +295,12 @@ class DateResolver {
       }
     }
     if (!unknown.empty() && (others || unknown.size() > 1)) {
-      log_.doubts.push_back(fmt::format(
+      log_.ambiguities.push_back(fmt::format(
           "how far {} is from UTC is not known, or has several answers: such times can't be put "
           "beside others",
           *unknown.begin()));
       for (const std::size_t file : unknown_zone_files) {
-        log_.unsettled.push_back({.file = file, .why = log_.doubts.back()});
+        log_.unsettled.push_back({.file = file, .why = log_.ambiguities.back()});
       }
     }
     for (const std::size_t file : unzoned) {
@@ -310,7 +310,7 @@ class DateResolver {
       TimeRange named;
       for (const std::size_t other : zoned) named.add(range_of(by_file_[other]));
       if (!overlaps_in_another_zone(range_of(by_file_[file]), named)) continue;
-      log_.doubts.push_back(fmt::format(
+      log_.ambiguities.push_back(fmt::format(
           "{} names no time zone: in UTC it is of another time than the files that name "
           "theirs, and in another zone it may be of the same",
           files_[file]));
@@ -328,7 +328,7 @@ class DateResolver {
     return false;
   }
 
-  static std::string day_of(WorldTime time) { return clock_text(nanos(time)).substr(0, 10); }
+  static std::string day_of(WorldTime time) { return format_timestamp(nanos(time)).substr(0, 10); }
 
   void note(std::string text) { log_.notes.push_back(std::move(text)); }
 
@@ -340,7 +340,7 @@ class DateResolver {
 /// Whether all dates are complete and unambiguous, and either all or none have a time zone.
 bool has_complete_timestamps(const LockLog& log) {
   return std::ranges::all_of(log.events, [&](const LockEvent& event) {
-    return event.time != WorldTime{} && event.open.day == ClockDay::whole &&
+    return event.time != WorldTime{} && event.open.day == DateParts::whole &&
            event.open.order == DayOrder::settled && event.open.zone.empty() &&
            event.open.zoned == log.events.front().open.zoned;
   });
@@ -348,8 +348,8 @@ bool has_complete_timestamps(const LockLog& log) {
 
 }  // namespace
 
-void put_on_one_calendar(LockLog& log, const std::vector<std::string>& files,
-                         std::optional<bool> day_first) {
+void infer_dates(LockLog& log, const std::vector<std::string>& files,
+                 std::optional<bool> day_first) {
   if (!has_complete_timestamps(log)) DateResolver(log, files).resolve(day_first);
 }
 

@@ -18,7 +18,7 @@ namespace lockstep {
 ///
 /// Adds a note for each assumption, and an ambiguity for anything that cannot be resolved. `files`
 /// is indexed by the events' file numbers. `day_first`, if set, decides the order of 5/12/24.
-void put_on_one_calendar(LockLog& log, const std::vector<std::string>& files,
-                         std::optional<bool> day_first = {});
+void infer_dates(LockLog& log, const std::vector<std::string>& files,
+                 std::optional<bool> day_first = {});
 
 }  // namespace lockstep

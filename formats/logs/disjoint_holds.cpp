@@ -7,12 +7,12 @@
 
 namespace lockstep {
 
-void tell_what_cannot_meet(LockLog& log, std::span<const std::string> files) {
+void report_disjoint_holds(LockLog& log, std::span<const std::string> files) {
   const auto untimed = std::ranges::find_if(log.events, [](const LockEvent& event) {
     return event.act == LockAct::acquired && event.time == WorldTime{};
   });
   if (untimed != log.events.end()) {
-    log.doubts.push_back(fmt::format(
+    log.ambiguities.push_back(fmt::format(
         "line {} of {} has no time that can be read, and files are put in order by their times",
         untimed->at.line, files[untimed->at.file]));
   }

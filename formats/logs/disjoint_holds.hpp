@@ -10,6 +10,6 @@
 namespace lockstep {
 
 /// Adds an ambiguity if an acquisition has no time, and a note if no two hosts share a lock.
-void tell_what_cannot_meet(LockLog& log, std::span<const std::string> files);
+void report_disjoint_holds(LockLog& log, std::span<const std::string> files);
 
 }  // namespace lockstep

@@ -34,7 +34,7 @@ bool is_program_word(std::string_view word) {
       {"application", "app", "server", "service", "daemon", "program", "up", "instance"});
   constexpr auto ends = std::to_array<std::string_view>(
       {"Application", "App", "Server", "Service", "Worker", "Daemon", "Main"});
-  const std::string plain = plain_word(word);
+  const std::string plain = fold_word(word);
   return std::ranges::find(programs, plain) != programs.end() ||
          std::ranges::any_of(ends, [&](const std::string_view end) { return word.ends_with(end); });
 }
@@ -132,7 +132,7 @@ void LastActivity::observe(const LogRecord& record) {
   LockEvent& last = last_[owner];
   const bool first = last.at.line == 0 && last.time == WorldTime{};
   // Times without a date wrap at midnight, so for them the later line wins.
-  if (first || last.time <= event.time || event.open.day != ClockDay::whole)
+  if (first || last.time <= event.time || event.open.day != DateParts::whole)
     last = std::move(event);
 }
 

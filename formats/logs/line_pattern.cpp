@@ -79,11 +79,11 @@ class LinePattern::Matcher {
         }
         return false;
       case Kind::time: {
-        const std::optional<ClockText> time = read_clock(line_.substr(at));
+        const std::optional<Timestamp> time = parse_timestamp(line_.substr(at));
         if (!time || !matches(element + 1, at + time->length)) return false;
         parsed_.event.time = WorldTime(Duration(time->ns));
         parsed_.event.open = time->open;
-        parsed_.east = time->east;
+        parsed_.utc_offset_minutes = time->utc_offset_minutes;
         return true;
       }
       case Kind::act: {

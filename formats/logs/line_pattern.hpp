@@ -25,7 +25,7 @@ class LinePattern {
   /// A matched line's event, and its UTC offset in minutes if the timestamp has one.
   struct ParsedLine {
     LockEvent event;
-    std::optional<int> east{};
+    std::optional<int> utc_offset_minutes{};
   };
 
   /// On failure, returns a message that says what is wrong with the pattern.

@@ -41,11 +41,12 @@ std::optional<LineShapeCache::ParsedLine> LineShapeCache::lookup(const PlacedTex
     std::from_chars(begin, begin + shape.token.size, event.token);
   }
   if (shape.time.size > 0) {
-    std::optional<ClockText> clock = read_clock(line.text.substr(shape.time.from, shape.time.size));
+    std::optional<Timestamp> clock =
+        parse_timestamp(line.text.substr(shape.time.from, shape.time.size));
     if (!clock || clock->length != shape.time.size) return std::nullopt;
     event.time = WorldTime(Duration(clock->ns));
     event.open = std::move(clock->open);
-    parsed.east = clock->east;
+    parsed.utc_offset_minutes = clock->utc_offset_minutes;
   }
   parsed.event = std::move(event);
   return parsed;
@@ -64,9 +65,9 @@ std::optional<LineShapeCache::Part> LineShapeCache::locate_time(std::string_view
                                                                 const LockEvent& event) {
   if (event.time == WorldTime{}) return Part{};
   for (std::size_t i = 0; i < line.size(); ++i) {
-    const std::optional<ClockText> clock = read_clock(line.substr(i));
+    const std::optional<Timestamp> clock = parse_timestamp(line.substr(i));
     if (!clock || clock->ns != nanos(event.time)) continue;
-    const std::optional<ClockText> alone = read_clock(line.substr(i, clock->length));
+    const std::optional<Timestamp> alone = parse_timestamp(line.substr(i, clock->length));
     const bool same = alone && alone->ns == clock->ns && alone->length == clock->length &&
                       alone->open.zoned == event.open.zoned && alone->open.day == event.open.day &&
                       alone->open.order == event.open.order && alone->open.zone == event.open.zone;

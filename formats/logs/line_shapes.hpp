@@ -14,8 +14,8 @@ namespace lockstep {
 class LineShapeCache {
  public:
   struct ParsedLine {
-    std::optional<LockEvent> event{};  // nullopt if the line is not about locks
-    std::optional<int> east{};         // UTC offset in minutes
+    std::optional<LockEvent> event{};         // nullopt if the line is not about locks
+    std::optional<int> utc_offset_minutes{};  // UTC offset in minutes
   };
 
   /// Returns nullopt on a cache miss.

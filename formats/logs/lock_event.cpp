@@ -241,7 +241,7 @@ class HistoryBuilder {
       return;
     }
     if (holder->depth == 0 && acquired_by_another(event)) {
-      log_.doubts.push_back(fmt::format(
+      log_.ambiguities.push_back(fmt::format(
           "no line says when {} took {}, of which it let go at {}: others took it before that",
           owner_display_name(event), lock_display_name(event), format_time(event.time)));
       return;
@@ -286,7 +286,7 @@ class HistoryBuilder {
 
   /// Omits the date or the year if the log has none.
   std::string format_time(WorldTime time) const {
-    const std::string text = clock_text(nanos(time), log_.east.value_or(0));
+    const std::string text = format_timestamp(nanos(time), log_.utc_offset_minutes.value_or(0));
     if (text.starts_with("1970-")) return text.substr(text.find(' ') + 1);
     const bool no_year = text.starts_with("1972-") || text.starts_with("1973-");
     return no_year ? text.substr(text.find('-') + 1) : text;
@@ -327,7 +327,7 @@ class HistoryBuilder {
     InferredRelease inferred{file_.history[holder.last - 1], last.at};
     inferred.release.f = "release";
     inferred.release.token = 0;
-    inferred.release.error = unseen_release;
+    inferred.release.error = unlogged_release;
     inferred.release.time = last.time;
     inferred_releases_.emplace(last.history_size, std::move(inferred));
     unclosed_.push_back({name, holder.since, last.time, std::move(release_hint)});
@@ -376,10 +376,10 @@ class HistoryBuilder {
       const auto found = acquisitions.find(hold.name.second);
       const LockEvent* next =
           found == acquisitions.end() ? nullptr : found->second.next_by_another_owner(hold);
-      if (next == nullptr || log_.doubts.size() >= max_ambiguities) continue;
+      if (next == nullptr || log_.ambiguities.size() >= max_ambiguities) continue;
       const std::string who = hold.name.first.empty() ? "who had it" : hold.name.first;
       if (hold.hint == unnamed_release) {
-        log_.doubts.push_back(fmt::format(
+        log_.ambiguities.push_back(fmt::format(
             "at {0} {1} let go of a lock that the line does not name: it may be {2}, which {3} "
             "took at {4}; if it is, add --word {5}",
             format_time(hold.last), who, lock_display_name(*next), owner_display_name(*next),
@@ -388,14 +388,14 @@ class HistoryBuilder {
         continue;
       }
       if (hold.hint.starts_with(reason_prefix)) {
-        log_.doubts.push_back(
+        log_.ambiguities.push_back(
             fmt::format("no line says when {} let go of {}: at {} {}, and {} took it at {}", who,
                         lock_display_name(*next), format_time(hold.last), hold.hint.substr(1),
                         owner_display_name(*next), format_time(next->time)));
         continue;
       }
       if (!hold.hint.empty()) {
-        log_.doubts.push_back(
+        log_.ambiguities.push_back(
             fmt::format("at {} {} wrote \"{:.80}\", which may say that it let go of {}, and {} "
                         "took it at {}: if a word of that line says it, add --word 'WORD=released'",
                         format_time(hold.last), who, hold.hint, lock_display_name(*next),
@@ -403,14 +403,14 @@ class HistoryBuilder {
         continue;
       }
       if (!released_locks_.contains(hold.name.second) && !released_locks_.contains("")) {
-        log_.doubts.push_back(fmt::format(
+        log_.ambiguities.push_back(fmt::format(
             "no line says that anybody let go of {0}: {1} took it at {2}, and {3} at {4}; if a "
             "word of the lines says it, add --word 'WORD=released'",
             lock_display_name(*next), who, format_time(hold.from), owner_display_name(*next),
             format_time(next->time)));
         continue;
       }
-      log_.doubts.push_back(fmt::format(
+      log_.ambiguities.push_back(fmt::format(
           "{} never said that it let go of {}; its last line is at {}, and {} took it at {}", who,
           lock_display_name(*next), format_time(hold.last), owner_display_name(*next),
           format_time(next->time)));
@@ -428,7 +428,7 @@ class HistoryBuilder {
     for (const auto& [key, count] : owners) {
       const bool means_a_named_lock = key.empty() && owners.size() > 1;  // as in "lock released"
       if (count.first > 0 || count.second < 2 || means_a_named_lock) continue;
-      log_.doubts.push_back(fmt::format(
+      log_.ambiguities.push_back(fmt::format(
           "no line says that anybody took {}, only that it was let go or refused: if a word of the "
           "lines says it, add --word 'WORD=acquired'",
           key.empty() ? "the lock" : key));
@@ -439,9 +439,9 @@ class HistoryBuilder {
   HistoryFile finish() {
     HistoryFile result;
     result.notes = std::move(log_.notes);
-    result.doubts = std::move(log_.doubts);
+    result.ambiguities = std::move(log_.ambiguities);
     result.unsettled = std::move(log_.unsettled);
-    result.east = log_.east;
+    result.utc_offset_minutes = log_.utc_offset_minutes;
     for (const auto& [name, holder] : holders_) {
       if (!holder.host.empty()) result.clocks.emplace(holder.process, holder.host);
     }

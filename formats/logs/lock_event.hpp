@@ -39,7 +39,7 @@ struct LockEvent {
   bool shared = false;   // a read lock, which may have several holders
   std::uint64_t token = 0;
   Place at{};
-  ClockGaps open{};  // the parts that the timestamp lacks; see date_inference.hpp
+  TimestampAmbiguity open{};  // the parts that the timestamp lacks; see date_inference.hpp
 };
 
 /// The first line that was interpreted as one kind of operation, and the number of such lines.
@@ -54,15 +54,15 @@ struct LockLog {
   std::vector<LockEvent> events{};
   std::map<LockAct, LineExample> examples{};  // only for logs that are read with heuristics
   std::vector<std::string> notes{};
-  std::vector<std::string> doubts{};   // copied to HistoryFile
-  std::vector<Unsettled> unsettled{};  // copied to HistoryFile
-  std::optional<int> east{};           // UTC offset in minutes
+  std::vector<std::string> ambiguities{};   // copied to HistoryFile
+  std::vector<Unsettled> unsettled{};       // copied to HistoryFile
+  std::optional<int> utc_offset_minutes{};  // UTC offset in minutes
 };
 
 /// The Op::error of a release that no line reports: the owner stopped logging, or acquired the lock
 /// again. It may have released at any time after its last line, or never. If another owner acquired
 /// the lock later, that is an ambiguity.
-constexpr std::string_view unseen_release = "no line says so";
+constexpr std::string_view unlogged_release = "no line says so";
 
 /// Topics of LockAct::maybe_released that give a reason why the hold may have ended. The prefix
 /// distinguishes them from quoted log lines, which never start with it.

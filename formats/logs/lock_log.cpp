@@ -41,7 +41,7 @@ bool continues_an_entry(std::string_view line) {
 class LogReader {
  public:
   LogReader(std::span<const LinePattern> patterns, const WordAliases& words,
-            std::span<const OwnField> fields = {})
+            std::span<const UserField> fields = {})
       : patterns_(patterns), words_(words), fields_(fields) {}
 
   void read_line(const PlacedText& line) {
@@ -53,7 +53,7 @@ class LogReader {
     if (!patterns_.empty()) {
       for (const LinePattern& pattern : patterns_) {
         if (const std::optional<LinePattern::ParsedLine> parsed = pattern.read(line)) {
-          add(parsed->event, parsed->east, line.text);
+          add(parsed->event, parsed->utc_offset_minutes, line.text);
           return;
         }
       }
@@ -68,7 +68,7 @@ class LogReader {
       return;
     }
     if (std::optional<LineShapeCache::ParsedLine> parsed = shapes_.lookup(line)) {
-      if (parsed->event) add(std::move(*parsed->event), parsed->east, line.text);
+      if (parsed->event) add(std::move(*parsed->event), parsed->utc_offset_minutes, line.text);
       return;
     }
     std::optional<LockEvent> event;
@@ -92,17 +92,18 @@ class LogReader {
   void read_entry(const LogRecord& record, std::string_view text, const FieldValues& cells = {}) {
     if (fields_.empty()) return add_record(record, text);
     LogRecord overridden = record;
-    const OwnField* missing = apply_user_fields(overridden, fields_, [&](std::string_view name) {
+    const UserField* missing = apply_user_fields(overridden, fields_, [&](std::string_view name) {
       const std::optional<std::string_view> cell = cells ? cells(name) : std::nullopt;
-      return cell ? cell : value_in(text.empty() ? record.text : text, name);
+      return cell ? cell : find_field_value(text.empty() ? record.text : text, name);
     });
     const std::size_t before = log_.events.size();
     add_record(overridden, text);
     const bool acquired =
         log_.events.size() > before && log_.events.back().act == LockAct::acquired;
-    if (missing == nullptr || !acquired || !log_.doubts.empty()) return;
-    log_.doubts.push_back(fmt::format("\"{:.80}\" in line {} has no field {}, which --field names",
-                                      record.text, record.at.line, missing->name));
+    if (missing == nullptr || !acquired || !log_.ambiguities.empty()) return;
+    log_.ambiguities.push_back(
+        fmt::format("\"{:.80}\" in line {} has no field {}, which --field names", record.text,
+                    record.at.line, missing->name));
   }
 
   void add_record(const LogRecord& record, std::string_view text) {
@@ -136,7 +137,7 @@ class LogReader {
 
  private:
   static std::optional<int> utc_offset_of(const LogRecord& record) {
-    return record.time ? record.time->east : std::nullopt;
+    return record.time ? record.time->utc_offset_minutes : std::nullopt;
   }
 
   /// Calls `read` only if the entry's shape is not in the cache.
@@ -144,7 +145,7 @@ class LogReader {
   void read_cached(const PlacedText& entry, Read read) {
     if (activity_ == nullptr) {
       if (std::optional<LineShapeCache::ParsedLine> parsed = shapes_.lookup(entry)) {
-        if (parsed->event) add(std::move(*parsed->event), parsed->east, entry.text);
+        if (parsed->event) add(std::move(*parsed->event), parsed->utc_offset_minutes, entry.text);
         return;
       }
     }
@@ -165,7 +166,7 @@ class LogReader {
       const FileResult<std::span<const Cell>> cells = rows.next();
       streamable_ = streamable_ && cells.has_value();
       if (!cells || cells->empty()) return std::nullopt;
-      LogRecord record = read_message(std::move(columns_->read(*cells).record()));
+      LogRecord record = unwrap_message(std::move(columns_->read(*cells).record()));
       record.at = line.at;
       return record;
     });
@@ -179,8 +180,9 @@ class LogReader {
     if (record.who.empty()) record.who = prefix.who;
   }
 
-  void add(LockEvent event, std::optional<int> east, std::string_view text) {
-    if (event.time != WorldTime{} && !log_.east) log_.east = east.value_or(0);
+  void add(LockEvent event, std::optional<int> utc_offset_minutes, std::string_view text) {
+    if (event.time != WorldTime{} && !log_.utc_offset_minutes)
+      log_.utc_offset_minutes = utc_offset_minutes.value_or(0);
     LineExample& example = log_.examples[event.act];
     if (++example.count == 1) {
       example.event = filter_ == nullptr ? log_.events.size() : event.at.byte;
@@ -246,7 +248,7 @@ class LogReader {
 
   std::span<const LinePattern> patterns_;
   const WordAliases& words_;
-  std::span<const OwnField> fields_;
+  std::span<const UserField> fields_;
   LineShapeCache shapes_;
   const ExportColumns* columns_ = nullptr;
   std::string prefix_;  // of the last line that began an entry
@@ -264,7 +266,7 @@ void read_export(std::string_view text, const ExportColumns& columns, LogReader&
     const FileResult<std::span<const Cell>> row = rows.next();
     if (!row || row->empty()) return;
     if (header) continue;
-    reader.read_entry(read_message(std::move(columns.read(*row).record())), {},
+    reader.read_entry(unwrap_message(std::move(columns.read(*row).record())), {},
                       [&](std::string_view name) { return columns.cell(*row, name); });
   }
 }
@@ -273,7 +275,7 @@ void read_whole_log(std::string_view text, bool by_patterns, LogReader& reader) 
   const auto on_entry = [&](const LogRecord& entry, std::string_view fields) {
     reader.read_entry(entry, fields);
   };
-  if (!by_patterns && read_store_answer(text, on_entry)) return;
+  if (!by_patterns && read_query_results(text, on_entry)) return;
   if (!by_patterns && is_json_document(text)) {
     JsonObjects objects(text);
     objects.enter_list();
@@ -283,7 +285,7 @@ void read_whole_log(std::string_view text, bool by_patterns, LogReader& reader) 
       if (const auto record = read_json_record(*object)) reader.read_entry(*record, object->text);
     }
   }
-  if (!by_patterns && are_xml_events(text)) {
+  if (!by_patterns && is_xml_event_log(text)) {
     XmlEvents events(text);
     while (const auto event = events.next()) reader.read_entry(event->record, event->text);
     return;
@@ -298,15 +300,15 @@ void read_whole_log(std::string_view text, bool by_patterns, LogReader& reader) 
 
 bool begins_as_list(std::string_view text) {
   return is_json_document(text) && text[text.find_first_not_of(" \t\r\n")] == '[' &&
-         !read_store_answer(text, [](const LogRecord&, std::string_view) {});
+         !read_query_results(text, [](const LogRecord&, std::string_view) {});
 }
 
 /// Whether the text starts like an application log: text lines, table rows or a JSON array.
 bool begins_as_long_log(std::string_view text) {
   const FileResult<HistoryFormat> format = detect_history(text);
   const bool history = format && begins_with_operation(*format, text);
-  return !history && !readable_text(text) && log_kind_of(text) == nullptr &&
-         (is_json_document(text) ? begins_as_list(text) : begins_in_lines(text));
+  return !history && !decode_text(text) && detect_log_kind(text) == nullptr &&
+         (is_json_document(text) ? begins_as_list(text) : starts_like_log(text));
 }
 
 /// Streams a file's lines to the reader, starting at `at`. Returns false if the reader cannot
@@ -323,7 +325,7 @@ bool read_lines(const std::filesystem::path& path, Place at, LogReader& reader) 
     text.resize(rest + static_cast<std::size_t>(in.gcount()));
     const std::size_t complete = at_end ? text.size() : text.rfind('\n') + 1;
     const std::string_view lines_here = std::string_view(text).substr(0, complete);
-    if (plain_lines(lines_here) || text.size() - complete > 64 * chunk_bytes) return false;
+    if (normalize_lines(lines_here) || text.size() - complete > 64 * chunk_bytes) return false;
     TextLines lines(lines_here);
     std::size_t count = 0;
     while (std::optional<PlacedText> line = lines.next()) {
@@ -360,7 +362,7 @@ bool read_objects(const std::filesystem::path& path, Place at, LogReader& reader
       complete = objects.at();
       at = objects.here();
     }
-    const bool plain = !plain_lines(std::string_view(text).substr(0, complete));
+    const bool plain = !normalize_lines(std::string_view(text).substr(0, complete));
     if (!plain || !reader.is_streamable() || text.size() - complete > 2 * chunk_bytes) return false;
     if (in.gcount() == 0) return object.has_value();
     text.erase(0, complete);
@@ -369,7 +371,7 @@ bool read_objects(const std::filesystem::path& path, Place at, LogReader& reader
 
 }  // namespace
 
-const LogKind* log_kind_of(std::string_view text) {
+const LogKind* detect_log_kind(std::string_view text) {
   static constexpr auto kinds = std::to_array<LogKind>({
 #define LOCKSTEP_KIND(name, detect, read) {name, detect, read},
       LOCKSTEP_LOG_KINDS(LOCKSTEP_KIND)
@@ -383,8 +385,8 @@ const LogKind* log_kind_of(std::string_view text) {
 }
 
 LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patterns,
-                      const WordAliases& words, std::span<const OwnField> fields) {
-  const LogKind* kind = patterns.empty() ? log_kind_of(text) : nullptr;
+                      const WordAliases& words, std::span<const UserField> fields) {
+  const LogKind* kind = patterns.empty() ? detect_log_kind(text) : nullptr;
   if (kind != nullptr) return kind->read(text);
   LogReader reader(patterns, words, fields);
   read_whole_log(text, !patterns.empty(), reader);

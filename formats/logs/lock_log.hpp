@@ -42,7 +42,7 @@ LOCKSTEP_LOG_KINDS(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 
 /// Returns the product-specific format of the text, or null for an application log.
-const LogKind* log_kind_of(std::string_view text);
+const LogKind* detect_log_kind(std::string_view text);
 
 /// Text replacements from --word: the log's own words, and the known words that they mean.
 using WordAliases = std::map<std::string, std::string>;
@@ -50,12 +50,12 @@ using WordAliases = std::map<std::string, std::string>;
 /// Reads a log of any kind: lines, table rows or JSON objects. If there are patterns, only they are
 /// used. The result is empty if nothing in the text is about locks.
 LockLog read_lock_log(std::string_view text, std::span<const LinePattern> patterns = {},
-                      const WordAliases& words = {}, std::span<const OwnField> fields = {});
+                      const WordAliases& words = {}, std::span<const UserField> fields = {});
 
 /// The events of a large application log, without its regular holds (see regular_holds.hpp).
 struct LongLog {
   LockLog log;
-  LeftOut left_out{};
+  OmittedCounts left_out{};
 };
 
 /// Streams a file in chunks to save memory. Returns nullopt if the file is smaller than

@@ -11,7 +11,7 @@
 
 namespace lockstep {
 
-void doubt_nested_holds(LockLog& log) {
+void report_nested_holds(LockLog& log) {
   std::vector<const LockEvent*> events;
   for (const LockEvent& event : log.events) {
     const bool changes_holder = event.act == LockAct::acquired || event.act == LockAct::released;
@@ -28,7 +28,7 @@ void doubt_nested_holds(LockLog& log) {
     if (event->act == LockAct::acquired) {
       depth.nested = ++depth.current > 1;
     } else if (depth.current > 0 && --depth.current == 0 && depth.nested) {
-      log.doubts.push_back(fmt::format(
+      log.ambiguities.push_back(fmt::format(
           "{0} took {1} while it held it. If several write as {0}, two held it: tell them apart "
           "with --field NAME=owner or --line. If one entered twice, add --model reentrant-mutex",
           event->host, lock_display_name(*event)));

@@ -7,6 +7,6 @@
 namespace lockstep {
 
 /// Adds an ambiguity for the first nested hold whose lines name no thread or worker.
-void doubt_nested_holds(LockLog& log);
+void report_nested_holds(LockLog& log);
 
 }  // namespace lockstep

@@ -20,9 +20,9 @@ const std::string& resolved_lock_name(const LockEvent& event) {
 
 /// Whether the event has a complete, unambiguous time and an exclusive lock.
 bool RegularHoldFilter::is_supported(const LockEvent& event) {
-  const ClockGaps& open = event.open;
-  if (event.time == WorldTime{} || open.day != ClockDay::whole || open.order != DayOrder::settled ||
-      !open.zone.empty() || event.shared) {
+  const TimestampAmbiguity& open = event.open;
+  if (event.time == WorldTime{} || open.day != DateParts::whole ||
+      open.order != DayOrder::settled || !open.zone.empty() || event.shared) {
     return false;
   }
   if (!zoned_) zoned_ = open.zoned;

@@ -17,7 +17,7 @@
 namespace lockstep {
 
 /// The amount of history that the omitted events would have produced.
-struct LeftOut {
+struct OmittedCounts {
   std::size_t events = 0;
   std::size_t operations = 0;
   std::size_t holds = 0;
@@ -36,7 +36,7 @@ class RegularHoldFilter {
   /// Returns the kept events in line order. Returns nullopt if an irregular hold was never
   /// released, because only the complete log shows how long it lasted. Do not call `add` afterward.
   std::optional<std::vector<LockEvent>> finish();
-  const LeftOut& left_out() const { return left_out_; }
+  const OmittedCounts& left_out() const { return left_out_; }
 
  private:
   struct Participant;
@@ -92,7 +92,7 @@ class RegularHoldFilter {
   std::map<std::string, std::string> reporting_host_;  // by owner: the only host that logs about it
   std::string lookup_key_;                             // reused to avoid allocations
   std::vector<LockEvent> kept_;
-  LeftOut left_out_;
+  OmittedCounts left_out_;
   std::optional<bool> zoned_{};
   std::optional<bool> named_{};  // whether lines name their locks
   std::pair<SharedHold, SharedHold> closest_{};

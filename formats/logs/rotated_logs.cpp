@@ -39,7 +39,7 @@ std::optional<TimeSpan> time_span_of(std::string_view text) {
   for (const std::string_view end : {text.substr(0, head), text.substr(tail)}) {
     TextLines lines(end);
     while (const std::optional<PlacedText> line = lines.next()) {
-      const std::optional<ClockText> time = read_log_line(line->text, line->at).time;
+      const std::optional<Timestamp> time = read_log_line(line->text, line->at).time;
       if (!time) continue;
       const TimeSpan so_far = span.value_or(TimeSpan{time->ns, time->ns});
       span = {std::min(so_far.from, time->ns), std::max(so_far.to, time->ns)};
@@ -62,7 +62,7 @@ std::string name_before_rotation(const std::string& path) {
   return (whole.parent_path() / name).string();
 }
 
-bool put_in_sequence(std::vector<LogPart>& parts) {
+bool sort_rotated_parts(std::vector<LogPart>& parts) {
   std::map<std::size_t, TimeSpan> times;  // by file
   for (const LogPart& part : parts) {
     const std::optional<TimeSpan> span = time_span_of(part.text);
@@ -76,7 +76,7 @@ bool put_in_sequence(std::vector<LogPart>& parts) {
   return std::ranges::adjacent_find(parts, overlap) == parts.end();
 }
 
-LockLog read_in_sequence(const LogKind& kind, std::span<const LogPart> parts) {
+LockLog read_rotated_parts(const LogKind& kind, std::span<const LogPart> parts) {
   std::string text;
   std::vector<Place> offsets;  // the lines and bytes before each part
   std::size_t lines = 0;

@@ -24,9 +24,9 @@ struct LogPart {
 
 /// Sorts the parts, oldest first. Returns false if their time ranges overlap or are unknown. Such
 /// files are treated as the logs of different writers, whatever their names.
-bool put_in_sequence(std::vector<LogPart>& parts);
+bool sort_rotated_parts(std::vector<LogPart>& parts);
 
 /// Reads the parts as one text. Each event's position refers to its own file.
-LockLog read_in_sequence(const LogKind& kind, std::span<const LogPart> parts);
+LockLog read_rotated_parts(const LogKind& kind, std::span<const LogPart> parts);
 
 }  // namespace lockstep

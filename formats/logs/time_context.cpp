@@ -64,7 +64,7 @@ void add_unambiguous_date(LockLog& log, const LockEvent& event, std::string_view
                                       line->text[slash - 2] >= '0' && line->text[slash - 2] <= '9'
                                   ? slash - 2
                                   : slash - 1;
-    const std::optional<ClockText> clock = read_clock(line->text.substr(begin));
+    const std::optional<Timestamp> clock = parse_timestamp(line->text.substr(begin));
     if (!clock ||
         (clock->open.order != DayOrder::day_first && clock->open.order != DayOrder::month_first)) {
       continue;
@@ -96,7 +96,7 @@ std::optional<std::size_t> find_dst_end(std::string_view text) {
   TextLines lines(text);
   while (const std::optional<PlacedText> line = lines.next()) {
     const LogRecord record = read_log_line(line->text, line->at);
-    if (!record.time || record.time->open.day != ClockDay::whole) continue;
+    if (!record.time || record.time->open.day != DateParts::whole) continue;
     const WorldTime time(Duration(record.time->ns));
     const bool back = before && *before - time > std::chrono::minutes(1) &&
                       *before - time <= std::chrono::hours(1);
@@ -109,7 +109,7 @@ std::optional<std::size_t> find_dst_end(std::string_view text) {
 void adjust_for_dst_end(LockLog& log, std::size_t file, std::string_view text) {
   const auto of_file = [&](const LockEvent& event) { return event.at.file == file; };
   const bool may_be_affected = std::ranges::any_of(log.events, [&](const LockEvent& one) {
-    return of_file(one) && !one.open.zoned && one.open.day == ClockDay::whole &&
+    return of_file(one) && !one.open.zoned && one.open.day == DateParts::whole &&
            is_in_repeated_hour(one.time);
   });
   if (!may_be_affected) return;
@@ -133,7 +133,7 @@ struct HostActivity {
 
 }  // namespace
 
-void hear_other_lines(LockLog& log, std::size_t file, std::string_view text, bool among_others) {
+void add_time_context(LockLog& log, std::size_t file, std::string_view text, bool among_others) {
   const LockEvent* one = nullptr;
   bool open = false;
   bool order_known = false;
@@ -153,7 +153,7 @@ void hear_other_lines(LockLog& log, std::size_t file, std::string_view text, boo
   adjust_for_dst_end(log, file, text);
 }
 
-void doubt_silent_hosts(LockLog& log, const std::vector<std::string>& files) {
+void report_disjoint_time_ranges(LockLog& log, const std::vector<std::string>& files) {
   // hosts that take turns follow each other sooner
   constexpr Duration min_gap = std::chrono::hours(1);
   constexpr Duration max_gap = std::chrono::hours(24 * 7);
@@ -181,7 +181,7 @@ void doubt_silent_hosts(LockLog& log, const std::vector<std::string>& files) {
           host.locks,
           [&locks = other.locks](const std::string& lock) { return locks.contains(lock); });
       if (!share_a_lock || gap <= min_gap || gap >= max_gap) continue;
-      log.doubts.push_back(
+      log.ambiguities.push_back(
           fmt::format("{} begins {} h after {} ends: what {} did before is not known; add its "
                       "log of that time",
                       files[host.file], std::chrono::duration_cast<std::chrono::hours>(gap).count(),

@@ -101,7 +101,7 @@ FileResult<std::span<const Cell>> TableRows::next() {
   return std::span<const Cell>();
 }
 
-char separator_of(std::string_view line) {
+char detect_separator(std::string_view line) {
   constexpr std::array<char, 4> known = {',', ';', '\t', '|'};
   std::array<std::size_t, 4> counts{};
   bool quoted = false;

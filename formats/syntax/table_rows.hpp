@@ -48,6 +48,6 @@ class TableRows {
 
 /// Returns the most frequent of comma, semicolon, tab and
 /// outside quotes in the line.
-char separator_of(std::string_view line);
+char detect_separator(std::string_view line);
 
 }  // namespace lockstep

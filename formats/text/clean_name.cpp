@@ -38,7 +38,7 @@ std::string without_tags(std::string_view text) {
   return cleaned;
 }
 
-std::string_view bare_name(std::string_view text, std::string& copy) {
+std::string_view clean_name(std::string_view text, std::string& copy) {
   if (is_clean_name(text)) return text;
   if (has_tags(text) || text.find("&nbsp;") != std::string_view::npos) {
     copy = without_tags(text);

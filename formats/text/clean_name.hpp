@@ -9,7 +9,7 @@ namespace lockstep {
 
 /// Returns "orders" for " orders ", "orders.", "**orders**" and "<b>orders</b>&nbsp;". Drops
 /// everything after a tab or line break. The result points into `text` or into `copy`.
-std::string_view bare_name(std::string_view text, std::string& copy);
+std::string_view clean_name(std::string_view text, std::string& copy);
 
 /// Removes HTML tags, and decodes the most common entities.
 std::string without_tags(std::string_view text);

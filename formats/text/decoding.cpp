@@ -138,7 +138,7 @@ void erase_code_fence(std::string& text) {
 
 }  // namespace
 
-std::optional<std::string> plain_lines(std::string_view text) {
+std::optional<std::string> normalize_lines(std::string_view text) {
   if (is_normalized(text)) return std::nullopt;
   std::string plain;
   plain.reserve(text.size());
@@ -157,7 +157,7 @@ std::optional<std::string> plain_lines(std::string_view text) {
   return plain == text ? std::nullopt : std::optional(std::move(plain));
 }
 
-std::optional<std::string> readable_text(std::string_view bytes, const std::string& code_page) {
+std::optional<std::string> decode_text(std::string_view bytes, const std::string& code_page) {
   std::optional<std::string> text;
   if (const ByteOrder order = utf16_order(bytes); order != ByteOrder::none) {
     text = from_utf16(bytes, order);
@@ -169,7 +169,7 @@ std::optional<std::string> readable_text(std::string_view bytes, const std::stri
     text = from_code_page(bytes, std::string(likely));
   }
   const auto current = [&] { return text ? std::string_view(*text) : bytes; };
-  if (std::optional<std::string> plain = plain_lines(current())) text = std::move(plain);
+  if (std::optional<std::string> plain = normalize_lines(current())) text = std::move(plain);
   if (current().find('\n') == std::string_view::npos &&
       current().find('\r') != std::string_view::npos) {
     if (!text) text = std::string(bytes);
@@ -182,7 +182,7 @@ std::optional<std::string> readable_text(std::string_view bytes, const std::stri
   return text;
 }
 
-bool begins_in_lines(std::string_view text) {
+bool starts_like_log(std::string_view text) {
   if (!looks_like_text(text)) return false;
   text.remove_prefix(leading_blank_lines(text).bytes);
   for (int i = 0; i < 10 && !text.empty(); ++i) {  // a title or "OK" may come first

@@ -11,13 +11,13 @@ namespace lockstep {
 /// UTF-16 with or without a byte order mark, and legacy encodings. An empty `code_page` is detected
 /// automatically. Removes ANSI color codes and a Markdown code fence around the text. Positions in
 /// errors refer to the returned text.
-std::optional<std::string> readable_text(std::string_view bytes, const std::string& code_page = {});
+std::optional<std::string> decode_text(std::string_view bytes, const std::string& code_page = {});
 
 /// Normalizes complete lines from the middle of a file whose start needed no decoding. Returns
 /// nothing if they need no change.
-std::optional<std::string> plain_lines(std::string_view text);
+std::optional<std::string> normalize_lines(std::string_view text);
 
 /// True if the text starts like a log: it is not binary, and an early line has several words.
-bool begins_in_lines(std::string_view text);
+bool starts_like_log(std::string_view text);
 
 }  // namespace lockstep

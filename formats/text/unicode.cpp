@@ -71,7 +71,7 @@ std::string compose_accents(std::string_view text) {
   return composed;
 }
 
-std::string plain_word(std::string_view text) {
+std::string fold_word(std::string_view text) {
   std::string folded;
   while (!text.empty()) {
     const char c = text.front();

@@ -14,10 +14,10 @@ bool is_ascii(std::string_view bytes);
 std::string compose_accents(std::string_view text);
 
 /// Returns only the letters and digits, in lower case and without accents: "Libéré" gives "libere".
-std::string plain_word(std::string_view text);
+std::string fold_word(std::string_view text);
 
 /// Converts ASCII letters to upper case, as protocol keywords need. Other bytes stay unchanged.
-inline std::string in_capitals(std::string text) {
+inline std::string ascii_upper(std::string text) {
   for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
   return text;
 }

@@ -27,7 +27,7 @@ constexpr std::array<std::string_view, 12> months = {
 }  // namespace
 
 std::optional<int> parse_month(std::string_view name) {
-  const std::string plain = plain_word(name);
+  const std::string plain = fold_word(name);
   const bool latin = !plain.empty() && static_cast<unsigned char>(plain.front()) < 0x80;
   if (plain.size() < (latin ? 3U : 6U)) return std::nullopt;
   if (plain == "jui") return std::nullopt;  // June or July

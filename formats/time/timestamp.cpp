@@ -20,7 +20,7 @@ struct Date {
   int year = 1972;  // a leap year, so that February 29 is valid
   int month = 0;
   int day = 0;
-  ClockDay known = ClockDay::without_year;
+  DateParts known = DateParts::without_year;
   DayOrder order = DayOrder::settled;
 };
 
@@ -130,7 +130,7 @@ bool compact_date(Cursor& in, Date& day) {
   day.year = all / 10000;
   day.month = all / 100 % 100;
   day.day = all % 100;
-  day.known = ClockDay::whole;
+  day.known = DateParts::whole;
   if (fits && day.year > 1999 && day.year < 2100 && day.month < 13 && day.day < 32) return true;
   in.seek(begin);
   day = {};
@@ -149,7 +149,7 @@ bool cjk_date(Cursor& in, Date& day) {
     return true;
   };
   const std::size_t begin = in.at();
-  day.known = ClockDay::whole;
+  day.known = DateParts::whole;
   if (part(4, day.year, "年", "년") && part(2, day.month, "月", "월") &&
       part(2, day.day, "日", "일")) {
     return true;
@@ -169,7 +169,7 @@ bool day_month_name_date(Cursor& in, Date& day) {
       in.skip_date_separator();
       if (in.number(2, 4, day.year)) {
         day.year = full_year(day.year);
-        day.known = ClockDay::whole;
+        day.known = DateParts::whole;
         return true;
       }
     }
@@ -189,7 +189,7 @@ bool numeric_date(Cursor& in, Date& day) {
     const char between = in.peek();
     if (in.eat_any("-/.") && in.number(1, 2, day.month) && in.eat(between) &&
         in.number(1, 2, day.day)) {
-      day.known = ClockDay::whole;
+      day.known = DateParts::whole;
       return true;
     }
   } else if (in.number(1, 2, first)) {
@@ -200,7 +200,7 @@ bool numeric_date(Cursor& in, Date& day) {
       const bool day_first = second_part < 13 && (between != '/' || first > 12);
       day.day = day_first ? first : second_part;
       day.month = day_first ? second_part : first;
-      day.known = ClockDay::whole;
+      day.known = DateParts::whole;
       if (between == '/') {
         day.order = first > 12         ? DayOrder::day_first
                     : second_part > 12 ? DayOrder::month_first
@@ -239,7 +239,7 @@ bool month_name_day_date(Cursor& in, Date& day) {
       int year = 0;
       if (in.number(4, 4, year) && in.peek() != ':') {
         day.year = year;
-        day.known = ClockDay::whole;
+        day.known = DateParts::whole;
       } else {
         in.seek(end);
       }
@@ -333,7 +333,8 @@ bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
 std::optional<int> named_zone(Cursor& in, std::string& unknown) {
   const std::size_t begin = in.at();
   const std::string name = in.upper_case_word();
-  if (const std::optional<int> east = zone_offset_minutes(name)) return east;
+  if (const std::optional<int> utc_offset_minutes = zone_offset_minutes(name))
+    return utc_offset_minutes;
   if (looks_like_zone(name)) {
     unknown = name;
   } else {
@@ -370,7 +371,7 @@ std::optional<int> zone(Cursor& in, std::string& unknown) {
 }
 
 /// Reads a Unix time, in the unit that gives a date from 2001 to 2096.
-std::optional<ClockText> parse_unix_time(std::string_view text) {
+std::optional<Timestamp> parse_unix_time(std::string_view text) {
   std::size_t digits = 0;
   std::int64_t number = 0;
   while (digits < text.size() && digits < 20 && Cursor::is_digit(text[digits])) ++digits;
@@ -388,7 +389,7 @@ std::optional<ClockText> parse_unix_time(std::string_view text) {
     if (!whole) in.seek(digits);
     if (whole) number += fraction;
   }
-  return ClockText{number, 0, in.at()};
+  return Timestamp{number, 0, in.at()};
 }
 
 /// The Unix time of the start of a day in UTC, or nothing for an invalid date.
@@ -413,11 +414,11 @@ void trailing_year(Cursor& in, Date& day, std::int64_t& ns) {
     return;
   }
   ns = *begins;
-  day.known = ClockDay::whole;
+  day.known = DateParts::whole;
 }
 
 /// The fast path for the most common input: 2026-12-04T10:15:02.118Z with nothing after it.
-std::optional<ClockText> parse_iso_8601(std::string_view text) {
+std::optional<Timestamp> parse_iso_8601(std::string_view text) {
   constexpr std::string_view form = "0000-00-00 00:00:00";
   if (text.size() < form.size() || text.size() > form.size() + 11) return std::nullopt;
   for (std::size_t i = 0; i < form.size(); ++i) {
@@ -441,16 +442,16 @@ std::optional<ClockText> parse_iso_8601(std::string_view text) {
       at + (utc ? 1 : 0) == text.size() && two(11) < 25 && two(14) < 60 && two(17) < 61;
   if (!fits || !begins) return std::nullopt;
   const std::int64_t seconds = (two(11) * 60 + two(14)) * std::int64_t{60} + two(17);
-  ClockText clock{*begins + seconds * second + fraction, std::nullopt, text.size()};
-  if (utc) clock.east = 0;
+  Timestamp clock{*begins + seconds * second + fraction, std::nullopt, text.size()};
+  if (utc) clock.utc_offset_minutes = 0;
   clock.open.zoned = utc;
   return clock;
 }
 
 }  // namespace
 
-std::optional<ClockText> read_clock(std::string_view text) {
-  if (std::optional<ClockText> plain = parse_iso_8601(text)) return plain;
+std::optional<Timestamp> parse_timestamp(std::string_view text) {
+  if (std::optional<Timestamp> plain = parse_iso_8601(text)) return plain;
   Cursor in(text);
   Date day;
   in.skip_weekday();
@@ -469,21 +470,21 @@ std::optional<ClockText> read_clock(std::string_view text) {
   }
   std::int64_t since_midnight = 0;
   if (!time_of_day(in, since_midnight, dated)) return dated ? std::nullopt : parse_unix_time(text);
-  ClockGaps open{.order = day.order};
+  TimestampAmbiguity open{.order = day.order};
   if (day.order == DayOrder::open) {
     open.swap = midnight(day.year, day.day, day.month).value_or(ns) - ns;
   }
-  const std::optional<int> east = zone(in, open.zone);
-  if (dated && named && day.known == ClockDay::without_year) trailing_year(in, day, ns);
-  open.day = dated ? day.known : ClockDay::none;
-  open.zoned = east.has_value();
-  ns += since_midnight - east.value_or(0) * std::int64_t{60} * second;
-  return ClockText{ns, east, in.at(), std::move(open)};
+  const std::optional<int> utc_offset_minutes = zone(in, open.zone);
+  if (dated && named && day.known == DateParts::without_year) trailing_year(in, day, ns);
+  open.day = dated ? day.known : DateParts::none;
+  open.zoned = utc_offset_minutes.has_value();
+  ns += since_midnight - utc_offset_minutes.value_or(0) * std::int64_t{60} * second;
+  return Timestamp{ns, utc_offset_minutes, in.at(), std::move(open)};
 }
 
-std::string clock_text(std::int64_t ns, int east) {
+std::string format_timestamp(std::int64_t ns, int utc_offset_minutes) {
   using namespace std::chrono;
-  const nanoseconds local = nanoseconds(ns) + minutes(east);
+  const nanoseconds local = nanoseconds(ns) + minutes(utc_offset_minutes);
   const auto day = floor<days>(local);
   const year_month_day date{sys_days(day)};
   const hh_mm_ss time(local - day);

@@ -9,26 +9,26 @@
 namespace lockstep {
 
 /// How much of a date a timestamp has.
-enum class ClockDay : std::uint8_t { whole, without_year, none };
+enum class DateParts : std::uint8_t { whole, without_year, none };
 
 /// The order of day and month in a date such as 5/12/24. It is `settled` if the format fixes the
 /// order, and `open` if both orders are possible.
 enum class DayOrder : std::uint8_t { settled, day_first, month_first, open };
 
 /// What a timestamp omits or leaves ambiguous.
-struct ClockGaps {
-  ClockDay day = ClockDay::whole;
+struct TimestampAmbiguity {
+  DateParts day = DateParts::whole;
   DayOrder order = DayOrder::settled;
   std::int64_t swap = 0;  // nanoseconds to add if the day turns out to come first
   bool zoned = true;
   std::string zone{};  // the zone's name, if it is unknown or ambiguous
 };
 
-struct ClockText {
-  std::int64_t ns = 0;        // Unix time, or the time since midnight if there is no date
-  std::optional<int> east{};  // set if the text has a known zone
-  std::size_t length = 0;     // the number of bytes that were parsed
-  ClockGaps open{};
+struct Timestamp {
+  std::int64_t ns = 0;  // Unix time, or the time since midnight if there is no date
+  std::optional<int> utc_offset_minutes{};  // set if the text has a known zone
+  std::size_t length = 0;                   // the number of bytes that were parsed
+  TimestampAmbiguity open{};
 };
 
 /// Parses the timestamp at the start of the text, if there is one. Examples:
@@ -42,10 +42,10 @@ struct ClockText {
 ///   1764843302 seconds, with or without a fraction; 1764843302118 ms; 16 digits of us; 19 of ns
 ///
 /// In 5/12/24, the first number is the month unless it is above 12. The default year is 1972.
-std::optional<ClockText> read_clock(std::string_view text);
+std::optional<Timestamp> parse_timestamp(std::string_view text);
 
 /// Formats a Unix time at the given UTC offset: "2026-12-04 10:15:02.118". Prints microseconds or
 /// nanoseconds only if they are not zero.
-std::string clock_text(std::int64_t ns, int east = 0);
+std::string format_timestamp(std::int64_t ns, int utc_offset_minutes = 0);
 
 }  // namespace lockstep

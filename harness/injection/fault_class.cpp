@@ -44,7 +44,7 @@ const FaultClass* find_fault_class(std::string_view code) {
 
 Scenario aimed_scenario(const Backend& backend, const FaultClass& fault_class,
                         ResourcePolicy resource, std::uint64_t seed,
-                        const Circumstances& circumstances) {
+                        const RunConditions& circumstances) {
   Random random(seed, "aim");
   Scenario scenario;
   scenario.lock = std::string(backend.name);

@@ -40,7 +40,7 @@ const std::vector<FaultClass>& all_fault_classes();
 const FaultClass* find_fault_class(std::string_view code);
 
 /// Conditions that some runs need in addition to their fault.
-struct Circumstances {
+struct RunConditions {
   bool unequal_leases = false;      // every second client has a shorter lease and less work
   bool clocks_apart = false;        // the clients' wall clocks differ from the start
   std::string workload{};           // replaces the default; takes several locks in any order
@@ -55,6 +55,6 @@ struct Circumstances {
 /// magnitude.
 Scenario aimed_scenario(const Backend& backend, const FaultClass& fault_class,
                         ResourcePolicy resource, std::uint64_t seed,
-                        const Circumstances& circumstances = {});
+                        const RunConditions& circumstances = {});
 
 }  // namespace lockstep

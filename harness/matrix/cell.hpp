@@ -12,7 +12,7 @@ namespace lockstep {
 struct Backend;
 
 /// What a cell of this row that expects `expected` needs besides its fault, by its footnotes.
-Circumstances circumstances_of(const ExpectedRow& row, std::string_view expected);
+RunConditions circumstances_of(const ExpectedRow& row, std::string_view expected);
 
 /// Can this class of fault strike this lock at all?
 bool can_strike(const FaultClass& fault_class, const Backend& backend);

@@ -57,7 +57,7 @@ std::uint64_t violated_of(const SweepResult& result, std::string_view code) {
 /// One code under one list of classes, which take turns with the seeds.
 void measure_code(MatrixCell& cell, const Backend& backend, const ExpectedRow& row,
                   const Classes& classes, const std::string& code, const MatrixOptions& options) {
-  const Circumstances needed = circumstances_of(row, "V");
+  const RunConditions needed = circumstances_of(row, "V");
   const auto class_of = [&](std::uint64_t seed) { return classes[seed % classes.size()]; };
   const ScenarioOf scenario_of = [&](std::uint64_t seed) {
     return aimed_scenario(backend, *class_of(seed), cell.resource, seed, needed);

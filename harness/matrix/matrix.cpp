@@ -102,7 +102,7 @@ MatrixCell measure(const Backend& backend, const ExpectedRow& row, std::size_t c
     cell.agrees = cell.enough = true;
     return cell;
   }
-  const Circumstances needed = circumstances_of(row, cell.sources);
+  const RunConditions needed = circumstances_of(row, cell.sources);
   const ScenarioOf scenario_of = [&](std::uint64_t seed) {
     return aimed_scenario(backend, fault_class, row.resource, seed, needed);
   };
@@ -150,8 +150,8 @@ const std::vector<MatrixColumn>& matrix_columns() {
   return columns;
 }
 
-Circumstances circumstances_of(const ExpectedRow& row, std::string_view expected) {
-  Circumstances needed;
+RunConditions circumstances_of(const ExpectedRow& row, std::string_view expected) {
+  RunConditions needed;
   needed.unequal_leases = expected.find('1') != std::string_view::npos;
   const bool hunted = expected.find('V') != std::string_view::npos;
   needed.clocks_apart = hunted && row.has_note('8');

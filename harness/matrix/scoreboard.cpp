@@ -20,7 +20,7 @@ namespace {
 /// A cell of the matrix that is known to show a violation.
 struct WrongCell {
   const FaultClass* fault_class;
-  Circumstances circumstances;
+  RunConditions circumstances;
   std::string letters;  // of V, v, b and L
 };
 

@@ -136,16 +136,16 @@ ResourcePolicy resource_for(const Backend& backend, const std::string& workload,
 
 }  // namespace
 
-bool draws_usual_trials(const DrawOptions& options) {
-  return options.faults.size() == 1 && options.faults.front() == usual_faults;
+bool uses_default_faults(const DrawOptions& options) {
+  return options.faults.size() == 1 && options.faults.front() == default_faults_name;
 }
 
-bool has_usual_trials(const Scenario& base) {
+bool supports_default_faults(const Scenario& base) {
   const Backend& backend = *find_backend(base.lock);
   return backend.guests == nullptr && base.lock_settings.contains(backend.lease);
 }
 
-std::vector<std::string> usual_kinds() {
+std::vector<std::string> fallback_fault_kinds() {
   return {"gc-pause", "crash", "partition", "delay", "loss"};
 }
 
@@ -163,7 +163,7 @@ Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) 
   Random other(seed, "further trouble");
   if (!extra.empty() && other.below(extra_one_in) == 0) chosen = other.pick(extra);
   const FixedValues given(options);
-  Circumstances circumstances;
+  RunConditions circumstances;
   circumstances.workload = given.has("workload") ? options.base.workload  //
                                                  : workload_for(backend, random);
   circumstances.clocks_apart = random.below(4) == 0;
@@ -199,14 +199,14 @@ Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) 
   return scenario;
 }
 
-bool trial_met_hold(const Outcome& outcome) {
+bool default_fault_affected_hold(const Outcome& outcome) {
   if (outcome.scenario.faults.empty()) return aim::several_held(outcome);
   return aim::fault_met_hold(outcome);
 }
 
-TrialNames usual_trials_of(const Scenario& base) {
+FaultClassNames default_fault_names(const Scenario& base) {
   const Backend& backend = *find_backend(base.lock);
-  TrialNames names;
+  FaultClassNames names;
   for (const FaultClass& one : all_fault_classes()) {
     if (is_tolerated(one, backend)) {
       names.tried.push_back(one.summary);

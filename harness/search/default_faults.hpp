@@ -13,27 +13,27 @@
 namespace lockstep {
 
 /// The name of the default fault set in a list of faults.
-inline constexpr std::string_view usual_faults = "usual";
+inline constexpr std::string_view default_faults_name = "usual";
 
 /// Whether the options select the default fault set.
-bool draws_usual_trials(const DrawOptions& options);
+bool uses_default_faults(const DrawOptions& options);
 
 /// Whether the default fault set applies: the lock is simulated and has a lease setting.
-bool has_usual_trials(const Scenario& base);
+bool supports_default_faults(const Scenario& base);
 /// The fault kinds to choose from at random if the default fault set does not apply.
-std::vector<std::string> usual_kinds();
+std::vector<std::string> fallback_fault_kinds();
 
 /// Generates the scenario for one seed. Values in DrawOptions::given are copied from the base.
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed);
 
 /// Whether the run's fault affected a hold. Some classes, such as long work, inject no Fault.
-bool trial_met_hold(const Outcome& outcome);
+bool default_fault_affected_hold(const Outcome& outcome);
 
 /// The summaries of the fault classes that are tested for a lock, and of those that are left out.
-struct TrialNames {
+struct FaultClassNames {
   std::vector<std::string_view> tried;
   std::vector<std::string_view> left_out;
 };
-TrialNames usual_trials_of(const Scenario& base);
+FaultClassNames default_fault_names(const Scenario& base);
 
 }  // namespace lockstep

@@ -49,7 +49,7 @@ Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const Fil
   const std::string path = name.path.empty() ? absolute_path(kernel, thread, name) : name.path;
   kernel.give_up(thread, fmt::format("writes to {}, but nodes have no disk of their own here "
                                      "({}); it is permitted {}",
-                                     path, kernel.why_no_disk(), in_containers));
+                                     path, kernel.why_no_disk(), container_permission_help));
   return failed(EROFS);
 }
 

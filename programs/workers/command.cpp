@@ -57,7 +57,7 @@ std::vector<std::string> environment() {
 
 }  // namespace
 
-std::vector<std::string> words_in(std::string_view command) {
+std::vector<std::string> split_command(std::string_view command) {
   std::vector<std::string> words;
   std::string word;
   bool in_word = false;
@@ -93,7 +93,7 @@ std::vector<std::string> inherited_variables() {
 
 programs::Program program_of(std::string_view command) {
   programs::Program program;
-  program.argv = words_in(command);
+  program.argv = split_command(command);
   program.environment = environment();
   if (program.argv.empty()) return program;
   const std::string file = program.argv.front();
@@ -105,7 +105,7 @@ programs::Program program_of(std::string_view command) {
 }
 
 std::string command_for(const std::string& word) {
-  if (!is_file(word) || words_in(word) == std::vector{word}) return word;
+  if (!is_file(word) || split_command(word) == std::vector{word}) return word;
   std::string escaped;
   for (const char c : word) {
     if (std::string_view(" \t\n'\"\\").find(c) != std::string_view::npos) escaped += '\\';
@@ -115,7 +115,7 @@ std::string command_for(const std::string& word) {
 }
 
 bool names_program(const std::string& word) {
-  const std::vector<std::string> words = words_in(command_for(word));
+  const std::vector<std::string> words = split_command(command_for(word));
   if (words.empty()) return false;
   const std::string& file = words.front();
   if (file.ends_with(".toml")) return false;

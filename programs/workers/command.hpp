@@ -11,7 +11,7 @@ namespace lockstep::workers {
 
 /// Splits a command such as "./worker.py --lease '10 s'" at spaces outside quotes. An unclosed
 /// quote extends to the end.
-std::vector<std::string> words_in(std::string_view command);
+std::vector<std::string> split_command(std::string_view command);
 
 /// The names of the environment variables that programs inherit. To keep runs reproducible, these
 /// are only the search paths for programs and libraries. Their values still matter: with other

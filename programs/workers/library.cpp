@@ -142,7 +142,7 @@ std::string upstream_version(const std::string& version) {
 
 }  // namespace
 
-std::string_view words_of(Lifetime lifetime) {
+std::string_view lifetime_name(Lifetime lifetime) {
   return std::ranges::find(lifetime_names, lifetime, &LifetimeName::lifetime)->words;
 }
 
@@ -167,7 +167,7 @@ std::string Library::command(int seconds) const {
       name, seconds);
 }
 
-Result<Library> library_in(const std::string& text, const std::string& file) {
+Result<Library> parse_library(const std::string& text, const std::string& file) {
   const auto invalid = [&file](const std::string& what) {
     return fail(ErrorCode::invalid, file + ": " + what);
   };
@@ -199,14 +199,14 @@ Result<Library> library_in(const std::string& text, const std::string& file) {
   return library;
 }
 
-Result<std::vector<Library>> libraries_in(const std::string& folder) {
+Result<std::vector<Library>> load_libraries(const std::string& folder) {
   std::error_code absent;
   std::vector<Library> all;
   for (const auto& entry : fs::directory_iterator(folder, absent)) {
     if (!entry.is_regular_file()) continue;
     const std::string text = read_text_file(entry.path());
     if (!header_field(text, "Library")) continue;
-    Result<Library> library = library_in(text, entry.path().string());
+    Result<Library> library = parse_library(text, entry.path().string());
     if (!library) return fail(library.error());
     all.push_back(std::move(*library));
   }

@@ -20,7 +20,7 @@ enum class Lifetime : std::uint8_t {
   process,     ///< The holder's process ends.
   nothing      ///< Someone must remove the lock manually.
 };
-std::string_view words_of(Lifetime lifetime);
+std::string_view lifetime_name(Lifetime lifetime);
 
 struct Library {
   std::string name;                // the file name without its extension
@@ -44,11 +44,11 @@ struct Library {
 };
 
 /// Parses the first comment of a library's file. An error says which line is missing or invalid.
-Result<Library> library_in(const std::string& text, const std::string& file);
+Result<Library> parse_library(const std::string& text, const std::string& file);
 
 /// Loads all libraries in a directory, sorted by name. Files without a "Library:" line are shared
 /// helpers, and are skipped.
-Result<std::vector<Library>> libraries_in(const std::string& folder);
+Result<std::vector<Library>> load_libraries(const std::string& folder);
 
 /// Which of a library's packages are installed on this machine.
 struct Installed {

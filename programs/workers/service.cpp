@@ -12,7 +12,7 @@ constexpr std::int64_t max_servers = 99;
 
 /// The node name for a server: "redis" for "/usr/bin/redis-server".
 std::string name_of_command(const std::string& command) {
-  const std::vector<std::string> words = words_in(command);
+  const std::vector<std::string> words = split_command(command);
   std::string name = words.front().substr(words.front().rfind('/') + 1);
   for (const std::string_view extension : {"-server", ".sh", ".py", ".jar"}) {
     if (name.ends_with(extension)) name.resize(name.size() - extension.size());
@@ -22,7 +22,7 @@ std::string name_of_command(const std::string& command) {
 
 }  // namespace
 
-Result<Service> service_in(const std::string& text) {
+Result<Service> parse_service(const std::string& text) {
   Service service;
   if (text == "none") {
     service.count = 0;
@@ -40,7 +40,7 @@ Result<Service> service_in(const std::string& text) {
     }
     return fail(ErrorCode::invalid, "\"" + text + "\" is no number of servers from 1 to 99");
   }
-  if (words_in(text).empty()) return fail(ErrorCode::invalid, "no service is named");
+  if (split_command(text).empty()) return fail(ErrorCode::invalid, "no service is named");
   service.command = text;
   service.name = name_of_command(text);
   return service;

@@ -18,7 +18,7 @@ struct Service {
 
 /// Parses "redis", "redis:5" for five independent servers, "none", or a command such as
 /// "redis-server --port 6379".
-Result<Service> service_in(const std::string& text);
+Result<Service> parse_service(const std::string& text);
 
 std::vector<std::string> node_names_of(const Service& service);
 

@@ -59,7 +59,7 @@ void WorkerCluster::arrive(Host host) {
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
   };
-  Result<Service> service = service_in(host_->scenario.lock_settings.text("service"));
+  Result<Service> service = parse_service(host_->scenario.lock_settings.text("service"));
   if (!service) return programs_.give_up(service.error().text);
   service_ = std::move(*service);
   introduce_services();

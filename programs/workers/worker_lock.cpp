@@ -12,7 +12,7 @@ namespace lockstep {
 namespace {
 
 std::vector<std::string> servers(const Settings& settings) {
-  const Result<workers::Service> service = workers::service_in(settings.text("service"));
+  const Result<workers::Service> service = workers::parse_service(settings.text("service"));
   return service ? workers::node_names_of(*service) : std::vector<std::string>{};
 }
 

@@ -186,7 +186,7 @@ Duration session_of(const Outcome& outcome) {
   return record.claims.held_by_session ? record.grant_timeout : Duration::zero();
 }
 
-bool is_of_real_programs(const Scenario& scenario) {
+bool uses_real_programs(const Scenario& scenario) {
   return scenario.lock == "program";
 }
 
@@ -196,7 +196,7 @@ Duration lease_of(const Outcome& outcome) {
   if (!record.grants_expire || claims.held_by_session || claims.held_by_connection) return {};
   // programs/workers/worker_lock.cpp assumes this lease if the user gave none, to time faults.
   constexpr Duration assumed = 10s;
-  if (is_of_real_programs(outcome.scenario) && record.grant_timeout == assumed) return {};
+  if (uses_real_programs(outcome.scenario) && record.grant_timeout == assumed) return {};
   return record.grant_timeout;
 }
 

@@ -6,7 +6,7 @@
 
 namespace lockstep::reports {
 
-std::optional<Duration> left_of_lease(const Outcome& outcome, const ServiceEvent& change) {
+std::optional<Duration> remaining_lease(const Outcome& outcome, const ServiceEvent& change) {
   const Duration lease = lease_of(outcome);
   const ServiceEvent* last = nullptr;
   for (const ServiceEvent& event : outcome.record.service) {
@@ -21,9 +21,9 @@ std::optional<Duration> left_of_lease(const Outcome& outcome, const ServiceEvent
   return left;
 }
 
-bool takes_by_rank(const Outcome& outcome, const ServiceEvent& end) {
+bool is_displaced_by_rank(const Outcome& outcome, const ServiceEvent& end) {
   const bool foreign = end.by >= 0 && end.by != end.holder && end.change == GrantChange::expired;
-  if (!foreign || !is_semaphore(outcome) || !left_of_lease(outcome, end)) return false;
+  if (!foreign || !is_semaphore(outcome) || !remaining_lease(outcome, end)) return false;
   return std::ranges::any_of(outcome.record.service, [&](const ServiceEvent& grant) {
     return grant.change == GrantChange::granted && grant.at == end.at && grant.holder == end.by;
   });

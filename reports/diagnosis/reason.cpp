@@ -144,7 +144,7 @@ class Reasoner {
                           holder_, other_)};
     }
     // The lock of a user's program may stand on a real server, of which nothing is recorded.
-    if (record_.service.empty() && is_of_real_programs(outcome_.scenario)) return unseen();
+    if (record_.service.empty() && uses_real_programs(outcome_.scenario)) return unseen();
     if (granted_ == nullptr) return not_granted(second_, other_);
     if (own == nullptr) return not_granted(first_, holder_);
     if (record_.quorum <= 1 && own->server != granted_->server) {
@@ -270,7 +270,7 @@ class Reasoner {
                           traced_.doer(*ended_), holder_, to_text(ended_->at), holder_)};
     }
     if (const auto late = sent_in_time()) return *late;  // it only waited for the answer
-    const std::string awaited = awaited_at_the_end(record_, incident_);
+    const std::string awaited = lock_awaited_at_expiry(record_, incident_);
     // Of a row or a record nobody notices that its time is over before the next one asks.
     const bool noticed_late =
         ended_->by >= 0 && lease > Duration::zero() && kept > lease + lease / 20;
@@ -333,7 +333,7 @@ class Reasoner {
       return {Assumption::clients_clocks_agree, source(*client),
               fmt::format("{}: by the clocks of the clients {}.", begun(client->text), measured)};
     }
-    if (takes_by_rank(outcome_, *ended_)) {
+    if (is_displaced_by_rank(outcome_, *ended_)) {
       return {
           Assumption::found_and_taken_at_once, source(*ended_),
           fmt::format("{} got a place in line before {} at {} s, and with it the permit that {} "

@@ -26,7 +26,7 @@ bool is_network_fault(const FaultSpan& fault) {
 
 bool needs_network(const Outcome& outcome) {
   const Record& record = outcome.record;
-  const bool leased = lease_of(outcome) > Duration::zero() || is_of_real_programs(outcome.scenario);
+  const bool leased = lease_of(outcome) > Duration::zero() || uses_real_programs(outcome.scenario);
   const auto renews = [](const ServiceEvent& event) {
     return event.change == GrantChange::renewed;
   };
@@ -77,7 +77,7 @@ std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident
   return std::nullopt;
 }
 
-std::string awaited_at_the_end(const Record& record, const Incident& incident) {
+std::string lock_awaited_at_expiry(const Record& record, const Incident& incident) {
   const Op* last = nullptr;
   for (const Op& op : record.history) {
     if (incident.ended == nullptr || op.time > incident.ended->at) break;

@@ -18,6 +18,6 @@ const FaultSpan* communication_fault(const Record& record, const Incident& incid
 std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident& incident);
 
 /// Returns the other lock that the first holder was waiting for when its grant ended, or "".
-std::string awaited_at_the_end(const Record& record, const Incident& incident);
+std::string lock_awaited_at_expiry(const Record& record, const Incident& incident);
 
 }  // namespace lockstep::reports

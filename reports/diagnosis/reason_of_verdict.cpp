@@ -208,7 +208,7 @@ bool is_within_one_process(const Outcome& outcome, const Verdict& verdict) {
     if (of == Source::Of::belief) processes.insert(outcome.record.beliefs[index].process);
     if (of == Source::Of::resource) processes.insert(outcome.record.resource[index].process);
   }
-  return is_of_real_programs(outcome.scenario) && processes.size() == 1;
+  return uses_real_programs(outcome.scenario) && processes.size() == 1;
 }
 
 /// Empty for other properties. With faults, a delayed request may be the cause instead.

@@ -115,7 +115,7 @@ Duration ttl_in_message(const std::string& sent, const std::string& lock) {
 
 Duration lease_of(const Outcome& outcome, const Belief& hold) {
   const Duration known = lease_of(outcome);
-  if (known > Duration::zero() || !is_of_real_programs(outcome.scenario)) return known;
+  if (known > Duration::zero() || !uses_real_programs(outcome.scenario)) return known;
   const std::string client = client_name(outcome.record, hold.process);
   Duration requested{};
   for (const TraceEntry& entry : outcome.trace.entries) {

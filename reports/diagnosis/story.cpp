@@ -41,7 +41,7 @@ std::string headline(const Outcome& outcome, WorldTime violated_at, const Incide
                          incident.first->lock, permits);
     }
     if (incident.first->process == incident.second->process &&
-        is_of_real_programs(outcome.scenario)) {
+        uses_real_programs(outcome.scenario)) {
       return fmt::format("at {} s two threads or tasks of {} thought that they held {}",
                          to_text(at), first, incident.first->lock);
     }

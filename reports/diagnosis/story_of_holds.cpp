@@ -287,7 +287,7 @@ class Teller {
     const bool foreign = event.by >= 0 && event.by != event.holder;
     if (event.change == GrantChange::expired && foreign && makes_room(event)) {
       const std::string next = client_name(record_, event.by);
-      text = takes_by_rank(outcome_, event)
+      text = is_displaced_by_rank(outcome_, event)
                  ? fmt::format("ranks {} before {}, and gives it the permit", next, holder)
                  : fmt::format("counts the lease of {} as over, when {} asks", holder, next);
       mark = "expiry";

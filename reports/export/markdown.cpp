@@ -8,8 +8,8 @@
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/summary.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -32,7 +32,7 @@ std::string_view mark_of(const Verdict& verdict) {
 }
 
 std::string headline_without_violation(const Outcome& outcome) {
-  const Summary result = upshot(outcome);
+  const Summary result = summarize(outcome);
   return result.undecided ? result.title : "nothing was violated";
 }
 

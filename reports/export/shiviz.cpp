@@ -44,7 +44,7 @@ bool is_told(const TraceEntry& entry) {
          entry.kind == TraceKind::note;
 }
 
-std::string clock_text(const Trace& trace, const VectorClock& clock) {
+std::string format_timestamp(const Trace& trace, const VectorClock& clock) {
   std::string text = "{";
   for (const auto& [node, count] : clock) {
     text += fmt::format("{}{}:{}", text.size() > 1 ? ", " : "", json_quoted(host_of(trace, node)),
@@ -72,7 +72,7 @@ std::string log_of(const Outcome& outcome) {
     ++clock[entry.node];
     if (entry.kind == TraceKind::send) sent[static_cast<std::uint32_t>(i + 1)] = clock;
     log += fmt::format("{}\n{} {}\n", text_of(trace, entry), host_of(trace, entry.node),
-                       clock_text(trace, clock));
+                       format_timestamp(trace, clock));
   }
   return log;
 }

@@ -67,7 +67,7 @@ std::vector<TemplateData> worst_violations(const SweepSummary& sweep) {
     if (most == nullptr) continue;
     worst.push_back(
         {{"count", grouped(most->violated)},
-         {"badge_html", badge(severity, brief_text(violation_in_words(most->property)))}});
+         {"badge_html", badge(severity, brief_text(describe_violation(most->property)))}});
   }
   return worst;
 }
@@ -104,7 +104,7 @@ TemplateData row_of(const SweepProperty& one, const SweepSummary& sweep) {
   const bool conclusive = violated || result_of(one, sweep) == CheckResult::pass;
   const double percent = 100 * static_cast<double>(one.violated) / runs;
   return {{"class", conclusive ? name_of(severity_in_sweep(one)) : "open"},
-          {"violation", violation_in_words(one.property)},
+          {"violation", describe_violation(one.property)},
           {"property", one.property},
           {"times", times},
           {"percent", violated ? fmt::format("{:.2f}", percent) : ""},
@@ -137,7 +137,7 @@ struct PatternText {
 PatternText format_pattern(const std::string& pattern) {
   const std::size_t colon = pattern.find(": ");
   if (colon == std::string::npos) return {pattern};
-  PatternText text{capitalised(violation_in_words(pattern.substr(0, colon)))};
+  PatternText text{capitalised(describe_violation(pattern.substr(0, colon)))};
   for (const char c : pattern.substr(colon + 2)) text.steps += c == '>' ? " → " : std::string(1, c);
   return text;
 }
@@ -175,7 +175,7 @@ std::string campaign_page(const CampaignPage& campaign) {
   std::vector<TemplateData> failures;
   for (const CampaignFailure& failure : campaign.failures) failures.push_back(failure_of(failure));
   const SweepStatus status = status_without_violations(sweep);
-  return render_page(embedded::campaign_html, sweep.what + ": campaign", PageMay::nothing,
+  return render_page(embedded::campaign_html, sweep.what + ": campaign", PagePolicy::nothing,
                      {{"runs", counted(sweep.runs, "run")},
                       {"drawn_faults", campaign.drawn},
                       {"name", sweep.what},

@@ -25,6 +25,6 @@ std::string inconclusive_badge(std::string_view text);
 std::string base64(std::string_view bytes);
 
 /// What a page may do besides showing itself.
-enum class PageMay : std::uint8_t { nothing, run_scripts, run_scripts_and_frame_pages };
+enum class PagePolicy : std::uint8_t { nothing, run_scripts, run_scripts_and_frame_pages };
 
 }  // namespace lockstep::reports

@@ -25,7 +25,7 @@ constexpr ResultStyle result_styles[] = {
     {LibraryResult::absent, Severity::fine, "", "", "not run"},
     {LibraryResult::undecided, Severity::fine, "?", "?", "undecided"},
     {LibraryResult::excludes, Severity::fine, "·", "✓", "excludes"},
-    {LibraryResult::stands_still, Severity::stuck, "∞", "∞", "nobody gets the lock again"},
+    {LibraryResult::deadlock, Severity::stuck, "∞", "∞", "nobody gets the lock again"},
     {LibraryResult::two_held, Severity::doubt, "", "2", "two held"},
     {LibraryResult::update_lost, Severity::harm, "×", "×", "an update was lost"}};
 
@@ -50,19 +50,19 @@ bool was_run(const LibraryRow& row) {
       row.cells, [](const LibraryCell& cell) { return cell.result >= LibraryResult::excludes; });
 }
 
-bool has_failure(const LibraryRow& row, Answerable answerable) {
+bool has_failure(const LibraryRow& row, ResponsibleParty answerable) {
   return std::ranges::any_of(row.cells, [answerable](const LibraryCell& cell) {
     return failed(cell) && cell.answerable == answerable;
   });
 }
 
 bool has_library_bug(const LibraryRow& row) {
-  return was_run(row) && has_failure(row, Answerable::library);
+  return was_run(row) && has_failure(row, ResponsibleParty::library);
 }
 
 bool needs_care(const LibraryRow& row) {
   return was_run(row) && !has_library_bug(row) &&
-         (has_failure(row, Answerable::service) || has_failure(row, Answerable::user));
+         (has_failure(row, ResponsibleParty::service) || has_failure(row, ResponsibleParty::user));
 }
 
 constexpr Tier tiers[] = {
@@ -92,7 +92,7 @@ TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
   return {{"tested", cell.result != LibraryResult::absent},
           {"hint", fmt::format("{}: {}{}", column.heading, style.words, loss_notification(cell))},
           {"failed", failed(cell)},
-          {"library_bug", failed(cell) && cell.answerable == Answerable::library},
+          {"library_bug", failed(cell) && cell.answerable == ResponsibleParty::library},
           {"severity", name_of(style.severity)},
           {"symbol", style.in_page},
           {"label", style.words}};
@@ -191,7 +191,7 @@ std::string markdown_of(const LibraryCell& cell) {
   std::string text(style_of(cell).in_markdown);
   if (!failed(cell)) return text;
   if (!cell.told.empty()) text += " " + cell.told;
-  return cell.answerable == Answerable::library ? "**" + text + "**" : text;
+  return cell.answerable == ResponsibleParty::library ? "**" + text + "**" : text;
 }
 
 }  // namespace
@@ -202,7 +202,7 @@ std::string_view name_of(LibraryResult result) {
   return names[static_cast<std::size_t>(result)];
 }
 
-std::string_view name_of(Answerable answerable) {
+std::string_view name_of(ResponsibleParty answerable) {
   constexpr std::string_view names[] = {"No lock can help it", "In the hands of the server",
                                         "In the hands of its user", "In the hands of the library"};
   return names[static_cast<std::size_t>(answerable)];
@@ -214,7 +214,7 @@ std::string libraries_page(const LibraryTable& table) {
   std::vector<TemplateData> libraries;
   for (const LibraryRow& row : table.rows) libraries.push_back(details_of(table, row));
   return render_page(embedded::libraries_html, "Which lock library may I use where?",
-                     PageMay::nothing,
+                     PagePolicy::nothing,
                      {{"style", embedded::matrix_css},
                       {"summary", summary_of(table)},
                       {"lead", lead_of(table)},

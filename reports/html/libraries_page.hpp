@@ -9,25 +9,25 @@
 namespace lockstep::reports {
 
 enum class LibraryResult : std::uint8_t {
-  absent,        // not run: its packages are missing, or the time limit was reached
-  undecided,     // the runs were inconclusive
-  excludes,      // one client at a time
-  stands_still,  // no client could acquire the lock any more
-  two_held,      // two clients thought they held the lock
-  update_lost    // two holders, and one overwrote the other's update
+  absent,      // not run: its packages are missing, or the time limit was reached
+  undecided,   // the runs were inconclusive
+  excludes,    // one client at a time
+  deadlock,    // no client could acquire the lock any more
+  two_held,    // two clients thought they held the lock
+  update_lost  // two holders, and one overwrote the other's update
 };
 /// Returns the name used in JSON: "excludes", "two held".
 std::string_view name_of(LibraryResult result);
 
 /// The party that could prevent a failure.
-enum class Answerable : std::uint8_t { nobody, service, user, library };
-std::string_view name_of(Answerable answerable);
+enum class ResponsibleParty : std::uint8_t { nobody, service, user, library };
+std::string_view name_of(ResponsibleParty answerable);
 
 struct LibraryCell {
   std::string fault;  // the column's code
   LibraryResult result{};
   std::string told{};  // when the client learned of the loss: "in time", "late", "never"
-  Answerable answerable{};
+  ResponsibleParty answerable{};
   std::string remedy{};    // the recommended fix
   std::string sentence{};  // what happened, or why the result is inconclusive
   std::uint64_t runs = 0;

@@ -10,8 +10,8 @@ namespace lockstep::reports {
 namespace {
 
 std::string_view title_of(LibraryResult result) {
-  return result == LibraryResult::stands_still ? "nobody gets the lock any more"
-                                               : "two clients hold the lock at once";
+  return result == LibraryResult::deadlock ? "nobody gets the lock any more"
+                                           : "two clients hold the lock at once";
 }
 
 std::string consequence_of(const LibraryCell& cell) {

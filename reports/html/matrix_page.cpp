@@ -278,7 +278,7 @@ std::string summary_of(const MatrixPage& matrix) {
 }  // namespace
 
 std::string matrix_page(const MatrixPage& matrix) {
-  return render_page(embedded::matrix_html, "Which lock may I use where?", PageMay::nothing,
+  return render_page(embedded::matrix_html, "Which lock may I use where?", PagePolicy::nothing,
                      {{"style", embedded::matrix_css},
                       {"summary", summary_of(matrix)},
                       {"lead", lead_of(matrix)},

@@ -223,10 +223,10 @@ std::vector<TemplateData> rows_of(const OddsPage& odds) {
 
 std::string odds_page(const OddsPage& odds) {
   const std::string name =
-      "When it became inevitable that " + brief_text(violation_in_words(odds.property));
+      "When it became inevitable that " + brief_text(describe_violation(odds.property));
   const std::string lock = brief_text(odds.lock);
   const OddsLead lead = lead_of(odds);
-  return render_page(embedded::odds_html, name + ": " + lock, PageMay::nothing,
+  return render_page(embedded::odds_html, name + ": " + lock, PagePolicy::nothing,
                      {{"lock", lock},
                       {"seed", odds.seed},
                       {"name", name},

@@ -52,7 +52,7 @@ Remark describe_fix_result(const Outcome& outcome, const Counterfactual& other) 
   const std::string worst = worst_harm(other.violated);
   return {severity_of(other.violated),
           "it does not happen, but " +
-              violation_in_words(worst.empty() ? other.violated.front() : worst)};
+              describe_violation(worst.empty() ? other.violated.front() : worst)};
 }
 
 /// One item in the list of fixes. Either `text` or `text_html` says what to change.

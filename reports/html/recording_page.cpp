@@ -24,7 +24,7 @@ std::string status_badge(Status status) {
   return inconclusive_badge("Undecided");
 }
 
-std::string recording_header(const RecordingTold& recording) {
+std::string recording_header(const RecordingReport& recording) {
   std::vector<std::string> notes = recording.notes;
   for (std::string& note : notes) note = brief_text(note);
   return render_template(embedded::recording_header_html,
@@ -37,14 +37,14 @@ std::string recording_header(const RecordingTold& recording) {
 
 }  // namespace
 
-std::string recording_page(const RecordingTold& recording) {
+std::string recording_page(const RecordingReport& recording) {
   const Outcome& outcome = recording.outcome;
   const Background background;
   const RunSummaryView view(outcome, background);
   return render_timeline(
       {.title = recording.names,
        .header_html = recording_header(recording),
-       .picture_html = status_of(outcome) == Status::violated ? view.drawn() : "",
+       .picture_html = status_of(outcome) == Status::violated ? view.picture_section() : "",
        .text_report = recording.words,
        .data = timeline_data(
            outcome, {recording.names, recording.answer, recording.notes, recording.command}),

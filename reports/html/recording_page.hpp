@@ -8,7 +8,7 @@
 
 namespace lockstep::reports {
 
-struct RecordingTold {
+struct RecordingReport {
   /// The holds, as beliefs. Times are relative to `begins`.
   Outcome outcome{};
   std::string names{};               // the names of the input files
@@ -20,6 +20,6 @@ struct RecordingTold {
 };
 
 /// Returns a self-contained HTML file.
-std::string recording_page(const RecordingTold& recording);
+std::string recording_page(const RecordingReport& recording);
 
 }  // namespace lockstep::reports

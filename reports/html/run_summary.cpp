@@ -7,16 +7,16 @@
 namespace lockstep::reports {
 
 RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& background)
-    : background_(background), original_{upshot(outcome), Picture(outcome)} {
-  if (!background.mended) return;
-  fixed_.emplace(Run{upshot(*background.mended), Picture(*background.mended)});
+    : background_(background), original_{summarize(outcome), Picture(outcome)} {
+  if (!background.fixed_outcome) return;
+  fixed_.emplace(Run{summarize(*background.fixed_outcome), Picture(*background.fixed_outcome)});
   if (original_.picture.empty() || fixed_->picture.empty()) fixed_.reset();
 }
 
 std::string RunSummaryView::summary_html(std::string_view element,
                                          std::string_view css_class) const {
   const auto sentence_html = [](const Run& run) {
-    return tag_of(run.summary) + " " + run.picture.named(run.summary.text);
+    return summary_badge(run.summary) + " " + run.picture.named(run.summary.text);
   };
   return render_template(embedded::headline_html,
                          {{"element", element},
@@ -25,7 +25,7 @@ std::string RunSummaryView::summary_html(std::string_view element,
                           {"fixed_html", fixed_ ? sentence_html(*fixed_) : ""}});
 }
 
-std::string RunSummaryView::drawn() const {
+std::string RunSummaryView::picture_section() const {
   if (original_.picture.empty()) return "";
   return render_template(embedded::run_summary_html,
                          {{"cause", background_.cause},
@@ -37,7 +37,7 @@ std::string RunSummaryView::drawn() const {
 }
 
 std::string run_summary_style() {
-  return std::string(embedded::picture_css) + std::string(embedded::tale_css);
+  return std::string(embedded::picture_css) + std::string(embedded::run_summary_css);
 }
 
 std::string run_summary_script() {

@@ -21,7 +21,7 @@ struct Background {
   std::string question{};  // a question for the reader of a lesson
   bool fixed = false;      // the run is the fixed version of the scenario
   /// The same run with the fix, which the reader can switch to. May be null.
-  std::shared_ptr<const Outcome> mended{};
+  std::shared_ptr<const Outcome> fixed_outcome{};
   std::string remedy = "With the fix";  // the label of that switch
   std::string cause{};                  // the bug, in one line
 };
@@ -39,7 +39,7 @@ class RunSummaryView {
   std::string headline() const { return summary_html("h1", "headline"); }
   /// Returns an HTML section with the picture, its buttons and the question. Returns an empty
   /// string if there is nothing to draw.
-  std::string drawn() const;
+  std::string picture_section() const;
 
  private:
   struct Run {

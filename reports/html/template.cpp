@@ -78,11 +78,11 @@ std::string render_template(std::string_view source, const TemplateData& data) {
   return parsed.render(context);
 }
 
-std::string render_page(std::string_view source, std::string_view title, PageMay may,
+std::string render_page(std::string_view source, std::string_view title, PagePolicy may,
                         const TemplateData& data) {
   const TemplateData head = {{"title", title},
-                             {"allow_scripts", may != PageMay::nothing},
-                             {"allow_frames", may == PageMay::run_scripts_and_frame_pages},
+                             {"allow_scripts", may != PagePolicy::nothing},
+                             {"allow_frames", may == PagePolicy::run_scripts_and_frame_pages},
                              {"style", embedded::page_css}};
   return render_template(embedded::page_begin_html, head) + render_template(source, data);
 }

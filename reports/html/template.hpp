@@ -46,7 +46,7 @@ std::string render_template(std::string_view source, const TemplateData& data);
 
 /// Renders the shared head (page_begin.html) and then `source`. `title` is plain text. The head
 /// forbids external resources.
-std::string render_page(std::string_view source, std::string_view title, PageMay may,
+std::string render_page(std::string_view source, std::string_view title, PagePolicy may,
                         const TemplateData& data);
 
 }  // namespace lockstep::reports

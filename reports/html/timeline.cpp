@@ -29,8 +29,9 @@ std::vector<std::string> origins_of(const Outcome& outcome, const Background& ba
   if (!background.bug.empty()) origins.push_back(brief_text("Bug " + background.bug));
   if (!background.source.empty()) origins.push_back(brief_text("After " + background.source));
   const Duration lease = lease_of(outcome);
-  origins.push_back(brief_text(outcome.scenario.lock +
-                               (lease > Duration::zero() ? ", lease of " + spoken(lease) : "")));
+  origins.push_back(
+      brief_text(outcome.scenario.lock +
+                 (lease > Duration::zero() ? ", lease of " + format_rounded(lease) : "")));
   if (background.title.empty()) origins.push_back(fmt::format("seed {}", outcome.scenario.seed));
   return origins;
 }
@@ -80,7 +81,7 @@ std::string chart_script() {
 
 std::string render_timeline(const TimelineContent& content) {
   const bool packed = content.data.size() > largest_plain_data;
-  return render_page(embedded::page_html, brief_text(content.title), PageMay::run_scripts,
+  return render_page(embedded::page_html, brief_text(content.title), PagePolicy::run_scripts,
                      {{"style", run_summary_style() + std::string(embedded::style_css)},
                       {"header_html", content.header_html},
                       {"picture_html", content.picture_html},
@@ -100,7 +101,7 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
   const std::string& name = background.title.empty() ? outcome.scenario.lock : background.title;
   return render_timeline({.title = view.summary().title + ": " + name,
                           .header_html = run_header(outcome, background, view),
-                          .picture_html = view.drawn(),
+                          .picture_html = view.picture_section(),
                           .prevention_html = prevention_of(outcome, view.picture()),
                           .text_report = tell(outcome, {}),
                           .data = timeline_data(outcome)});

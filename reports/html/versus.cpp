@@ -103,7 +103,7 @@ std::string account_of(const Outcome& outcome, const Outcome& other) {
     const std::string faults = counted(outcome.stats.faults_in_hold, "fault");
     return fmt::format("{} held through {} that met a hold: {}", here->property, faults, sentence);
   }
-  const Summary told = upshot(outcome);
+  const Summary told = summarize(outcome);
   return told.undecided ? told.title + ": " + with_stop(told.text) : "Nothing was violated.";
 }
 
@@ -179,7 +179,7 @@ std::vector<TemplateData> rows_of(const Outcome& a, const Outcome& b) {
     const bool alike =
         left == right || (is_a_figure(verdict_on(a, name)) && is_a_figure(verdict_on(b, name)));
     rows.push_back({{"differs", !alike},
-                    {"violation", violation_in_words(name)},
+                    {"violation", describe_violation(name)},
                     {"property", name},
                     {"cells", std::vector<TemplateData>{left.data(), right.data()}}});
   }
@@ -187,8 +187,8 @@ std::vector<TemplateData> rows_of(const Outcome& a, const Outcome& b) {
 }
 
 std::string upshot_of(const Outcome& outcome) {
-  const Summary told = upshot(outcome);
-  return tag_of(told) + " " + brief_html(told.text);
+  const Summary told = summarize(outcome);
+  return summary_badge(told) + " " + brief_html(told.text);
 }
 
 /// What the page's script needs: what to show first, and where the runs part. The JSON holds only
@@ -300,7 +300,7 @@ std::string versus_page(const VersusSide& a, const VersusSide& b) {
     return parting ? told(one) : std::string("alike");
   };
   return render_page(embedded::versus_html, a.name + " against " + b.name,
-                     PageMay::run_scripts_and_frame_pages,
+                     PagePolicy::run_scripts_and_frame_pages,
                      {{"name_a", a.name},
                       {"name_b", b.name},
                       {"setup", circumstances(a.outcome.scenario)},

@@ -56,7 +56,7 @@ class SummaryBuilder {
     if (!worst.empty())
       return {Severity::harm, false, damage_title(worst), joined(why.cause, why.effect)};
     if (!incident) {
-      return {Severity::doubt, false, capitalised(violation_in_words(verdict.property)),
+      return {Severity::doubt, false, capitalised(describe_violation(verdict.property)),
               joined(why.cause, why.effect)};
     }
     if (!outcome_.failure.empty() || !outcome_.gave_up.empty()) {
@@ -108,10 +108,10 @@ class SummaryBuilder {
   Summary stuck(const Story& story, const std::string& worst) const {
     const Verdict& verdict = outcome_.verdicts[story.verdict];
     const std::string besides =
-        worst.empty() ? worst : " Besides, " + violation_in_words(worst) + ".";
+        worst.empty() ? worst : " Besides, " + describe_violation(worst) + ".";
     std::string why = deadlock_cause_of(outcome_, verdict).cause;
     if (why.empty()) why = first_sentence(story.why);
-    const std::string text = violation_in_words(verdict.property);
+    const std::string text = describe_violation(verdict.property);
     const bool cycle = verdict.breach.kind == BreachKind::wait_cycle;
     const bool permanent = verdict.property == "deadlock-freedom";
     if (cycle && !permanent && !violation_of(outcome_, "deadlock-freedom")) {
@@ -130,7 +130,7 @@ class SummaryBuilder {
     const bool lost = worst == "no-lost-update" && write != record_.resource.end();
     const std::uint64_t count = lost ? updates_lost_by(*write) : 0;
     if (count > 1) return fmt::format("{} updates are lost", grouped(count));
-    return capitalised(violation_in_words(worst));
+    return capitalised(describe_violation(worst));
   }
 
   Summary without_violation() const {
@@ -169,11 +169,11 @@ class SummaryBuilder {
 
 }  // namespace
 
-Summary upshot(const Outcome& outcome) {
+Summary summarize(const Outcome& outcome) {
   return SummaryBuilder(outcome).build();
 }
 
-std::string tag_of(const Summary& summary) {
+std::string summary_badge(const Summary& summary) {
   const std::string title = brief_text(summary.title);
   return summary.undecided ? inconclusive_badge(title) : badge(summary.severity, title);
 }

@@ -16,9 +16,9 @@ struct Summary {
 };
 
 /// Describes the worst violation, which is not always the first one.
-Summary upshot(const Outcome& outcome);
+Summary summarize(const Outcome& outcome);
 
 /// Returns the title as an HTML badge that shows the severity.
-std::string tag_of(const Summary& summary);
+std::string summary_badge(const Summary& summary);
 
 }  // namespace lockstep::reports

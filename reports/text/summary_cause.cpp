@@ -120,7 +120,7 @@ class CauseExplainer {
   /// Returns " of 10 s", or an empty string if the lease length is unknown.
   std::string lease_length_text() const {
     const Duration lease = std::max(lease_of(outcome_), session_of(outcome_));
-    return lease > Duration::zero() ? " of " + spoken(lease) : "";
+    return lease > Duration::zero() ? " of " + format_rounded(lease) : "";
   }
   /// Returns "lease of 10 s", or "session of 10 s" if grants end with a session.
   std::string lease_text() const {
@@ -134,7 +134,7 @@ class CauseExplainer {
   }
 
   static std::string duration_text(const FaultSpan& fault) {
-    return fault.to == never ? "" : " for " + spoken(fault.to - fault.from);
+    return fault.to == never ? "" : " for " + format_rounded(fault.to - fault.from);
   }
 
   std::string paused() const {
@@ -150,7 +150,7 @@ class CauseExplainer {
   }
 
   std::string waited_too_long() const {
-    const std::string awaited = awaited_at_the_end(record_, incident_);
+    const std::string awaited = lock_awaited_at_expiry(record_, incident_);
     if (awaited.empty()) return "";
     return fmt::format("{} waited for {} until its {} on {} ran out", first_, awaited, lease_text(),
                        incident_.first->lock);
@@ -161,8 +161,8 @@ class CauseExplainer {
     const Op* sent = late != nullptr ? facts_.sending_of(*late) : nullptr;
     if (sent == nullptr) return "";
     return fmt::format("a {} of {} was on its way for {}, and {} meanwhile",
-                       late->access.write ? "write" : "read", first_, spoken(late->at - sent->time),
-                       grant_end_text());
+                       late->access.write ? "write" : "read", first_,
+                       format_rounded(late->at - sent->time), grant_end_text());
   }
 
   std::string grant_end_text() const {
@@ -236,7 +236,7 @@ class CauseExplainer {
     const ServiceEvent* grant = facts_.grant_of(hold);
     if (grant == nullptr || hold.from - grant->at < reaction_time) return "";
     return fmt::format("{} heard of its lock only after {}, when its {} was over",
-                       client_name(record_, hold.process), spoken(hold.from - grant->at),
+                       client_name(record_, hold.process), format_rounded(hold.from - grant->at),
                        lease_text());
   }
 
@@ -244,7 +244,7 @@ class CauseExplainer {
     if (decisive_.of != Source::Of::fault) return "";
     const FaultSpan& fault = record_.faults[decisive_.index];
     const ServiceEvent* end = incident_.ended;
-    if (end != nullptr && takes_by_rank(outcome_, *end)) {
+    if (end != nullptr && is_displaced_by_rank(outcome_, *end)) {
       return fmt::format("{}, which ranked {} before {}", decisive_fault_text(),
                          client_name(record_, end->by), first_);
     }
@@ -271,11 +271,11 @@ class CauseExplainer {
     if (end == nullptr) return "";
     if (decisive_.of == Source::Of::service) {
       const ServiceEvent& change = record_.service[decisive_.index];
-      const auto left = left_of_lease(outcome_, change);
+      const auto left = remaining_lease(outcome_, change);
       if (change.change == GrantChange::renewed && change.by >= 0 && change.by != change.holder) {
-        const std::string by =
-            left ? fmt::format(" from {} to {}", spoken(*left), spoken(end->at - change.at))
-                 : " short";
+        const std::string by = left ? fmt::format(" from {} to {}", format_rounded(*left),
+                                                  format_rounded(end->at - change.at))
+                                    : " short";
         return fmt::format("{} cut the lease of {}{}", client_name(record_, change.by), first_, by);
       }
     }
@@ -289,13 +289,14 @@ class CauseExplainer {
     const auto promise = traced.last_promise(first_, incident_.first->from, end->at);
     if (promise && end->at - promise->at < promise->lasts / 2) {
       return fmt::format("{} told {} that its lease lasts another {}, and ended it {} later",
-                         promise->server, first_, spoken(promise->lasts),
-                         spoken(end->at - promise->at));
+                         promise->server, first_, format_rounded(promise->lasts),
+                         format_rounded(end->at - promise->at));
     }
-    const auto left = left_of_lease(outcome_, *end);
+    const auto left = remaining_lease(outcome_, *end);
     if (!left) return "";
     return fmt::format("the lease of {} ended after {}, not after {}", first_,
-                       spoken(lease_of(outcome_) - *left), spoken(lease_of(outcome_)));
+                       format_rounded(lease_of(outcome_) - *left),
+                       format_rounded(lease_of(outcome_)));
   }
 
   /// Returns the pause from which the client resumed just before `at`, or null.
@@ -312,11 +313,11 @@ class CauseExplainer {
   std::string taken_too_early() const {
     const ServiceEvent* end = incident_.ended;
     if (end == nullptr || end->by < 0 || end->by == end->holder) return "";
-    const auto left = left_of_lease(outcome_, *end);
+    const auto left = remaining_lease(outcome_, *end);
     if (!left) return "";
     const std::string taker = client_name(record_, end->by);
     const FaultSpan* pause = pause_just_ended(end->by, end->at);
-    if (takes_by_rank(outcome_, *end)) {
+    if (is_displaced_by_rank(outcome_, *end)) {
       return pause == nullptr
                  ? fmt::format("{} ranked before {}, which had the permit", taker, first_)
                  : fmt::format(
@@ -334,7 +335,7 @@ class CauseExplainer {
                          taker);
     }
     return fmt::format("{} took the lock though the lease of {} had {} left", taker, first_,
-                       spoken(*left));
+                       format_rounded(*left));
   }
 
   /// With a semaphore, one command may end several grants. With a lock, the releasing client

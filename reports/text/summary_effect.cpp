@@ -60,7 +60,7 @@ std::string describe_effect(const Outcome& outcome, const Incident* incident,
                             std::string_view cause) {
   const std::string worst = worst_harm(violated_by(outcome));
   if (worst == "no-lost-update") return lost_update(outcome, incident, cause);
-  if (!worst.empty()) return violation_in_words(worst);
+  if (!worst.empty()) return describe_violation(worst);
   if (incident == nullptr) return "";
   const std::string first = client_name(outcome.record, incident->first->process);
   const std::string second = client_name(outcome.record, incident->second->process);

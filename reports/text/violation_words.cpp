@@ -37,7 +37,7 @@ constexpr Row rows[] = {
 
 }  // namespace
 
-std::string violation_in_words(std::string_view property) {
+std::string describe_violation(std::string_view property) {
   const auto row = std::ranges::find(rows, property, &Row::property);
   return row != std::end(rows) ? std::string(row->words) : std::string(property) + " is violated";
 }

@@ -8,7 +8,7 @@ namespace lockstep::reports {
 
 /// Example: "two clients believe that they have the lock". Returns "NAME is violated" for an
 /// unknown property.
-std::string violation_in_words(std::string_view property);
+std::string describe_violation(std::string_view property);
 
 /// Converts the first letter to upper case if it is ASCII.
 std::string capitalised(std::string text);

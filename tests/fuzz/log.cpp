@@ -12,7 +12,7 @@ void log(std::string_view bytes) {
   const FileResult<HistoryFile> file = read_history_log(bytes);
   if (read_or_told(file, bytes)) check_calls(*file);
   read_or_told(detect_history(bytes), bytes);
-  const std::string text = readable_text(bytes).value_or(std::string(bytes));  // where places are
+  const std::string text = decode_text(bytes).value_or(std::string(bytes));  // where places are
   read_or_told(read_history(text), text);
 }
 

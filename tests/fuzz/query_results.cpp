@@ -6,7 +6,7 @@
 namespace lockstep::fuzz {
 
 void query_results(std::string_view bytes) {
-  read_store_answer(bytes, [&](const LogRecord& entry, std::string_view /*fields*/) {
+  read_query_results(bytes, [&](const LogRecord& entry, std::string_view /*fields*/) {
     ensure(entry.at.byte <= bytes.size(), "an entry is inside its file");
   });
 }

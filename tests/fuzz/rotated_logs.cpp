@@ -15,9 +15,9 @@ void rotated_logs(std::string_view bytes) {
     files.push_back({files.size(), bytes.substr(at + 1, bytes.find('\f', at + 1) - at - 1)});
   }
   std::vector<LogPart> parts = files;
-  if (parts.empty() || !put_in_sequence(parts)) return;
+  if (parts.empty() || !sort_rotated_parts(parts)) return;
   const LogKind monitor{"Redis MONITOR", is_redis_monitor, read_redis_monitor};
-  for (const LockEvent& event : read_in_sequence(monitor, parts).events) {
+  for (const LockEvent& event : read_rotated_parts(monitor, parts).events) {
     const std::string_view text = files.at(event.at.file).text;
     ensure(event.at.byte <= text.size(), "an event is inside its file");
     const auto above = std::ranges::count(text.substr(0, event.at.byte), '\n');

@@ -12,7 +12,7 @@ void stream(std::string_view bytes) {
   if (bytes.empty()) return;
   const std::size_t size = 1 + static_cast<unsigned char>(bytes.front());
   const std::string_view text = bytes.substr(1);
-  const std::string plain = readable_text(text).value_or(std::string(text));  // where places are
+  const std::string plain = decode_text(text).value_or(std::string(text));  // where places are
   // The whole may tell a code page that no piece tells: then letters, and so columns, are others.
   const std::string_view page = detect_code_page(text);
   const bool alike = page.empty() || page == "CP1252";

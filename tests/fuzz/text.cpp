@@ -9,14 +9,14 @@ namespace lockstep::fuzz {
 
 void text(std::string_view bytes) {
   for (const char* code_page : {"", "CP932", "GBK", "KOI8-R"}) {
-    const std::optional<std::string> plain = readable_text(bytes, code_page);
+    const std::optional<std::string> plain = decode_text(bytes, code_page);
     if (plain) ensure(valid_utf8(*plain) == *plain, "the result is UTF-8");
   }
   ensure(compose_accents(compose_accents(bytes)) == compose_accents(bytes),
          "composition is idempotent");
-  plain_word(bytes);
+  fold_word(bytes);
   std::string copy;
-  ensure(bare_name(bytes, copy).size() <= bytes.size(), "cleaning never makes a name longer");
+  ensure(clean_name(bytes, copy).size() <= bytes.size(), "cleaning never makes a name longer");
 }
 
 }  // namespace lockstep::fuzz

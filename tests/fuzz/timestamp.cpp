@@ -5,10 +5,11 @@
 namespace lockstep::fuzz {
 
 void timestamp(std::string_view bytes) {
-  const std::optional<ClockText> clock = read_clock(bytes);
+  const std::optional<Timestamp> clock = parse_timestamp(bytes);
   if (!clock) return;
   ensure(clock->length > 0 && clock->length <= bytes.size(), "the length is inside the text");
-  ensure(!clock_text(clock->ns, clock->east.value_or(0)).empty(), "a timestamp can be formatted");
+  ensure(!format_timestamp(clock->ns, clock->utc_offset_minutes.value_or(0)).empty(),
+         "a timestamp can be formatted");
 }
 
 }  // namespace lockstep::fuzz

@@ -9,7 +9,7 @@ namespace lockstep::fuzz {
 
 void user_fields(std::string_view bytes) {
   const std::size_t end = std::min(bytes.find('\n'), bytes.size());
-  const std::optional<OwnField> field = own_field(bytes.substr(0, end));
+  const std::optional<UserField> field = parse_user_field(bytes.substr(0, end));
   if (!field) return;
   const std::string_view entry = bytes.substr(end);
   const std::optional<std::string_view> value = value_in(entry, field->name);

@@ -15,13 +15,13 @@
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/remedy.hpp"
-#include "tests/reports/true_story.hpp"
+#include "tests/reports/story_checker.hpp"
 
 namespace lockstep {
 namespace {
 
 using reports::StoryStep;
-using tests::StoryOf;
+using tests::StoryChecker;
 
 bool breaks(const ExpectedRow& row) {
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
@@ -62,7 +62,7 @@ TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
     ASSERT_TRUE(story->decisive) << story->why;
     const StoryStep& decisive = story->steps.at(*story->decisive);
     EXPECT_EQ(reports::event_kind(outcome, decisive.source), row.explained.decisive) << story->why;
-    StoryOf(outcome, *story).is_true();
+    StoryChecker(outcome, *story).expect_matches_record();
   }
 }
 
@@ -89,7 +89,7 @@ TEST(Explanations, AreTrueOfWhateverBreaks) {
                                  outcome.verdicts[story->verdict].property));
         EXPECT_FALSE(story->why.empty());
         EXPECT_TRUE(story->decisive) << story->why;
-        StoryOf(outcome, *story).is_true();
+        StoryChecker(outcome, *story).expect_matches_record();
       }
     }
   }

@@ -17,7 +17,7 @@ namespace {
 TEST(Preview, GivesTheSummaryOfALongRunAtATenthOfItsCost) {
   const Outcome full = run(*load_saved_scenario("key-by-build"));
   const Outcome preview = run(full.scenario, {.horizon = preview_horizon(full)});
-  EXPECT_EQ(reports::upshot(preview).title, reports::upshot(full).title);
+  EXPECT_EQ(reports::summarize(preview).title, reports::summarize(full).title);
   EXPECT_LT(preview.stats.events, std::max<std::uint64_t>(full.stats.events / 10, 5000));
 }
 

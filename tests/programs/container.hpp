@@ -69,7 +69,7 @@ inline std::string result_in_child(const std::function<std::string()>& ask) {
 }
 
 /// Calls the function in a child process with Docker's restrictions, and returns its result.
-inline std::string told_in_a_container(std::string (*ask)()) {
+inline std::string result_in_container(std::string (*ask)()) {
   return result_in_child([ask] {
     confine();
     return ask();

@@ -12,7 +12,7 @@ using testing::HasSubstr;
 
 TEST(Container, ErrorNamesTheRefusedCallAndTheFix) {
   LOCKSTEP_NEEDS_PROGRAMS();
-  const std::string result = told_in_a_container([] {
+  const std::string result = result_in_container([] {
     const auto possible = check_host_support();
     return possible ? std::string("nothing is refused") : possible.error().text;
   });
@@ -21,7 +21,7 @@ TEST(Container, ErrorNamesTheRefusedCallAndTheFix) {
 
 TEST(Container, RefusesNamespaces) {
   LOCKSTEP_NEEDS_A_DISK();
-  EXPECT_THAT(told_in_a_container(missing_here), HasSubstr("namespaces"));
+  EXPECT_THAT(result_in_container(missing_host_feature), HasSubstr("namespaces"));
 }
 
 }  // namespace

@@ -30,9 +30,10 @@ inline void skip_unless_required(const std::string& reason) {
   static_assert(true)
 
 /// Skips a test whose programs write files, if nodes get no private file system here.
-#define LOCKSTEP_NEEDS_A_DISK()                                                             \
-  if (const std::string missing = ::lockstep::programs::missing_here(); !missing.empty()) { \
-    return ::lockstep::programs::skip_unless_required(                                      \
-        "real programs have no disk of their own here: " + missing);                        \
-  }                                                                                         \
+#define LOCKSTEP_NEEDS_A_DISK()                                                 \
+  if (const std::string missing = ::lockstep::programs::missing_host_feature(); \
+      !missing.empty()) {                                                       \
+    return ::lockstep::programs::skip_unless_required(                          \
+        "real programs have no disk of their own here: " + missing);            \
+  }                                                                             \
   static_assert(true)

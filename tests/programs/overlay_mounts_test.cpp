@@ -74,7 +74,7 @@ class PrivateDisk : public testing::Test {
       if (is_ordinary) clear_capabilities();
       const std::string output = shell_output(script);
       const auto files = std::distance(fs::recursive_directory_iterator("."), {});
-      return output + missing_here() + std::to_string(files) + " files";
+      return output + missing_host_feature() + std::to_string(files) + " files";
     });
   }
 
@@ -142,7 +142,7 @@ TEST_F(PrivateDisk, IncludesWritableDirectoriesOfOtherUsers) {
     if (::setgid(nobody) != 0 || ::setuid(nobody) != 0) return {};
     ::prctl(PR_SET_DUMPABLE, 1);  // setuid cleared this flag, and an execve would set it again.
     ::unsetenv("TMPDIR");
-    if (!missing_here().empty()) return {};
+    if (!missing_host_feature().empty()) return {};
     return shell_output("echo written >roots/for-all/log; cat roots/for-all/log") + "end";
   });
   if (output.empty()) GTEST_SKIP() << "needs user namespaces for an ordinary user";
@@ -160,7 +160,7 @@ TEST_F(PrivateDisk, IsRequiredForAConclusiveRunThatWrites) {
        {"echo >old", "mkdir old-too", "mv old new", "rm old", "ln -s a old2"}) {
     const std::string output = output_without_disk(script);
     EXPECT_THAT(output, HasSubstr(" old")) << script;
-    EXPECT_THAT(output, HasSubstr(in_containers)) << script;
+    EXPECT_THAT(output, HasSubstr(container_permission_help)) << script;
   }
   expect_golden("programs/write_without_disk", output_without_disk("echo >old") + "\n");
   EXPECT_EQ(std::distance(fs::directory_iterator(home()), {}), 1);

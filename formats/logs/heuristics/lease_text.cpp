@@ -10,9 +10,10 @@
 namespace lockstep {
 namespace {
 
-std::optional<ClockText> timestamp_after(std::string_view text, std::string_view words) {
+std::optional<Timestamp> timestamp_after(std::string_view text, std::string_view words) {
   const std::size_t at = text.find(words);
-  return at == std::string_view::npos ? std::nullopt : read_clock(text.substr(at + words.size()));
+  return at == std::string_view::npos ? std::nullopt
+                                      : parse_timestamp(text.substr(at + words.size()));
 }
 
 /// Converts the number and the unit of "10s", "1500ms" or "2.5 min".
@@ -48,10 +49,10 @@ std::optional<Duration> duration_from_parts(std::string_view number, std::string
 
 std::optional<Duration> parse_lease(const LogRecord& record) {
   const std::string_view text = record.text;
-  if (const std::optional<ClockText> end = timestamp_after(text, "until "); end && record.time) {
+  if (const std::optional<Timestamp> end = timestamp_after(text, "until "); end && record.time) {
     constexpr Duration one_day = std::chrono::hours(24);
     Duration lease(end->ns - record.time->ns);
-    if (end->open.day == ClockDay::none) {
+    if (end->open.day == DateParts::none) {
       lease = Duration(end->ns - record.time->ns % one_day.count());
       if (lease < Duration(0)) lease += one_day;
     } else if (end->open.zoned != record.time->open.zoned) {
@@ -76,7 +77,7 @@ std::optional<Duration> parse_lease(const LogRecord& record) {
       if (is_duration_text("1" + std::string(suffix)))
         return duration_from_parts(word.substr(0, unit), suffix);
     }
-    const std::string plain = plain_word(word);
+    const std::string plain = fold_word(word);
     expect_duration = plain == "lease" || plain == "ttl" || plain == "for" ||
                       plain == "leasetime" || plain == "expiry" || (expires && plain == "in");
     expires = expires || plain == "expires";
@@ -84,8 +85,8 @@ std::optional<Duration> parse_lease(const LogRecord& record) {
   return std::nullopt;
 }
 
-std::optional<ClockText> scheduled_release(const LogRecord& record) {
-  std::optional<ClockText> end = timestamp_after(record.text, "will be released at ");
+std::optional<Timestamp> scheduled_release(const LogRecord& record) {
+  std::optional<Timestamp> end = timestamp_after(record.text, "will be released at ");
   const bool alike = end && record.time && end->open.zoned == record.time->open.zoned &&
                      end->open.day == record.time->open.day;
   return alike ? end : std::nullopt;

@@ -15,6 +15,6 @@ std::optional<Duration> parse_lease(const LogRecord& record);
 /// Returns the time in "Task finished, lock 'orders' will be released at 2026-12-04T10:16:00Z".
 /// ShedLock logs this if a lock has a minimum duration (DefaultLockingTaskExecutor.java). Returns
 /// nullopt if the entry's own time has a different form or time zone.
-std::optional<ClockText> scheduled_release(const LogRecord& record);
+std::optional<Timestamp> scheduled_release(const LogRecord& record);
 
 }  // namespace lockstep

@@ -89,7 +89,7 @@ bool is_lockable_entity(std::string_view word) {
 /// Adjectives that describe a lock and do not name it: "distributed lock", "redis lock".
 bool is_lock_type(std::string_view word) {
   return is_one_of(
-      plain_word(word),
+      fold_word(word),
       {"advisory", "cache", "cluster",   "consul",     "database",    "db",       "distributed",
        "dynamodb", "etcd",  "exclusive", "fair",       "file",        "global",   "hazelcast",
        "local",    "mongo", "mysql",     "optimistic", "pessimistic", "postgres", "process",
@@ -450,7 +450,7 @@ std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_l
                            std::ranges::any_of(tokens, mentions_lock);
   if (!about_locks || is_account_lockout(tokens)) return std::nullopt;
   std::optional<LockAct> act = classify_message(tokens);
-  const std::optional<ClockText> scheduled = act ? std::nullopt : scheduled_release(record);
+  const std::optional<Timestamp> scheduled = act ? std::nullopt : scheduled_release(record);
   if (scheduled) act = LockAct::released;
   if (!act) return std::nullopt;
   const auto reports_failure = [](const LogToken& token) {
@@ -464,7 +464,7 @@ std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_l
                   .key = record.key,
                   .token = record.token,
                   .at = record.at};
-  if (const std::optional<ClockText>& time = scheduled ? scheduled : record.time) {
+  if (const std::optional<Timestamp>& time = scheduled ? scheduled : record.time) {
     event.time = WorldTime(Duration(time->ns));
     event.open = time->open;
   }
@@ -486,8 +486,8 @@ std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_l
   // "account lock acquired" with account_id=701 means one lock per account.
   const std::string& subject_name = event.key.empty() ? event.topic : event.key;
   if (record.key.empty() && !record.entity.empty() &&
-      record.entity_field == plain_word(subject_name) + "id") {
-    event.key = plain_word(subject_name) + " " + record.entity;
+      record.entity_field == fold_word(subject_name) + "id") {
+    event.key = fold_word(subject_name) + " " + record.entity;
   }
   if (event.key.empty()) event.key = record.name;
   if (!event.key.empty()) event.key += permit;

@@ -77,8 +77,8 @@ std::string full_lock_name(std::string_view name, std::string_view message) {
 bool is_unrelated_field(std::string_view before, std::string_view word) {
   const std::size_t separator = word.find('=');
   if (separator == std::string_view::npos) return false;
-  const std::string field_name = plain_word(word.substr(0, separator));
-  return field_name != "id" && field_name != plain_word(before) + "id" &&
+  const std::string field_name = fold_word(word.substr(0, separator));
+  return field_name != "id" && field_name != fold_word(before) + "id" &&
          !is_entity_name(field_name);
 }
 

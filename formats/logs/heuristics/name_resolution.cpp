@@ -93,7 +93,7 @@ void resolve_labels(LockLog& log, const Events& unnamed) {
     open[event->host] = event;
   }
   if (one == nullptr) return;
-  log.doubts.push_back(fmt::format(
+  log.ambiguities.push_back(fmt::format(
       "no line names the lock: {0} and {1} may be two locks or one; if they are one, add --word "
       "{2}, else say where the name stands: --line '{{time}} [{{key}}] lock acquired', or "
       "--field NAME=lock",
@@ -122,7 +122,7 @@ void report_unnamed_locks(LockLog& log) {
     for (const auto& [other, hold] : open[named ? 0 : 1]) {
       if (other == owner || open[named ? 1 : 0].contains(other)) continue;
       const std::string& key = named ? event->key : hold->key;
-      log.doubts.push_back(fmt::format(
+      log.ambiguities.push_back(fmt::format(
           "{} and {} held at once, and only one of them names its lock, {}: if both are that, add "
           "--word {}",
           owner_of(*event), owner_of(*hold), key,
@@ -222,7 +222,7 @@ void resolve_shared_locks(LockLog& log) {
                                   read.begin()->empty() ? "the lock" : *read.begin()));
   for (const std::string& key : read) {
     if (!written.contains(key) || !overlapping.contains(key)) continue;
-    log.doubts.push_back(
+    log.ambiguities.push_back(
         fmt::format("{} is taken by some to read and by others to write, and only those who write "
                     "are compared",
                     key.empty() ? "the lock" : key));
@@ -286,7 +286,7 @@ void drop_third_party_events(LockLog& log, const Events& events) {
                               event->time - before->second.first < duplicate_window;
     if (is_duplicate) {
       if (!std::exchange(merged, true)) {
-        log.doubts.push_back(fmt::format(
+        log.ambiguities.push_back(fmt::format(
             "{0} and {1} both tell of {2}, at about one time: it is taken for one {2}, that all "
             "hosts tell of; if each has its own, say so: --line '{{time}} .* {{who}} acquired lock "
             "{{key}}'",
@@ -348,7 +348,7 @@ void resolve_pending_releases(std::vector<LockEvent>& events) {
   }
 }
 
-void settle_names(LockLog& log) {
+void resolve_names(LockLog& log) {
   const auto any = [&](bool (*predicate)(const LockEvent&)) {
     return std::ranges::any_of(log.events, predicate);
   };

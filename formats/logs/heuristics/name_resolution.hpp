@@ -10,7 +10,7 @@ namespace lockstep {
 
 /// Adds a note for each assumption, and an ambiguity for anything that cannot be resolved. Events
 /// from several files must already have their hosts and final times.
-void settle_names(LockLog& log);
+void resolve_names(LockLog& log);
 
 /// Treats "releasing orders" as a release, unless a later line says that it failed. In that case
 /// the lock may or may not be free. The events must be sorted by time.

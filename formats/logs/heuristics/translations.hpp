@@ -1,7 +1,7 @@
 #pragma once
 // The vocabulary of vocabulary.hpp in German, French, Spanish, Portuguese, Italian, Dutch, Polish,
 // Turkish, Russian, Chinese, Japanese and Korean. Words are in lower case and have no accents, as
-// plain_word returns them.
+// fold_word returns them.
 
 #include <array>
 #include <string_view>

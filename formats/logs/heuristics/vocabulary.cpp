@@ -115,7 +115,7 @@ std::optional<LockWord> classify_word(std::string_view word) {
   std::size_t size = 0;
   for (const char c : word) {
     if (static_cast<unsigned char>(c) >= 0x80) {
-      const auto found = kinds.find(plain_word(word));
+      const auto found = kinds.find(fold_word(word));
       return found == kinds.end() ? std::nullopt : std::optional(found->second);
     }
     const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -133,7 +133,7 @@ bool is_entity_name(std::string_view word) {
        "invoice",   "schedule",   "workflow",  "migration", "bucket",    "project",  "accountid",
        "invoiceid", "customerid", "productid", "itemid",    "paymentid", "cartid",   "documentid",
        "walletid",  "bookingid",  "ticketid",  "sku"});
-  const std::string plain = plain_word(word);
+  const std::string plain = fold_word(word);
   return std::ranges::find(entities, plain) != entities.end();
 }
 
@@ -143,7 +143,7 @@ bool is_per_call_field(std::string_view field) {
   constexpr auto parts = std::to_array<std::string_view>(
       {"time", "ttl", "wait", "took", "held", "duration", "elapsed", "expir", "attempt", "retr",
        "leasems", "trace", "span", "request", "reqid", "correlation"});
-  const std::string name = plain_word(field.substr(0, separator));
+  const std::string name = fold_word(field.substr(0, separator));
   return is_duration_text(field.substr(separator + 1)) ||
          std::ranges::any_of(parts, [&](std::string_view part) {
            return name.starts_with(part) || name.ends_with(part);

@@ -24,14 +24,14 @@ struct ColumnStats {
   std::set<std::string> words{};  // single-word cells
 
   void add(const std::string& cell) {
-    const std::optional<ClockText> time = read_clock(cell);
+    const std::optional<Timestamp> time = parse_timestamp(cell);
     if (time && time->length == cell.size()) {
-      ++(time->open.day == ClockDay::none ? clocks : times);
-    } else if (const auto day = read_clock(cell + " 00:00:00");
-               !time && day && day->open.day == ClockDay::whole) {
+      ++(time->open.day == DateParts::none ? clocks : times);
+    } else if (const auto day = parse_timestamp(cell + " 00:00:00");
+               !time && day && day->open.day == DateParts::whole) {
       ++dates;
     } else if (cell.find(' ') != std::string::npos &&
-               parse_lock_act(read_message({.text = cell}).text)) {
+               parse_lock_act(unwrap_message({.text = cell}).text)) {
       ++acts;
     } else if (!time && cell.find(' ') == std::string::npos) {
       words.insert(cell);
@@ -67,7 +67,7 @@ std::optional<ExportColumns> ExportColumns::detect(std::string_view text) {
     const std::string_view line = text.substr(at.byte, end - at.byte);
     if (line.find_first_of(",;\t|") != std::string_view::npos) {
       if (std::optional<ExportColumns> found = detect_at(text.substr(at.byte), at)) return found;
-      if (line.size() > max_title_size || read_clock(line)) return std::nullopt;
+      if (line.size() > max_title_size || parse_timestamp(line)) return std::nullopt;
     }
     at.byte = end + 1;
   }
@@ -78,14 +78,14 @@ std::optional<ExportColumns> ExportColumns::detect_at(std::string_view text, Pla
   const std::string_view line = text.substr(0, text.find('\n'));
   ExportColumns found;
   found.header_ = at;
-  found.separator_ = separator_of(line);
+  found.separator_ = detect_separator(line);
   TableRows rows(text, found.separator_);
   const FileResult<std::span<const Cell>> header = rows.next();
-  if (!header || header->size() < 2 || read_clock(line)) return std::nullopt;
+  if (!header || header->size() < 2 || parse_timestamp(line)) return std::nullopt;
   RecordFields known;
   for (const Cell& cell : *header) {
     found.names_.emplace_back(cell.text);
-    found.headings_.push_back(plain_word(cell.text));
+    found.headings_.push_back(fold_word(cell.text));
     known.take(cell.text, "10:15:02");
   }
   std::vector<ColumnStats> columns(found.names_.size());
@@ -123,7 +123,7 @@ std::optional<ExportColumns> ExportColumns::detect_at(std::string_view text, Pla
 
 std::optional<std::string_view> ExportColumns::cell(std::span<const Cell> row,
                                                     std::string_view heading) const {
-  const std::string wanted = plain_word(heading);
+  const std::string wanted = fold_word(heading);
   for (std::size_t i = 0; i < std::min(headings_.size(), row.size()); ++i) {
     if (headings_[i] == wanted && !row[i].text.empty()) return row[i].text;
   }

@@ -39,7 +39,7 @@ class ExportColumns {
   char separator_ = ',';
   Place header_{};
   std::vector<std::string> names_;     // field names for RecordFields
-  std::vector<std::string> headings_;  // normalized by plain_word
+  std::vector<std::string> headings_;  // normalized by fold_word
   std::optional<SplitTimestamp> split_timestamp_{};
 };
 

@@ -22,7 +22,7 @@ struct HoldColumns {
 };
 
 TableRows rows_of_holds(std::string_view text) {
-  return TableRows(text, separator_of(text.substr(0, text.find('\n'))));
+  return TableRows(text, detect_separator(text.substr(0, text.find('\n'))));
 }
 
 /// Reads the header row. "start" and "end" are not accepted, because they could describe a call.
@@ -32,7 +32,7 @@ std::optional<HoldColumns> hold_columns(TableRows& rows) {
   if (!header) return std::nullopt;
   HoldColumns columns{{}, header->size(), header->size()};
   for (const Cell& cell : *header) {
-    const std::string name = plain_word(cell.text);
+    const std::string name = fold_word(cell.text);
     if (is_one_of(name, {"acquiredat", "acquiretime", "lockedat", "takenat", "heldfrom"})) {
       columns.since = columns.names.size();
     }
@@ -61,11 +61,11 @@ std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns
                   .token = record.token,
                   .at = row.front().at};
     if (one.key.empty()) one.key = record.name.empty() ? record.entity : record.name;
-    const auto time = column < row.size() ? read_clock(row[column].text) : std::nullopt;
+    const auto time = column < row.size() ? parse_timestamp(row[column].text) : std::nullopt;
     if (!time) return one;
     one.time = WorldTime(Duration(time->ns));
     one.open = time->open;
-    if (!log.east) log.east = time->east.value_or(0);
+    if (!log.utc_offset_minutes) log.utc_offset_minutes = time->utc_offset_minutes.value_or(0);
     return one;
   };
   return {event(LockAct::acquired, columns.since), event(LockAct::released, columns.until)};
@@ -95,7 +95,8 @@ LockLog read_hold_table(std::string_view text) {
     complete = complete && timed;
     if (timed) holds.push_back(std::move(hold));
   }
-  if (!complete) log.doubts.emplace_back("not every row of the table tells when its hold began");
+  if (!complete)
+    log.ambiguities.emplace_back("not every row of the table tells when its hold began");
   // Sort the holds first, so that a release precedes the next acquisition at the same time.
   sort_stably_by(holds, [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
   for (auto& hold : holds) {

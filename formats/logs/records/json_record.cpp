@@ -64,7 +64,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
       return field == flat.end() ? std::nullopt : std::optional(std::string(field->value));
     });
     fields.record().at = object.at;
-    return read_message(std::move(fields.record()));
+    return unwrap_message(std::move(fields.record()));
   }
   json parsed = json::parse(without_deep_json(object.text), nullptr, false);
   if (parsed.is_discarded() && object.text.ends_with('}')) {
@@ -78,7 +78,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     while (line.ends_with('\n')) line.pop_back();
     LogRecord record = read_log_line(line, object.at);
     if (!record.time && parsed.contains("time") && parsed["time"].is_string()) {
-      record.time = read_clock(parsed["time"].get_ref<const std::string&>());
+      record.time = parse_timestamp(parsed["time"].get_ref<const std::string&>());
     }
     return record;
   }
@@ -95,7 +95,7 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     return value.is_string() ? value.get<std::string>() : value.dump();
   });
   fields.record().at = object.at;
-  return read_message(std::move(fields.record()));
+  return unwrap_message(std::move(fields.record()));
 }
 
 void add_json_fields(std::string_view object, LogRecord& record) {

@@ -77,7 +77,7 @@ class PrefixParser {
     const std::string_view first = word_at(0);
     const std::size_t bar = line_.find_first_not_of(" \t", first.size());
     if (!first.empty() && bar != std::string_view::npos && line_.substr(bar).starts_with("| ") &&
-        !read_clock(first)) {
+        !parse_timestamp(first)) {
       record_.host = first;
       pos_ = bar + 2;
     }
@@ -92,7 +92,7 @@ class PrefixParser {
       const bool begins = i == pos_ || std::string_view(" \t[(<\"'=>:").find(line_[i - 1]) !=
                                            std::string_view::npos;
       if (!begins || line_[i] == ' ') continue;
-      const std::optional<ClockText> clock = read_clock(line_.substr(i));
+      const std::optional<Timestamp> clock = parse_timestamp(line_.substr(i));
       if (!clock) continue;
       const std::string_view before = word_at(pos_);
       if (i > pos_ && record_.host.empty() && line_[i - 1] == ' ' && !is_level(before) &&
@@ -244,7 +244,7 @@ class PrefixParser {
 std::optional<LogRecord> parse_logfmt(std::string_view line, bool nested = false) {
   RecordFields fields;
   std::size_t pairs = 0;
-  const std::optional<ClockText> clock = read_clock(line);
+  const std::optional<Timestamp> clock = parse_timestamp(line);
   if (clock) fields.record().time = clock;
   for (std::size_t at = clock ? clock->length : 0; at < line.size();) {
     const std::size_t begin = std::min(line.find_first_not_of(' ', at), line.size());
@@ -321,13 +321,13 @@ LogRecord strip_loki_labels(LogRecord record) {
   const bool labels = close != std::string::npos && (close == 1 || record.text[close - 1] == '"');
   if (!labels || !record.time || record.text.starts_with("{\"")) return record;
   for (const std::string_view name : {"container", "host", "hostname", "instance", "pod"}) {
-    const auto value = value_in(std::string_view(record.text).substr(0, close), name);
+    const auto value = find_field_value(std::string_view(record.text).substr(0, close), name);
     if (value) record.host = *value;
   }
   record.text.erase(0, close + 2);
   // Labels occur only once. Unlimited nesting would overflow the stack.
   const bool more_labels = record.text.find("} ") != std::string::npos;
-  return more_labels ? record : read_message(std::move(record));
+  return more_labels ? record : unwrap_message(std::move(record));
 }
 
 }  // namespace
@@ -360,7 +360,7 @@ LogRecord read_log_line(std::string_view line, Place at) {
   return std::move(*inside);
 }
 
-LogRecord read_message(LogRecord record) {
+LogRecord unwrap_message(LogRecord record) {
   const std::string& text = record.text;
   const std::size_t separator = std::min(text.find('='), text.size());
   if (separator < text.find(' ')) {  // level=info msg="acquired lock" lock=orders
@@ -372,7 +372,7 @@ LogRecord read_message(LogRecord record) {
   const bool has_prefix =
       text.starts_with('{') ||
       (first.size() < text.size() && is_level(first) && first != "error" && first != "Error") ||
-      read_clock(text);
+      parse_timestamp(text);
   if (!has_prefix) {
     take_trailing_json(record);
     return record;

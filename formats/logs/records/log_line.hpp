@@ -19,6 +19,6 @@ LogRecord read_log_line(std::string_view line, Place at);
 
 /// Parses a record's message again if it is itself a log line with a time, a level or fields. Log
 /// shippers wrap a program's lines in this way.
-LogRecord read_message(LogRecord record);
+LogRecord unwrap_message(LogRecord record);
 
 }  // namespace lockstep

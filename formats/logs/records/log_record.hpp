@@ -12,7 +12,7 @@
 namespace lockstep {
 
 struct LogRecord {
-  std::optional<ClockText> time{};
+  std::optional<Timestamp> time{};
   std::string host{};       // the machine, pod or container, if the entry names one
   std::string who{};        // the worker, client or thread
   bool is_owner = false;    // a field names `who` as the owner, not just as a thread or process

@@ -91,7 +91,7 @@ constexpr auto log_stores = std::to_array<LogStore>({
 
 }  // namespace
 
-bool read_store_answer(std::string_view text, const EntryCallback& on_entry) {
+bool read_query_results(std::string_view text, const EntryCallback& on_entry) {
   constexpr std::size_t max_preamble_bytes = 4096;
   JsonObjects document(text);
   const std::optional<PlacedText> page = next_object(document);

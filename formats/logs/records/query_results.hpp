@@ -13,6 +13,6 @@ using EntryCallback = std::function<void(const LogRecord& entry, std::string_vie
 
 /// Calls `on_entry` for each entry in a result from Elasticsearch, Loki or CloudWatch Logs
 /// Insights. The text may contain several pages. Returns false if it has none of these formats.
-bool read_store_answer(std::string_view text, const EntryCallback& on_entry);
+bool read_query_results(std::string_view text, const EntryCallback& on_entry);
 
 }  // namespace lockstep

@@ -19,7 +19,7 @@ namespace {
 enum class FieldRole : std::uint8_t { time, host, who, key, token, text, ignored };
 
 struct FieldName {
-  std::string_view name;  // normalized by plain_word
+  std::string_view name;  // normalized by fold_word
   FieldRole role;
   int rank;  // the lowest wins
 };
@@ -173,7 +173,7 @@ const FieldName* find_fallback_field(std::string_view name, const std::string& p
 }
 
 const FieldName* find_field(std::string_view name) {
-  const std::string plain = name == "@m" ? "mt" : plain_word(name);
+  const std::string plain = name == "@m" ? "mt" : fold_word(name);
   const auto* found =
       std::ranges::find_if(field_names, [&](const FieldName& one) { return one.name == plain; });
   return found == field_names.end() ? find_fallback_field(name, plain) : found;
@@ -201,7 +201,7 @@ const FieldName* classify_field(std::string_view name, std::string_view value) {
 /// Datadog's "status" field is the log level. "error" and "ok" can also be the result of a call,
 /// except under the name that Datadog's API uses (docs.datadoghq.com/api/latest/logs).
 bool is_status_level(std::string_view name, std::string_view value) {
-  const std::string plain = plain_word(value);
+  const std::string plain = fold_word(value);
   constexpr auto levels =
       std::to_array<std::string_view>({"trace", "debug", "info", "notice", "warn", "warning",
                                        "critical", "alert", "emergency", "fatal", "emerg"});
@@ -222,7 +222,7 @@ bool implies_named_logger(std::string_view name) {
 }  // namespace
 
 bool is_translated_message_field(std::string_view name) {
-  const std::string plain = plain_word(name);
+  const std::string plain = fold_word(name);
   return !plain.empty() &&
          translated_message_fields.find(" " + plain + " ") != std::string_view::npos;
 }
@@ -230,7 +230,7 @@ bool is_translated_message_field(std::string_view name) {
 /// "result=0" does not count: it is a refusal for SETNX, but a success for most other calls.
 bool denies_success(std::string_view name, std::string_view value) {
   if (yes_or_no(value) != false) return false;
-  const std::string word = plain_word(name);
+  const std::string word = fold_word(name);
   return (word == "result" && value != "0") ||
          is_one_of(word, {"success", "succeeded", "successful", "ok", "locked", "acquired",
                           "obtained", "granted"});
@@ -238,7 +238,8 @@ bool denies_success(std::string_view name, std::string_view value) {
 
 void RecordFields::take_tags(std::string_view tags) {
   for (const std::string_view name : {"pod_name", "container_id", "container_name", "host"}) {
-    if (const std::optional<std::string_view> value = value_in(tags, name)) take(name, *value);
+    if (const std::optional<std::string_view> value = find_field_value(tags, name))
+      take(name, *value);
   }
 }
 
@@ -266,7 +267,7 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   if (field == nullptr && is_tags_field(name)) return take_tags(value);
   if (const std::string_view last = name.substr(name.rfind('.') + 1); is_entity_name(last)) {
     record_.entity = value;
-    record_.entity_field = plain_word(last);
+    record_.entity_field = fold_word(last);
   }
   if (denies_success(name.substr(name.rfind('.') + 1), value)) record_.failed = true;
   if (field == nullptr || field->role == FieldRole::ignored) return;
@@ -289,30 +290,30 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   if (field->name == "lease" && is_duration_text(value)) return;
   // A pod or container distinguishes the owners on one host, until a thread or worker field does.
   if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
-    record_.who = bare_name(value, name_buffer_);
+    record_.who = clean_name(value, name_buffer_);
   }
   int& rank = ranks_[static_cast<std::size_t>(field->role)];
   // resource=account and resource_id=7 together name the lock.
   if (field->name == "resource" || field->name == "resourceid") {
-    (field->name == "resource" ? resource_ : resource_id_) = bare_name(value, name_buffer_);
+    (field->name == "resource" ? resource_ : resource_id_) = clean_name(value, name_buffer_);
     const bool both = rank == field->rank && !resource_.empty() && !resource_id_.empty();
     if (both) record_.key = resource_ + " " + resource_id_;
   }
   if (rank != 0 && rank <= field->rank) return;
   switch (field->role) {
     case FieldRole::time: {
-      const std::optional<ClockText> time = read_clock(value);
+      const std::optional<Timestamp> time = parse_timestamp(value);
       if (!time) return;
       record_.time = time;
       break;
     }
-    case FieldRole::host: record_.host = bare_name(value, name_buffer_); break;
+    case FieldRole::host: record_.host = clean_name(value, name_buffer_); break;
     case FieldRole::who:
-      record_.who = bare_name(value, name_buffer_);
+      record_.who = clean_name(value, name_buffer_);
       record_.is_owner = field->rank <= max_owner_rank;
       break;
     case FieldRole::key:
-      record_.key = bare_name(value, name_buffer_);
+      record_.key = clean_name(value, name_buffer_);
       record_.more_keys.clear();
       break;
     case FieldRole::token: {

@@ -31,7 +31,7 @@ std::int64_t time_of(const json& span, std::initializer_list<const char*> names)
   for (const char* name : names) {
     if (!span.contains(name)) continue;
     const std::string text = text_of(span[name]);
-    if (const std::optional<ClockText> time = read_clock(text)) return time->ns;
+    if (const std::optional<Timestamp> time = parse_timestamp(text)) return time->ns;
   }
   return 0;
 }
@@ -84,7 +84,7 @@ class SpanReader {
 
   LockLog log() {
     LockLog log;
-    log.east = 0;
+    log.utc_offset_minutes = 0;
     const bool has_release_spans = std::ranges::any_of(spans_, [](const Span& span) {
       return parse_lock_act(span.record.text) == LockAct::released;
     });

@@ -22,24 +22,24 @@ std::optional<std::string_view> text_after_field_name(std::string_view entry,
 
 }  // namespace
 
-std::optional<OwnField> own_field(std::string_view text) {
+std::optional<UserField> parse_user_field(std::string_view text) {
   const std::size_t separator = text.rfind('=');
   if (separator == 0 || separator == std::string_view::npos) return std::nullopt;
   const std::string name(text.substr(0, separator));
   const std::string_view role = text.substr(separator + 1);
-  if (role == "lock" || role == "key") return OwnField{name, OwnField::Role::lock};
-  if (role == "owner" || role == "who") return OwnField{name, OwnField::Role::owner};
-  if (role == "host") return OwnField{name, OwnField::Role::host};
+  if (role == "lock" || role == "key") return UserField{name, UserField::Role::lock};
+  if (role == "owner" || role == "who") return UserField{name, UserField::Role::owner};
+  if (role == "host") return UserField{name, UserField::Role::host};
   return std::nullopt;
 }
 
-std::optional<std::string_view> value_in(std::string_view entry, std::string_view name) {
+std::optional<std::string_view> find_field_value(std::string_view entry, std::string_view name) {
   const std::optional<std::string_view> rest = text_after_field_name(entry, name);
   if (!rest) {
     const std::size_t dot = name.find('.');
     const auto within =
         dot < name.size() ? text_after_field_name(entry, name.substr(0, dot)) : std::nullopt;
-    return within ? value_in(*within, name.substr(dot + 1)) : std::nullopt;
+    return within ? find_field_value(*within, name.substr(dot + 1)) : std::nullopt;
   }
   const std::size_t begin = rest->find_first_not_of(" \\");
   if (begin == std::string_view::npos) return std::nullopt;
@@ -54,12 +54,12 @@ std::optional<std::string_view> value_in(std::string_view entry, std::string_vie
   return value.empty() ? std::nullopt : std::optional(value);
 }
 
-const OwnField* apply_user_fields(LogRecord& record, std::span<const OwnField> fields,
-                                  const FieldValues& values) {
+const UserField* apply_user_fields(LogRecord& record, std::span<const UserField> fields,
+                                   const FieldValues& values) {
   const std::array<std::string*, 3> targets = {&record.key, &record.who, &record.host};
   std::array<bool, 3> assigned{};
-  const OwnField* missing = nullptr;
-  for (const OwnField& field : fields) {
+  const UserField* missing = nullptr;
+  for (const UserField& field : fields) {
     const std::optional<std::string_view> value = values(field.name);
     if (!value) {
       missing = &field;
@@ -72,8 +72,8 @@ const OwnField* apply_user_fields(LogRecord& record, std::span<const OwnField> f
       *targets[which] = *value;
     }
     assigned[which] = true;
-    if (field.role == OwnField::Role::owner) record.is_owner = true;
-    if (field.role == OwnField::Role::lock) record.more_keys.clear();
+    if (field.role == UserField::Role::owner) record.is_owner = true;
+    if (field.role == UserField::Role::lock) record.more_keys.clear();
   }
   return missing;
 }

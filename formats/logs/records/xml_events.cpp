@@ -58,12 +58,12 @@ LogRecord parse_event(std::string_view event, Place at) {
   FieldCollector collector;
   document.traverse(collector);
   collector.fields.record().at = at;
-  return read_message(std::move(collector.fields.record()));
+  return unwrap_message(std::move(collector.fields.record()));
 }
 
 }  // namespace
 
-bool are_xml_events(std::string_view text) {
+bool is_xml_event_log(std::string_view text) {
   constexpr std::size_t beginning = 4096;
   const std::size_t first = find_non_blank(text);
   if (first == std::string_view::npos || text[first] != '<') return false;

@@ -11,7 +11,7 @@
 namespace lockstep {
 
 /// True if the text starts with a tag, and an event starts in its first 4 KiB.
-bool are_xml_events(std::string_view text);
+bool is_xml_event_log(std::string_view text);
 
 /// Parses each event separately, because these logs often have no root element or are truncated.
 class XmlEvents {

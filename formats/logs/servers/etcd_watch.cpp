@@ -139,9 +139,9 @@ LockLog read_etcd_watch(std::string_view text) {
     if (!put && !line->text.ends_with("DELETE")) continue;
     LockEvent event{.at = line->at};
     // Lines have a timestamp only if the user piped the output through `ts`.
-    const std::optional<ClockText> time = read_clock(line->text);
+    const std::optional<Timestamp> time = parse_timestamp(line->text);
     if (time) event.time = WorldTime(Duration(time->ns));
-    if (time) log.east = time->east.value_or(0);
+    if (time) log.utc_offset_minutes = time->utc_offset_minutes.value_or(0);
     const auto without_timestamp = [&](const std::optional<PlacedText>& one) {
       std::string_view after = one ? one->text : std::string_view();
       if (time) after.remove_prefix(std::min(time->length, after.size()));

@@ -19,14 +19,14 @@ namespace lockstep {
 namespace {
 
 /// Parses an entry's timestamp. MariaDB, and MySQL before 5.7, write "261204  9:15:02".
-std::optional<ClockText> entry_timestamp(std::string_view line) {
+std::optional<Timestamp> entry_timestamp(std::string_view line) {
   constexpr std::size_t length = 15;
   const bool short_form = line.size() > length && line.find_first_not_of("0123456789") == 6 &&
                           line[6] == ' ' && line[9] == ':' && line[12] == ':';
-  if (!short_form) return read_clock(line);
-  std::optional<ClockText> clock =
-      read_clock(fmt::format("20{}-{}-{} {}{}", line.substr(0, 2), line.substr(2, 2),
-                             line.substr(4, 2), line[7] == ' ' ? '0' : line[7], line.substr(8, 7)));
+  if (!short_form) return parse_timestamp(line);
+  std::optional<Timestamp> clock = parse_timestamp(
+      fmt::format("20{}-{}-{} {}{}", line.substr(0, 2), line.substr(2, 2), line.substr(4, 2),
+                  line[7] == ' ' ? '0' : line[7], line.substr(8, 7)));
   if (clock) clock->length = length;
   return clock;
 }
@@ -43,10 +43,10 @@ std::optional<std::string_view> quoted_argument(std::string_view line, const std
 
 class MysqlReader {
  public:
-  MysqlReader(LockLog& log, ClockText first) : log_(log), queue_(log), time_(std::move(first)) {}
+  MysqlReader(LockLog& log, Timestamp first) : log_(log), queue_(log), time_(std::move(first)) {}
 
   void read(const PlacedText& line) {
-    const std::optional<ClockText> clock = entry_timestamp(line.text);
+    const std::optional<Timestamp> clock = entry_timestamp(line.text);
     if (clock) time_ = *clock;
     // Old versions print a timestamp only on the first line of each second.
     std::size_t at = clock ? clock->length : 0;
@@ -55,7 +55,7 @@ class MysqlReader {
     const std::string_view session = line.text.substr(at, end - at);
     const bool is_numeric = session.find_first_not_of("0123456789") == std::string_view::npos;
     if (session.empty() || !is_numeric) return;
-    if (time_.length > 0) log_.east = time_.east.value_or(0);
+    if (time_.length > 0) log_.utc_offset_minutes = time_.utc_offset_minutes.value_or(0);
     const LockEvent event{.time = WorldTime(Duration(time_.ns)),
                           .who = "session " + std::string(session),
                           .at = line.at,
@@ -79,7 +79,7 @@ class MysqlReader {
   };
 
   void apply_statement(LockEvent event, std::string_view statement) {
-    const std::string upper = in_capitals(std::string(statement));
+    const std::string upper = ascii_upper(std::string(statement));
     if (upper.find("PREPARE") < 10) return;  // the execution is logged separately
     if (upper.find("QUIT") < 3 || upper.find("RELEASE_ALL_LOCKS(") != std::string::npos) {
       queue_.remove_all(event);
@@ -114,7 +114,7 @@ class MysqlReader {
 
   LockLog& log_;
   LockQueue queue_;
-  ClockText time_;
+  Timestamp time_;
   std::vector<Waiter> waiters_;
 };
 
@@ -125,7 +125,7 @@ bool is_mysql_log(std::string_view beginning) {
   while (const std::optional<PlacedText> line = lines.next()) {
     const std::size_t query = std::min(line->text.find(" Query\t"), line->text.find(" Execute\t"));
     if (query == std::string_view::npos) continue;
-    if (in_capitals(std::string(line->text)).find("GET_LOCK(", query) != std::string::npos)
+    if (ascii_upper(std::string(line->text)).find("GET_LOCK(", query) != std::string::npos)
       return true;
   }
   return false;
@@ -133,10 +133,10 @@ bool is_mysql_log(std::string_view beginning) {
 
 LockLog read_mysql_log(std::string_view text) {
   LockLog log;
-  std::optional<ClockText> first;  // also applies to the lines above it
+  std::optional<Timestamp> first;  // also applies to the lines above it
   for (TextLines lines(text); !first;) {
     const std::optional<PlacedText> line = lines.next();
-    first = line ? entry_timestamp(line->text) : ClockText();
+    first = line ? entry_timestamp(line->text) : Timestamp();
   }
   MysqlReader reader(log, *first);
   TextLines lines(text);

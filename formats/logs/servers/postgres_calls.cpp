@@ -117,7 +117,7 @@ class SessionsReader {
     const std::string_view text = entry.text;
     // repeats earlier SQL
     if (contains(text, "STATEMENT:  ") || contains(text, "CONTEXT:  ")) return;
-    result_.east = entry.time.east.value_or(0);
+    result_.utc_offset_minutes = entry.time.utc_offset_minutes.value_or(0);
     if (entry.time.ns % 1'000'000'000 != 0) result_.resolution = std::chrono::milliseconds(1);
     LockEvent now{.time = WorldTime(Duration(entry.time.ns)), .at = entry.at};
     now.who = "session " + (entry.process.empty() ? std::string("?") : entry.process);

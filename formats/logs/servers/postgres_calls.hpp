@@ -34,8 +34,8 @@ struct PostgresCall {
 };
 
 struct PostgresCalls {
-  std::vector<PostgresCall> calls{};  // in order within each session
-  std::optional<int> east{};          // UTC offset in minutes
+  std::vector<PostgresCall> calls{};        // in order within each session
+  std::optional<int> utc_offset_minutes{};  // UTC offset in minutes
   /// The precision of timestamps. The log truncates them to seconds or milliseconds.
   Duration resolution = std::chrono::seconds(1);
 };

@@ -20,7 +20,7 @@ struct EntryFields {
 };
 
 void add_fields(Entries& entries, const EntryFields& fields, Place at) {
-  const std::optional<ClockText> time = read_clock(fields.time);
+  const std::optional<Timestamp> time = parse_timestamp(fields.time);
   if (!time) return;
   const auto add = [&](std::string_view severity, std::string_view text) {
     entries.push_back({*time, std::string(fields.process), std::string(fields.database),

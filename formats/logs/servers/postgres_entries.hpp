@@ -12,7 +12,7 @@
 namespace lockstep {
 
 struct PostgresEntry {
-  ClockText time;
+  Timestamp time;
   std::string process;   // empty if not logged
   std::string database;  // empty if not logged
   std::string text;      // contains "LOG:  statement: SELECT 1", with any continuation lines

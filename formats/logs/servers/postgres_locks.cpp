@@ -54,12 +54,12 @@ class SnapshotDiffer {
     open_ = true;
   }
   /// Sets the time of the rows that follow.
-  void set_time(const ClockText& clock) {
+  void set_time(const Timestamp& clock) {
     now_ = WorldTime(Duration(clock.ns));
-    log_.east = clock.east.value_or(0);
+    log_.utc_offset_minutes = clock.utc_offset_minutes.value_or(0);
   }
   void add_row(const Row& row, Place at) {
-    if (const auto clock = read_clock(cell(row, row.contains("now") ? "now" : "ts"))) {
+    if (const auto clock = parse_timestamp(cell(row, row.contains("now") ? "now" : "ts"))) {
       // Several snapshots may share one header.
       if (has_rows_ && WorldTime(Duration(clock->ns)) != now_) begin();
       set_time(*clock);
@@ -123,7 +123,7 @@ class ViewReader {
   void read(const PlacedText& line) {
     const std::string_view text = line.text;
     if (is_header(text)) {
-      separator_ = separator_of(text);
+      separator_ = detect_separator(text);
       names_ = cells_of(text, separator_);
       return snapshots_.begin();
     }
@@ -141,8 +141,8 @@ class ViewReader {
     } else if (text.starts_with("(0 rows)")) {
       end_record();
       snapshots_.begin();
-    } else if (const auto clock =
-                   read_clock(text.substr(std::min(text.find_first_not_of(' '), text.size())))) {
+    } else if (const auto clock = parse_timestamp(
+                   text.substr(std::min(text.find_first_not_of(' '), text.size())))) {
       end();  // this line is the title of the next snapshot
       snapshots_.set_time(*clock);
     }

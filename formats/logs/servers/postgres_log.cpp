@@ -122,7 +122,8 @@ std::optional<std::string> find_contradiction(std::vector<AdvisoryLocks::Confirm
           "{} had got {} by {}, and no line says that {} had let go of it. One server grants it "
           "once: either lines are missing (log_statement=all and log_disconnections=on write "
           "them), or they are of two servers, which need a file each",
-          hold.from.who, hold.from.key, clock_text(nanos(hold.from.time), log.east.value_or(0)),
+          hold.from.who, hold.from.key,
+          format_timestamp(nanos(hold.from.time), log.utc_offset_minutes.value_or(0)),
           before->from.who);
     }
     if (hold.until > before->until) before = &hold;
@@ -139,7 +140,7 @@ bool is_postgres_log(std::string_view beginning) {
 
 LockLog read_postgres_log(std::string_view text) {
   const PostgresCalls parsed = read_postgres_calls(text);
-  LockLog log{.east = parsed.east};
+  LockLog log{.utc_offset_minutes = parsed.utc_offset_minutes};
   struct Step {
     const PostgresCall* call;
     const LockEvent* when;
@@ -150,8 +151,8 @@ LockLog read_postgres_log(std::string_view text) {
       steps.push_back({&call, &call.event});
       const bool gave_up = call.kind == CallKind::lock && call.failed;
       if (gave_up && call.completion) steps.push_back({&call, &*call.completion});
-    } else if (log.doubts.empty()) {
-      log.doubts.push_back(
+    } else if (log.ambiguities.empty()) {
+      log.ambiguities.push_back(
           fmt::format("no line says which lock {} meant by {}: its parameters "
                       "are not in the log",
                       call.event.who, call.event.key));
@@ -163,7 +164,7 @@ LockLog read_postgres_log(std::string_view text) {
     when == &call->event ? locks.apply(*call) : locks.cancel(*call, *when);
   }
   if (auto contradiction = find_contradiction(locks.confirmed(), parsed))
-    log.doubts.push_back(*contradiction);
+    log.ambiguities.push_back(*contradiction);
   return log;
 }
 

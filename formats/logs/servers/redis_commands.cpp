@@ -27,7 +27,7 @@ std::optional<Purpose> observed_purpose(const MonitoredCommand& command) {
 /// Guesses from the source of an EVAL. An EVALSHA counts as a renewal if a duration follows the
 /// token.
 Purpose guess_purpose(const MonitoredCommand& command) {
-  const std::string text = in_capitals(command.words[1]);
+  const std::string text = ascii_upper(command.words[1]);
   if (command.words.front() == "EVAL") {
     const bool deletes =
         text.find("DEL") != std::string::npos || text.find("UNLINK") != std::string::npos;
@@ -69,7 +69,7 @@ std::optional<MonitoredCommand> monitored_command(const PlacedText& placed) {
   const std::size_t open = line.find('[');
   const std::size_t close = line.find("] \"");
   if (close == std::string_view::npos || open > close) return std::nullopt;
-  const std::optional<ClockText> time = read_clock(line);
+  const std::optional<Timestamp> time = parse_timestamp(line);
   if (!time) return std::nullopt;
   MonitoredCommand command{.time = time->ns, .at = placed.at};
   const std::string_view who = line.substr(open + 1, close - open - 1);
@@ -82,7 +82,7 @@ std::optional<MonitoredCommand> monitored_command(const PlacedText& placed) {
       word += line[at];
     }
   }
-  command.words.front() = in_capitals(command.words.front());
+  command.words.front() = ascii_upper(command.words.front());
   return command;
 }
 

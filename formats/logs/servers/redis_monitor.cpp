@@ -99,7 +99,7 @@ class MonitoredKeys {
                            .at = current_->at});
   }
   void report_ambiguity(std::string why) {
-    if (log_.doubts.empty()) log_.doubts.push_back(std::move(why));
+    if (log_.ambiguities.empty()) log_.ambiguities.push_back(std::move(why));
   }
 
   void execute(const Words& words, const MonitoredCommand* script) {
@@ -127,7 +127,7 @@ class MonitoredKeys {
     bool only_if_absent = script != nullptr && script->script.front().words.front() == "EXISTS";
     std::int64_t until = never;
     for (std::size_t i = 3; i < words.size(); ++i) {
-      const std::string option = in_capitals(words[i]);
+      const std::string option = ascii_upper(words[i]);
       only_if_absent = only_if_absent || option == "NX";
       if ((option == "PX" || option == "EX") && i + 1 < words.size()) {
         until = expiry_after(current_->time, words[i + 1], option == "EX");
@@ -360,7 +360,7 @@ LockLog read_redis_monitor(std::string_view text) {
   const std::vector<MonitoredCommand> commands = monitored_commands(text);
   LockLog log;
   if (commands.empty()) return log;
-  log.east = 0;
+  log.utc_offset_minutes = 0;
   std::map<std::string, MonitoredKeys> databases;
   for (const MonitoredCommand& command : commands) {
     MonitoredKeys& keys =

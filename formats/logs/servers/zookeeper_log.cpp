@@ -98,9 +98,9 @@ LockLog read_zookeeper_log(std::string_view text) {
     const std::string_view verb = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(verb.size() + 1, rest.size()));
     LockEvent event{.at = line->at};
-    if (const std::optional<ClockText> time = read_clock(line->text)) {
+    if (const std::optional<Timestamp> time = parse_timestamp(line->text)) {
       event.time = WorldTime(Duration(time->ns));
-      log.east = time->east.value_or(0);
+      log.utc_offset_minutes = time->utc_offset_minutes.value_or(0);
     }
     const auto named = names.find(session);
     event.who = named == names.end() ? session : named->second;

@@ -310,7 +310,7 @@ class DeadlockAnalysis {
     const Duration lease = lease_of(outcome_);
     const Duration lasts = lease > Duration::zero() ? lease : session_of(outcome_);
     if (lasts == Duration::zero()) {
-      return is_of_real_programs(outcome_.scenario) ? "" : ", which nothing else ends";
+      return uses_real_programs(outcome_.scenario) ? "" : ", which nothing else ends";
     }
     const ServiceEvent* last = grant_;
     for (const ServiceEvent& event : record_.service) {
@@ -327,12 +327,12 @@ class DeadlockAnalysis {
     result_.steps.push_back(
         text_step(due, {},
                   fmt::format("The lock of {} should end now, after {}, and does not.{}", holder_,
-                              spoken(lasts), more)));
+                              format_rounded(lasts), more)));
     result_.steps.back().flag = StepFlag::overdue;
     if (!why.empty()) return ", and " + why;
     const std::string by =
         command.empty() ? "" : fmt::format(" (its last command was “{}”)", command);
-    return fmt::format(", which does not end after {} as it should{}", spoken(lasts), by);
+    return fmt::format(", which does not end after {} as it should{}", format_rounded(lasts), by);
   }
 
   /// Names what delayed the expiry: repeated leader changes, or a clock fault on a server.

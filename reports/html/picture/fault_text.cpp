@@ -16,12 +16,12 @@ namespace {
 
 std::string duration_text(const FaultSpan& fault, std::string_view before) {
   if (fault.to == never) return "";
-  return fmt::format("{}{}", before, spoken(fault.to - fault.from));
+  return fmt::format("{}{}", before, format_rounded(fault.to - fault.from));
 }
 
 std::string describe_delay(const Fault& cause, const FaultSpan& fault) {
   const std::vector<std::string>& nodes = fault.targets;
-  const std::string by = spoken(Duration(cause.amount));
+  const std::string by = format_rounded(Duration(cause.amount));
   if (nodes.size() < 2) {
     return fmt::format("messages to and from {} came up to {} late", listed(nodes), by);
   }

@@ -217,7 +217,7 @@ std::string_view Lanes::end_label(const Moment& moment) const {
     switch (change->change) {
       case GrantChange::expired: {
         const bool foreign = change->by >= 0 && change->by != change->holder;
-        const bool early = foreign && left_of_lease(outcome_, *change).has_value();
+        const bool early = foreign && remaining_lease(outcome_, *change).has_value();
         return early                                     ? "taken"
                : session_of(outcome_) > Duration::zero() ? "session over"
                                                          : "lease over";

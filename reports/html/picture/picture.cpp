@@ -38,7 +38,7 @@ std::string Picture::row_text(std::size_t index) const {
   html += "</p>";
   if (index + 1 == moments.size()) return html;
   const Duration wait = moments[index + 1].from - moment.to;
-  return wait < 1s ? html : html + "<p class=\"pass\">" + spoken(wait) + " pass</p>";
+  return wait < 1s ? html : html + "<p class=\"pass\">" + format_rounded(wait) + " pass</p>";
 }
 
 std::string Picture::html(std::string_view prefix) const {

@@ -27,7 +27,7 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
     const ResourceEvent* access = event_of(step, record.resource);
     const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
     if (step.flag == StepFlag::data_damage && lost == 0) {
-      list.push_back({Severity::harm, violation_in_words(worst_harm(violated_by(outcome)))});
+      list.push_back({Severity::harm, describe_violation(worst_harm(violated_by(outcome)))});
       continue;
     }
     const Belief* hold = event_of(step, record.beliefs);

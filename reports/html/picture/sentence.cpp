@@ -89,7 +89,7 @@ class SentenceBuilder {
     const bool pause = fault.kind == "gc-pause" && moment_.who >= 0;
     if (!pause) return list_faults();
     std::string text = name_ + " is paused";
-    if (fault.to != never) text += " for " + spoken(fault.to - fault.from);
+    if (fault.to != never) text += " for " + format_rounded(fault.to - fault.from);
     const ClientView view = scene_.participants.client_at(moment_.who, fault.from);
     if (view.held.empty() && view.awaited)
       text += " while it waits for " + lock_name(*view.awaited);
@@ -172,20 +172,20 @@ class SentenceBuilder {
   }
 
   std::string with_time_left(const ServiceEvent& change) const {
-    const auto left = left_of_lease(outcome_, change);
-    return left ? fmt::format(", which had {} left", spoken(*left)) : "";
+    const auto left = remaining_lease(outcome_, change);
+    return left ? fmt::format(", which had {} left", format_rounded(*left)) : "";
   }
 
   /// Describes a grant that another client ended to acquire the lock.
   std::string describe_takeover(const ServiceEvent& change, const std::string& other) const {
-    if (takes_by_rank(outcome_, change)) {
+    if (is_displaced_by_rank(outcome_, change)) {
       return fmt::format("The service ranks {} before {}, and gives it {} that {} has.", other,
                          name_, lock_name(change.lock), name_);
     }
-    const auto left = left_of_lease(outcome_, change);
+    const auto left = remaining_lease(outcome_, change);
     if (!left) return fmt::format("{} counts the lease of {} as over.", other, name_);
     return fmt::format("{} takes the lock of {}, whose lease has {} left.", other, name_,
-                       spoken(*left));
+                       format_rounded(*left));
   }
 
   /// Says how many servers of the quorum still have the grant.
@@ -240,7 +240,7 @@ class SentenceBuilder {
         old != nullptr && (believes || !releases(granted))) {
       return fmt::format(
           "loses the lock unawares: the unlock of its hold before, sent {} ago, arrives now",
-          spoken(end.at - old->time));
+          format_rounded(end.at - old->time));
     }
     if (believes) return "drops its own lock at the service, and goes on as if it had it";
     if (record_.history.empty() || releases(granted))
@@ -270,8 +270,8 @@ class SentenceBuilder {
     const bool first = &moment_ == &scene_.moments.front();
     const Duration lease = hold != nullptr ? lease_of(outcome_, *hold) : lease_of(outcome_);
     if (first && lease > Duration::zero()) {
-      text +=
-          lasts_as_asked(lease) ? " for " + spoken(lease) : " (asked for: " + spoken(lease) + ")";
+      text += lasts_as_asked(lease) ? " for " + format_rounded(lease)
+                                    : " (asked for: " + format_rounded(lease) + ")";
     }
     if (hold != nullptr && shows_token(*hold)) text += fmt::format(" with token {}", hold->token);
     actions.push_back(std::move(text));
@@ -474,7 +474,7 @@ class SentenceBuilder {
 
 }  // namespace
 
-std::string spoken(Duration length) {
+std::string format_rounded(Duration length) {
   const std::int64_t tenths = (length + 50ms) / 100ms;
   if (length < 1s) return fmt::format("{} ms", (length + 500us) / 1ms);
   return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10)

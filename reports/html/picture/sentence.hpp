@@ -14,7 +14,7 @@ namespace lockstep::reports {
 std::string sentence(const Outcome& outcome, const Scene& scene, const Moment& moment);
 
 /// Formats a rounded duration: "12.4 s", "30 ms".
-std::string spoken(Duration length);
+std::string format_rounded(Duration length);
 
 /// Returns how many updates an accepted write overwrote without having read them.
 std::uint64_t updates_lost_by(const ResourceEvent& write);

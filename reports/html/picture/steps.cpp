@@ -214,7 +214,7 @@ class StepSelector {
              "{} {} {} within {}",
              names.size() > most_names ? counted(names.size(), "client") : listed(names),
              names.size() == 1 ? "makes" : "make", counted(writes.size(), "update"),
-             spoken(writes.front()->at - writes.back()->at))});
+             format_rounded(writes.front()->at - writes.back()->at))});
   }
 
   /// Keeps a holder's own renewal only if it is decisive or if a later step is about the same
@@ -422,10 +422,11 @@ class StepSelector {
     for (StoryStep& step : deadlock_cause_of(outcome_, verdict).steps) {
       if (is_free_text(step) || !has_step(step.source)) steps_.push_back(std::move(step));
     }
-    std::string text = capitalised(violation_in_words(verdict.property));
+    std::string text = capitalised(describe_violation(verdict.property));
     const auto stuck_for =
         std::chrono::floor<std::chrono::seconds>(time_without_progress(record_) - before_the_end);
-    if (stuck_for > 10s) text += ". It has been so for " + spoken(stuck_for) + " when the run ends";
+    if (stuck_for > 10s)
+      text += ". It has been so for " + format_rounded(stuck_for) + " when the run ends";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},

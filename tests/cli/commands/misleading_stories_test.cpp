@@ -6,7 +6,7 @@
 #include "harness/run.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
-#include "tests/reports/true_story.hpp"
+#include "tests/reports/story_checker.hpp"
 
 namespace lockstep {
 namespace {
@@ -25,7 +25,7 @@ class MisleadingRun : public ScratchFolder {
     options.trace = true;
     outcome = run(scenario, options);
     story = reports::first_violation(outcome).value_or(reports::Story());
-    if (!story.steps.empty()) tests::StoryOf(outcome, story).is_true();
+    if (!story.steps.empty()) tests::StoryChecker(outcome, story).expect_matches_record();
   }
   void run_file(const std::string& name) {
     run_as({std::string(LOCKSTEP_SOURCE_DIR) + "/tests/data/stories/" + name + ".toml"});

@@ -9,12 +9,12 @@
 #include "cli/input/saved_scenarios.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/severity.hpp"
-#include "tests/reports/true_story.hpp"
+#include "tests/reports/story_checker.hpp"
 
 namespace lockstep {
 namespace {
 
-using tests::StoryOf;
+using tests::StoryChecker;
 
 class SavedStories : public ::testing::TestWithParam<std::string> {
  protected:
@@ -39,7 +39,7 @@ TEST_P(SavedStories, ExplainThePropertyThatTheScenarioViolates) {
 }
 
 TEST_P(SavedStories, AgreeWithTheRecord) {
-  StoryOf(outcome, story).is_true();
+  StoryChecker(outcome, story).expect_matches_record();
 }
 
 TEST_P(SavedStories, ContainNoRawOperations) {

@@ -39,7 +39,7 @@ class Libraries : public ScratchFolder {
   }
 
   static std::string missing(const std::string& name) {
-    const auto all = workers::libraries_in(folder);
+    const auto all = workers::load_libraries(folder);
     for (const workers::Library& library : *all) {
       const auto lacking = workers::installed(library).missing;
       if (library.name == name && !lacking.empty()) return lacking.front();
@@ -68,7 +68,7 @@ class Libraries : public ScratchFolder {
   if (!missing(name).empty()) GTEST_SKIP() << "./dev libraries installs " << missing(name)
 
 TEST_F(Libraries, EachFileNamesItsSource) {
-  const auto all = workers::libraries_in(folder);
+  const auto all = workers::load_libraries(folder);
   ASSERT_TRUE(all.has_value()) << all.error().text;
   EXPECT_GE(all->size(), 25u);
   for (const workers::Library& library : *all) {
@@ -94,7 +94,7 @@ TEST_F(Libraries, AMissingLibraryIsUndecided) {
 
 TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
   NEEDS("redis-py");
-  const std::string output = programs::told_in_a_container([] {
+  const std::string output = programs::result_in_container([] {
     const Ran ran = lockstep_with({"libraries", "redis-py", "--in", folder});
     return std::to_string(static_cast<int>(ran.code)) + "\n" + ran.out + ran.err;
   });

@@ -19,7 +19,7 @@ constexpr Duration lease = 10s;
 const std::uint64_t seeds = tests::sample_of(1, 2);
 
 workers::Library redis_py() {
-  const auto all = workers::libraries_in(LOCKSTEP_SOURCE_DIR "/data/libraries");
+  const auto all = workers::load_libraries(LOCKSTEP_SOURCE_DIR "/data/libraries");
   return *std::ranges::find(*all, "redis-py", &workers::Library::name);
 }
 
@@ -109,7 +109,7 @@ TEST_F(RedisPyModel, EachColumnOfTheMatrixBreaksBothOrNeither) {
   const Backend& backend = *find_backend("redis-setpx");
   for (const FaultClass& fault : all_fault_classes()) {
     if (fault.code == "Fo") continue;  // a program's service has no replicas
-    Circumstances circumstances;
+    RunConditions circumstances;
     circumstances.lease = lease;
     bool model_breaks = false;
     bool real = false;

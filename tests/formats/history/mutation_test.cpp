@@ -47,7 +47,7 @@ void expect_value_or_place(const FileResult<Value>& read, const std::string& tex
 
 /// What the places of a file of any encoding count.
 std::string as_read(const std::string& text) {
-  return readable_text(text).value_or(text);
+  return decode_text(text).value_or(text);
 }
 
 RC_GTEST_PROP(Mutation, OfAHistoryInJsonLines, ()) {

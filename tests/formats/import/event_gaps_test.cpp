@@ -9,7 +9,7 @@
 namespace lockstep {
 namespace {
 
-HistoryFile filled(const std::string& table, const GapTerms& options = {}) {
+HistoryFile filled(const std::string& table, const GapOptions& options = {}) {
   FileResult<HistoryFile> file = read_history_csv(table);
   if (!file) throw std::runtime_error(file.error().text);
   if (const auto done = fill_gaps(*file, options); !done) {
@@ -78,8 +78,8 @@ TEST(EventGaps, AMissingTimeIsCopiedFromThePreviousEvent) {
 TEST(EventGaps, OneUnambiguousDateDecidesTheOrderForAll) {
   const std::string head = "time,process,type,f\n";
   const std::string early = "04/12/2026 10:00:00,1,invoke,acquire\n";
-  const auto month_of = [&](const std::string& table, const GapTerms& options) {
-    return clock_text(nanos(filled(table, options).history[0].time)).substr(0, 10);
+  const auto month_of = [&](const std::string& table, const GapOptions& options) {
+    return format_timestamp(nanos(filled(table, options).history[0].time)).substr(0, 10);
   };
   EXPECT_EQ(month_of(head + early, {}), "2026-04-12");
   EXPECT_EQ(month_of(head + early + "13/12/2026 10:00:00,1,ok,acquire\n", {}), "2026-12-04");

@@ -11,7 +11,7 @@ namespace {
 
 using testing::ElementsAre;
 
-HistoryFile normalized(std::string_view text, const RecordingTerms& options = {}) {
+HistoryFile normalized(std::string_view text, const RecordingOptions& options = {}) {
   FileResult<HistoryFile> file = read_recording(text, options);
   EXPECT_TRUE(file) << file.error().text;
   return file ? std::move(*file) : HistoryFile{};

@@ -6,10 +6,10 @@
 namespace lockstep {
 namespace {
 
-std::optional<ClockBound> bound_of(const std::string& a, const std::string& b) {
+std::optional<ClockSkewBound> bound_of(const std::string& a, const std::string& b) {
   std::vector<MessageLine> lines = message_lines(a, "a");
   for (const MessageLine& line : message_lines(b, "b")) lines.push_back(line);
-  return clock_bound(lines, {"a", "b"});
+  return clock_skew_bound(lines, {"a", "b"});
 }
 
 constexpr const char* request_sent = "2026-12-04 10:15:02.000 sent request 7f3a-01 to b\n";

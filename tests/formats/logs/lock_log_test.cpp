@@ -72,8 +72,8 @@ TEST(LockLog, RedisReleaseWithAnUnknownTokenIsAmbiguous) {
                           sent(300, "10.0.0.1:1", {"EVALSHA", "c3f8", "1", "job", "a1"}) +
                           sent(300, "lua", {"get", "job"});
   const LockLog read = read_lock_log(log);
-  ASSERT_THAT(read.doubts, testing::SizeIs(1));
-  expect_golden("formats/logs/redis_unknown_token", read.doubts[0] + "\n");
+  ASSERT_THAT(read.ambiguities, testing::SizeIs(1));
+  expect_golden("formats/logs/redis_unknown_token", read.ambiguities[0] + "\n");
 }
 
 TEST(LockLog, RedisDeleteWithARefusedTokenIsAmbiguous) {
@@ -81,8 +81,9 @@ TEST(LockLog, RedisDeleteWithARefusedTokenIsAmbiguous) {
                           sent(200, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
                           sent(300, "10.0.0.2:1", {"EVALSHA", "c3f8", "1", "job", "b2"}) +
                           sent(300, "lua", {"get", "job"});
-  EXPECT_THAT(read_lock_log(log).doubts, testing::IsEmpty());
-  EXPECT_THAT(read_lock_log(log + sent(300, "lua", {"del", "job"})).doubts, testing::SizeIs(1));
+  EXPECT_THAT(read_lock_log(log).ambiguities, testing::IsEmpty());
+  EXPECT_THAT(read_lock_log(log + sent(300, "lua", {"del", "job"})).ambiguities,
+              testing::SizeIs(1));
 }
 
 TEST(LockLog, PostgresGrantsALockToOneSessionAtATime) {
@@ -140,7 +141,7 @@ TEST(LockLog, PostgresOverlappingConfirmedHoldsAreAmbiguous) {
                          logged("05.100", 1, took("0.100", "unlock")) +
                          logged(second_finishes, 2, took("900.000", "lock")) +
                          logged("09.100", 2, took("0.100", "unlock")))
-        .doubts;
+        .ambiguities;
   };
   EXPECT_THAT(ambiguities_for("05.100"), testing::IsEmpty());
   const std::vector<std::string> overlap = ambiguities_for("03.100");
@@ -157,7 +158,7 @@ TEST(LockLog, PostgresSessionThatTimesOutNeverHoldsTheLock) {
                           logged("04.100", 2, "LOG:  statement: SELECT 1") +
                           logged("05.100", 1, "LOG:  statement: DISCARD ALL");
   EXPECT_THAT(holds(log), ElementsAre("session 1 acquires 7", "session 1 releases 7"));
-  EXPECT_THAT(read_lock_log(log).doubts, testing::IsEmpty());
+  EXPECT_THAT(read_lock_log(log).ambiguities, testing::IsEmpty());
 }
 
 TEST(LockLog, ZooKeeperSecondNodeOfASessionWaitsForItsTurn) {

@@ -27,8 +27,8 @@ LockLog merge_logs(const std::vector<std::string>& texts) {
       all.events.push_back(std::move(event));
     }
   }
-  put_on_one_calendar(all, names);
-  settle_names(all);
+  infer_dates(all, names);
+  resolve_names(all);
   return all;
 }
 
@@ -60,7 +60,7 @@ TEST(BooleanFields, MayBeWrittenInAnyCaseOrAsOneAndZero) {
 }
 
 std::vector<std::string> ambiguities_of(LockLog log) {
-  return lock_history(std::move(log)).value().doubts;
+  return lock_history(std::move(log)).value().ambiguities;
 }
 
 /// Expects exactly one ambiguity, and compares its wording with a golden file.

@@ -7,13 +7,14 @@ namespace {
 
 /// Parses the text, and prints the time in UTC and the offset. "..." marks unparsed text.
 std::string reformatted(std::string_view text) {
-  const std::optional<ClockText> clock = read_clock(text);
+  const std::optional<Timestamp> clock = parse_timestamp(text);
   if (!clock) return "none";
-  return clock_text(clock->ns) + (clock->east ? " " + std::to_string(*clock->east) : "") +
+  return format_timestamp(clock->ns) +
+         (clock->utc_offset_minutes ? " " + std::to_string(*clock->utc_offset_minutes) : "") +
          (clock->length == text.size() ? "" : "...");
 }
 
-TEST(ClockText, ParsesOneTimeInManyFormats) {
+TEST(Timestamp, ParsesOneTimeInManyFormats) {
   const std::string instant = "2026-12-04 10:15:02.118";
   for (const std::string_view text :
        {"2026-12-04T10:15:02.118", "2026-12-04 10:15:02,118", "2026/12/04 10:15:02.118",
@@ -25,15 +26,16 @@ TEST(ClockText, ParsesOneTimeInManyFormats) {
   }
 }
 
-TEST(ClockText, ConvertsToUtcAndKeepsTheOffset) {
+TEST(Timestamp, ConvertsToUtcAndKeepsTheOffset) {
   EXPECT_EQ(reformatted("2026-12-04T10:15:02Z"), "2026-12-04 10:15:02.000 0");
   EXPECT_EQ(reformatted("2026-12-04T10:15:02+05:30"), "2026-12-04 04:45:02.000 330");
   EXPECT_EQ(reformatted("2025-06-23 13:09:51,120{GMT}"), "2025-06-23 13:09:51.120 0");
-  EXPECT_EQ(clock_text(read_clock("2026-12-04T10:15:02-0800").value_or(ClockText{}).ns, -480),
-            "2026-12-04 10:15:02.000");
+  EXPECT_EQ(
+      format_timestamp(parse_timestamp("2026-12-04T10:15:02-0800").value_or(Timestamp{}).ns, -480),
+      "2026-12-04 10:15:02.000");
 }
 
-TEST(ClockText, AMissingYearOrDateGetsADefault) {
+TEST(Timestamp, AMissingYearOrDateGetsADefault) {
   EXPECT_EQ(reformatted("Dec  4 10:15:02"), "1972-12-04 10:15:02.000");
   EXPECT_EQ(reformatted("Fri Dec  4 10:15:02 CET 2026"), "2026-12-04 09:15:02.000 60");
   EXPECT_EQ(reformatted("I0701 11:11:17.801300 1 leader"), "1972-07-01 11:11:17.801300...");
@@ -41,12 +43,12 @@ TEST(ClockText, AMissingYearOrDateGetsADefault) {
   EXPECT_EQ(reformatted("5/12/24 10:00:00 PM UTC"), "2024-05-12 22:00:00.000 0");
 }
 
-TEST(ClockText, AmOrPmMayPrecedeTheTime) {
+TEST(Timestamp, AmOrPmMayPrecedeTheTime) {
   EXPECT_EQ(reformatted("2026年12月4日 下午3时15分02秒"), "2026-12-04 15:15:02.000");
   EXPECT_EQ(reformatted("2026-12-04 오후 3:15:02"), "2026-12-04 15:15:02.000");
 }
 
-TEST(ClockText, RejectsOtherNumbers) {
+TEST(Timestamp, RejectsOtherNumbers) {
   for (const std::string_view text :
        {"", "42", "12:7x", "2026-13-04 10:15", "25:99", "api-1", "1.5"}) {
     EXPECT_EQ(reformatted(text), "none") << text;

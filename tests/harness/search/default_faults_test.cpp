@@ -16,7 +16,7 @@ namespace {
 SweepResult default_sweep(std::string_view lock, std::uint64_t runs) {
   DrawOptions options;
   options.base.lock = std::string(lock);
-  options.faults = {std::string(usual_faults)};
+  options.faults = {std::string(default_faults_name)};
   fill_defaults(options.base);
   SweepOptions sweeping;
   sweeping.runs = runs;
@@ -40,7 +40,7 @@ TEST_P(DefaultFaultsOnVariants, BreakTheBuggyLockButNotTheCorrectOne) {
 std::string violated_guarantees(const std::string& lock, std::uint64_t seed) {
   DrawOptions options;
   options.base.lock = lock;
-  options.faults = {std::string(usual_faults)};
+  options.faults = {std::string(default_faults_name)};
   fill_defaults(options.base);
   std::string all;
   for (const Verdict& verdict : run(draw(options, seed)).verdicts) {

@@ -12,9 +12,9 @@ namespace {
 using testing::ElementsAre;
 
 TEST(Command, IsSplitAsByAShell) {
-  EXPECT_THAT(words_in("./worker.py --name 'my job' \"\" a\\ b"),
+  EXPECT_THAT(split_command("./worker.py --name 'my job' \"\" a\\ b"),
               ElementsAre("./worker.py", "--name", "my job", "", "a b"));
-  EXPECT_THAT(words_in("  "), ElementsAre());
+  EXPECT_THAT(split_command("  "), ElementsAre());
 }
 
 TEST(Command, ACommandWithArgumentsIsAProgram) {
@@ -28,17 +28,19 @@ TEST(Command, AFileWithSpacesAndQuotesInItsNameIsOneWord) {
   const std::string file = testing::TempDir() + "it's my worker.sh";
   std::ofstream(file) << "true\n";
   EXPECT_TRUE(names_program(file));
-  EXPECT_THAT(words_in(command_for(file)), ElementsAre(file));
+  EXPECT_THAT(split_command(command_for(file)), ElementsAre(file));
   EXPECT_EQ(command_for("python3 worker.py"), "python3 worker.py");
 }
 
 TEST(Service, IsSimulatedOrACommand) {
-  EXPECT_THAT(node_names_of(*service_in("redis:3")), ElementsAre("redis-1", "redis-2", "redis-3"));
-  EXPECT_THAT(node_names_of(*service_in("none")), ElementsAre());
-  const Service real = *service_in("/usr/bin/redis-server --port 6379");
+  EXPECT_THAT(node_names_of(*parse_service("redis:3")),
+              ElementsAre("redis-1", "redis-2", "redis-3"));
+  EXPECT_THAT(node_names_of(*parse_service("none")), ElementsAre());
+  const Service real = *parse_service("/usr/bin/redis-server --port 6379");
   EXPECT_EQ(real.command, "/usr/bin/redis-server --port 6379");
   EXPECT_THAT(node_names_of(real), ElementsAre("redis-1"));
-  for (const char* wrong : {"", "redis:0", "redis:x", "redis:100"}) EXPECT_FALSE(service_in(wrong));
+  for (const char* wrong : {"", "redis:0", "redis:x", "redis:100"})
+    EXPECT_FALSE(parse_service(wrong));
 }
 
 }  // namespace

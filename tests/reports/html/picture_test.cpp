@@ -21,7 +21,7 @@ using testing::HasSubstr;
 
 /// Returns the summary, and each moment's sentence with its remarks, for a golden file.
 std::string narration(const Outcome& outcome) {
-  const Summary summary = upshot(outcome);
+  const Summary summary = summarize(outcome);
   std::string text = summary.title + "\n" + summary.text + "\n\n";
   const Scene scene = scene_of(outcome);
   for (const Moment& moment : scene.moments) {
@@ -402,7 +402,7 @@ TEST(Picture, ShowsEveryLostUpdate) {
 }
 
 TEST(Summary, HasTheSeverityOfTheWorstViolation) {
-  EXPECT_EQ(upshot(story_outcome()).severity, Severity::harm);
+  EXPECT_EQ(summarize(story_outcome()).severity, Severity::harm);
 }
 
 TEST(Summary, NamesAPauseDuringTheWaitAsTheCause) {
@@ -432,20 +432,20 @@ TEST(Summary, CountsTheUpdatesThatAreLost) {
 }
 
 TEST(Summary, ARunProtectedByFencingTokensIsFine) {
-  const Summary result = upshot(fenced_outcome());
+  const Summary result = summarize(fenced_outcome());
   EXPECT_EQ(result.severity, Severity::fine);
   expect_narration("fenced", fenced_outcome());
-  EXPECT_THAT(tag_of(result), HasSubstr("tag fine"));
+  EXPECT_THAT(summary_badge(result), HasSubstr("tag fine"));
 }
 
 TEST(Summary, AnInconclusiveRunIsNotAPass) {
   Outcome outcome = passing_outcome();
-  EXPECT_EQ(upshot(outcome).severity, Severity::fine);
-  EXPECT_FALSE(upshot(outcome).undecided);
+  EXPECT_EQ(summarize(outcome).severity, Severity::fine);
+  EXPECT_FALSE(summarize(outcome).undecided);
   expect_narration("passing", outcome);
   outcome.verdicts[3].status = Status::unknown;
-  EXPECT_TRUE(upshot(outcome).undecided);
-  EXPECT_THAT(tag_of(upshot(outcome)), HasSubstr("tag open"));
+  EXPECT_TRUE(summarize(outcome).undecided);
+  EXPECT_THAT(summary_badge(summarize(outcome)), HasSubstr("tag open"));
 }
 
 }  // namespace

@@ -38,15 +38,15 @@ struct SourceEvent {
   std::set<std::string> tokens{};
 };
 
-class StoryOf {
+class StoryChecker {
  public:
-  StoryOf(const Outcome& outcome, const Story& story)
+  StoryChecker(const Outcome& outcome, const Story& story)
       : outcome_(outcome),
         record_(outcome.record),
         story_(story),
         leaders_(reports::lead_spans(outcome.trace)) {}
 
-  void is_true() const {
+  void expect_matches_record() const {
     ASSERT_FALSE(story_.steps.empty());
     for (const StoryStep& step : story_.steps) {
       SCOPED_TRACE(step.who + ": " + step.text);
