@@ -28,7 +28,7 @@ Undo strike(sim::World&, const Fault&, const std::vector<sim::Node*>& targets) {
   return {};
 }
 
-std::string tell(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
   const std::string which = is_renewing_step(fault.when.step) ? "renewing" : "working";
   return "the " + which + " thread of " + names_of(targets) + " died";
 }
@@ -43,7 +43,7 @@ FaultKind faults::dead_thread() {
           .only_by_name = true,
           .draw = draw,
           .strike = strike,
-          .tell = tell,
+          .tell = describe,
           .strikes_at = strikes_at};
 }
 

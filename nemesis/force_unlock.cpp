@@ -15,7 +15,7 @@ Undo strike(sim::World& world, const Fault&, const std::vector<sim::Node*>&) {
   return {};
 }
 
-std::string tell(const Fault&, const std::vector<sim::Node*>& targets) {
+std::string describe(const Fault&, const std::vector<sim::Node*>& targets) {
   return "an operator unlocked by force what " + names_of(targets) + " had granted";
 }
 
@@ -30,7 +30,7 @@ FaultKind faults::force_unlock() {
       .only_by_name = true,
       .draw = draw,
       .strike = strike,
-      .tell = tell};
+      .tell = describe};
 }
 
 }  // namespace lockstep

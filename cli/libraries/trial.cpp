@@ -237,7 +237,7 @@ reports::LibraryCell cell_for_outcome(const Outcome& outcome) {
   const Verdict* const worst = two ? two : lost ? lost : stuck;
   if (worst) cell.sentence = worst->explanation;
   if (const Belief* displaced = first_displaced_hold(outcome.record)) {
-    cell.told = loss_notification(outcome.record, *displaced);
+    cell.notified = loss_notification(outcome.record, *displaced);
   }
   return cell;
 }

@@ -103,7 +103,7 @@ Checked<void> write_output(const std::string& folder, const std::vector<OutputFi
   for (const OutputFile& file : files) {
     // check_output relies on knowing every name in advance.
     if (!is_result_name(fs::path(file.name).filename().string())) {
-      throw std::logic_error("output_signature.cpp does not list " + file.name);
+      throw std::logic_error("cli/output/signature.cpp does not list " + file.name);
     }
   }
   try {

@@ -7,24 +7,24 @@ from kazoo.client import KazooClient, KazooState
 
 from worker import change, lost, repeat
 
-told = []
+lost_states = []
 client = KazooClient("zookeeper", timeout=10)
 
 
 def listen(state: str) -> None:
     if state != KazooState.CONNECTED:
-        told.append(state)
+        lost_states.append(state)
         lost(state)
 
 
 def check() -> None:
-    if told:
-        raise RuntimeError(told[0])
+    if lost_states:
+        raise RuntimeError(lost_states[0])
 
 
 def once() -> None:
     with client.Lock("/job"):
-        told.clear()
+        lost_states.clear()
         change(check)
 
 

@@ -289,7 +289,7 @@ class FilesReader {
                          std::make_move_iterator(log.events.end()));
     }
     for (std::string& note : log.notes) log_.notes.push_back(std::move(note));
-    for (std::string& doubt : log.ambiguities) log_.ambiguities.push_back(std::move(doubt));
+    for (std::string& ambiguity : log.ambiguities) log_.ambiguities.push_back(std::move(ambiguity));
     for (Unsettled& one : log.unsettled) log_.unsettled.push_back(std::move(one));
     if (!log_.utc_offset_minutes) log_.utc_offset_minutes = log.utc_offset_minutes;
   }
@@ -451,8 +451,8 @@ class FilesReader {
         all.file.places.push_back(one.file.places[i]);
       }
       for (std::string& note : one.file.notes) add_note(all.file, std::move(note));
-      for (std::string& doubt : one.file.ambiguities)
-        all.file.ambiguities.push_back(std::move(doubt));
+      for (std::string& ambiguity : one.file.ambiguities)
+        all.file.ambiguities.push_back(std::move(ambiguity));
       for (Unsettled& one_more : one.file.unsettled) {
         all.file.unsettled.push_back(std::move(one_more));
       }

@@ -25,7 +25,7 @@ constexpr unsigned max_listen_backlog = 4096;  // net.core.somaxconn
 constexpr std::uint16_t first_ephemeral_port = 40'000;
 constexpr std::uint16_t last_ephemeral_port = 60'999;
 
-std::string told(const Run& run, const std::string& bytes) {
+std::string describe_bytes(const Run& run, const std::string& bytes) {
   return run.describe_bytes && !bytes.empty() ? run.describe_bytes(bytes) : bytes;
 }
 
@@ -34,7 +34,7 @@ struct Bytes {
   const Run& run;
   std::string bytes;
   void fold(Digest& digest) const { digest.fold(std::string_view(bytes)); }
-  std::string describe() const { return told(run, bytes); }
+  std::string describe() const { return describe_bytes(run, bytes); }
 };
 
 /// A datagram between two real programs.
@@ -47,7 +47,7 @@ struct Packet {
     digest.fold(std::uint64_t{ports.to} << 16 | ports.from);
     digest.fold(std::string_view(bytes));
   }
-  std::string describe() const { return told(run, bytes); }
+  std::string describe() const { return describe_bytes(run, bytes); }
 };
 
 void set_buffer(int file, int size) {

@@ -1,7 +1,7 @@
 #pragma once
 // The table of all syscalls that Lockstep intercepts. The other files in this directory define
-// their handlers. Linux executes all other syscalls directly: they never block, use no clock and no
-// randomness, and no other node can observe them.
+// their handlers. sandbox/seccomp_filter.cpp gives fixed answers to a few more. Linux executes the
+// rest directly: they never block, use no clock or randomness, and no other node can observe them.
 
 #include <optional>
 #include <span>

@@ -16,7 +16,7 @@ constexpr std::string_view data_damage_properties[] = {
 std::string_view name_of(Severity severity) {
   switch (severity) {
     case Severity::fine: return "fine";
-    case Severity::doubt: return "doubt";
+    case Severity::warning: return "doubt";
     case Severity::stuck: return "stuck";
     case Severity::harm: return "harm";
   }
@@ -37,7 +37,7 @@ Severity severity_of(const std::vector<std::string>& violated) {
   const bool stuck = any([](const std::string& property) {
     return blocks_progress(property) || property == "no-starved-writer";
   });
-  return stuck ? Severity::stuck : Severity::doubt;
+  return stuck ? Severity::stuck : Severity::warning;
 }
 
 bool blocks_progress(std::string_view property) {

@@ -11,10 +11,10 @@
 namespace lockstep::reports {
 
 enum class Severity : std::uint8_t {
-  fine,   // nothing was damaged
-  doubt,  // a client's view is wrong, which alone loses no data
-  stuck,  // no client makes progress
-  harm    // data was lost, or work was done twice
+  fine,     // nothing was damaged
+  warning,  // a client's view is wrong, which alone loses no data
+  stuck,    // no client makes progress
+  harm      // data was lost, or work was done twice
 };
 std::string_view name_of(Severity severity);
 

@@ -178,10 +178,10 @@ std::string junit_xml(const CheckSuite& suite) {
 
 std::string github_annotations(const CheckSuite& suite) {
   std::string text;
-  std::size_t told = 0;
+  std::size_t annotated = 0;
   for (const CheckCase& one : suite.cases) {
-    if (one.failure.empty() || told == most_annotations) continue;
-    ++told;
+    if (one.failure.empty() || annotated == most_annotations) continue;
+    ++annotated;
     text += "::error ";
     if (!one.file.empty()) text += fmt::format("file={},", in_command(one.file, true));
     const std::string more = one.detail.empty() ? one.failure : one.failure + "\n" + one.detail;

@@ -58,7 +58,7 @@ bool is_more_important(const SweepProperty& one, const SweepProperty& other) {
 /// Returns the most important violation of each severity, worst first.
 std::vector<TemplateData> worst_violations(const SweepSummary& sweep) {
   std::vector<TemplateData> worst;
-  for (const Severity severity : {Severity::harm, Severity::stuck, Severity::doubt}) {
+  for (const Severity severity : {Severity::harm, Severity::stuck, Severity::warning}) {
     const SweepProperty* most = nullptr;
     for (const SweepProperty& one : sweep.properties) {
       if (severity_in_sweep(one) != severity) continue;

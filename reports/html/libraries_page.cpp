@@ -26,7 +26,7 @@ constexpr ResultStyle result_styles[] = {
     {LibraryResult::undecided, Severity::fine, "?", "?", "undecided"},
     {LibraryResult::excludes, Severity::fine, "·", "✓", "excludes"},
     {LibraryResult::deadlock, Severity::stuck, "∞", "∞", "nobody gets the lock again"},
-    {LibraryResult::two_held, Severity::doubt, "", "2", "two held"},
+    {LibraryResult::two_held, Severity::warning, "", "2", "two held"},
     {LibraryResult::update_lost, Severity::harm, "×", "×", "an update was lost"}};
 
 const ResultStyle& style_of(const LibraryCell& cell) {
@@ -82,9 +82,9 @@ constexpr Tier tiers[] = {
     {"Not run", "", "could not be run", [](const LibraryRow& row) { return !was_run(row); }}};
 
 std::string loss_notification(const LibraryCell& cell) {
-  if (cell.told.empty()) return {};
-  if (cell.told == "never") return ". Who lost the lock was never told";
-  return ". Who lost the lock was told " + cell.told;
+  if (cell.notified.empty()) return {};
+  if (cell.notified == "never") return ". Who lost the lock was never told";
+  return ". Who lost the lock was told " + cell.notified;
 }
 
 TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
@@ -190,7 +190,7 @@ std::string summary_of(const LibraryTable& table) {
 std::string markdown_of(const LibraryCell& cell) {
   std::string text(style_of(cell).in_markdown);
   if (!failed(cell)) return text;
-  if (!cell.told.empty()) text += " " + cell.told;
+  if (!cell.notified.empty()) text += " " + cell.notified;
   return cell.answerable == ResponsibleParty::library ? "**" + text + "**" : text;
 }
 

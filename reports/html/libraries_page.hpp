@@ -26,7 +26,7 @@ std::string_view name_of(ResponsibleParty answerable);
 struct LibraryCell {
   std::string fault;  // the column's code
   LibraryResult result{};
-  std::string told{};  // when the client learned of the loss: "in time", "late", "never"
+  std::string notified{};  // when the client learned of the loss: "in time", "late", "never"
   ResponsibleParty answerable{};
   std::string remedy{};    // the recommended fix
   std::string sentence{};  // what happened, or why the result is inconclusive

@@ -18,8 +18,8 @@ std::string consequence_of(const LibraryCell& cell) {
   std::string text = cell.result == LibraryResult::update_lost
                          ? "One wipes out what the other has written."
                          : "This time nothing is lost.";
-  if (cell.told == "late") text += " Who lost the lock is told so after it has written.";
-  if (cell.told == "never") text += " Who lost the lock is never told so.";
+  if (cell.notified == "late") text += " Who lost the lock is told so after it has written.";
+  if (cell.notified == "never") text += " Who lost the lock is never told so.";
   return text;
 }
 

@@ -55,7 +55,7 @@ bool is_measured(const MatrixPageCell& cell) {
 Severity severity_of(const MatrixPageCell& cell) {
   if (cell.harm) return Severity::harm;
   if (cell.observed.find('L') != std::string::npos) return Severity::stuck;
-  return cell.observed == "." || !is_measured(cell) ? Severity::fine : Severity::doubt;
+  return cell.observed == "." || !is_measured(cell) ? Severity::fine : Severity::warning;
 }
 
 /// A cell's symbol, and its label for screen readers.
@@ -66,7 +66,7 @@ struct Sign {
   bool small = false;  // the symbol is a word, in small type
 };
 constexpr Sign signs[] = {{Severity::fine, "·", "holds"},
-                          {Severity::doubt, "", "two believe, or one is late"},
+                          {Severity::warning, "", "two believe, or one is late"},
                           {Severity::stuck, "∞", "nobody gets the lock again"},
                           {Severity::harm, "×", "the data was harmed"}};
 
@@ -79,7 +79,7 @@ Sign sign_of_tokens(const MatrixPageCell& cell) {
   const std::string_view codes = cell.observed;
   const auto seen = [&](char code) { return codes.starts_with(code) || codes.ends_with(code); };
   if (cell.harm || seen('f') || seen('F')) return sign_of(Severity::harm);
-  if (seen('d')) return {Severity::doubt, "", "a rightful holder is refused"};
+  if (seen('d')) return {Severity::warning, "", "a rightful holder is refused"};
   return sign_of(Severity::fine);
 }
 

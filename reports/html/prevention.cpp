@@ -25,13 +25,13 @@ Remark describe_result(const std::vector<std::string>& violated) {
   const Severity severity = severity_of(violated);
   const bool permanent = std::ranges::find(violated, "deadlock-freedom") != violated.end();
   if (severity == Severity::stuck && !permanent) {
-    return {Severity::doubt, "they wait for each other, for a while"};
+    return {Severity::warning, "they wait for each other, for a while"};
   }
   switch (severity) {
     case Severity::fine: return {severity, "nothing goes wrong"};
     case Severity::stuck: return {severity, "still stuck"};
     case Severity::harm: return {severity, "still harm"};
-    case Severity::doubt: break;
+    case Severity::warning: break;
   }
   const bool believe = std::ranges::find(violated, "belief-exclusion") != violated.end();
   return {severity, believe ? "two believe, no harm" : "still wrong, no harm"};
@@ -41,7 +41,7 @@ Remark describe_result(const std::vector<std::string>& violated) {
 /// violation. If the original run damaged data, only data damage counts.
 Remark describe_fix_result(const Outcome& outcome, const Counterfactual& other) {
   const bool harmed = severity_of(violated_by(outcome)) == Severity::harm;
-  const bool harmless = !other.violated.empty() && severity_of(other.violated) == Severity::doubt;
+  const bool harmless = !other.violated.empty() && severity_of(other.violated) == Severity::warning;
   if (harmed && harmless) return {Severity::fine, "no harm is done"};
   const bool prevented =
       !outcome.kept_for.empty() &&

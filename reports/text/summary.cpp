@@ -56,11 +56,11 @@ class SummaryBuilder {
     if (!worst.empty())
       return {Severity::harm, false, damage_title(worst), joined(why.cause, why.effect)};
     if (!incident) {
-      return {Severity::doubt, false, capitalised(describe_violation(verdict.property)),
+      return {Severity::warning, false, capitalised(describe_violation(verdict.property)),
               joined(why.cause, why.effect)};
     }
     if (!outcome_.failure.empty() || !outcome_.gave_up.empty()) {
-      return {Severity::doubt, false, "Two clients believed that they had the lock",
+      return {Severity::warning, false, "Two clients believed that they had the lock",
               joined(why.cause, why.effect) + " The run ended early: harm may have followed."};
     }
     if (!story->harm.empty() && is_finished_from_the_journal()) {
@@ -73,7 +73,7 @@ class SummaryBuilder {
           Severity::fine, false, "Saved by the token",
           joined(why.cause, "its write came too late") + " The data refused it: nothing is lost."};
     }
-    return {Severity::doubt, false, "Two clients believed that they had the lock",
+    return {Severity::warning, false, "Two clients believed that they had the lock",
             joined(why.cause, why.effect) + " This time nothing is lost."};
   }
 
@@ -141,7 +141,7 @@ class SummaryBuilder {
                               : !outcome_.gave_up.empty() ? outcome_.gave_up
                               : outcome_.verdicts.empty() ? "Nothing was judged."
                                                           : open->explanation;
-      return {Severity::doubt, true, "Not decided", why};
+      return {Severity::warning, true, "Not decided", why};
     }
     if (record_.beliefs.empty()) {
       return {Severity::fine, true, "Nothing was tested", "No client ever had the lock."};

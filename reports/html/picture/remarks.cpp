@@ -23,7 +23,7 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
   std::vector<Remark> list;
   for (const StoryStep& step : moment.steps) {
     if (step.flag == StepFlag::no_progress) list.push_back({Severity::stuck, "stuck"});
-    if (step.flag == StepFlag::overtaking) list.push_back({Severity::doubt, "overtakes"});
+    if (step.flag == StepFlag::overtaking) list.push_back({Severity::warning, "overtakes"});
     const ResourceEvent* access = event_of(step, record.resource);
     const std::uint64_t lost = access != nullptr ? updates_lost_by(*access) : 0;
     if (step.flag == StepFlag::data_damage && lost == 0) {
@@ -36,9 +36,9 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
     if (hold != nullptr && !moment.again && !hold->shared && one_lock &&
         believers(scene, hold->from) > permits) {
       const bool one_more = believers(scene, hold->from) == permits + 1;
-      list.push_back({Severity::doubt, !one_more      ? "too many"
-                                       : permits == 1 ? "two holders"
-                                                      : "one too many"});
+      list.push_back({Severity::warning, !one_more      ? "too many"
+                                         : permits == 1 ? "two holders"
+                                                        : "one too many"});
     }
     if (access == nullptr) continue;
     if (!access->access.accepted) list.push_back({Severity::fine, "refused"});
@@ -46,7 +46,7 @@ std::vector<Remark> remarks(const Outcome& outcome, const Scene& scene, const Mo
       list.push_back(
           {Severity::harm, lost == 1 ? "update lost" : counted(lost, "update") + " lost"});
     } else if (access->access.accepted && step.flag == StepFlag::stale_write) {
-      list.push_back({Severity::doubt, "without the lock"});
+      list.push_back({Severity::warning, "without the lock"});
     }
   }
   return list;

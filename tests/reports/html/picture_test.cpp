@@ -76,8 +76,8 @@ TEST(Picture, ShowsThePauseTheExpiryAndTheStaleWriteInOrder) {
 }
 
 TEST(Picture, OnlyDataDamageHasTheHighestSeverity) {
-  EXPECT_THAT(remark_severities(story_outcome()), ElementsAre(Severity::doubt, Severity::harm));
-  EXPECT_THAT(remark_severities(fenced_outcome()), ElementsAre(Severity::doubt, Severity::fine));
+  EXPECT_THAT(remark_severities(story_outcome()), ElementsAre(Severity::warning, Severity::harm));
+  EXPECT_THAT(remark_severities(fenced_outcome()), ElementsAre(Severity::warning, Severity::fine));
   EXPECT_THAT(remark_severities(passing_outcome()), testing::IsEmpty());
 }
 

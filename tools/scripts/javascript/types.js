@@ -69,9 +69,9 @@ function findings(folder, files) {
     { encoding: "utf8" });
   if (tsc.error) throw tsc.error;
   // A finding begins with "path(line,column): "; indented lines continue it.
-  const told = tsc.stdout.split(/\n(?=\S)/).map((one) => one.trimEnd()).filter((one) => one !== "");
-  if (tsc.status !== 0 && told.length === 0) throw new Error(`tsc failed: ${tsc.stderr}`);
-  return told.filter((one) => {
+  const findings = tsc.stdout.split(/\n(?=\S)/).map((one) => one.trimEnd()).filter((one) => one !== "");
+  if (tsc.status !== 0 && findings.length === 0) throw new Error(`tsc failed: ${tsc.stderr}`);
+  return findings.filter((one) => {
     const place = /^(.+\.(?:[cm]?js|d\.ts))\(\d+,\d+\): /.exec(one);
     return place === null || files.includes(relative(".", resolve(place[1])));
   });
