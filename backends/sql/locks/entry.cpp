@@ -39,7 +39,9 @@ Backend entry(EntryText text, std::initializer_list<Parameter> own) {
   backend.source = text.source;
   backend.claims.fifo = true;
   backend.parameters = sql_parameters_with(own);
-  backend.claims.held_by_connection = true;
+  // A lock that brings its own lease keeps expiring rows. Plugins of earlier releases do not say so.
+  backend.claims.held_by_connection =
+      std::ranges::none_of(own, [](const Parameter& one) { return one.name == "lease"; });
   backend.lease = "keepalive";
   backend.one_handle = true;  // and so one session, for all locks of a client
   backend.server_names = deployment;

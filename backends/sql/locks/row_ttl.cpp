@@ -258,7 +258,6 @@ Backend row_entry(EntryText text) {
            "a transaction that takes the lock is at most so old; 0: 3/2 of the lease"},
       });
   lock.lease = "lease";
-  lock.claims.held_by_connection = false;
   lock.claims.fifo = false;
   lock.one_handle = false;
   lock.interpret = interpret_row;
