@@ -12,7 +12,7 @@ void user_fields(std::string_view bytes) {
   const std::optional<UserField> field = parse_user_field(bytes.substr(0, end));
   if (!field) return;
   const std::string_view entry = bytes.substr(end);
-  const std::optional<std::string_view> value = value_in(entry, field->name);
+  const std::optional<std::string_view> value = find_field_value(entry, field->name);
   ensure(!value || (!value->empty() && entry.find(*value) < entry.size()),
          "the value is part of the entry");
 }

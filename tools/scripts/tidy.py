@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tidy.py BUILD_TREE CACHE FILE...: runs clang-tidy on the files, and reports findings only in them.
+"""tidy.py BUILD_TREE CACHE FILE...: runs clang-tidy on the files, and reports their findings.
 
 Sources that the build tree compiles as one unity group are checked together, which takes a third of
 the time. A unit is skipped if clang-tidy has passed the same text with the same settings before.
