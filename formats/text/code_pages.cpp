@@ -125,7 +125,8 @@ std::string_view detect_with_uchardet(std::string_view bytes) {
   // With fewer distinct non-ASCII bytes, it also reports KOI8-R for CP1251 and GBK.
   constexpr std::size_t min_distinct_bytes = 16;
   std::bitset<128> seen;
-  for (const unsigned char byte : bytes) {
+  for (const char c : bytes) {
+    const auto byte = static_cast<unsigned char>(c);
     if (byte >= 0x80) seen.set(byte - 0x80);
   }
   if (seen.count() < min_distinct_bytes) return {};

@@ -104,30 +104,31 @@ class HttpResource::RequestReader {
   /// calls discard the rest of that body.
   std::optional<ParsedRequest> next(std::string& bytes) {
     while (!failed_ && !bytes.empty()) {
-      if (!parser_ || parser_->is_done()) begin_request();
+      HttpParser& parser = parser_ && !parser_->is_done() ? *parser_ : begin_request();
       boost::beast::error_code error;
-      bytes.erase(0, parser_->put(boost::asio::buffer(bytes), error));
+      bytes.erase(0, parser.put(boost::asio::buffer(bytes), error));
       if (error && error != http::error::need_more) {
         failed_ = true;
         return ParsedRequest{.closes_connection = true,
                              .error_response = http_response(bad_request, resource_usage)};
       }
-      if (!returned_ && can_answer(*parser_)) {
+      if (!returned_ && can_answer(parser)) {
         returned_ = true;
-        return interpret_request(*parser_);
+        return interpret_request(parser);
       }
-      if (!parser_->is_done()) break;
+      if (!parser.is_done()) break;
     }
     if (failed_) bytes.clear();
     return std::nullopt;
   }
 
  private:
-  void begin_request() {
-    parser_.emplace();
-    parser_->eager(true);
-    parser_->header_limit(std::numeric_limits<std::uint32_t>::max());
+  HttpParser& begin_request() {
+    HttpParser& parser = parser_.emplace();
+    parser.eager(true);
+    parser.header_limit(std::numeric_limits<std::uint32_t>::max());
     returned_ = false;
+    return parser;
   }
 
   static bool can_answer(const HttpParser& parser) {

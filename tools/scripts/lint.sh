@@ -21,7 +21,7 @@ new_files() {
   {
     git -C "$root" -c core.quotePath=false diff --name-only --diff-filter=A --find-renames -l0 "$commit"
     git -C "$root" -c core.quotePath=false ls-files --others --exclude-standard
-  } | grep -v '^tests/released/' || true
+  } | grep -v '^tests/released/' | grep -vxFf "$root/.ci/moved" || true
 }
 
 do_format() {

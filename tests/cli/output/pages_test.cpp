@@ -154,7 +154,7 @@ TEST(MatrixColumns, HaveShortHeadingsInsteadOfTheirDescriptions) {
   }
   std::vector<std::string> headings =
       substrings_between(reports::matrix_page(page), "<th scope=\"col\" ", "</th>");
-  for (std::string& heading : headings) heading = visible_text("<th " + heading);
+  for (std::string& heading : headings) heading = visible_text(heading.insert(0, "<th "));
   expect_cli_golden("matrix/headings", joined_by(headings, "\n"));
 }
 

@@ -4,6 +4,7 @@
 
 #include <initializer_list>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "programs/workers/http_resource.hpp"
@@ -20,7 +21,15 @@ class HttpRequests : public testing::Test {
     if (!frame) return std::nullopt;
     return *content_of<ResourceRequest>(frame);
   }
-  std::string respond(ResourceAnswer answer = {}) { return codec_.bytes_of(make_frame(answer)); }
+  /// The same, for bytes that must complete a request.
+  ResourceRequest request_of(const std::string& bytes) {
+    const std::optional<ResourceRequest> request = send(bytes);
+    if (!request) throw std::runtime_error("no request was sent for " + bytes);
+    return *request;
+  }
+  std::string respond(const ResourceAnswer& answer = {}) {
+    return codec_.bytes_of(make_frame(answer));
+  }
   /// Answers the oldest request, and returns the status code of the response.
   int status() { return std::stoi(respond().substr(std::string("HTTP/1.1 ").size())); }
   bool is_closed() const { return codec_.is_over(); }
@@ -37,7 +46,7 @@ class HttpRequests : public testing::Test {
 
 TEST_F(HttpRequests, AWriteCarriesItsNameValueAndToken) {
   const auto request =
-      send("PUT /a/b HTTP/1.1\r\nfencing-TOKEN:  7 \r\ncontent-length: 4\r\n\r\n-12\n").value();
+      request_of("PUT /a/b HTTP/1.1\r\nfencing-TOKEN:  7 \r\ncontent-length: 4\r\n\r\n-12\n");
   EXPECT_TRUE(request.write);
   EXPECT_EQ(request.resource, "a/b");
   EXPECT_EQ(request.value, -12);
@@ -70,15 +79,15 @@ TEST_F(HttpRequests, ARequestIsSentOnItsLastByteWhereverItIsSplit) {
 }
 
 TEST_F(HttpRequests, AQueryStringIsNotPartOfTheName) {
-  EXPECT_EQ(send("GET /counter?from=/a?b HTTP/1.1\r\n\r\n").value().resource, "counter");
-  EXPECT_EQ(send("GET /?a HTTP/1.1\r\n\r\n").value().resource, "");
+  EXPECT_EQ(request_of("GET /counter?from=/a?b HTTP/1.1\r\n\r\n").resource, "counter");
+  EXPECT_EQ(request_of("GET /?a HTTP/1.1\r\n\r\n").resource, "");
 }
 
 TEST_F(HttpRequests, AMalformedTokenOrVersionGets400AndWritesNothing) {
   for (const std::string name : {"Fencing-Token: ", "If-Match: "}) {
     for (const char* value :
          {"", "None", "-1", "7.0", "7 8", "\"7", "W/\"7\"", "18446744073709551616"}) {
-      EXPECT_FALSE(send(put_five(name + value)).value().write) << name << value;
+      EXPECT_FALSE(request_of(put_five(name + value)).write) << name << value;
       EXPECT_EQ(status(), 400) << name << value;
       EXPECT_FALSE(is_closed());
     }
@@ -89,7 +98,7 @@ TEST_F(HttpRequests, WellFormedHeadersAreAccepted) {
   for (const std::string& header : std::initializer_list<std::string>{
            "Fencing-Token: 0", "Fencing-Token: 18446744073709551615", "If-Match: \"3\"",
            "If-Match: 3", "If-Match: *", "Cookie: " + std::string(20'000, 'c')}) {
-    EXPECT_TRUE(send(put_five(header)).value().write) << header;
+    EXPECT_TRUE(request_of(put_five(header)).write) << header;
     EXPECT_EQ(status(), 200) << header;
   }
 }
@@ -97,26 +106,26 @@ TEST_F(HttpRequests, WellFormedHeadersAreAccepted) {
 TEST_F(HttpRequests, OtherMethodsAndBodiesAreRejected) {
   ASSERT_TRUE(send("DELETE /n HTTP/1.1\r\n\r\n"));
   EXPECT_EQ(status(), 405);
-  EXPECT_FALSE(send("PUT /n HTTP/1.1\r\nContent-Length: 4\r\n\r\nfive").value().write);
+  EXPECT_FALSE(request_of("PUT /n HTTP/1.1\r\nContent-Length: 4\r\n\r\nfive").write);
   EXPECT_EQ(status(), 400);
 }
 
 TEST_F(HttpRequests, ALongOrChunkedBodyIsRejectedAtOnceAndSkipped) {
   const std::string get = "GET /next HTTP/1.1\r\n\r\n";
-  EXPECT_FALSE(send("PUT /n HTTP/1.1\r\nContent-Length: 100\r\n\r\n1").value().write);
+  EXPECT_FALSE(request_of("PUT /n HTTP/1.1\r\nContent-Length: 100\r\n\r\n1").write);
   EXPECT_EQ(status(), 400);
-  EXPECT_EQ(send(std::string(99, '1') + get).value().resource, "next");
+  EXPECT_EQ(request_of(std::string(99, '1') + get).resource, "next");
   EXPECT_EQ(status(), 200);
 
-  EXPECT_FALSE(send("PUT /n HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n").value().write);
+  EXPECT_FALSE(request_of("PUT /n HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n").write);
   EXPECT_EQ(status(), 411);
   EXPECT_FALSE(send("1\r\n5\r\n0\r\n\r\n"));
-  EXPECT_EQ(send(get).value().resource, "next");
+  EXPECT_EQ(request_of(get).resource, "next");
   EXPECT_EQ(status(), 200);
 }
 
 TEST_F(HttpRequests, InvalidSyntaxGets400AndEndsTheConnection) {
-  EXPECT_FALSE(send("PUT /n HTTP/1.1\r\nContent-Length: one\r\n\r\n5").value().write);
+  EXPECT_FALSE(request_of("PUT /n HTTP/1.1\r\nContent-Length: one\r\n\r\n5").write);
   EXPECT_FALSE(send(put_five("Host: x")));
   EXPECT_EQ(status(), 400);
   EXPECT_TRUE(is_closed());
