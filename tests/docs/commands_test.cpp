@@ -32,7 +32,10 @@ std::vector<std::string> pages_where(bool (*predicate)(const std::string& page))
   for (const std::string directory : {"docs", "tests/released"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / directory)) {
       const std::string path = entry.path().lexically_relative(root).string();
-      if (path.ends_with(".md")) found.push_back(path);
+      // The README of a saved project was written by `lockstep new`, which has its own tests.
+      if (path.ends_with(".md") && path.find("/projects/") == std::string::npos) {
+        found.push_back(path);
+      }
     }
   }
   std::erase_if(found, [&](const std::string& page) { return !predicate(read_file(root / page)); });

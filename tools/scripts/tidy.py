@@ -57,7 +57,8 @@ def units_for(files: set[Path], tree: Path) -> list[Unit]:
     # The build does not compile these files, so each gets the flags of its nearest neighbor.
     for file in sorted(sources | headers):
         nearest, _ = max(commands, key=lambda c: len(os.path.commonpath([c[1][0], file])))
-        units.append(Unit(file, nearest.compiler, [*nearest.flags, "-xc++", "-Wno-error"]))
+        flags = [*nearest.flags, f"-I{Path.cwd()}", "-xc++", "-Wno-error"]
+        units.append(Unit(file, nearest.compiler, flags))
     return units
 
 
