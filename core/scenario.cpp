@@ -1,5 +1,7 @@
 #include "core/scenario.hpp"
 
+#include "core/resource_alias.hpp"
+
 namespace lockstep {
 namespace {
 
@@ -34,7 +36,7 @@ std::string_view meaning_of(ResourcePolicy policy) {
 
 std::optional<ResourcePolicy> resource_policy_named(std::string_view name) {
   for (const PolicyName& p : policies) {
-    if (p.name == name) return p.policy;
+    if (p.name == name || alias_of(p.policy) == name) return p.policy;
   }
   return std::nullopt;
 }
