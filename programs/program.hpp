@@ -114,6 +114,9 @@ class Run {
   std::function<void(const Line&)> on_line;
   /// Called when a process other than a node's first one has ended.
   std::function<void(Env& env, int pid)> on_child_ended;
+  /// Called after each call on the shared directory, and before the program's next one. The text is
+  /// like "unlink(job.lock) = ENOENT". Set it before the first program starts.
+  std::function<void(Env& env, const std::string& call)> on_shared_file_call;
 
   /// Formats the bytes that programs send, for the World's trace. If unset, they appear unchanged.
   std::function<std::string(std::string_view)> describe_bytes;

@@ -195,6 +195,7 @@ void Kernel::step(Thread& thread, Reply reply) {
     clocks_.begin_turn();
     callers = resume_thread(thread, reply);
     if (after_call_) std::exchange(after_call_, nullptr)();
+    shared_file_calls_.after_turn();
     if (finished_) return;
     const bool is_in_time = clocks_.charge_call();
     const bool is_alone = callers.size() == 1 && callers.front() == &thread;

@@ -17,6 +17,7 @@
 
 #include "programs/kernel/clocks.hpp"
 #include "programs/kernel/output.hpp"
+#include "programs/kernel/shared_file_calls.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
 #include "programs/net/network.hpp"
@@ -149,6 +150,7 @@ class Kernel final : private sim::KernelHooks {
   Network network_;
   std::vector<std::unique_ptr<Thread>> threads_;
   Timers timers_;
+  SharedFileCalls shared_file_calls_{*this};
 };
 
 }  // namespace lockstep::programs

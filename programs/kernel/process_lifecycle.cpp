@@ -69,6 +69,9 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
   if (run_.on_call) run_.on_call(env_, describe(thread, reply));
+  if (thread.progress.shared_file == CallProgress::SharedFile::latency_passed) {
+    shared_file_calls_.before_reply(thread, reply);
+  }
   thread.in_syscall = false;
   thread.progress = {};
   thread.may_have_signal = false;

@@ -86,6 +86,20 @@ void WorkerCluster::introduce_services() {
   if (!host_->servers.empty()) introduce(service_.name, host_->servers.front().node);
 }
 
+/// A client's call on a shared file counts as a command, like a message to a lock server.
+void WorkerCluster::watch_shared_files() {
+  if (programs_.on_shared_file_call) return;
+  const bool counts = std::ranges::any_of(
+      host_->scenario.faults, [](const Fault& fault) { return fault.when.step == command_step; });
+  if (!counts && !world_->tracing()) return;
+  programs_.on_shared_file_call = [this, counts](Env& env, const std::string& call) {
+    if (world_->tracing()) {
+      world_->trace(TraceKind::disk, world_->node(env.id()), env.id(), cut(call, longest_text));
+    }
+    if (counts && clients_.contains(env.id())) host_->reached(env, command_step);
+  };
+}
+
 Task<void> WorkerCluster::serve(Env& server, std::size_t) {
   world_ = &static_cast<sim::Node&>(server).world();
   if (service_.command.empty()) {
@@ -109,6 +123,7 @@ Task<void> WorkerCluster::serve(Env& server, std::size_t) {
 
 Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   world_ = &static_cast<sim::Node&>(env).world();
+  watch_shared_files();
   Client& client = clients_.at(env.id());
   client.session = std::make_unique<WorkerSession>(env, process, *host_);
   client.reader = ProtocolReader();

@@ -46,6 +46,7 @@ class WorkerCluster final : public Guests {
   void handle_line(const programs::Line& line);
   void apply(Client& client, const ProtocolMessage& message, int pid);
   void introduce_services();
+  void watch_shared_files();
   void note_failure(const Env& env, const programs::ExitStatus& ending);
   WorkerSession* session_of(NodeId client) const;
   WorldTime now() const;
