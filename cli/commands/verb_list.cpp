@@ -8,6 +8,7 @@
 #include "checker/property.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/verbs.hpp"
+#include "core/resource_alias.hpp"
 #include "core/scenario.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/search/strategies/strategy.hpp"
@@ -96,10 +97,9 @@ std::vector<Listed> listed_strategies() {
 
 std::vector<Listed> policies() {
   std::vector<Listed> entries;
-  for (const ResourcePolicy policy :
-       {ResourcePolicy::none, ResourcePolicy::fence_writes, ResourcePolicy::fence_all,
-        ResourcePolicy::compare_version, ResourcePolicy::same_store}) {
-    entries.push_back({name_of(policy), std::string(meaning_of(policy))});
+  for (const ResourcePolicy policy : all_resource_policies) {
+    entries.push_back(
+        {name_of(policy), fmt::format("{}: {}", alias_of(policy), meaning_of(policy))});
   }
   return entries;
 }

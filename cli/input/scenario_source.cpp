@@ -193,7 +193,8 @@ Checked<void> apply_names(Scenario& scenario, const ScenarioRequest& request) {
   const auto policy = resource_policy_named(*request.resource);
   if (!policy) {
     return wrong_usage(fmt::format("there is no resource policy \"{}\"", *request.resource),
-                       "--resource " + *request.resource, "it is one of RP0, RP1, RP2, RP3, RP4");
+                       "--resource " + *request.resource,
+                       "use unfenced, fence-writes, fence-all, compare-version or same-store");
   }
   scenario.resource = *policy;
   return {};

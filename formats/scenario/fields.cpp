@@ -1,5 +1,6 @@
 #include "formats/scenario/fields.hpp"
 
+#include "core/resource_alias.hpp"
 #include "formats/syntax/json_writer.hpp"
 
 namespace lockstep {
@@ -124,11 +125,8 @@ struct Describe {
   void operator()(WorldTime Owner::*) const { describe_length(out); }
   void operator()(ResourcePolicy Owner::*) const {
     out.key("enum").array();
-    for (const ResourcePolicy policy :
-         {ResourcePolicy::none, ResourcePolicy::fence_writes, ResourcePolicy::fence_all,
-          ResourcePolicy::compare_version, ResourcePolicy::same_store}) {
-      out.value(name_of(policy));
-    }
+    for (const ResourcePolicy policy : all_resource_policies) out.value(name_of(policy));
+    for (const ResourcePolicy policy : all_resource_policies) out.value(alias_of(policy));
     out.end();
   }
 };
