@@ -231,6 +231,7 @@ Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext contex
   options.locks = request.locks;
   options.faults = request.faults;
   options.quiet = request.runs;
+  options.damage_runs = 200;
   options.quiet_only = request.quiet_only;
   options.workers = static_cast<unsigned>(request.workers);
   options.interrupted = &interrupt.flag();

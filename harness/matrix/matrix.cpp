@@ -7,6 +7,7 @@
 #include "harness/matrix/cell.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/sweep.hpp"
+#include "reports/diagnosis/severity.hpp"
 
 namespace lockstep {
 namespace {
@@ -92,6 +93,26 @@ MatrixCell left_out(const ExpectedRow& row, std::size_t column) {
   return cell;
 }
 
+/// The first run with the worst data damage.
+std::optional<std::uint64_t> seed_of_damage(const SweepResult& result) {
+  std::vector<std::string> violated;
+  for (const auto& [name, count] : result.properties) {
+    if (count.first_seed) violated.push_back(name);
+  }
+  return count_of(result, reports::worst_harm(violated)).first_seed;
+}
+
+/// The search for a cell ends at the first run with two holders, which may happen to damage
+/// nothing. Without this second search, such a cell would look harmless.
+void search_for_damage(MatrixCell& cell, const ScenarioOf& scenario_of,
+                       const FaultClass& fault_class, const MatrixOptions& options) {
+  const SweepResult result =
+      hunt(scenario_of, options, options.damage_runs, fault_class.met,
+           [](const SweepResult& so_far) { return seed_of_damage(so_far).has_value(); });
+  put_counts(cell, result);
+  if (const std::optional<std::uint64_t> seed = seed_of_damage(result)) cell.seed = seed;
+}
+
 /// A column of one fault class.
 MatrixCell measure(const Backend& backend, const ExpectedRow& row, std::size_t column,
                    const MatrixOptions& options) {
@@ -130,6 +151,9 @@ MatrixCell measure(const Backend& backend, const ExpectedRow& row, std::size_t c
   cell.enough = !hunted.empty() || result.overlapping_runs >= options.quiet;
   if (cell.observed.empty()) cell.observed = ".";
   cell.seed = found ? known : seed_of_worst(result);
+  if (options.damage_runs > 0 && cell.observed.starts_with('V') && !seed_of_damage(result)) {
+    search_for_damage(cell, scenario_of, fault_class, options);
+  }
   if (cell.seed) cell.scenario = scenario_of(*cell.seed);
   return cell;
 }

@@ -20,6 +20,8 @@ struct MatrixOptions {
   bool quiet_only = false;          // do not measure the cells that expect a violation
   unsigned workers = 0;
   std::atomic<bool>* interrupted = nullptr;
+  /// If a cell shows two holders but no damaged data, this many runs search for damage.
+  std::uint64_t damage_runs = 0;
 };
 
 /// A fault class, or one of RP1, RP2 (fencing) and FIFO (fairness).

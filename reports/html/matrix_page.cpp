@@ -66,9 +66,9 @@ struct Sign {
   bool small = false;  // the symbol is a word, in small type
 };
 constexpr Sign signs[] = {{Severity::fine, "·", "holds"},
-                          {Severity::warning, "", "two believe, or one is late"},
-                          {Severity::stuck, "∞", "nobody gets the lock again"},
-                          {Severity::harm, "×", "the data was harmed"}};
+                          {Severity::warning, "", "two holders; no data damage was observed"},
+                          {Severity::stuck, "∞", "the lock is stuck"},
+                          {Severity::harm, "×", "data was damaged"}};
 
 Sign sign_of(Severity severity) {
   return *std::ranges::find(signs, severity, &Sign::severity);
