@@ -19,8 +19,8 @@ namespace {
 
 std::string told(const NoReturn& result, std::uint64_t futures) {
   std::string text =
-      fmt::format("the chance of {} just after each event, from {} of the same past\n\n",
-                  result.property, reports::counted(futures, "other future"));
+      fmt::format("The chance that {} is violated, just after each event\n({} of each)\n\n",
+                  result.property, reports::counted(futures, "continuation"));
   for (std::size_t i = 0; i < result.chances.size(); ++i) {
     const Chance& chance = result.chances[i];
     constexpr std::size_t width = 30;

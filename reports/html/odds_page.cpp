@@ -56,7 +56,7 @@ class Chart {
 
   /// What somebody who does not see it is told; the table below has each point.
   std::string described() const {
-    std::string text = fmt::format("Chance of {} from {} s to {} s.", odds_.property,
+    std::string text = fmt::format("Chance that {} is violated, from {} s to {} s.", odds_.property,
                                    to_text(at(first_)), to_text(at(last_)));
     if (!has_jump()) return text;
     return text + fmt::format(" It rises from {} to {} at {} s: {}.",
