@@ -106,7 +106,8 @@ class Grammar {
         ->type_name("FILE")
         ->allow_extra_args(false);
     sub->add_flag("--json", request_.json, "print the result as JSON");
-    sub->add_flag("-q,--quiet", request_.quiet, "no progress and no hints");
+    sub->add_flag("-q,--quiet", request_.quiet,
+                  "Hide progress and hints; run, sweep and demo print only their first line");
     sub->add_option("--color", colour_, "auto, always or never; NO_COLOR is respected")
         ->check(CLI::IsMember({"auto", "always", "never"}));
     return *sub;
@@ -122,6 +123,7 @@ class Grammar {
   void add_demo() {
     CLI::App& sub = add("demo", "a lock breaks under a pause; fencing makes it harmless", demo_);
     add_output(sub, demo_.output, "where the two runs go (out/demo)");
+    add_details(sub, demo_.verbose);
   }
   void add_list() {
     CLI::App& sub = add("list", "what there is: locks, workloads, faults, ...", list_);
@@ -137,6 +139,8 @@ class Grammar {
     sub.add_flag("--swarm", run_.scenario.swarm,
                  "draw as a sweep does: a subset of the faults, other latencies");
     add_expect(sub, run_.expect);
+    add_require(sub, run_.required);
+    add_details(sub, run_.verbose);
     add_exports(sub, run_.exports);
     add_output(sub, run_.output, "a new folder for scenario, outcome, history and timeline");
   }
@@ -166,6 +170,8 @@ class Grammar {
                    "with --strategy exhaustive: how many faults at most (1)")
         ->check(counts_to(8));
     add_expect(sub, sweep_.expect);
+    add_require(sub, sweep_.required);
+    add_details(sub, sweep_.verbose);
     add_exports(sub, sweep_.exports);
     add_output(sub, sweep_.output,
                "a new folder for the violation with the lowest seed, and the page of all");
@@ -202,6 +208,7 @@ class Grammar {
     sub.add_option("-p,--property", shrink_.property,
                    "that must stay violated; by default the first that was");
     add_output(sub, shrink_.output, "a new folder for the smallest run");
+    add_details(sub, shrink_.verbose);
   }
   void add_compare() {
     CLI::App& sub = add("compare", "two configurations on the same seeds", compare_);

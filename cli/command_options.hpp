@@ -78,6 +78,16 @@ inline void add_expect(CLI::App& sub, std::string& expect) {
       ->check(CLI::IsMember({"safe", "violation"}));
 }
 
+inline void add_require(CLI::App& sub, std::vector<std::string>& required) {
+  add_names(sub, "--require", required,
+            "Only these properties decide the exit code (comma-separated, repeatable) [default: "
+            "the lock's guarantees]");
+}
+
+inline void add_details(CLI::App& sub, bool& verbose) {
+  sub.add_flag("-v,--verbose", verbose, "Show all checks, all settings and the digest");
+}
+
 /// Unlike other options, a second service does not override the first: the user wants both.
 inline void add_service(CLI::App& sub, ScenarioRequest& scenario) {
   const auto read = [&sub, &scenario](const CLI::results_t& services) {
@@ -106,7 +116,8 @@ inline void add_circumstances(CLI::App& sub, ScenarioRequest& scenario,
   sub.add_option("-w,--workload", scenario.workload, "what clients do (lockstep list workloads)")
       ->take_last();
   sub.add_option("-r,--resource", scenario.resource,
-                 "what the protected resource checks: RP0 to RP4 (lockstep list resources)")
+                 "What the protected resource checks: unfenced, fence-writes, fence-all, "
+                 "compare-version or same-store (or RP0 to RP4)")
       ->take_last();
   add_service(sub, scenario);
   if (drawn == Drawn::faults) {

@@ -37,6 +37,7 @@ using OutputFolder = std::string;
 
 struct DemoRequest {
   OutputFolder output = "out/demo";
+  bool verbose = false;
 };
 struct ListRequest {
   std::string what;  // empty: everything
@@ -47,6 +48,8 @@ struct RunRequest {
   std::string expect = "safe";
   std::vector<std::string> exports;  // "perfetto=run.json"
   OutputFolder output;
+  std::vector<std::string> required{};  // the properties that decide the exit code
+  bool verbose = false;
 };
 struct SweepRequest {
   ScenarioRequest scenario;
@@ -64,6 +67,8 @@ struct SweepRequest {
   std::string junit;                  // a file for JUnit's XML; empty: none
   std::vector<std::string> exports;   // "perfetto=run.json"
   OutputFolder output;
+  std::vector<std::string> required{};  // as in RunRequest
+  bool verbose = false;
 };
 struct CiRequest {
   std::string file = "lockstep.json";
@@ -86,6 +91,7 @@ struct ShrinkRequest {
   std::string run;       // a saved scenario's name, a folder or a file
   std::string property;  // empty: of the first violation
   OutputFolder output;
+  bool verbose = false;
 };
 struct CompareRequest {
   ScenarioRequest scenario;  // without its lock: what both have in common

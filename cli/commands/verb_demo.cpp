@@ -3,11 +3,12 @@
 
 #include <algorithm>
 
-#include "cli/output/run_files.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
+#include "core/resource_alias.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
+#include "reports/text/diagnosis_text.hpp"
 #include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -36,7 +37,6 @@ Scenario pause_after_check(const std::string& lock, ResourcePolicy resource) {
 
 struct Act {
   std::string name;
-  std::string title;
   TimedOutcome timed;
   std::string folder;
 };
@@ -49,25 +49,56 @@ bool harmed(const Outcome& outcome) {
   });
 }
 
-Act act(std::string name, std::string title, const Scenario& scenario, const std::string& output) {
-  std::string folder = output + (output.ends_with('/') ? "" : "/") + name;
-  return Act{std::move(name), std::move(title), timed_run(scenario, true), std::move(folder)};
+Act act(const std::string& name, const Scenario& scenario, const std::string& output) {
+  return Act{name, explained_run(scenario), path_in(output, name)};
 }
 
-void tell_text(const std::vector<Act>& acts, Terminal& terminal) {
-  for (const Act& one : acts) {
-    terminal.out << terminal.paint(one.title, "1") << "\n\n";
-    reports::TextOptions text;
-    text.colour = terminal.colours_on_out();
-    text.replay = "lockstep replay " + shell_path(one.folder);
-    terminal.out << reports::tell(one.timed.outcome, text) << "\n\n";
+/// The first run in brief, and what the fix changes in the second.
+std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::TextOptions& text) {
+  const Outcome& before = unfenced.timed.outcome;
+  const Outcome& after = fenced.timed.outcome;
+  reports::TextOptions one_line = text;
+  one_line.detail = reports::Detail::headline;
+  const std::string first_line = reports::tell(before, one_line);
+  std::optional<reports::Diagnosis> diagnosis = reports::diagnose(before);
+  if (!diagnosis) return first_line;
+  diagnosis->fix.command.clear();  // the second run shows the fix
+  const std::string second_run = reports::labelled(
+      reports::answer_label(harmed(after) ? reports::Answer::fail : reports::Answer::pass,
+                            text.colour),
+      fmt::format("{} with --resource {} {} under the same pause.", after.scenario.lock,
+                  alias_of(after.scenario.resource),
+                  harmed(after) ? "also loses updates" : "loses no updates"),
+      reports::diagnosis_indent);
+  constexpr std::size_t evidence_lines = 10;
+  return reports::paragraphs(
+      {first_line, reports::cause_text(*diagnosis, text.colour),
+       reports::evidence_text(diagnosis->evidence, text.colour, evidence_lines),
+       reports::fix_text(diagnosis->fix, text.colour) + second_run});
+}
+
+void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,
+                const reports::TextOptions& text, Terminal& terminal) {
+  if (text.detail == reports::Detail::headline) {
+    terminal.out << reports::tell(unfenced.timed.outcome, text);
+    return;
   }
-  terminal.out << "Open in a browser:\n";
-  for (const Act& one : acts) {
-    terminal.out << fmt::format(
-        "  {}/timeline.html  ({})\n", reports::printable(one.folder),
-        harmed(one.timed.outcome) ? "the write that came too late" : "the same write, refused");
+  if (text.detail == reports::Detail::brief) {
+    terminal.out << brief_demo(unfenced, fenced, text);
+  } else {
+    terminal.out << reports::tell(unfenced.timed.outcome, text)
+                 << "\nThe same seed and pause, with fencing tokens:\n\n"
+                 << reports::tell(fenced.timed.outcome, text);
   }
+  const auto result = [&](const Act& one) {
+    return reports::answer_label(
+        harmed(one.timed.outcome) ? reports::Answer::fail : reports::Answer::pass, text.colour);
+  };
+  terminal.out << fmt::format(
+      "\nReports  {}/timeline.html\n         {}/timeline.html\n\n"
+      "{} without fencing, {} with it (exit {}): the demo {} as expected\n",
+      reports::printable(unfenced.folder), reports::printable(fenced.folder), result(unfenced),
+      result(fenced), static_cast<int>(code), code == ExitCode::met ? "ran" : "did not run");
 }
 
 void tell_json(const std::vector<Act>& acts, Terminal& terminal) {
@@ -91,29 +122,29 @@ void tell_json(const std::vector<Act>& acts, Terminal& terminal) {
 }  // namespace
 
 Checked<ExitCode> demo(const DemoRequest& request, VerbContext context) {
-  std::vector<Act> acts = {
-      act("unfenced", "1. A client pauses between its check and its write; nobody looks at tokens.",
-          pause_after_check("redis-setpx", ResourcePolicy::none), request.output),
-      act("fenced",
-          "2. The same seed and pause. The lock now comes with a token, and the resource refuses "
-          "old "
-          "ones.",
-          pause_after_check("redis-fence-atomic", ResourcePolicy::fence_all), request.output)};
+  const std::vector<Act> acts = {
+      act("unfenced", pause_after_check("redis-setpx", ResourcePolicy::none), request.output),
+      act("fenced", pause_after_check("redis-fence-atomic", ResourcePolicy::fence_all),
+          request.output)};
   const reports::Background beside{
       .fixed_outcome = std::make_shared<const Outcome>(acts[1].timed.outcome),
       .remedy = "With a fencing token"};
-  for (Act& one : acts) {
-    add_counterfactuals(one.timed.outcome);
+  for (const Act& one : acts) {
     const bool first = &one == acts.data();
     const auto kept = write_output(one.folder, files_of(one.timed.outcome, one.timed.wall,
                                                         first ? beside : reports::Background()));
     if (!kept) return complain(kept.error());
   }
-  (context.json ? tell_json : tell_text)(acts, context.terminal);
   const bool as_told = harmed(acts[0].timed.outcome) && !harmed(acts[1].timed.outcome);
   const bool bug = !acts[0].timed.outcome.failure.empty() || !acts[1].timed.outcome.failure.empty();
-  if (bug) return ExitCode::internal;
-  return as_told ? ExitCode::met : ExitCode::violation;
+  ExitCode code = as_told ? ExitCode::met : ExitCode::violation;
+  if (bug) code = ExitCode::internal;
+  if (context.json) {
+    tell_json(acts, context.terminal);
+  } else {
+    print_demo(acts[0], acts[1], code, text_options(context, request.verbose), context.terminal);
+  }
+  return code;
 }
 
 }  // namespace lockstep

@@ -5,32 +5,35 @@
 
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "core/violation.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/saved_outcome.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/report.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
-/// The steps that led to the first violation, cause by cause, from the trace.
+/// The last steps of the trace before the violation that the diagnosis explains.
 std::string steps_before(const Outcome& outcome) {
-  const Verdict* first = first_violation_of(outcome);
-  if (first == nullptr || !first->at) return "";
+  const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  if (!diagnosis) return "";
+  const Verdict* first = &outcome.verdicts[diagnosis->verdict];
+  if (!first->at) return "";
   const std::vector<TraceEntry>& entries = outcome.trace.entries;
   std::size_t end = 0;
   while (end < entries.size() && entries[end].at <= *first->at) ++end;
   constexpr std::size_t shown = 24;
   const std::size_t begin = end > shown ? end - shown : 0;
   std::string text =
-      fmt::format("\n  the last {} steps before {} is violated\n\n", end - begin, first->property);
+      fmt::format("The last {} steps before {} is violated\n", end - begin, first->property);
   for (std::size_t i = begin; i < end; ++i) {
     const TraceEntry& entry = entries[i];
     const std::string who =
@@ -72,14 +75,8 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
       std::filesystem::exists(request.run, absent) ? nullptr : find_named_scenario(request.run);
   const Checked<SavedRun> saved = named != nullptr ? as_saved_run(*named) : load_run(request.run);
   if (!saved) return complain(saved.error());
-  TimedOutcome timed = timed_run(saved->scenario, true, bounds_of_folder(request.run));
-  const NamedScenario* bug =
-      named != nullptr && !named->fixed ? named : known_bug_of(saved->scenario);
-  if (bug != nullptr) timed.outcome.kept_for = bug->about.violates;
+  const TimedOutcome timed = explained_run(saved->scenario, named, bounds_of_folder(request.run));
   Terminal& terminal = context.terminal;
-  if (keep) {
-    add_counterfactuals(timed.outcome);
-  }
   const auto exported = write_exports(*exports, timed.outcome);
   if (!exported) return complain(exported.error());
   if (keep) {
@@ -87,22 +84,22 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
     files.insert(files.end(), exported->begin(), exported->end());
     const auto kept = write_output(request.output, files);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
+    if (context.json && !terminal.quiet) {
+      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    }
   }
+  const ExitCode code = code_of(timed.outcome, false);
   if (context.json) {
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);
-  } else {
-    reports::TextOptions text;
-    text.colour = terminal.colours_on_out();
-    text.again = context.command("run", saved->scenario_path);
-    if (bug != nullptr) {
-      text.bug = bug->about.story;
-      text.fix = bug->about.fix;
-    }
-    if (named == nullptr) text.replay = context.command("replay", request.run);
-    terminal.out << reports::tell(timed.outcome, text) << steps_before(timed.outcome);
+    return code;
   }
-  return code_of(timed.outcome, false);
+  reports::TextOptions text = text_options(context, true);
+  if (named == nullptr) text.reproduce = context.command("replay", request.run);
+  if (keep) text.report = path_in(request.output, "timeline.html");
+  reports::RunNotes notes{.appendix = steps_before(timed.outcome)};
+  if (const NamedScenario* bug = known_bug_of(saved->scenario)) notes.background = bug->about.story;
+  terminal.out << reports::tell(timed.outcome, text, notes);
+  return code;
 }
 
 }  // namespace lockstep

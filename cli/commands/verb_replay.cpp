@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/run_files.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/saved_outcome.hpp"
@@ -14,6 +14,7 @@
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/worker_lock.hpp"
+#include "reports/text/diagnosis_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -134,9 +135,16 @@ Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   if (!saved) return complain(saved.error());
   const Checked<SavedOutcome> before = load_outcome(*saved);
   if (!before) return complain(before.error());
-  const TimedOutcome now = timed_run(saved->scenario, false, {.events = before->event_limit});
+  const Bounds bounds{.events = before->event_limit};
+  TimedOutcome now = timed_run(saved->scenario, false, bounds);
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
   (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
+  if (!diverged && !context.json && !context.terminal.quiet) {
+    prepare_diagnosis(now.outcome, nullptr, bounds);
+    if (const auto diagnosis = reports::diagnose(now.outcome)) {
+      context.terminal.out << reports::cause_text(*diagnosis, context.terminal.colours_on_out());
+    }
+  }
   if (!now.outcome.failure.empty()) return ExitCode::internal;
   return diverged ? ExitCode::diverged : ExitCode::met;
 }

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
+#include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
-#include "harness/plug_in.hpp"
+#include "core/violation.hpp"
 #include "programs/workers/worker_lock.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
@@ -17,41 +19,53 @@ namespace lockstep {
 
 namespace {
 
-/// A longer run is not repeated for its trace.
-constexpr std::uint64_t max_traced_events = 1'000'000;
-
-/// Repeats a failing run with tracing on, because the explanation of a violation needs its
-/// messages.
-void add_trace(TimedOutcome& timed, const Bounds& bounds) {
-  Outcome& outcome = timed.outcome;
-  const bool kept = !outcome.trace.entries.empty();
-  if (kept || code_of(outcome, false) != ExitCode::violation) return;
-  if (outcome.stats.events > max_traced_events || needs_plug_in(outcome.scenario)) return;
-  outcome = timed_run(outcome.scenario, true, bounds).outcome;
+/// A fixed scenario may still fail, because its fix prevents only the damage.
+std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
+  const auto passes = [&](const std::string& property) {
+    const auto verdict = std::ranges::find(outcome.verdicts, property, &Verdict::property);
+    return verdict != outcome.verdicts.end() && verdict->status == Status::holds;
+  };
+  const std::vector<std::string>& prevented = saved.about.prevents;
+  if (!saved.fixed || code != ExitCode::violation || !std::ranges::all_of(prevented, passes)) {
+    return "";
+  }
+  return fmt::format("the fix works: {} passed", reports::listed(prevented));
 }
 
-/// Explains a surprising exit code. The code depends on the lock's guarantees, and a saved scenario
-/// may be about another property.
-std::string explain_exit_code(const NamedScenario& saved, const Outcome& outcome, ExitCode code) {
-  const auto all_are = [&](Status status, const std::vector<std::string>& properties) {
-    return std::ranges::all_of(properties, [&](const std::string& property) {
-      return std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
-        return verdict.property == property && verdict.status == status;
-      });
-    });
-  };
-  if (!saved.fixed && code == ExitCode::met && all_are(Status::violated, saved.about.violates)) {
-    return fmt::format(
-        "The bug shows: it breaks {}. The exit code is 0, for this lock does not promise that.",
-        reports::listed(saved.about.violates));
+/// A sweep of the same scenario over many seeds.
+std::string sweep_command(const RunRequest& request, const std::vector<std::string>& required) {
+  ScenarioRequest scenario = request.scenario;
+  scenario.swarm = false;
+  if (scenario.faults == std::vector<std::string>{"none"}) scenario.faults.clear();
+  return "lockstep sweep" + words_of(scenario, false) + require_flag(required);
+}
+
+void print_run(const RunRequest& request, const std::vector<std::string>& required,
+               const Outcome& outcome, ExitCode code, const VerbContext& context) {
+  reports::TextOptions text = text_options(context, request.verbose);
+  text.exit_code = static_cast<int>(code);
+  text.violation_expected = request.expect == "violation";
+  if (!request.output.empty()) {
+    text.report = path_in(request.output, "timeline.html");
+    if (first_violation_of(outcome) != nullptr) {
+      text.reproduce = context.command("explain", request.output);
+    }
   }
-  if (saved.fixed && code == ExitCode::violation && all_are(Status::holds, saved.about.prevents)) {
-    return fmt::format(
-        "The fix works: it keeps {}. The exit code is 1, for another promise of the lock is "
-        "broken.",
-        reports::listed(saved.about.prevents));
+  reports::RunNotes notes{.required = required, .next = sweep_command(request, required)};
+  const NamedScenario* saved = find_named_scenario(request.scenario.lock);
+  if (saved != nullptr && saved->scenario == outcome.scenario) {
+    if (!saved->fixed) notes.background = saved->about.story;
+    if (!text.violation_expected) notes.note = note_on_fix(*saved, outcome, code);
   }
-  return {};
+  context.terminal.out << reports::tell(outcome, text, notes);
+}
+
+/// JUnit, SARIF and Markdown must fail for the same properties as the exit code.
+Outcome with_required_as_guarantees(Outcome outcome, const std::vector<std::string>& required) {
+  for (Verdict& verdict : outcome.verdicts) {
+    verdict.claimed = reports::decides_exit_code(verdict.property, verdict.claimed, required);
+  }
+  return outcome;
 }
 
 }  // namespace
@@ -62,6 +76,8 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   }
   const auto exports = exports_of(request.exports, Told::run, request.output);
   if (!exports) return complain(exports.error());
+  const auto required = required_properties(request.required);
+  if (!required) return complain(required.error());
   const Checked<DrawOptions> options = drawing(request.scenario);
   if (!options) return complain(options.error());
   const Scenario scenario = draw(*options, options->base.seed);
@@ -70,43 +86,36 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const bool traces = keep || !exports->empty() || scenario.lock == worker_lock;
   TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   Terminal& terminal = context.terminal;
-  if (keep) {
-    add_counterfactuals(timed.outcome, find_named_scenario(request.scenario.lock + "-fixed"));
-  }
-  add_trace(timed, bounds_of(request.scenario));
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
-  if (saved != nullptr) timed.outcome.kept_for = saved->about.violates;
+  prepare_diagnosis(timed.outcome, saved, bounds_of(request.scenario));
+  focus_on_required(timed.outcome, *required);
   const bool needs_background = saved != nullptr && (keep || !exports->empty());
   const reports::Background background =
       needs_background ? background_of(timed.outcome, *saved) : reports::Background();
-  const auto exported = write_exports(
-      *exports, [&](const Report& report) { return written(report, timed.outcome, background); });
+  const auto exported = write_exports(*exports, [&](const Report& report) {
+    if (required->empty() || report.write_checks == nullptr) {
+      return written(report, timed.outcome, background);
+    }
+    return report.write(with_required_as_guarantees(timed.outcome, *required));
+  });
   if (!exported) return complain(exported.error());
   if (keep) {
     auto files = files_of(timed.outcome, timed.wall, background);
     files.insert(files.end(), exported->begin(), exported->end());
     const auto kept = write_output(request.output, files);
     if (!kept) return complain(kept.error());
-    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
+    if (context.json && !terminal.quiet) {
+      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    }
   }
   const bool expected = request.expect == "violation";
-  const ExitCode code = code_of(timed.outcome, expected);
+  const ExitCode code = required->empty() || !timed.outcome.diverged.empty()
+                            ? code_of(timed.outcome, expected)
+                            : exit_code_of(reports::answer_of(timed.outcome, *required), expected);
   if (context.json) {
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);
   } else {
-    reports::TextOptions text;
-    text.colour = terminal.colours_on_out();
-    text.again = command_of(request.scenario, true);
-    if (saved != nullptr && !saved->fixed && saved->scenario == scenario) {
-      text.bug = saved->about.story;
-      text.fix = saved->about.fix;
-    }
-    if (keep) text.replay = context.command("replay", request.output);
-    terminal.out << reports::tell(timed.outcome, text);
-    if (saved != nullptr && saved->scenario == scenario && !expected) {
-      const std::string why = explain_exit_code(*saved, timed.outcome, code);
-      if (!why.empty()) terminal.out << "\n" << reports::wrapped(why, 0) << "\n";
-    }
+    print_run(request, *required, timed.outcome, code, context);
   }
   return code;
 }

@@ -1,22 +1,24 @@
 // lockstep shrink: the smallest run that still violates the same property in the same way.
 #include <fmt/core.h>
 
+#include "cli/output/explained_run.hpp"
 #include "cli/output/shrink_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/verbs.hpp"
-#include "harness/run.hpp"
-#include "reports/wording/plain.hpp"
 #include "reports/text/text.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
-std::string story_of(const ShrinkRequest& request, const Scenario& small,
-                     const VerbContext& context) {
-  reports::TextOptions text;
-  text.colour = context.terminal.colours_on_out();
-  if (!request.output.empty()) text.replay = context.command("replay", request.output);
-  return reports::tell(run(small), text);
+void print_shrunk(const ShrinkRequest& request, const ShrunkRun& shrunk, const Outcome& outcome,
+                  const VerbContext& context) {
+  reports::TextOptions text = text_options(context, request.verbose);
+  if (!request.output.empty()) {
+    text.reproduce = context.command("explain", request.output);
+    text.report = path_in(request.output, "timeline.html");
+  }
+  context.terminal.out << tell(shrunk) << "\n" << reports::tell(outcome, text);
 }
 
 }  // namespace
@@ -43,16 +45,20 @@ Checked<ExitCode> shrink_one(const ShrinkRequest& request, VerbContext context) 
                      {},
                      how_to_find_one(*found, request.run, context)});
   }
+  TimedOutcome timed = explained_run(shrunk->small.scenario);
+  if (!request.property.empty()) timed.outcome.kept_for = {request.property};
   if (keep) {
-    if (const auto kept = write_output(request.output, files_of(*shrunk)); !kept) {
+    if (const auto kept = write_output(request.output, files_of(*shrunk, timed)); !kept) {
       return complain(kept.error());
     }
-    if (!terminal.quiet) terminal.err << "kept in " << reports::printable(request.output) << "\n";
+    if (context.json && !terminal.quiet) {
+      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    }
   }
   if (context.json) {
     terminal.out << json_of(*shrunk);
   } else {
-    terminal.out << tell(*shrunk) << "\n" << story_of(request, shrunk->small.scenario, context);
+    print_shrunk(request, *shrunk, timed.outcome, context);
   }
   return interrupt.flag().load() ? ExitCode::interrupted : ExitCode::met;
 }

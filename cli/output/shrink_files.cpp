@@ -7,9 +7,10 @@
 #include "checker/property.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/run_files.hpp"
+#include "cli/output/explained_run.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
+#include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -87,17 +88,18 @@ ShrinkOptions shrinking_within(Duration left) {
 }
 
 std::string tell(const ShrunkRun& run) {
-  std::string text = run.small.pattern + "\n";
-  text += fmt::format("  found     {}\n", size_of(run.found));
-  text += fmt::format("  shrunk    {}, in {}\n", size_of(run.small.scenario),
-                      reports::counted(run.small.runs, "run"));
-  text += run.small.minimal
-              ? "  minimal   without any one of its faults, clients or operations it is gone\n"
-              : "  minimal   not known: shrinking ended before all was tried\n";
+  std::string text;
+  const auto add = [&](std::string_view label, const std::string& value) {
+    text += reports::labelled(label, value, reports::field_indent);
+  };
+  add("Original", size_of(run.found));
+  add("Shrunk", fmt::format("{}, in {}", size_of(run.small.scenario),
+                            reports::counted(run.small.runs, "run")));
+  add("Minimal", run.small.minimal ? "yes: it needs each of its faults, clients and operations"
+                                   : "unknown: shrinking ended early");
   for (const Threshold& threshold : run.thresholds) {
-    const bool same = threshold.property == run.small.property;
-    text += fmt::format("  vanishes  {}when {}\n",
-                        same ? std::string() : "(" + threshold.property + ") ", threshold.text);
+    add(&threshold == run.thresholds.data() ? "Limits" : "",
+        fmt::format("{} passes if {}", threshold.property, threshold.text));
   }
   return text;
 }
@@ -121,7 +123,10 @@ std::string json_of(const ShrunkRun& run) {
 }
 
 std::vector<OutputFile> files_of(const ShrunkRun& run) {
-  const TimedOutcome timed = timed_run(run.small.scenario, true);
+  return files_of(run, explained_run(run.small.scenario));
+}
+
+std::vector<OutputFile> files_of(const ShrunkRun& run, const TimedOutcome& timed) {
   std::vector<OutputFile> files = files_of(timed.outcome, timed.wall);
   files.push_back({"found.toml", write_scenario(run.found)});
   files.push_back({"shrink.json", json_of(run)});

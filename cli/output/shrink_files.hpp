@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/output/folder.hpp"
+#include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "harness/analysis/thresholds.hpp"
 #include "harness/shrink.hpp"
@@ -42,5 +43,7 @@ std::string json_of(const ShrunkRun& run);
 /// The smallest run with its reports, as any saved run; the one that was found as found.toml; and
 /// shrink.json.
 std::vector<OutputFile> files_of(const ShrunkRun& run);
+/// The same, for a caller that already has the explained_run() of the smallest run.
+std::vector<OutputFile> files_of(const ShrunkRun& run, const TimedOutcome& timed);
 
 }  // namespace lockstep

@@ -37,6 +37,7 @@ constexpr auto signature_patterns = std::to_array<SignaturePattern>({
     {Signature::page, "<!doctype html>\n*base-uri 'none'; form-action 'none'\">\n*", "*</html>\n"},
     {Signature::scenario, "schema_version = 1\nlock = *\nstep_max = *", "*\n"},
     {Signature::report, "lock       *\n*", "*\n"},
+    {Signature::report, "[A-Z][A-Z][A-Z][A-Z]*  *\n\n*", "*\n[A-Z]*: *[0-9] passed; seed *\n"},
     {Signature::report, "<?xml *<testsuite* name=\"lockstep*", "*</testsuite*>\n"},
     {Signature::report, R"({*sarif*"name": "lockstep"*)", "*}\n"},
     {Signature::report, R"({"displayTimeUnit":"ms","traceEvents":*)", "*]}\n"},

@@ -6,8 +6,10 @@
 
 #include "backends/backend.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/output/run_files.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/sweep/coverage.hpp"
+#include "cli/sweep/explained_failure.hpp"
+#include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/analysis/envelope.hpp"
@@ -16,15 +18,33 @@
 #include "harness/search/default_faults.hpp"
 #include "reports/html/campaign_page.hpp"
 #include "reports/report.hpp"
+#include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 constexpr std::size_t most_timelines = 24;
+/// A diagnosis repeats the run several times, which is slow for plugins and real programs.
+constexpr std::size_t most_isolated_timelines = 2;
 
 bool has_faults(const FinishedSweep& sweep) {
   return sweep.drew_faults || !sweep.options.faults.empty() || !sweep.options.base.faults.empty();
+}
+
+/// Removes the blank before each percent sign.
+std::string tight_percent(const Odds& odds) {
+  std::string text = percent(odds);
+  for (std::size_t at = text.find(" %"); at != std::string::npos; at = text.find(" %")) {
+    text.erase(at, 1);
+  }
+  return text;
+}
+
+/// "1.6%": the upper limit of the failure rate after `runs` runs without a failure.
+std::string failure_bound(std::uint64_t runs) {
+  const std::string text = tight_percent(odds_of(0, runs));  // "under 1.6%"
+  return runs == 0 ? "" : text.substr(text.rfind(' ') + 1);
 }
 
 /// How sure the count of a property is. Runs that no fault met say nothing of its absence.
@@ -34,11 +54,11 @@ std::string odds_text(const FinishedSweep& sweep, const PropertyCount& count) {
   if (count.violated == 0) {
     const std::uint64_t tested = faults ? count.holds_with_fault : count.holds;
     if (tested == 0 || count.holds + count.not_tested < result.runs) return "";
-    return percent(odds_of(0, tested)) + " at 95 %";
+    return "failure rate below " + failure_bound(tested) + " (95% confidence)";
   }
   if (count.unknown > count.not_tested) return "";  // each undecided run may be one more
-  return fmt::format("{}, {}", percent(odds_of(count.violated, result.runs)),
-                     per_million(hazard_of(count), "holds"));
+  return fmt::format("{}, {}", tight_percent(odds_of(count.violated, result.runs)),
+                     per_million(hazard_of(count), "acquisitions"));
 }
 
 /// How its faults were drawn.
@@ -46,22 +66,46 @@ std::string drawn(const FinishedSweep& sweep) {
   const DrawOptions& options = sweep.options;
   if (!sweep.drawn.empty()) return "Faults " + sweep.drawn + " on average.";
   if (uses_default_faults(options)) {
-    return fmt::format("In each run one of these, aimed at the lock: {}.",
-                       fmt::join(default_fault_names(options.base).tried, "; "));
+    return fmt::format("Each run tests one of these: {}.", tested_faults(options));
   }
   if (options.faults.empty() && options.base.faults.empty()) return "Without faults.";
   if (options.faults.empty()) return "The faults are those of the scenario.";
-  return fmt::format("Faults drawn by the strategy {}: {}; one every {} on average.",
-                     sweep.strategy, fmt::join(options.faults, ", "), to_text(options.fault_every));
+  return fmt::format("Faults: {}, one every {} on average ({} strategy).",
+                     fmt::join(options.faults, ", "), to_text(options.fault_every), sweep.strategy);
 }
 
-/// The timeline of a failure's smallest run; nothing when it can't be run here.
-std::optional<std::string> timeline_of(const FailureRow& failure, const std::string& name) {
-  const auto file = read_scenario(failure.scenario);
-  if (!file) return std::nullopt;
-  const Checked<Scenario> scenario = checked_scenario(name, failure.scenario, *file);
-  if (!scenario || needs_plug_in(*scenario)) return std::nullopt;
-  return find_report("timeline")->write(timed_run(*scenario, true).outcome);
+/// Returns nothing if the scenario cannot be run here, for example without its plugin.
+std::optional<Scenario> scenario_of_failure(const FailureRow& failure, const std::string& name) {
+  Checked<Scenario> scenario = scenario_in(failure.scenario, name);
+  if (!scenario) return std::nullopt;
+  return std::move(*scenario);
+}
+
+/// Adds the diagnosis and the timeline of an example run.
+void diagnose_failure(reports::CampaignFailure& failure, const Outcome& outcome,
+                      const std::string& name, std::vector<OutputFile>& files) {
+  failure.diagnosis = reports::diagnose(outcome);
+  failure.timeline = name + ".html";
+  files.push_back({failure.timeline, find_report("timeline")->write(outcome)});
+}
+
+/// Failures are grouped by their first violation, so no group's example may show the data damage.
+/// This adds a run that does.
+void add_damaging_run(const FinishedSweep& sweep, reports::CampaignPage& page,
+                      std::vector<OutputFile>& files) {
+  const std::optional<ChosenRun> chosen = first_damaging_run(sweep.result);
+  const Scenario* scenario = chosen ? kept_scenario(sweep.result, chosen->seed) : nullptr;
+  if (scenario == nullptr) return;
+  const std::string name = "failure.damage";
+  reports::CampaignFailure failure{.property = chosen->property,
+                                   .promised = promised(count_of(sweep.result, chosen->property)),
+                                   .seed = chosen->seed,
+                                   .clients = static_cast<std::uint64_t>(scenario->clients),
+                                   .faults = scenario->faults.size(),
+                                   .scenario = name + ".toml"};
+  files.push_back({failure.scenario, write_scenario(*scenario)});
+  diagnose_failure(failure, explained_run(*scenario).outcome, name, files);
+  page.failures.push_back(std::move(failure));
 }
 
 /// What shows more of a failure: when it became inevitable, and how much of its trouble is too
@@ -69,20 +113,18 @@ std::optional<std::string> timeline_of(const FailureRow& failure, const std::str
 std::vector<reports::CampaignFailure::Command> commands_for(const FailureRow& failure,
                                                             const std::string& name) {
   std::vector<reports::CampaignFailure::Command> commands;
-  const auto file = read_scenario(failure.scenario);
-  if (!file || failure.property.empty()) return commands;
-  const Checked<Scenario> scenario = checked_scenario(name, failure.scenario, *file);
-  if (!scenario || needs_plug_in(*scenario)) return commands;
+  const std::optional<Scenario> scenario = scenario_of_failure(failure, name);
+  if (!scenario || failure.property.empty() || needs_plug_in(*scenario)) return commands;
   commands.push_back(
       {fmt::format("lockstep odds {0}.toml -p {1} -o {0}.odds", name, shell_word(failure.property)),
-       name + ".odds/odds.html", "when it became inevitable"});
+       name + ".odds/odds.html", "find when it became inevitable"});
   const Backend* backend = find_backend(scenario->lock);
   const std::vector<std::string> axes = axes_for(*scenario, std::string(backend->lease));
   if (axes.empty()) return commands;
   commands.push_back(
       {fmt::format("lockstep envelope base.toml --x {1} --y {2} -p {3} -o {0}.envelope", name,
                    axes[0], axes[1], shell_word(failure.property)),
-       name + ".envelope/envelope.html", "how much of it the lock takes"});
+       name + ".envelope/envelope.html", "find the safe range"});
   return commands;
 }
 
@@ -106,12 +148,12 @@ std::string untested(const FinishedSweep& sweep) {
     return result.interrupted ? "interrupted before the first run ended"
                               : "no run fitted into the budget";
   }
-  if (result.holds == 0) return "nobody ever held the lock: nothing was tested";
+  if (result.holds == 0) return "no client acquired the lock, so nothing was tested";
   if (!tested_safety(result) && result.given_up + result.failures == 0) {
     return "no run tested a safety property";
   }
   const bool missed = has_faults(sweep) && result.overlapping_runs == 0;
-  return missed ? "no fault ever met a hold: nothing was tested" : "";
+  return missed ? "no fault occurred while the lock was held" : "";
 }
 
 Odds hazard_of(const PropertyCount& count) {
@@ -122,12 +164,17 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
   const Scenario& base = sweep.options.base;
   const SweepResult& result = sweep.result;
   reports::SweepSummary summary;
-  summary.what = fmt::format("{} {}, {}, {}", base.lock, base.workload, name_of(base.resource),
-                             reports::counted(static_cast<std::uint64_t>(base.clients), "client"));
-  if (uses_default_faults(sweep.options)) {
-    summary.what = fmt::format("{} under what a right lock bears", base.lock);
-    summary.tried = fmt::format("{}", fmt::join(default_fault_names(base).tried, "; "));
-  }
+  summary.subject = reports::subject_of(base);
+  summary.what =
+      uses_default_faults(sweep.options)
+          ? summary.subject + " with the default faults"
+          : fmt::format("{}, {} workload, {}, {} resource", summary.subject, base.workload,
+                        reports::counted(static_cast<std::uint64_t>(base.clients), "client"),
+                        alias_of(base.resource));
+  summary.required = sweep.required;
+  summary.tried = tested_faults(sweep.options);
+  summary.untried = untried_faults(sweep.options);
+  summary.failure_bound = failure_bound(has_faults(sweep) ? result.overlapping_runs : result.runs);
   if (sweep.shard.count > 1) {
     summary.what += fmt::format(", shard {} of {}", sweep.shard.index + 1, sweep.shard.count);
   }
@@ -158,7 +205,15 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep) {
     summary.properties.push_back(
         {name, promised(count), count.holds, count.unknown, count.violated,
          count.first_broken_seed ? count.first_broken_seed : count.first_seed,
-         odds_text(sweep, count), count.not_tested, count.why_not_tested});
+         odds_text(sweep, count), count.not_tested, count.why_not_tested, count.open});
+  }
+  for (const std::string& name : sweep.required) {
+    const auto& rows = summary.properties;
+    if (std::ranges::find(rows, name, &reports::SweepProperty::property) != rows.end()) continue;
+    summary.properties.push_back({.property = name,
+                                  .unknown = result.runs,
+                                  .not_tested = result.runs,
+                                  .why_not_tested = reports::not_applicable_text(name)});
   }
   return summary;
 }
@@ -177,22 +232,25 @@ std::vector<OutputFile> campaign_files(const FinishedSweep& sweep) {
   for (const FailureRow& failure : sweep.failures) {
     const std::string name = fmt::format("failure.{}", ++number);
     reports::CampaignFailure told{
-        failure.pattern,
-        failure.promised,
-        failure.runs,
-        failure.seed,
-        static_cast<std::uint64_t>(std::max<std::int64_t>(failure.clients, 0)),
-        static_cast<std::uint64_t>(failure.faults)};
-    files.push_back({name + ".toml", failure.scenario});
-    told.scenario = name + ".toml";
-    auto timeline = number <= most_timelines ? timeline_of(failure, told.scenario) : std::nullopt;
-    if (timeline) {
-      files.push_back({name + ".html", std::move(*timeline)});
-      told.timeline = name + ".html";
+        .property = failure.property,
+        .error = failure.property.empty() ? failure.pattern : "",
+        .promised = failure.promised,
+        .runs = failure.runs,
+        .seed = failure.seed,
+        .clients = static_cast<std::uint64_t>(std::max<std::int64_t>(failure.clients, 0)),
+        .faults = static_cast<std::uint64_t>(failure.faults),
+        .scenario = name + ".toml",
+        .commands = commands_for(failure, name)};
+    files.push_back({told.scenario, failure.scenario});
+    const auto scenario =
+        number <= most_timelines ? scenario_of_failure(failure, told.scenario) : std::nullopt;
+    const bool may_isolate = number <= most_isolated_timelines && !failure.property.empty();
+    if (scenario && (may_isolate || !needs_plug_in(*scenario))) {
+      diagnose_failure(told, explained_run(*scenario).outcome, name, files);
     }
-    told.commands = commands_for(failure, name);
     page.failures.push_back(std::move(told));
   }
+  add_damaging_run(sweep, page, files);
   if (number > 0) files.push_back({"base.toml", write_scenario(base_of(sweep))});
   files.push_back({"index.html", reports::campaign_page(page)});
   return files;

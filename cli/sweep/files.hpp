@@ -29,7 +29,8 @@ reports::SweepSummary summary_of(const FinishedSweep& sweep);
 void add_program_errors(JsonWriter& json, const SweepResult& result);
 
 /// index.html, failure.N.toml for each distinct failure, failure.N.html, its timeline, for those
-/// that most runs showed, and base.toml, which the commands on the page are about.
+/// that most runs showed, and base.toml, which the commands on the page are about. failure.damage.*
+/// is the first run with the worst data damage.
 std::vector<OutputFile> campaign_files(const FinishedSweep& sweep);
 
 }  // namespace lockstep

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "backends/backend.hpp"
+#include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/campaign_rows.hpp"
@@ -113,8 +114,8 @@ class Work {
     auto failures = file->failures();
     if (!failures) return lost(failures.error());
     failures_ = std::move(*failures);
-    if (const auto seed = seed_to_keep(*whole)) keep(*whole, *seed);
     for (const auto& [name, count] : whole->properties) {
+      if (count.first_seed) keep(*whole, *count.first_seed);
       if (count.first_broken_seed) keep(*whole, *count.first_broken_seed);
     }
     FinishedSweep done = finished(std::move(*whole));
@@ -139,7 +140,7 @@ class Work {
   }
 
   void announce(const std::string& more) {
-    if (terminal_.quiet) return;
+    if (terminal_.quiet || !job_.announces_seeds) return;
     const std::uint64_t first = job_.options.base.seed;
     std::string text = job_.name.empty() ? std::string() : job_.name + ": ";
     text += job_.runs >= without_end ? fmt::format("seeds from {}", first)
@@ -200,6 +201,7 @@ class Work {
     done.options = job_.options;
     done.strategy = job_.strategy;
     done.shard = job_.shard;
+    done.required = job_.required;
     done.planned = runs_of(job_.shard, job_.runs);
     done.result = std::move(result);
     done.wall = Clock::now() - begin_;
@@ -251,7 +253,16 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   job.strategy = request.strategy;
   job.runs = request.runs.value_or(request.budget ? without_end : usual_runs);
   job.workers = static_cast<unsigned>(request.workers);
-  job.stop_at_first = request.stop_at_first;
+  const auto required = required_properties(request.required);
+  if (!required) return complain(required.error());
+  job.required = *required;
+  job.stop_at_first = request.stop_at_first && required->empty();
+  if (request.stop_at_first && !required->empty()) {
+    job.enough = [names = *required](const SweepResult& so_far) {
+      return std::ranges::any_of(
+          names, [&](const std::string& name) { return count_of(so_far, name).violated > 0; });
+    };
+  }
   job.bounds = bounds_of(request.scenario);
   job.resume = request.resume;
   job.keep_failures = !request.output.empty();
@@ -270,6 +281,7 @@ Checked<SweepJob> job_of(const SweepRequest& request, const Terminal& terminal) 
   }
   job.shard = *shard;
   job.campaign = with_shard(request.campaign, job.shard);
+  job.announces_seeds = request.verbose || job.shard.count > 1 || !job.campaign.empty();
   if (const Checked<void> ok = check_campaign(job); !ok) return complain(ok.error());
   return job;
 }

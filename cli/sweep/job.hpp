@@ -36,6 +36,8 @@ struct SweepJob {
   bool keep_failures = false;  // FinishedSweep::failures
   /// What FinishedSweep::failures groups runs by; empty: pattern_note of each run.
   std::function<std::string(const Outcome&)> note{};
+  std::vector<std::string> required{};  // the properties that decide the exit code
+  bool announces_seeds = true;
 };
 
 /// Broken promises and bugs first, then what most runs showed.
@@ -57,7 +59,8 @@ struct FinishedSweep {
   std::uint64_t earlier = 0;  // runs that the campaign's file held before
   std::string drawn{};        // how its faults were drawn, in words; empty: as `options` says
   bool drew_faults = false;   // as `drawn` tells
-  std::vector<FailureRow> failures{};  // distinct ones, in the order of by_weight
+  std::vector<FailureRow> failures{};   // distinct ones, in the order of by_weight
+  std::vector<std::string> required{};  // as in SweepJob
 };
 
 /// Says first on err which seeds are run, then how it is doing.

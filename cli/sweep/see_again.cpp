@@ -2,7 +2,9 @@
 
 #include <fmt/core.h>
 
+#include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/sweep/explained_failure.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/strategies/strategy.hpp"
 
@@ -13,12 +15,12 @@ std::string first_run_file(const std::string& property) {
 }
 
 std::string SeeAgain::first() const {
-  const auto seed = seed_to_keep(sweep_.result);
-  if (!seed) return {};
-  if (request_.strategy == "swarm") return run_of(*seed);
+  const std::optional<ChosenRun> chosen = run_to_explain(sweep_);
+  if (!chosen) return {};
   if (!request_.output.empty()) return kept_in(request_.output, {});
-  const std::string folder = fmt::format("out/seed-{}", *seed);
-  return fmt::format("{} -o {}; {}", sweep_up_to(*seed), folder, kept_in(folder, {}));
+  if (request_.strategy == "swarm") return run_of(chosen->seed);
+  const std::string folder = fmt::format("out/seed-{}", chosen->seed);
+  return fmt::format("{} -o {}; {}", sweep_up_to(chosen->seed), folder, kept_in(folder, {}));
 }
 
 std::string SeeAgain::of(const std::string& property, std::uint64_t seed) const {
@@ -34,7 +36,7 @@ std::string SeeAgain::run_of(std::uint64_t seed) const {
   ScenarioRequest one = request_.scenario;
   one.swarm = true;
   one.seed = std::to_string(seed);
-  return command_of(one, true);
+  return command_of(one, true) + require_flag(sweep_.required);
 }
 
 /// What is drawn for a seed may depend on all runs before it, and on none after it.
@@ -42,7 +44,7 @@ std::string SeeAgain::sweep_up_to(std::uint64_t seed) const {
   const bool learns = find_strategy(request_.strategy)->learns;
   ScenarioRequest scenario = request_.scenario;
   if (!learns) scenario.seed = std::to_string(seed);
-  std::string command = "lockstep sweep" + words_of(scenario, true);
+  std::string command = "lockstep sweep" + words_of(scenario, true) + require_flag(sweep_.required);
   command += fmt::format(" --strategy {} --runs {}", request_.strategy,
                          learns ? seed - sweep_.options.base.seed + 1 : 1);
   const Shard& shard = sweep_.shard;

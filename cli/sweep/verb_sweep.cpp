@@ -6,11 +6,14 @@
 
 #include "backends/backend.hpp"
 #include "cli/check/output.hpp"
+#include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/output/shrink_files.hpp"
 #include "cli/sweep/coverage.hpp"
+#include "cli/sweep/explained_failure.hpp"
 #include "cli/sweep/files.hpp"
 #include "cli/sweep/job.hpp"
 #include "cli/sweep/see_again.hpp"
@@ -88,39 +91,45 @@ std::string json_of(const FinishedSweep& sweep) {
   return json.text() + "\n";
 }
 
-/// Keeps the run of the lowest seed that broke a promise, or else violated anything, made small,
-/// and the first that broke each promise as it was found, beside the counts.
+/// Saves the explained run, the first run that failed each deciding property, and the counts.
 Checked<void> keep(const SweepRequest& request, const FinishedSweep& sweep,
-                   const ShrinkOptions& shrinking, const std::vector<OutputFile>& more,
-                   Terminal& terminal) {
+                   const std::optional<ExplainedFailure>& failure,
+                   const std::vector<OutputFile>& more) {
   std::vector<OutputFile> files;
-  if (const auto seed = seed_to_keep(sweep.result)) {
-    const Scenario found = *kept_scenario(sweep.result, *seed);
-    if (request.shrink && !terminal.quiet) {
-      terminal.err << "shrinking seed " << *seed << " (--no-shrink keeps it as it is)\n"
-                   << std::flush;
-    }
-    const auto shrunk = request.shrink ? shrink_run(found, shrinking) : std::nullopt;
-    if (shrunk) {
-      files = files_of(*shrunk);
-      if (!terminal.quiet) terminal.err << "seed " << *seed << ": " << tell(*shrunk);
-    } else {
-      const TimedOutcome timed = timed_run(found, true, bounds_of(request.scenario));
-      files = files_of(timed.outcome, timed.wall);
-    }
+  if (failure) {
+    const TimedOutcome& timed = failure->timed;
+    files =
+        failure->shrunk ? files_of(*failure->shrunk, timed) : files_of(timed.outcome, timed.wall);
   }
   for (const auto& [name, count] : sweep.result.properties) {
-    if (!count.first_broken_seed) continue;
-    const Scenario* first = kept_scenario(sweep.result, *count.first_broken_seed);
-    files.push_back({first_run_file(name), write_scenario(*first)});
+    std::optional<std::uint64_t> seed = count.first_broken_seed;
+    if (!seed && reports::decides_exit_code(name, false, sweep.required)) seed = count.first_seed;
+    if (!seed) continue;
+    files.push_back({first_run_file(name), write_scenario(*kept_scenario(sweep.result, *seed))});
   }
   files.push_back({"sweep.json", json_of(sweep)});
   for (OutputFile& file : campaign_files(sweep)) files.push_back(std::move(file));
   files.insert(files.end(), more.begin(), more.end());
-  Checked<void> kept = write_output(request.output, files);
-  if (kept && !terminal.quiet)
-    terminal.err << "kept in " << reports::printable(request.output) << "\n";
-  return kept;
+  return write_output(request.output, files);
+}
+
+void print_sweep(const SweepRequest& request, const FinishedSweep& sweep,
+                 const std::optional<ExplainedFailure>& failure, ExitCode code,
+                 const VerbContext& context) {
+  const reports::SweepSummary summary = summary_of(sweep);
+  reports::TextOptions text = text_options(context, request.verbose);
+  text.exit_code = static_cast<int>(code);
+  text.violation_expected = request.expect == "violation";
+  if (!request.output.empty()) text.report = path_in(request.output, "index.html");
+  reports::SweepNotes notes{.next = next_steps(sweep),
+                            .digest = fmt::format("{:016x}", sweep.result.digest)};
+  if (failure && (request.verbose || reports::answer_of(summary) != reports::Answer::pass)) {
+    notes.diagnosis = reports::diagnose(failure->timed.outcome);
+    notes.explained_run = describe_explained_run(*failure);
+    if (failure->shrunk) notes.appendix = tell(*failure->shrunk);
+    text.reproduce = SeeAgain(request, sweep, context).first();
+  }
+  context.terminal.out << reports::tell(summary, text, notes);
 }
 
 /// A kind of fault, as `exhaust` calls what it places of it.
@@ -157,6 +166,9 @@ Checked<ExitCode> sweep_placements(const SweepRequest& request, VerbContext cont
   exhaust.scenario = request.scenario;
   exhaust.scenario.faults.clear();
   exhaust.faults = request.placed.value_or(1);
+  const auto required = required_properties(request.required);
+  if (!required) return complain(required.error());
+  exhaust.properties = *required;
   exhaust.workers = request.workers;
   exhaust.expect = request.expect;
   exhaust.output = request.output;
@@ -202,24 +214,30 @@ Checked<ExitCode> sweep_seeds(const SweepRequest& asked, VerbContext context) {
   const reports::CheckSuite suite = suite_of(
       *finished, violation_expected,
       [&](const std::string& property, std::uint64_t seed) { return again.of(property, seed); });
+  const bool shows_cause = !context.json && (request.verbose || !terminal.quiet);
+  const std::optional<ExplainedFailure> failure =
+      kept || shows_cause ? explain_failure(request, *job, *finished, terminal) : std::nullopt;
+  const ExitCode code = failure && failure->interrupted ? ExitCode::interrupted
+                                                        : code_of(*finished, violation_expected);
   // First what a person or a pipe gets: a file that can't be written then loses nothing.
   if (context.json) {
     terminal.out << json_of(*finished);
   } else {
-    terminal.out << reports::tell(summary_of(*finished), terminal.colours_on_out(), again.first());
+    print_sweep(request, *finished, failure, code, context);
   }
   terminal.out << std::flush;
   const auto exported = write_exports(*exports, suite);
   if (!exported) return complain(exported.error());
   if (kept) {
-    const ShrinkOptions shrinking =
-        job->budget ? shrinking_within(*job->budget - finished->wall) : ShrinkOptions();
-    const Checked<void> ok = keep(request, *finished, shrinking, *exported, terminal);
+    const Checked<void> ok = keep(request, *finished, failure, *exported);
     if (!ok) return complain(ok.error());
+    if (context.json && !terminal.quiet) {
+      terminal.err << "saved to " << reports::printable(request.output) << "\n";
+    }
   }
   const auto told = tell_machines(suite, request.junit, terminal);
   if (!told) return complain(told.error());
-  return code_of(*finished, violation_expected);
+  return code;
 }
 
 }  // namespace lockstep

@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "cli/input/required.hpp"
 #include "cli/sweep/files.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -61,7 +62,10 @@ reports::CheckCase case_of(const reports::SweepProperty& property,
 
 reports::CheckCase search_of(const FinishedSweep& sweep, const std::string& open) {
   reports::CheckCase search{"breaks"};
-  if (violating_seed(sweep.result, true)) return search;
+  const bool found = sweep.required.empty()
+                         ? violating_seed(sweep.result, true).has_value()
+                         : reports::answer_of(summary_of(sweep)) == reports::Answer::fail;
+  if (found) return search;
   search.undecided = !open.empty();
   (search.undecided ? search.remark : search.failure) =
       search.undecided ? open : "nothing was violated";
@@ -75,6 +79,9 @@ ExitCode code_of(const FinishedSweep& sweep, bool violation_expected) {
   if (result.interrupted) return ExitCode::interrupted;
   if (result.failures > 0) return ExitCode::internal;
   if (result.diverged > 0) return ExitCode::diverged;
+  if (!sweep.required.empty() && sweep.planned > 0) {
+    return exit_code_of(reports::answer_of(summary_of(sweep)), violation_expected);
+  }
   if (violating_seed(result, violation_expected)) {
     return violation_expected ? ExitCode::met : ExitCode::violation;
   }
@@ -102,7 +109,10 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
     suite.cases.push_back(case_of(property, summary, open));
     const PropertyCount count = count_of(sweep.result, property.property);
     reports::CheckCase& one = suite.cases.back();
-    if (count.broken > 0) one.failure = violated_in(count.broken, summary.runs);
+    const std::uint64_t failed = sweep.required.empty() ? count.broken : count.violated;
+    if (failed > 0 && reports::decides_exit_code(property.property, true, sweep.required)) {
+      one.failure = violated_in(failed, summary.runs);
+    }
     if (property.first_seed) one.detail = see(property.property, *property.first_seed);
   }
   if (sweep.result.runs == 0) {

@@ -3,9 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "checker/property.hpp"
+#include "core/sorting.hpp"
 #include "reports/diagnosis/question.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/warnings.hpp"
@@ -23,15 +25,16 @@ std::string statistics_of(const SweepSummary& sweep) {
                                  seeds_told(sweep), to_text(WorldTime(sweep.simulated)));
   if (sweep.with_faults) {
     const bool others = sweep.overlapping_runs < sweep.runs;
-    text += fmt::format(" In {} a fault met a hold{}.", counted(sweep.overlapping_runs, "run"),
-                        others ? "; the others say little of the faults" : "");
+    text += fmt::format(" In {}, a fault occurred while the lock was held.{}",
+                        counted(sweep.overlapping_runs, "run"),
+                        others ? " The other runs did not test the faults." : "");
   }
   if (!sweep.untested.empty()) text += fmt::format(" Warning: {}.", sweep.untested);
   for (const std::string& gap : sweep.gaps) text += fmt::format(" Not tested: {}.", gap);
-  if (sweep.interrupted) text += " It was interrupted: this is what was complete.";
+  if (sweep.interrupted) text += " It was interrupted, so only completed runs are counted.";
   for (const auto& [count, what] :
-       {std::pair(sweep.failures, "ended by a bug"), std::pair(sweep.given_up, "given up"),
-        std::pair(sweep.diverged, "another run the second time")}) {
+       {std::pair(sweep.failures, "stopped by an error"), std::pair(sweep.given_up, "given up"),
+        std::pair(sweep.diverged, "diverged")}) {
     if (count > 0) text += fmt::format(" {}: {}.", counted(count, "run"), what);
   }
   if (sweep.given_up > 0)
@@ -85,8 +88,8 @@ SweepStatus status_without_violations(const SweepSummary& sweep) {
   const bool inconclusive = std::ranges::any_of(sweep.properties, [&](const SweepProperty& one) {
     return result_of(one, sweep) == CheckResult::unknown;
   });
-  return {inconclusive ? inconclusive_badge("nothing seen, and not all decided")
-                       : badge(Severity::fine, "nothing went wrong"),
+  return {inconclusive ? inconclusive_badge("no violations found, but some checks are inconclusive")
+                       : badge(Severity::fine, "no violations found"),
           "in " + counted(sweep.runs, "run")};
 }
 
@@ -94,13 +97,14 @@ TemplateData row_of(const SweepProperty& one, const SweepSummary& sweep) {
   const double runs = std::max(static_cast<double>(sweep.runs), 1.0);
   const bool violated = one.violated > 0;
   std::string times = violated ? counted(one.violated, "time") : std::string("never");
-  if (one.inconclusive() > 0) times += fmt::format(", {} undecided", grouped(one.inconclusive()));
+  if (one.inconclusive() > 0)
+    times += fmt::format(", {} inconclusive", grouped(one.inconclusive()));
   if (result_of(one, sweep) == CheckResult::not_tested) {
     times = not_tested_text(one);
   } else if (!violated && one.not_tested > 0) {
     times += fmt::format(", not tested in {}", grouped(one.not_tested));
   }
-  if (violated && !one.claimed) times += " (not promised)";
+  if (violated && !one.claimed) times += " (not guaranteed)";
   const bool conclusive = violated || result_of(one, sweep) == CheckResult::pass;
   const double percent = 100 * static_cast<double>(one.violated) / runs;
   return {{"class", conclusive ? name_of(severity_in_sweep(one)) : "open"},
@@ -128,52 +132,102 @@ std::vector<TemplateData> property_groups(const SweepSummary& sweep) {
   return groups;
 }
 
-struct PatternText {
-  std::string title;
-  std::string steps{};
-};
-
-/// Formats a pattern key, such as "belief-exclusion: pause>expiry>grant", for display.
-PatternText format_pattern(const std::string& pattern) {
-  const std::size_t colon = pattern.find(": ");
-  if (colon == std::string::npos) return {pattern};
-  PatternText text{capitalised(describe_violation(pattern.substr(0, colon)))};
-  for (const char c : pattern.substr(colon + 2)) text.steps += c == '>' ? " → " : std::string(1, c);
-  return text;
+std::string title_of_failure(const CampaignFailure& failure) {
+  if (failure.diagnosis) return failure.diagnosis->title;
+  return failure.property.empty() ? "Error in the code"
+                                  : capitalised(violation_label(failure.property));
 }
 
-TemplateData failure_of(const CampaignFailure& failure) {
+Severity severity_of_failure(const CampaignFailure& failure) {
+  return failure.diagnosis ? failure.diagnosis->severity
+                           : severity_of(std::vector{failure.property});
+}
+
+/// Sorts by damage. The extra example of the worst damage, which counts no runs, comes first.
+bool is_worse_failure(const CampaignFailure* one, const CampaignFailure* other) {
+  const auto rank = [](const CampaignFailure& failure) {
+    return std::tuple(failure.runs == 0, severity_of_failure(failure), failure.promised,
+                      failure.runs);
+  };
+  return rank(*one) > rank(*other);
+}
+
+/// The failures that have the same title, worst first.
+using FailureGroup = std::vector<const CampaignFailure*>;
+
+std::vector<FailureGroup> group_by_cause(const std::vector<CampaignFailure>& failures) {
+  FailureGroup sorted;
+  for (const CampaignFailure& failure : failures) sorted.push_back(&failure);
+  sort_stably(sorted, is_worse_failure);
+  std::vector<FailureGroup> groups;
+  for (const CampaignFailure* failure : sorted) {
+    const auto known = std::ranges::find(groups, title_of_failure(*failure), [](const auto& group) {
+      return title_of_failure(*group[0]);
+    });
+    (known == groups.end() ? groups.emplace_back() : *known).push_back(failure);
+  }
+  return groups;
+}
+
+TemplateData example_of(const CampaignFailure& failure) {
   std::vector<TemplateData> commands;
   for (const CampaignFailure::Command& command : failure.commands) {
     commands.push_back({{"purpose", capitalised(command.what)},
                         {"command", command.text},
                         {"page", command.page}});
   }
-  const PatternText pattern = format_pattern(failure.pattern);
-  return {{"title", pattern.title},
-          {"steps", pattern.steps},
-          {"promised", failure.promised},
-          {"runs", counted(failure.runs, "run")},
-          {"clients", counted(failure.clients, "client")},
+  return {{"clients", counted(failure.clients, "client")},
           {"faults", counted(failure.faults, "fault")},
           {"seed", failure.seed},
-          {"timeline", failure.timeline},
+          {"example_timeline", failure.timeline},
           {"scenario", failure.scenario},
-          {"has_commands", !commands.empty()},
           {"commands", commands}};
+}
+
+TemplateData cause_row(const FailureGroup& group) {
+  const CampaignFailure& worst = *group.front();
+  std::uint64_t runs = 0;
+  std::vector<TemplateData> examples;
+  for (const CampaignFailure* failure : group) {
+    runs += failure->runs;
+    examples.push_back(example_of(*failure));
+  }
+  const std::string result = worst.diagnosis          ? worst.diagnosis->result
+                             : worst.property.empty() ? worst.error
+                                                      : describe_violation(worst.property);
+  return {{"title", brief_text(title_of_failure(worst))},
+          {"class", name_of(severity_of_failure(worst))},
+          {"result", capitalised(brief_text(result))},
+          {"cause", worst.diagnosis ? printable(worst.diagnosis->cause) : ""},
+          {"count", runs == 0 ? "at least 1" : grouped(runs)},
+          {"timeline", worst.timeline},
+          {"examples", examples}};
+}
+
+/// The cause and the fix of the worst failure that has a diagnosis, as a list of at most one.
+std::vector<TemplateData> main_diagnosis(const std::vector<FailureGroup>& groups) {
+  for (const FailureGroup& group : groups) {
+    const CampaignFailure& failure = *group.front();
+    if (!failure.diagnosis) continue;
+    const Diagnosis& diagnosis = *failure.diagnosis;
+    return {TemplateData{{"cause", printable(diagnosis.cause)},
+                         {"result", printable(diagnosis.result)},
+                         {"seed", failure.seed},
+                         {"timeline", failure.timeline},
+                         {"fix", printable(diagnosis.fix.text)},
+                         {"command", printable(diagnosis.fix.command)}}};
+  }
+  return {};
 }
 
 }  // namespace
 
 std::string campaign_page(const CampaignPage& campaign) {
   const SweepSummary& sweep = campaign.sweep;
-  const std::size_t ways = campaign.failures.size();
-  const std::string count = ways == 0 ? "Nothing to show"
-                            : ways == 1
-                                ? "One way in which it went wrong"
-                                : fmt::format("{} ways in which it went wrong", grouped(ways));
+  const std::vector<FailureGroup> groups = group_by_cause(campaign.failures);
   std::vector<TemplateData> failures;
-  for (const CampaignFailure& failure : campaign.failures) failures.push_back(failure_of(failure));
+  failures.reserve(groups.size());
+  for (const FailureGroup& group : groups) failures.push_back(cause_row(group));
   const SweepStatus status = status_without_violations(sweep);
   return render_page(embedded::campaign_html, sweep.what + ": campaign", PagePolicy::nothing,
                      {{"runs", counted(sweep.runs, "run")},
@@ -183,7 +237,7 @@ std::string campaign_page(const CampaignPage& campaign) {
                       {"status_html", status.badge_html},
                       {"status_details", status.details},
                       {"statistics", statistics_of(sweep)},
-                      {"failures_heading", count},
+                      {"diagnosis", main_diagnosis(groups)},
                       {"has_failures", !failures.empty()},
                       {"failures", failures},
                       {"groups", property_groups(sweep)}});

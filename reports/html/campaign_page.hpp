@@ -3,18 +3,21 @@
 // failure with its smallest run to open, and what the faults met.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/text/sweep_text.hpp"
 
 namespace lockstep::reports {
 
 /// A way in which something went wrong, by the smallest run that showed it.
 struct CampaignFailure {
-  std::string pattern;  // "belief-exclusion: pause>expiry>grant>belief"
+  std::string property{};  // the first one that was violated; empty if there is an error
+  std::string error{};     // what stopped the run
   bool promised = true;
-  std::uint64_t runs = 0;  // that showed it
+  std::uint64_t runs = 0;  // that showed it; 0 if other failures count this run
   std::uint64_t seed = 0;
   std::uint64_t clients = 0;
   std::uint64_t faults = 0;
@@ -28,6 +31,7 @@ struct CampaignFailure {
     std::string what;  // "when it became inevitable"
   };
   std::vector<Command> commands{};
+  std::optional<Diagnosis> diagnosis{};  // of the example; empty if it was not run again
 };
 
 struct CampaignPage {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/text/ansi_style.hpp"
+#include "reports/text/answer.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -31,6 +32,20 @@ std::string label_column(std::string_view label, std::size_t indent) {
   return std::string(label) + std::string(end - taken, ' ');
 }
 
+/// Escapes and wraps `text`, and keeps a number on the same line as its unit.
+std::string wrapped_text(std::string_view text, std::size_t indent) {
+  constexpr char glue = '\x01';  // printable() leaves no control characters
+  std::string safe = printable(text);
+  for (std::size_t i = 1; i < safe.size(); ++i) {
+    if (safe[i] != ' ' || safe[i - 1] < '0' || safe[i - 1] > '9') continue;
+    const std::string next = safe.substr(i + 1, safe.find_first_of(" .,;:)", i + 1) - i - 1);
+    if (next == "s" || next == "ms") safe[i] = glue;
+  }
+  std::string lines = wrapped(safe, indent, terminal_columns);
+  std::ranges::replace(lines, glue, ' ');
+  return lines;
+}
+
 /// Splits a command before each option that is outside quotes.
 std::vector<std::string_view> option_groups(std::string_view command) {
   std::vector<std::string_view> groups;
@@ -54,7 +69,7 @@ std::string evidence_row(const StoryStep& step, std::size_t name_width, const An
   const std::string start =
       fmt::format("{:>9} s  {}", to_text(step.at), padded(printable(step.who), name_width));
   const std::size_t indent = columns(start) + 2;
-  std::string row = start + "  " + wrapped(printable(step.text), indent, terminal_columns);
+  std::string row = start + "  " + wrapped_text(step.text, indent);
   if (step.mark.empty()) return row + "\n";
 
   const std::string mark = "<- " + printable(step.mark);
@@ -80,7 +95,7 @@ int rank_of(const StoryStep& step) {
 std::string labelled(std::string_view label, std::string_view text, std::size_t indent) {
   if (text.empty()) return "";
   const std::string start = label_column(label, indent);
-  return start + wrapped(printable(text), visible_columns(start), terminal_columns) + "\n";
+  return start + wrapped_text(text, visible_columns(start)) + "\n";
 }
 
 std::string labelled_command(std::string_view label, std::string_view command, std::size_t indent) {
@@ -109,21 +124,18 @@ std::string evidence_text(std::span<const StoryStep> evidence, bool colour, std:
   for (const StoryStep& step : evidence) {
     name_width = std::max(name_width, std::min(columns(printable(step.who)), widest_node_name));
   }
-  const auto height = [](const std::string& row) {
-    return static_cast<std::size_t>(std::ranges::count(row, '\n'));
-  };
   std::vector<std::string> rows;
   std::size_t lines = 0;
   for (const StoryStep& step : evidence) {
     rows.push_back(evidence_row(step, name_width, AnsiStyle(colour)));
-    lines += height(rows.back());
+    lines += count_lines(rows.back());
   }
   std::size_t left_out = 0;
   for (int rank = 0; rank <= 3; ++rank) {
     for (std::size_t i = 0; i < rows.size() && lines > max_lines; ++i) {
       if (rank_of(evidence[i]) != rank) continue;
       if (left_out++ == 0) ++lines;  // the line that counts them
-      lines -= height(rows[i]);
+      lines -= count_lines(rows[i]);
       rows[i].clear();
     }
   }
@@ -146,13 +158,8 @@ std::string fix_text(const Fix& fix, bool colour) {
 }
 
 std::string diagnosis_text(const Diagnosis& diagnosis, bool colour) {
-  std::string out;
-  for (const std::string& block :
-       {cause_text(diagnosis, colour), evidence_text(diagnosis.evidence, colour),
-        fix_text(diagnosis.fix, colour)}) {
-    if (!block.empty()) out += (out.empty() ? "" : "\n") + block;
-  }
-  return out;
+  return paragraphs({cause_text(diagnosis, colour), evidence_text(diagnosis.evidence, colour),
+                     fix_text(diagnosis.fix, colour)});
 }
 
 }  // namespace lockstep::reports

@@ -1,83 +1,312 @@
-// Many runs summed up on a terminal: how often each property broke, and which seed shows it.
+// The result of a sweep on the terminal.
 #include "reports/text/sweep_text.hpp"
-#include "checker/property.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
-#include "reports/diagnosis/question.hpp"
+#include "checker/property.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/text/ansi_style.hpp"
+#include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-std::string outcome_of(const SweepProperty& property, const SweepSummary& sweep) {
-  if (result_of(property, sweep) == CheckResult::not_tested) return not_tested_text(property);
-  const std::uint64_t runs = sweep.runs;
-  std::string text;
-  if (property.violated > 0) {
-    text = fmt::format("{} of {}", grouped(property.violated), counted(runs, "run"));
-    if (property.first_seed) text += fmt::format(", first at seed {}", *property.first_seed);
-  } else {
-    // Where it is judged in some runs only, the others are no failures.
-    const std::uint64_t judged = property.holds + property.unknown;
-    text = judged < runs ? fmt::format("{} of the {} that it applies to", grouped(property.holds),
-                                       counted(judged, "run"))
-                         : fmt::format("{} of {}", grouped(property.holds), counted(runs, "run"));
+bool decides_sweep(const SweepProperty& property, const SweepSummary& sweep) {
+  return decides_exit_code(property.property, property.claimed, sweep.required);
+}
+
+/// "86%". A share is never rounded to 0% or 100%.
+std::string share_text(std::uint64_t part, std::uint64_t whole) {
+  const std::uint64_t percent = (200 * part + whole) / (2 * whole);
+  if (percent == 0) return "<1%";
+  return percent == 100 && part < whole ? ">99%" : fmt::format("{}%", percent);
+}
+
+std::string violations_text(const SweepProperty& property, const SweepSummary& sweep,
+                            Detail detail) {
+  std::string text = counted(property.violated, "run");
+  // Each inconclusive run may be one more violation, so a rate would be too low.
+  if (property.inconclusive() == 0) {
+    text += fmt::format(" ({})", share_text(property.violated, sweep.runs));
   }
-  if (property.violated == 0 && property.inconclusive() > 0) text = "held in " + text;
-  if (!property.odds.empty() && (property.violated > 0 || sweep.untested.empty())) {
-    text += (property.violated > 0 ? "; " : "; violations ") + property.odds;
-  }
+  if (property.first_seed) text += fmt::format(", first at seed {}", *property.first_seed);
+  if (detail == Detail::full && !property.odds.empty()) text += "; " + property.odds;
   if (property.inconclusive() > 0) {
-    text += fmt::format("; {} undecided", grouped(property.inconclusive()));
+    text += fmt::format("; {} inconclusive", grouped(property.inconclusive()));
   }
-  if (property.violated == 0 && property.not_tested > 0) {
-    text += fmt::format("; not tested in {}", grouped(property.not_tested));
-  }
-  if (!property.claimed && property.violated > 0) text += " (not promised by this lock)";
+  if (!decides_sweep(property, sweep)) text += warning_suffix(sweep.required);
   return text;
 }
 
-void add_properties(std::string& out, const SweepSummary& sweep, bool colour) {
-  const AnsiStyle style(colour);
-  std::size_t width = 0;
-  for (const SweepProperty& property : sweep.properties) {
-    width = std::max(width, columns(printable(property.property)));
+std::string passes_text(const SweepProperty& property, const SweepSummary& sweep) {
+  const std::uint64_t checked = property.holds + property.unknown;
+  std::string text =
+      checked < sweep.runs
+          ? fmt::format("{} of the {} that it applies to", grouped(property.holds),
+                        counted(checked, "run"))
+          : fmt::format("{} of {}", grouped(property.holds), counted(checked, "run"));
+  if (property.inconclusive() > 0) {
+    text = fmt::format("passed in {}; {} inconclusive", text, grouped(property.inconclusive()));
   }
-  for (const Question question : questions) {
-    bool first = true;
-    for (const SweepProperty& property : sweep.properties) {
-      // What one run measured says nothing of all.
-      if (only_measures(property.property, property.claimed) && property.violated == 0) continue;
-      if (question_of(property.property) != question) continue;
-      if (first) {
-        out += fmt::format("\n{}  {}\n", style.bold(name_of(question)), meaning_of(question));
-      }
-      first = false;
-      out += fmt::format("  {}  {}  {}\n", row_label(result_of(property, sweep), colour),
-                         padded(printable(property.property), width), outcome_of(property, sweep));
-    }
-  }
+  if (property.not_tested > 0) text += "; not tested in " + grouped(property.not_tested);
+  if (!property.odds.empty() && sweep.untested.empty()) text += "; " + property.odds;
+  return text;
 }
 
-std::string told(std::string what, const std::string& first) {
+std::vector<CheckRow> rows_of_sweep(const SweepSummary& sweep, Detail detail) {
+  std::vector<CheckRow> rows;
+  for (const SweepProperty& property : sweep.properties) {
+    CheckRow row{property.property, result_of(property, sweep), decides_sweep(property, sweep)};
+    // A metric describes one run, and is not summed up.
+    const bool is_metric = only_measures(property.property, property.claimed);
+    if (is_metric && property.violated == 0 && (sweep.required.empty() || !row.decides)) continue;
+    if (row.result == CheckResult::fail) {
+      row.text = violations_text(property, sweep, detail);
+    } else if (row.result == CheckResult::not_tested) {
+      row.text = not_tested_text(property);
+    } else {
+      row.text = passes_text(property, sweep);
+    }
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
+/// The first deciding property that neither passed nor failed, or null.
+const SweepProperty* first_open_property(const SweepSummary& sweep) {
+  const auto found = std::ranges::find_if(sweep.properties, [&](const SweepProperty& property) {
+    if (sweep.required.empty()) return property.open > 0;
+    return decides_sweep(property, sweep) && result_of(property, sweep) != CheckResult::pass;
+  });
+  return found == sweep.properties.end() ? nullptr : &*found;
+}
+
+/// The property that most runs violated, among those that decide or those that do not; or null.
+const SweepProperty* most_violated(const SweepSummary& sweep, bool deciding,
+                                   const std::string& except) {
+  const SweepProperty* most = nullptr;
+  for (const SweepProperty& property : sweep.properties) {
+    if (property.violated == 0 || property.property == except) continue;
+    if (decides_sweep(property, sweep) != deciding) continue;
+    if (most == nullptr || property.violated > most->violated) most = &property;
+  }
+  return most;
+}
+
+std::string with_example(std::string what, const std::string& first) {
   if (!first.empty()) what += "; " + printable(first);
   return what;
 }
 
-/// "200 runs, seeds 1 to 200, 12279.539 s simulated in 0.286 s: 697 runs/s".
-std::string extent_of(const SweepSummary& sweep) {
-  std::string text = fmt::format("{}, {}, {} s simulated", counted(sweep.runs, "run"),
-                                 seeds_told(sweep), to_text(WorldTime(sweep.simulated)));
-  if (sweep.earlier > 0)
-    text += fmt::format("; {} of them now,", grouped(sweep.runs - sweep.earlier));
-  return text + fmt::format(" in {} s: {} runs/s\n", to_text(WorldTime(sweep.wall)),
-                            grouped(runs_per_second(sweep)));
+/// The reasons to doubt a sweep that come from runs which did not end normally.
+std::vector<std::string> run_problems(const SweepSummary& sweep) {
+  std::vector<std::string> all;
+  const auto add = [&](std::uint64_t runs, std::string_view what, const std::string& first) {
+    if (runs > 0)
+      all.push_back(with_example(fmt::format("{} {}", counted(runs, "run"), what), first));
+  };
+  if (sweep.interrupted) all.emplace_back("interrupted: only the completed runs are counted");
+  add(sweep.failures, "stopped because of an error in the code", sweep.first_failure);
+  add(sweep.given_up, "gave up", sweep.first_given_up);
+  add(sweep.diverged, "diverged", sweep.first_divergence);
+  if (sweep.program_errors > 0) {
+    all.push_back(with_example(
+        "a program failed and was restarted in " + counted(sweep.program_errors, "run"),
+        sweep.first_program_error));
+  }
+  if (sweep.uncontended) all.emplace_back(uncontended_warning);
+  return all;
 }
+
+/// Empty if a fault affected every run, or if the sweep has no faults.
+std::string missed_faults_text(const SweepSummary& sweep) {
+  if (!sweep.with_faults || sweep.overlapping_runs >= sweep.runs) return "";
+  return fmt::format("{}, no fault occurred while the lock was held",
+                     counted(sweep.runs - sweep.overlapping_runs, "run"));
+}
+
+class SweepText {
+ public:
+  SweepText(const SweepSummary& sweep, const TextOptions& options, const SweepNotes& notes)
+      : sweep_(sweep),
+        options_(options),
+        notes_(notes),
+        style_(options.colour),
+        answer_(answer_of(sweep)),
+        rows_(rows_of_sweep(sweep, options.detail)) {}
+
+  std::string first_line() const { return headline(answer_, sweep_.subject, result(), options_); }
+
+  std::string brief_text() const {
+    const auto with = [&](bool compact) {
+      return paragraphs({first_line(), brief_checks(compact), explains() ? cause() : "",
+                         explains() ? fix_text(notes_.diagnosis->fix, options_.colour) : "",
+                         required_but_untested(), answer_ == Answer::pass ? coverage() : "",
+                         answer_ == Answer::pass && !compact ? next_steps() : "",
+                         warning_lines(run_problems(sweep_), options_), reproduce_lines(options_),
+                         ending()});
+    };
+    const std::string text = with(false);
+    return count_lines(text) <= max_brief_lines ? text : with(true);
+  }
+
+  std::string full_text() const {
+    std::vector<std::string> blocks = {first_line()};
+    if (notes_.diagnosis) {
+      blocks.insert(blocks.end(),
+                    {cause(), evidence_text(notes_.diagnosis->evidence, options_.colour),
+                     fix_text(notes_.diagnosis->fix, options_.colour), notes_.appendix});
+    }
+    blocks.insert(blocks.end(),
+                  {all_checks(rows_, options_.colour), coverage() + statistics(),
+                   answer_ == Answer::pass ? next_steps() : "",
+                   warning_lines(doubts(sweep_), options_), reproduce_lines(options_), ending()});
+    return paragraphs(blocks);
+  }
+
+ private:
+  bool explains() const { return notes_.diagnosis && answer_ != Answer::pass; }
+
+  std::string field(std::string_view label, std::string_view text) const {
+    return labelled(style_.bold(label), text, field_indent);
+  }
+
+  /// Puts each item on a line of its own.
+  std::string field_list(std::string_view label, const std::vector<std::string>& items) const {
+    std::string out;
+    for (const std::string& item : items) {
+      out += out.empty() ? field(label, item) : labelled("", item, field_indent);
+    }
+    return out;
+  }
+
+  std::string frequency_of(const SweepProperty& property) const {
+    return fmt::format("{} in {} of {}", violation_label(property.property),
+                       grouped(property.violated), counted(sweep_.runs, "run"));
+  }
+
+  /// Says whether data was damaged, and which deciding property was violated.
+  std::string violations() const {
+    const std::string damage = damage_in(rows_);
+    const SweepProperty* deciding = most_violated(sweep_, true, damage);
+    const auto damaged = std::ranges::find(sweep_.properties, damage, &SweepProperty::property);
+    if (damaged != sweep_.properties.end()) {
+      if (deciding == nullptr) return frequency_of(*damaged);
+      return fmt::format("{}; {} in {}", frequency_of(*damaged),
+                         violation_label(deciding->property), grouped(deciding->violated));
+    }
+    if (deciding == nullptr) return frequency_of(*most_violated(sweep_, false, ""));
+    return frequency_of(*deciding) + intact_data_text(rows_);
+  }
+
+  std::string result() const {
+    const std::string runs = counted(sweep_.runs, "run");
+    switch (answer_) {
+      case Answer::error:
+        return fmt::format("{} of {} stopped because of an error in the code",
+                           grouped(sweep_.failures), runs);
+      case Answer::unknown: return why_unknown();
+      case Answer::fail: return violations();
+      case Answer::warn: return violations() + std::string(warning_reason(sweep_.required));
+      case Answer::pass: break;
+    }
+    if (sweep_.required.empty()) return "no violations found in " + runs;
+    return fmt::format("{} passed in {}", listed(sweep_.required), runs);
+  }
+
+  std::string why_unknown() const {
+    const std::string runs = counted(sweep_.runs, "run");
+    if (sweep_.diverged > 0)
+      return fmt::format("{} of {} diverged", grouped(sweep_.diverged), runs);
+    if (sweep_.given_up > 0) return fmt::format("{} of {} gave up", grouped(sweep_.given_up), runs);
+    if (!sweep_.untested.empty()) return sweep_.untested;
+    if (sweep_.interrupted) return "interrupted after " + runs;
+    const SweepProperty& open = *first_open_property(sweep_);
+    if (result_of(open, sweep_) == CheckResult::metric) return open.property + " is only a metric";
+    if (open.inconclusive() == 0) return open.property + " was not tested";
+    return fmt::format("{} is inconclusive in {} of {}", open.property,
+                       grouped(open.inconclusive()), runs);
+  }
+
+  std::string brief_checks(bool compact) const {
+    std::vector<CheckRow> rows = rows_;
+    // These problems make every check inconclusive, and are reported once.
+    if (sweep_.given_up + sweep_.failures + sweep_.diverged > 0 || !sweep_.untested.empty()) {
+      std::erase_if(rows, [](const CheckRow& row) { return row.result == CheckResult::unknown; });
+    }
+    return failed_checks(rows, options_.colour, compact);
+  }
+
+  std::string required_but_untested() const {
+    std::vector<std::string> items;
+    for (const CheckRow& row : rows_) {
+      if (sweep_.required.empty() || !row.decides || row.result != CheckResult::not_tested)
+        continue;
+      items.push_back(row.property + " was " + row.text);
+    }
+    return field_list("Required", items);
+  }
+
+  std::string cause() const {
+    return cause_text(*notes_.diagnosis, options_.colour) +
+           labelled("", notes_.explained_run, diagnosis_indent);
+  }
+
+  std::string coverage() const {
+    std::vector<std::string> gaps = sweep_.gaps;
+    if (!sweep_.untried.empty()) gaps.insert(gaps.begin(), sweep_.untried);
+    std::vector<std::string> properties;
+    for (const CheckRow& row : rows_) {
+      if (row.result == CheckResult::not_tested) properties.push_back(row.property);
+    }
+    if (!properties.empty()) gaps.push_back("these checks: " + listed(properties));
+    return field("Tested", sweep_.tried) + field_list("Not tested", gaps) +
+           field("Confidence", answer_ == Answer::pass ? confidence() : "");
+  }
+
+  std::string confidence() const {
+    std::string text;
+    if (!sweep_.failure_bound.empty()) {
+      text = fmt::format("The failure rate is below {} per run (95% confidence). ",
+                         sweep_.failure_bound);
+    }
+    const std::string missed = missed_faults_text(sweep_);
+    return text + "This is not a proof." + (missed.empty() ? "" : " In " + missed + ".");
+  }
+
+  std::string next_steps() const {
+    std::string out;
+    for (const std::string& step : notes_.next) {
+      out += labelled(out.empty() ? style_.bold("Next") : "", step, 6);
+    }
+    return out;
+  }
+
+  std::string statistics() const {
+    std::string runs =
+        fmt::format("{}, {} s simulated, {} runs/s", grouped(sweep_.runs),
+                    to_text(WorldTime(sweep_.simulated)), grouped(runs_per_second(sweep_)));
+    if (sweep_.earlier > 0) runs += fmt::format("; {} ran earlier", grouped(sweep_.earlier));
+    return field("Scenario", sweep_.what) + field("Runs", runs) + field("Digest", notes_.digest);
+  }
+
+  std::string ending() const {
+    const double seconds = std::chrono::duration<double>(sweep_.wall).count();
+    return exit_code_help(answer_, rows_, sweep_.required, options_) +
+           status_line(answer_, rows_, fmt::format("{}, {:.1f} s", seeds_told(sweep_), seconds),
+                       options_);
+  }
+
+  const SweepSummary& sweep_;
+  const TextOptions& options_;
+  const SweepNotes& notes_;
+  AnsiStyle style_;
+  Answer answer_;
+  std::vector<CheckRow> rows_;
+};
 
 }  // namespace
 
@@ -90,6 +319,17 @@ CheckResult result_of(const SweepProperty& property, const SweepSummary& sweep) 
                                                             : CheckResult::pass;
 }
 
+Answer answer_of(const SweepSummary& sweep) {
+  if (sweep.failures > 0) return Answer::error;
+  if (sweep.diverged > 0) return Answer::unknown;
+  if (most_violated(sweep, true, "") != nullptr) return Answer::fail;
+  if (sweep.interrupted || sweep.given_up > 0 || !sweep.untested.empty() ||
+      first_open_property(sweep) != nullptr) {
+    return Answer::unknown;
+  }
+  return pass_or_warn(rows_of_sweep(sweep, Detail::brief), sweep.required);
+}
+
 std::string not_tested_text(const SweepProperty& property) {
   return property.why_not_tested.empty() ? "not tested in any run" : property.why_not_tested;
 }
@@ -100,43 +340,24 @@ std::string row_label(CheckResult result, bool colour) {
     case CheckResult::fail: return style.red("FAIL   ");
     case CheckResult::unknown: return style.yellow("UNKNOWN");
     case CheckResult::not_tested: return "-      ";  // the rest of the row says "not tested"
-    case CheckResult::metric: return "figure ";
+    case CheckResult::metric: return "INFO   ";
     case CheckResult::pass: break;
   }
   return style.green("PASS   ");
 }
 
 std::vector<std::string> doubts(const SweepSummary& sweep) {
-  std::vector<std::string> all;
-  if (sweep.interrupted) all.push_back("interrupted: these are the runs that were complete");
-  if (sweep.failures > 0) {
-    all.push_back(
-        told(counted(sweep.failures, "run") + " ended early by a bug", sweep.first_failure));
-  }
-  if (sweep.given_up > 0) {
-    all.push_back(told(counted(sweep.given_up, "run") + " gave up", sweep.first_given_up));
-  }
-  if (sweep.diverged > 0) {
-    all.push_back(told(counted(sweep.diverged, "run") + " diverged", sweep.first_divergence));
-  }
-  if (sweep.program_errors > 0) {
-    all.push_back(
-        told("a program failed and was restarted in " + counted(sweep.program_errors, "run"),
-             sweep.first_program_error));
-  }
-  if (sweep.uncontended) all.emplace_back(uncontended_warning);
+  std::vector<std::string> all = run_problems(sweep);
   if (!sweep.untested.empty()) {
     all.push_back(sweep.untested);
-  } else if (sweep.with_faults && sweep.overlapping_runs < sweep.runs) {
-    all.push_back(fmt::format("in {} of {} no fault met a hold: they tested nothing",
-                              grouped(sweep.runs - sweep.overlapping_runs),
-                              counted(sweep.runs, "run")));
+  } else if (const std::string missed = missed_faults_text(sweep); !missed.empty()) {
+    all.push_back("in " + missed);
   }
   const auto unknown = [&](const SweepProperty& one) {
     return result_of(one, sweep) == CheckResult::unknown;
   };
   if (std::ranges::any_of(sweep.properties, unknown)) {
-    all.emplace_back("UNKNOWN is never a pass");
+    all.emplace_back("UNKNOWN does not count as a pass");
   }
   return all;
 }
@@ -144,7 +365,7 @@ std::vector<std::string> doubts(const SweepSummary& sweep) {
 std::string seeds_told(const SweepSummary& sweep) {
   if (sweep.runs == 0) return "no seed";
   return sweep.runs == 1 ? fmt::format("seed {}", sweep.first_seed)
-                         : fmt::format("seeds {} to {}", sweep.first_seed, sweep.last_seed);
+                         : fmt::format("seeds {}-{}", sweep.first_seed, sweep.last_seed);
 }
 
 std::uint64_t runs_per_second(const SweepSummary& sweep) {
@@ -153,25 +374,10 @@ std::uint64_t runs_per_second(const SweepSummary& sweep) {
   return wall_us == 0 ? 0 : (sweep.runs - sweep.earlier) * 1'000'000 / wall_us;
 }
 
-std::string tell(const SweepSummary& sweep, bool colour, const std::string& see) {
-  const AnsiStyle style(colour);
-  std::string out = style.bold(printable(sweep.what)) + "\n";
-  out += extent_of(sweep);
-  if (sweep.with_faults) {
-    out += fmt::format("a fault met a hold in {} of them\n", grouped(sweep.overlapping_runs));
-  } else if (sweep.runs > 0) {
-    out += "without faults: what breaks locks was not tried\n";
-  }
-  if (!sweep.tried.empty()) out += fmt::format("tried     {}\n", wrapped(sweep.tried, 10));
-  add_properties(out, sweep, colour);
-  const std::vector<std::string> all = doubts(sweep);
-  if (!all.empty() || !sweep.gaps.empty()) out += '\n';
-  for (const std::string& gap : sweep.gaps) {
-    out += style.yellow("untested") + "  " + wrapped(gap, 10) + "\n";
-  }
-  for (const std::string& doubt : all) out += style.yellow("warning") + "  " + doubt + "\n";
-  if (!see.empty()) out += fmt::format("\n  see one   {}\n", printable(see));
-  return out;
+std::string tell(const SweepSummary& sweep, const TextOptions& options, const SweepNotes& notes) {
+  const SweepText text(sweep, options, notes);
+  if (options.detail == Detail::headline) return text.first_line();
+  return options.detail == Detail::brief ? text.brief_text() : text.full_text();
 }
 
 }  // namespace lockstep::reports

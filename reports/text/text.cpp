@@ -1,172 +1,286 @@
-// The report "text": an outcome told on a terminal, in sentences.
+// The report "text": the result of one run on the terminal.
 #include "reports/text/text.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
-#include "checker/check_result.hpp"
-#include "reports/diagnosis/question.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "core/resource_alias.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/text/ansi_style.hpp"
-#include "reports/text/sweep_text.hpp"
+#include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t widest_name = 32;  // a longer one does not push all others aside
+/// Brief output lists only the names of the checks if the evidence would get fewer lines.
+constexpr std::size_t min_evidence_lines = 7;
 
-constexpr std::size_t margin = 11;  // where the text of the header begins
-
-void add_row(std::string& out, const AnsiStyle& style, std::string_view name,
-             std::string_view text) {
-  out += style.bold(padded(name, margin)) + wrapped(printable(text), margin) + "\n";
-}
-
-std::string faults_text(const Outcome& outcome) {
-  if (outcome.scenario.faults.empty()) return "none";
+std::string faults_text(const Scenario& scenario) {
+  if (scenario.faults.empty()) return "no faults";
   std::vector<std::string> kinds;
-  for (const Fault& fault : outcome.scenario.faults) {
+  for (const Fault& fault : scenario.faults) {
     if (std::ranges::find(kinds, fault.kind) == kinds.end()) kinds.push_back(fault.kind);
   }
-  return fmt::format("{} of {}", counted(outcome.scenario.faults.size(), "fault"), listed(kinds));
+  return fmt::format("{} ({})", counted(scenario.faults.size(), "fault"), listed(kinds));
 }
 
-void add_header(std::string& out, const AnsiStyle& style, const Outcome& outcome) {
-  const Scenario& scenario = outcome.scenario;
-  std::string lock = scenario.lock;
-  const std::string settings = brief(scenario.lock_settings);
-  if (!settings.empty()) lock += "  " + settings;
-  add_row(out, style, "lock", lock);
-  add_row(
-      out, style, "workload",
-      fmt::format("{}, {}; resource {}: {}", scenario.workload,
-                  counted(static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0)),
-                          "client"),
-                  name_of(scenario.resource), meaning_of(scenario.resource)));
-  add_row(out, style, "faults", faults_text(outcome));
-  add_row(out, style, "run",
-          fmt::format("seed {}, {} s simulated, {}, {}, {}, digest {:016x}", scenario.seed,
-                      to_text(WorldTime(outcome.stats.simulated)),
-                      counted(outcome.stats.events, "event"),
-                      counted(outcome.stats.messages, "message"),
-                      counted(outcome.stats.holds, "hold"), outcome.digest));
-  if (!outcome.failure.empty()) add_row(out, style, "STOPPED", outcome.failure);
-  if (!outcome.gave_up.empty()) add_row(out, style, "GAVE UP", outcome.gave_up);
-  if (!outcome.diverged.empty()) add_row(out, style, "DIVERGED", outcome.diverged);
+std::string clients_text(const Scenario& scenario) {
+  return counted(static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0)), "client");
 }
 
-/// A program that does not start leaves every property open for the same reason.
-bool all_open_alike(const std::vector<Verdict>& verdicts) {
-  return verdicts.size() > 1 && std::ranges::all_of(verdicts, [&](const Verdict& verdict) {
-           return verdict.status == Status::unknown &&
-                  verdict.explanation == verdicts.front().explanation;
-         });
+std::string failed_check_text(const Verdict& verdict, bool decides, Detail detail) {
+  if (detail == Detail::full) return verdict.explanation;
+  const std::string label = violation_label(verdict.property);
+  return decides && verdict.at ? fmt::format("{} at {} s", label, to_text(*verdict.at)) : label;
 }
 
-void add_verdicts(std::string& out, const Outcome& outcome, bool colour) {
-  const AnsiStyle style(colour);
-  if (all_open_alike(outcome.verdicts)) {
-    out += fmt::format("\n  {}  all properties  {}\n", row_label(CheckResult::unknown, colour),
-                       wrapped(printable(outcome.verdicts.front().explanation), 27));
-    return;
-  }
-  std::size_t width = 0;
+std::vector<CheckRow> rows_of_run(const Outcome& outcome, const std::vector<std::string>& required,
+                                  Detail detail) {
+  std::vector<CheckRow> rows;
   for (const Verdict& verdict : outcome.verdicts) {
-    width = std::max(width, std::min(columns(printable(verdict.property)), widest_name));
-  }
-  for (const Question question : questions) {
-    bool first = true;
-    for (const Verdict& verdict : outcome.verdicts) {
-      if (question_of(verdict.property) != question) continue;
-      if (first) {
-        out += fmt::format("\n{}  {}\n", style.bold(name_of(question)), meaning_of(question));
-      }
-      first = false;
-      std::string text = printable(verdict.explanation);
-      if (!verdict.claimed && verdict.status != Status::holds && verdict.tested) {
-        text += text.empty() ? "(not promised)" : " (not promised by this lock)";
-      }
-      out += fmt::format("  {}  {}  {}\n", row_label(check_result(verdict), colour),
-                         padded(printable(verdict.property), width), wrapped(text, width + 13));
+    CheckRow row{verdict.property, check_result(verdict),
+                 decides_exit_code(verdict.property, verdict.claimed, required),
+                 verdict.explanation};
+    if (row.result == CheckResult::fail) row.text = failed_check_text(verdict, row.decides, detail);
+    if (!row.decides && (row.result == CheckResult::fail || row.result == CheckResult::unknown)) {
+      row.text += warning_suffix(required);
     }
+    rows.push_back(std::move(row));
   }
+  for (const std::string& name : required) {
+    if (std::ranges::find(rows, name, &CheckRow::property) != rows.end()) continue;
+    rows.push_back({name, CheckResult::not_tested, true, not_applicable_text(name)});
+  }
+  return rows;
 }
 
-std::string command(const TextOptions& options, const Advice& advice) {
-  return options.again.empty() ? "add " + advice.flag : options.again + " " + advice.flag;
+/// The first deciding check that neither passed nor failed, or null.
+const CheckRow* first_undecided(const std::vector<CheckRow>& rows, bool by_request) {
+  const auto found = std::ranges::find_if(rows, [&](const CheckRow& row) {
+    if (!row.decides || row.result == CheckResult::pass) return false;
+    return row.result == CheckResult::unknown || (by_request && row.result != CheckResult::fail);
+  });
+  return found == rows.end() ? nullptr : &*found;
 }
 
-void add_story(std::string& out, const AnsiStyle& style, const Story& story) {
-  out += style.bold(wrapped(printable(story.headline), 0)) + "\n\n";
-  std::size_t width = 0;
-  for (const StoryStep& step : story.steps) {
-    width = std::max(width, std::min(columns(printable(step.who)), widest_name));
-  }
-  for (const StoryStep& step : story.steps) {
-    out += fmt::format("  {:>9}  {}  {}", to_text(step.at), padded(printable(step.who), width),
-                       wrapped(printable(step.text), width + 15));
-    if (!step.mark.empty()) out += "  " + style.red("<- " + printable(step.mark));
-    out += '\n';
-  }
-  out += '\n';
-  if (!story.why.empty()) {
-    out += "  " + style.bold("why") + "  " + wrapped(printable(story.why), 7) + "\n";
-  }
-  if (!story.harm.empty()) {
-    out += "  " + style.green("but") + "  " + wrapped(printable(story.harm), 7) + "\n";
-  }
-}
+class RunText {
+ public:
+  RunText(const Outcome& outcome, const TextOptions& options, const RunNotes& notes)
+      : outcome_(outcome),
+        options_(options),
+        notes_(notes),
+        style_(options.colour),
+        answer_(answer_of(outcome, notes.required)),
+        rows_(rows_of_run(outcome, notes.required, options.detail)),
+        diagnosis_(diagnose(outcome)) {}
 
-void add_advice(std::string& out, const AnsiStyle& style, const Story& story,
-                const TextOptions& options) {
-  for (auto [label, known] : {std::pair("bug", options.bug), std::pair("fix", options.fix)}) {
-    std::ranges::replace(known, '\n', ' ');
-    if (!known.empty())
-      out += "  " + style.bold(label) + "  " + wrapped(printable(known), 7) + "\n";
+  std::string first_line() const {
+    return headline(answer_, subject_of(outcome_.scenario), result(), options_);
   }
-  for (const Advice& advice : story.advice) {
-    out += "  " + style.bold("try") + "  " + wrapped(printable(advice.text), 7) + "\n";
-    if (!advice.flag.empty()) out += "         " + printable(command(options, advice)) + "\n";
+
+  std::string brief_text() const {
+    const auto with = [&](const std::string& evidence, bool compact) {
+      return paragraphs(
+          {first_line(), reason(), explains() ? cause_text(*diagnosis_, colour()) : "", evidence,
+           explains() ? fix_text(diagnosis_->fix, colour()) : "", brief_checks(compact), coverage(),
+           warning_lines(doubts(), options_), reproduce_lines(options_), ending(!compact)});
+    };
+    const auto room = [&](bool compact) {
+      return max_brief_lines - std::min(count_lines(with("", compact)) + 1, max_brief_lines);
+    };
+    if (!explains()) return with("", room(false) == 0);
+    const std::size_t wanted = count_lines(evidence_text(diagnosis_->evidence, false));
+    const bool compact = room(false) < std::min(wanted, min_evidence_lines);
+    return with(evidence_text(diagnosis_->evidence, colour(), room(compact)), compact);
   }
-}
+
+  std::string full_text() const {
+    std::string background = notes_.background;
+    std::ranges::replace(background, '\n', ' ');
+    while (background.ends_with(' ')) background.pop_back();
+    return paragraphs({first_line(), reason(),
+                       diagnosis_ ? diagnosis_text(*diagnosis_, colour()) : "",
+                       field("Background", background), full_checks(), settings(),
+                       warning_lines(doubts(), options_), notes_.appendix,
+                       reproduce_lines(options_), ending(false)});
+  }
+
+ private:
+  bool colour() const { return options_.colour; }
+  bool explains() const { return diagnosis_ && answer_ != Answer::pass; }
+  bool ended_early() const { return !outcome_.failure.empty() || !outcome_.gave_up.empty(); }
+  bool by_request() const { return !notes_.required.empty(); }
+
+  std::string field(std::string_view label, std::string_view text) const {
+    return labelled(style_.bold(label), text, field_indent);
+  }
+
+  std::string result() const {
+    switch (answer_) {
+      case Answer::error: return "the run stopped because of an error in the code";
+      case Answer::unknown: return why_unknown();
+      case Answer::fail: return diagnosis_->result;
+      case Answer::warn: return diagnosis_->result + std::string(warning_reason(notes_.required));
+      case Answer::pass: break;
+    }
+    return by_request() ? listed(notes_.required) + " passed in this run"
+                        : "no violations found in this run";
+  }
+
+  std::string why_unknown() const {
+    if (!outcome_.diverged.empty()) return "two runs of the same scenario differ";
+    if (std::ranges::any_of(outcome_.program_errors, &ProgramError::fatal)) {
+      return "a program failed, so the run was not completed";
+    }
+    if (!outcome_.gave_up.empty()) return "the run gave up before its end";
+    const CheckRow* row = first_undecided(rows_, by_request());
+    if (row == nullptr) return "no safety property was tested";
+    if (row->result == CheckResult::metric) return row->property + " is only a metric";
+    return row->property +
+           (row->result == CheckResult::unknown ? " is inconclusive" : " was not tested");
+  }
+
+  /// Why the run did not end normally.
+  std::string reason() const {
+    constexpr std::size_t indent = 8;
+    std::string out = labelled(style_.bold("Error"), outcome_.failure, indent);
+    if (!outcome_.gave_up.empty()) {
+      out += labelled(style_.bold("Reason"), "The run " + outcome_.gave_up, indent);
+    }
+    return out + labelled(style_.bold("Reason"), outcome_.diverged, indent);
+  }
+
+  std::string brief_checks(bool compact) const {
+    std::vector<CheckRow> rows = rows_;
+    // The reason above applies to all inconclusive checks.
+    if (ended_early()) {
+      std::erase_if(rows, [](const CheckRow& row) { return row.result == CheckResult::unknown; });
+    }
+    return failed_checks(rows, colour(), compact);
+  }
+
+  std::string full_checks() const {
+    const auto is_like_first = [&](const Verdict& verdict) {
+      return verdict.status == Status::unknown &&
+             verdict.explanation == outcome_.verdicts.front().explanation;
+    };
+    // A program that does not start leaves all properties inconclusive for the same reason.
+    if (outcome_.verdicts.size() > 1 && std::ranges::all_of(outcome_.verdicts, is_like_first)) {
+      return failed_checks(
+          {{"all properties", CheckResult::unknown, true, outcome_.verdicts.front().explanation}},
+          colour(), false);
+    }
+    return all_checks(rows_, colour());
+  }
+
+  /// What a run without a failure did and did not test.
+  std::string coverage() const {
+    std::string out;
+    for (const CheckRow& row : rows_) {
+      if (!by_request() || !row.decides || row.result != CheckResult::not_tested) continue;
+      out += field("Required", row.property + " was " + row.text);
+    }
+    if (answer_ != Answer::pass) return out;
+    const std::vector<std::string> checks = untested_properties(outcome_.verdicts);
+    std::string untested = outcome_.scenario.faults.empty() ? "any fault" : "other faults";
+    untested += ", other seeds" + (checks.empty() ? "" : ", and these checks: " + listed(checks));
+    return field("Tested", fmt::format("{}, {}, {}", clients_text(outcome_.scenario),
+                                       counted(outcome_.stats.holds, "acquisition"),
+                                       faults_text(outcome_.scenario))) +
+           field("Not tested", untested) +
+           labelled_command(style_.bold("Next"), notes_.next, field_indent);
+  }
+
+  std::string settings() const {
+    const Scenario& scenario = outcome_.scenario;
+    const std::string values = brief(scenario.lock_settings);
+    return field("Lock", scenario.lock + (values.empty() ? "" : " ") + values) +
+           field("Workload", fmt::format("{}, {}", scenario.workload, clients_text(scenario))) +
+           field("Resource",
+                 fmt::format("{} ({}): {}", alias_of(scenario.resource), name_of(scenario.resource),
+                             meaning_of(scenario.resource))) +
+           field("Faults", faults_text(scenario)) +
+           field("Run", fmt::format("{} s simulated, {}, {}, {}",
+                                    to_text(WorldTime(outcome_.stats.simulated)),
+                                    counted(outcome_.stats.events, "event"),
+                                    counted(outcome_.stats.messages, "message"),
+                                    counted(outcome_.stats.holds, "acquisition"))) +
+           field("Digest", fmt::format("{:016x}", outcome_.digest));
+  }
+
+  /// Brief output reports a problem once, and omits doubts about a run that failed anyway.
+  std::vector<std::string> doubts() const {
+    const bool has_reason = explains() || ended_early() || !outcome_.diverged.empty();
+    if (options_.detail != Detail::full && has_reason) return program_warnings(outcome_);
+    return warnings(outcome_, false);
+  }
+
+  std::string ending(bool with_hint) const {
+    std::string out;
+    if (!notes_.note.empty()) out += labelled("", "note: " + notes_.note, 0);
+    out += exit_code_help(answer_, rows_, notes_.required, options_);
+    if (with_hint) {
+      out += options_.report.empty()
+                 ? "Add -v for all checks and settings, or -o DIR for an HTML timeline.\n"
+                 : "Add -v for all checks and settings.\n";
+    }
+    return out +
+           status_line(answer_, rows_, fmt::format("seed {}", outcome_.scenario.seed), options_);
+  }
+
+  const Outcome& outcome_;
+  const TextOptions& options_;
+  const RunNotes& notes_;
+  AnsiStyle style_;
+  Answer answer_;
+  std::vector<CheckRow> rows_;
+  std::optional<Diagnosis> diagnosis_;
+};
 
 }  // namespace
 
-std::string tell(const Outcome& outcome, const TextOptions& options) {
-  const AnsiStyle style(options.colour);
-  std::string out;
-  add_header(out, style, outcome);
-  add_verdicts(out, outcome, options.colour);
-  const auto story = first_violation(outcome);
-  if (story) {
-    out += '\n';
-    add_story(out, style, *story);
-    add_advice(out, style, *story, options);
+Answer answer_of(const Outcome& outcome, const std::vector<std::string>& required) {
+  if (!outcome.failure.empty()) return Answer::error;
+  if (!outcome.diverged.empty()) return Answer::unknown;
+  const std::vector<CheckRow> rows = rows_of_run(outcome, required, Detail::brief);
+  const auto fails = [](const CheckRow& row) {
+    return row.decides && row.result == CheckResult::fail;
+  };
+  if (std::ranges::any_of(rows, fails)) return Answer::fail;
+  const bool tested_nothing = required.empty() && !tested_safety(outcome.verdicts);
+  if (!outcome.gave_up.empty() || tested_nothing ||
+      first_undecided(rows, !required.empty()) != nullptr) {
+    return Answer::unknown;
   }
-  const auto doubts = warnings(outcome, false);
-  if (!doubts.empty()) out += '\n';
-  for (const std::string& doubt : doubts) {
-    out += style.yellow("warning") + "  " + wrapped(printable(doubt), 9) + "\n";
-  }
-  if (!options.replay.empty()) out += "\n  replay   " + printable(options.replay) + "\n";
-  return out;
+  return pass_or_warn(rows, required);
+}
+
+std::string tell(const Outcome& outcome, const TextOptions& options, const RunNotes& notes) {
+  const RunText run(outcome, options, notes);
+  if (options.detail == Detail::headline) return run.first_line();
+  return options.detail == Detail::brief ? run.brief_text() : run.full_text();
+}
+
+std::string tell_story(const Outcome& outcome) {
+  const std::optional<Diagnosis> diagnosis = diagnose(outcome);
+  if (!diagnosis) return "";
+  return paragraphs({cause_text(*diagnosis, false), evidence_text(diagnosis->evidence, false)});
+}
+
+std::string subject_of(const Scenario& scenario) {
+  const Settings& settings = scenario.lock_settings;
+  return settings.contains("command") ? settings.text("command") : scenario.lock;
 }
 
 Report text() {
   return {.name = "text",
-          .summary = "the outcome in sentences, for a terminal",
+          .summary = "the result, its cause and all checks, as plain text",
           .file_name = "report.txt",
           .write = [](const Outcome& outcome) { return tell(outcome, {}); }};
-}
-
-std::string tell_story(const Outcome& outcome) {
-  std::string out;
-  if (const auto story = first_violation(outcome)) add_story(out, AnsiStyle(false), *story);
-  return out;
 }
 
 }  // namespace lockstep::reports

@@ -1,25 +1,33 @@
 #pragma once
-// An outcome told on a terminal, in sentences.
+// The result of one run on the terminal.
 
 #include <string>
+#include <vector>
 
 #include "core/outcome.hpp"
+#include "reports/text/answer.hpp"
 
 namespace lockstep::reports {
 
-struct TextOptions {
-  bool colour = false;   // ANSI colours, for a terminal
-  std::string again{};   // the command that made this run; advice adds its flag to it
-  std::string replay{};  // the command that plays a saved run again
-  std::string bug{};     // what is known to lie under the violation of a saved scenario
-  std::string fix{};     // and what mends it
+/// What the command knows about a run besides its outcome.
+struct RunNotes {
+  std::vector<std::string> required{};  // --require
+  std::string background{};             // the history of a saved scenario's bug
+  std::string note{};                   // one sentence, shown above the last line
+  std::string next{};                   // a command to try after a pass
+  std::string appendix{};               // complete lines for the full output
 };
 
-/// What ran, what became of each property, the story of the first violation, and what the run did
-/// not test. Ends with a newline.
-std::string tell(const Outcome& outcome, const TextOptions& options);
+/// The overall result. A required property that did not pass or fail makes it `unknown`.
+Answer answer_of(const Outcome& outcome, const std::vector<std::string>& required);
 
-/// The story alone, without what may be tried: empty where nothing was violated.
+/// The result, the cause, the fix, the checks, and what the run did not test.
+std::string tell(const Outcome& outcome, const TextOptions& options, const RunNotes& notes = {});
+
+/// Only the cause and its evidence. Empty if nothing was violated.
 std::string tell_story(const Outcome& outcome);
+
+/// The name of the lock, or the command of a program.
+std::string subject_of(const Scenario& scenario);
 
 }  // namespace lockstep::reports

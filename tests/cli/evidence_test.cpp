@@ -20,10 +20,10 @@ class NoFalsePass : public ScratchFolder {
 };
 
 TEST_F(NoFalsePass, ALockWithoutTokensDoesNotPassTokenOrder) {
-  const Ran ran = lockstep_with({"run", "redis-setpx", "-o", path("out")});
+  const Ran ran = lockstep_with({"run", "redis-setpx", "-v", "-o", path("out")});
   EXPECT_EQ(ran.code, ExitCode::met);
   EXPECT_THAT(ran.out, testing::ContainsRegex("- +token-order +not tested: no fencing token"));
-  EXPECT_THAT(ran.out, testing::ContainsRegex("figure +bounded-wait"));
+  EXPECT_THAT(ran.out, testing::ContainsRegex("INFO +bounded-wait"));
   EXPECT_THAT(content(path("out/timeline.html")), testing::HasSubstr("Not tested: token-order"));
   const auto verdicts = nlohmann::json::parse(content(path("out/outcome.json")))["verdicts"];
   EXPECT_EQ(entry(verdicts, "token-order")["status"], "unknown");
@@ -33,8 +33,8 @@ TEST_F(NoFalsePass, ALockWithoutTokensDoesNotPassTokenOrder) {
 }
 
 TEST_F(NoFalsePass, ASweepAndItsCampaignGiveNoBoundForAnUntestedProperty) {
-  const Ran sweep = lockstep_with(
-      {"sweep", "redis-setpx", "--faults", "none", "--runs", "5", "--campaign", path("c.sqlite")});
+  const Ran sweep = lockstep_with({"sweep", "redis-setpx", "--faults", "none", "--runs", "5", "-v",
+                                   "--campaign", path("c.sqlite")});
   EXPECT_EQ(sweep.code, ExitCode::met);
   EXPECT_THAT(sweep.out, testing::ContainsRegex("token-order +not tested: [a-z ]+\n"));
   const Ran shown = lockstep_with({"campaign", path("c.sqlite"), "--json"});

@@ -20,11 +20,11 @@ TEST_F(Untested, ARunThatWasCutShortDoesNotSayThatNothingIsLost) {
 TEST_F(Untested, ASweepReportsRunsThatGaveUpInsteadOfARate) {
   const Ran some = lockstep_with(
       {"sweep", "etcd-mutex", "--faults", "gc-pause", "--runs", "30", "--max-events", "1200"});
-  EXPECT_THAT(some.out, testing::ContainsRegex("first at seed [0-9]+; [0-9]+ undecided"));
+  EXPECT_THAT(some.out, testing::ContainsRegex("first at seed [0-9]+; [0-9]+ inconclusive"));
   const Ran all = lockstep_with(
-      {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "10", "--max-events", "20"});
+      {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "10", "--max-events", "20", "-v"});
   EXPECT_THAT(all.out, HasSubstr("runs gave up"));
-  EXPECT_THAT(all.out, HasSubstr("held in 0 of 10 runs"));
+  EXPECT_THAT(all.out, HasSubstr("passed in 0 of 10 runs"));
 }
 
 TEST_F(Untested, TheSweepPageListsItsGapsAndShowsNoMetricAsAPass) {

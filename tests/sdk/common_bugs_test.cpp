@@ -66,7 +66,7 @@ TEST(Sweep, ListsTestedAndUntestedFaults) {
   const Said said = sweep("no-slip", 50);
   EXPECT_THAT(said.text, HasSubstr("tried     "));
   EXPECT_THAT(said.text, HasSubstr("client pause longer than the lease"));
-  EXPECT_THAT(said.text, HasSubstr("untested  what locks of its kind do not bear: server restart"));
+  EXPECT_THAT(said.text, HasSubstr("Not tested  server state loss"));
 }
 
 TEST(Sweep, WarnsThatShortWorkNeverNeedsARenewal) {

@@ -12,6 +12,7 @@ namespace lockstep {
 namespace {
 
 namespace fs = std::filesystem;
+using testing::ContainsRegex;
 using testing::HasSubstr;
 
 /// Everything is typed in a folder of its own, where `lockstep` is found by its name.
@@ -39,12 +40,14 @@ class Pasted : public testing::Test {
 
   bool exists(const std::string& name) const { return fs::exists(folder_ / name); }
 
-  /// What stands behind the words, up to the end of the line.
+  /// What stands behind the words, up to the end of the line and its continuations.
   static std::string after(const std::string& words, const std::string& text) {
     const std::size_t at = text.find(words);
     if (at == std::string::npos) return "exit 99  # there is no " + words;
     const std::size_t from = at + words.size();
-    return text.substr(from, text.find('\n', from) - from);
+    std::size_t end = text.find('\n', from);
+    while (end != std::string::npos && text[end - 1] == '\\') end = text.find('\n', end + 1);
+    return text.substr(from, end - from);
   }
 
   /// The command in the failure of one property.
@@ -64,27 +67,27 @@ class PastedOf : public Pasted, public testing::WithParamInterface<std::string> 
 TEST_P(PastedOf, SeeOneAndJUnitsCommandsShowTheViolation) {
   const std::string sweep =
       "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 --strategy " + GetParam();
-  const Said swept = type(sweep + " --junit junit.xml -q");
+  const Said swept = type(sweep + " --junit junit.xml");
   EXPECT_EQ(swept.code, 1) << swept.text;
-  const Said first = type(after("see one   ", swept.text));
+  const Said first = type(after("Reproduce  ", swept.text));
   EXPECT_EQ(first.code, 1) << first.text;
-  EXPECT_THAT(first.text, HasSubstr("FAIL     belief-exclusion"));
+  EXPECT_THAT(first.text, ContainsRegex("FAIL +belief-exclusion"));
   const Said of_one = type(command_in(content("junit.xml"), "belief-exclusion"));
   EXPECT_EQ(of_one.code, 1) << of_one.text;
-  EXPECT_THAT(of_one.text, HasSubstr("FAIL     belief-exclusion"));
+  EXPECT_THAT(of_one.text, ContainsRegex("FAIL +belief-exclusion"));
 }
 
 TEST_P(PastedOf, WhatWasKeptIsShownFromWhereItIs) {
   const Said swept = type(
-      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 -q -o "
+      "lockstep sweep redis-setpx --faults gc-pause -d 30s --runs 12 -o "
       "'my runs' --junit junit.xml --strategy " +
       GetParam());
   EXPECT_EQ(swept.code, 1) << swept.text;
   for (const std::string& command :
-       {after("see one   ", swept.text), command_in(content("junit.xml"), "belief-exclusion")}) {
+       {after("Reproduce  ", swept.text), command_in(content("junit.xml"), "belief-exclusion")}) {
     const Said seen = type(command);
     EXPECT_EQ(seen.code, 1) << command << "\n" << seen.text;
-    EXPECT_THAT(seen.text, HasSubstr("FAIL     belief-exclusion")) << command;
+    EXPECT_THAT(seen.text, ContainsRegex("FAIL +belief-exclusion")) << command;
   }
   EXPECT_FALSE(exists("out"));
 }
@@ -94,12 +97,12 @@ INSTANTIATE_TEST_SUITE_P(Each, PastedOf, testing::Values("swarm", "random", "tar
 
 TEST_F(Pasted, APartOfALearningSweepIsThatPart) {
   const Said swept = type(
-      "lockstep sweep redis-setpx --faults gc-pause -d 20s --runs 24 -q "
+      "lockstep sweep redis-setpx --faults gc-pause -d 20s --runs 24 "
       "--strategy targeted --shard 2/2");
   EXPECT_EQ(swept.code, 1) << swept.text;
-  const Said seen = type(after("see one   ", swept.text));
+  const Said seen = type(after("Reproduce  ", swept.text));
   EXPECT_EQ(seen.code, 1) << seen.text;
-  EXPECT_THAT(seen.text, HasSubstr("FAIL     belief-exclusion"));
+  EXPECT_THAT(seen.text, ContainsRegex("FAIL +belief-exclusion"));
 }
 
 TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
@@ -111,7 +114,7 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
   EXPECT_EQ(small.code, 0) << small.text;
   const Said one = type(after("see one      ", told.text));
   EXPECT_EQ(one.code, 1) << one.text;
-  EXPECT_THAT(one.text, HasSubstr("FAIL     belief-exclusion"));
+  EXPECT_THAT(one.text, ContainsRegex("FAIL +belief-exclusion"));
   EXPECT_FALSE(exists("PWNED"));
   for (const char* label : {"make small   ", "see one      "}) {
     EXPECT_THAT(after(label, told.text), testing::StartsWith("lockstep campaign " + name));
@@ -120,10 +123,9 @@ TEST_F(Pasted, NamesThatAShellReadsAreQuoted) {
 
 TEST_F(Pasted, ARunIsReplayedFromAFolderOfTwoWords) {
   const Said run = type("lockstep run redis-setpx --faults gc-pause -o 'my run'");
-  const Said replayed = type(after("replay   ", run.text));
-  EXPECT_EQ(replayed.code, 0) << run.text << replayed.text;
-  const Said told = type("lockstep explain 'my run'");
-  EXPECT_EQ(type(after("replay   ", told.text)).code, 0) << told.text;
+  const Said told = type(after("Reproduce  ", run.text));
+  EXPECT_EQ(told.code, run.code) << run.text << told.text;
+  EXPECT_EQ(type(after("Reproduce  ", told.text)).code, 0) << told.text;
 }
 
 TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
@@ -133,9 +135,9 @@ TEST_F(Pasted, WhatIsNotViolatedIsLookedForUnderTheSameCircumstances) {
     EXPECT_EQ(refused.code, 65) << refused.text;
     const std::string command = after("look for one with faults: ", refused.text);
     EXPECT_THAT(command, HasSubstr("--faults ")) << refused.text;
-    const Said found = type(command + " -n 5");
+    const Said found = type(command + " -n 5 -v");
     EXPECT_LE(found.code, 1) << found.text;
-    EXPECT_THAT(found.text, HasSubstr("redis-setpx inventory, RP2")) << found.text;
+    EXPECT_THAT(found.text, HasSubstr("inventory workload, 3 clients, fence-all")) << found.text;
   }
 }
 

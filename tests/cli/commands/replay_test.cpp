@@ -13,7 +13,7 @@ class Replay : public ScratchFolder {
   std::string saved() {
     const Ran ran = lockstep_with(
         {"run", "redis-setpx", "--faults", "gc-pause", "--duration", "20s", "-o", path("run")});
-    EXPECT_EQ(ran.err, "kept in " + path("run") + "\n");
+    EXPECT_EQ(ran.err, "");
     return path("run");
   }
 

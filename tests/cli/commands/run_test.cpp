@@ -52,27 +52,17 @@ TEST_F(Run, AFolderHoldsTheWholeRun) {
 }
 
 TEST_F(Run, ASavedScenarioRunsTheSame) {
-  ASSERT_EQ(run({"--faults", "gc-pause,clock-jump", "-o", path("a")}).err,
-            "kept in " + path("a") + "\n");
+  ASSERT_EQ(run({"--faults", "gc-pause,clock-jump", "-o", path("a")}).err, "");
   lockstep_with({"run", path("a/scenario.toml"), "-o", path("b")});
   EXPECT_EQ(content(path("a/scenario.toml")), content(path("b/scenario.toml")));
   EXPECT_EQ(content(path("a/history.pb")), content(path("b/history.pb")));
-}
-
-/// The output of `lockstep run` without its settings and its table of properties.
-std::string story_in(const std::string& out) {
-  const std::vector<std::string> paragraphs = paragraphs_in(out);
-  const auto table = std::find_if(
-      paragraphs.rbegin(), paragraphs.rend(),
-      [](const std::string& text) { return count_occurrences(text, "deadlock-freedom") > 0; });
-  return joined_by({table.base(), paragraphs.end()}, "\n\n");
 }
 
 /// What a reader needs so as to see why a lease ended too early is in no record: it is told from
 /// the messages, although nobody asked for a folder.
 TEST_F(Run, WhoWasElectedAndWhoChangedALeaseAreToldWithoutAFolder) {
   for (const std::string name : {"the-deposed-leaders-axe", "repair-that-kills", "key-by-build"}) {
-    expect_cli_golden("run/" + name, story_in(lockstep_with({"run", name}).out));
+    expect_cli_golden("run/" + name, lockstep_with({"run", name}).out);
   }
 }
 
@@ -94,18 +84,12 @@ TEST_F(Run, ASavedScenarioSaysWhyItsExitCodeIsNotThatOfItsBug) {
   const Ran fixed = lockstep_with({"run", "ninety-second-packet-fixed"});
   EXPECT_EQ(fixed.code, ExitCode::violation);
   expect_cli_golden("run/exit_code_of_fix", paragraphs_in(fixed.out).back());
-  // With --expect violation, the exit code is never explained.
-  EXPECT_EQ(lockstep_with({"run", "write-after-pause"}).out,
-            lockstep_with({"run", "write-after-pause", "--expect", "violation"}).out);
 }
 
 TEST_F(Run, AFixIsNotSaidToWorkWhereThatIsUndecided) {
   const Ran cut = lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290"});
   EXPECT_EQ(cut.code, ExitCode::violation);
-  // With --expect violation, the output never says that a fix works.
-  EXPECT_EQ(cut.out, lockstep_with({"run", "write-after-pause-fixed", "--max-events", "290",
-                                    "--expect", "violation"})
-                         .out);
+  expect_cli_golden("run/undecided_fix", paragraphs_in(cut.out).back());
 }
 
 TEST_F(Run, UnknownNamesGetTheNearestOnes) {

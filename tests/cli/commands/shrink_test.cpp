@@ -22,7 +22,7 @@ TEST_F(ShrinkVerb, ASavedBugIsToldMinimalWithItsThresholds) {
 
 TEST_F(ShrinkVerb, TheSecondClientOfASemaphoreGoesWithItsPermit) {
   EXPECT_THAT(lockstep_with({"shrink", "semaphore-leak"}).out,
-              HasSubstr("shrunk    1 client, 1 fault"));
+              HasSubstr("Shrunk      1 client, 1 fault"));
 }
 
 TEST_F(ShrinkVerb, WhatViolatesNothingCannotBeShrunk) {
@@ -42,7 +42,7 @@ TEST_F(ShrinkVerb, ASweepHandsBackTheSmallest) {
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(content(path("found/shrink.json")), HasSubstr("\"minimal\": true"));
   EXPECT_THAT(content(path("found/scenario.toml")), HasSubstr("clients = 2"));
-  EXPECT_THAT(ran.out, HasSubstr(" per million holds ("));
+  EXPECT_THAT(ran.out, HasSubstr("Minimal case: 2 clients"));
 }
 
 TEST(CompareVerb, ShowsWhatFencingDoesForTheSameSeeds) {

@@ -173,13 +173,11 @@ TEST_F(Pages, TheMatrixSummarizesItsLocksAndExplainsOnlyTheCodesItShows) {
 
 TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
   const std::string name = "money-vanishes-politely";
-  for (const Ran& ran :
-       {lockstep_with({"run", name, "-o", path("out")}), lockstep_with({"explain", name}),
-        lockstep_with({"explain", path("out")})}) {
-    for (const char* told : {"  why  A section was cut", "\n  bug  ", "\n  fix  "}) {
-      EXPECT_THAT(ran.out, HasSubstr(told));
-    }
-  }
+  const auto cause_in = [](const Ran& ran) { return paragraphs_in(ran.out).at(1); };
+  const std::string cause = cause_in(lockstep_with({"run", name, "-o", path("out")}));
+  EXPECT_THAT(cause, testing::StartsWith("Cause"));
+  EXPECT_EQ(cause_in(lockstep_with({"explain", name})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"explain", path("out")})), cause);
 }
 
 TEST_F(Pages, ShowThatAClientLostOneLockWhileWaitingForAnother) {

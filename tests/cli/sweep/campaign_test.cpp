@@ -91,13 +91,15 @@ TEST_F(Campaigns, WhatIsMissingIsDoneOnResume) {
 
 TEST_F(Campaigns, AResumedSweepTellsOfItsOwnSpeedAndOfAllSeeds) {
   sweep("a.sqlite");
-  const Ran again = sweep("a.sqlite", {"--resume"});
-  EXPECT_THAT(again.out, HasSubstr("60 runs, seeds 1 to 60, "));
-  EXPECT_THAT(again.out, HasSubstr("; 0 of them now, in "));
-  EXPECT_THAT(again.out, HasSubstr(": 0 runs/s"));
-  const Ran part = sweep("a.sqlite", {"--resume", "--runs", "64", "--shard", "2/2"});
-  EXPECT_THAT(part.out, HasSubstr("62 runs, seeds 1 to 64, "));
-  EXPECT_EQ(first_line(part.out), first_line(again.out)) << "the totals are not those of one shard";
+  const Ran again = sweep("a.sqlite", {"--resume", "-v"});
+  EXPECT_THAT(again.out, HasSubstr("seeds 1-60, "));
+  EXPECT_THAT(again.out, HasSubstr(" 0 runs/s; 60 ran earlier"));
+  const Ran part = sweep("a.sqlite", {"--resume", "--runs", "64", "--shard", "2/2", "-v"});
+  EXPECT_THAT(first_line(part.out), HasSubstr("of 62 runs"));
+  EXPECT_THAT(part.out, HasSubstr("seeds 1-64, "));
+  EXPECT_EQ(substrings_between(part.out, "\nScenario", "\n"),
+            substrings_between(again.out, "\nScenario", "\n"))
+      << "the totals are not those of one shard";
 }
 
 TEST_F(Campaigns, ARunThatGaveUpIsNoBugAndIsTold) {

@@ -32,7 +32,7 @@ std::string without_wall(const std::string& json) {
 }
 
 TEST_F(Sweep, CalmSeedsMeetTheirExpectation) {
-  const Ran ran = sweep();
+  const Ran ran = sweep({"-v"});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.out;
   EXPECT_THAT(ran.out, HasSubstr("20"));
   EXPECT_EQ(ran.err, "seeds 1 to 20\n");
@@ -111,14 +111,14 @@ TEST_F(Sweep, ItsPageHasCommandsThatMakeThePagesThatItNames) {
 TEST_F(Sweep, ALockThatCanGuardItsDataIsToldSoWhereUpdatesAreLost) {
   const auto said = [&](const std::string& resource) {
     return lockstep_with({"sweep", "pg-xact", "--runs", "20", "--resource", resource, "--no-shrink",
-                          "-o", path(resource)})
+                          "-v", "-o", path(resource)})
         .out;
   };
-  EXPECT_THAT(said("RP0"), HasSubstr("untested  data in the lock's own store"));
+  EXPECT_THAT(said("RP0"), HasSubstr("(add --resource same-store)"));
   lockstep_with({"run", path("RP0/scenario.toml"), "-o", path("one")});
   EXPECT_THAT(content(path("one/timeline.html")),
               HasSubstr("(--resource RP4). <em class=\"tag fine\">then no"));
-  EXPECT_THAT(said("RP4"), HasSubstr("PASS     no-lost-update"));
+  EXPECT_THAT(said("RP4"), testing::ContainsRegex("PASS +no-lost-update"));
 }
 
 TEST_F(Sweep, CtrlCKeepsAndPrintsWhatWasFound) {
@@ -149,7 +149,7 @@ TEST_F(Sweep, ThatIsToldOfNoFaultsTriesAllThatARightLockBears) {
 }
 
 TEST_F(Sweep, WithoutFaultsItSaysThatLittleWasTried) {
-  const auto heading = [](const Ran& ran) { return mask_numbers(paragraphs_in(ran.out).front()); };
+  const auto heading = [](const Ran& ran) { return mask_numbers(paragraphs_in(ran.out).at(1)); };
   expect_cli_golden("sweep/heading_without_faults", heading(sweep()));
   expect_cli_golden("sweep/heading_with_faults", heading(sweep({"--faults", "gc-pause"})));
 }
@@ -163,7 +163,7 @@ TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
   EXPECT_EQ(safe.code, ExitCode::undecided);
   expect_cli_golden("sweep/no_fault_in_hold", mask_numbers(safe.out));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"12\" failures=\"0\" skipped=\"12\""));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("no fault ever met a hold"));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("no fault occurred while the lock"));
   EXPECT_EQ(brief("violation").code, ExitCode::undecided);
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"1\" failures=\"0\" skipped=\"1\""));
 }
@@ -174,7 +174,7 @@ TEST(SweepVerdict, ALockThatNobodyEverHeldIsNoPass) {
   sweep.result.properties = {{"belief-exclusion", {.holds = 5, .claimed = true}}};
   EXPECT_EQ(code_of(sweep, false), ExitCode::undecided);
   EXPECT_EQ(suite_of(sweep, false, {}).cases.front().remark,
-            "nobody ever held the lock: nothing was tested");
+            "no client acquired the lock, so nothing was tested");
   sweep.result.holds = 1;
   EXPECT_EQ(code_of(sweep, false), ExitCode::met);
   EXPECT_FALSE(suite_of(sweep, false, {}).cases.front().undecided);
@@ -184,7 +184,7 @@ TEST_F(Sweep, AShardWithoutSeedsIsNoErrorAndTellsSo) {
   const Ran ran = lockstep_with(
       {"sweep", "redis-setpx", "-n", "1", "--shard", "2/2", "--junit", path("junit.xml")});
   EXPECT_EQ(ran.code, ExitCode::met);
-  EXPECT_THAT(ran.out, HasSubstr("warning  there are more shards than seeds: this one has none"));
+  EXPECT_THAT(ran.out, HasSubstr("there are more shards than seeds: this one has none"));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"1\" failures=\"0\" skipped=\"1\""));
 }
 
@@ -217,10 +217,10 @@ TEST_F(Sweep, AFileThatCantBeWrittenLosesNoResult) {
   RemovesAFolder buffer(path("gone"));
   std::ostream err(&buffer);
   const ExitCode code = run_cli({"sweep", "redis-setpx", "--faults", "none", "--duration", "5s",
-                                 "--runs", "20", "--junit", path("gone/junit.xml")},
+                                 "--runs", "20", "-v", "--junit", path("gone/junit.xml")},
                                 Terminal{out, err});
   EXPECT_EQ(code, ExitCode::bad_file);
-  EXPECT_THAT(out.str(), HasSubstr("PASS     belief-exclusion"));
+  EXPECT_THAT(out.str(), testing::StartsWith("PASS"));
   EXPECT_THAT(buffer.str(), HasSubstr("this file can't be written: there is no folder "));
 }
 

@@ -23,7 +23,7 @@ CampaignPage campaign() {
                 .properties = {{.property = "belief-exclusion", .violated = 31, .first_seed = 7},
                                {.property = "no-lost-update", .holds = 190, .violated = 10},
                                {.property = "service-exclusion", .holds = 200}}};
-  page.failures = {{.pattern = "belief-exclusion: pause>expiry>grant>belief",
+  page.failures = {{.property = "belief-exclusion",
                     .runs = 31,
                     .seed = 7,
                     .clients = 2,
@@ -69,21 +69,28 @@ TEST(CampaignPage, AnUntestedSweepIsNotAPass) {
   page.sweep.properties = {{.property = "service-exclusion", .holds = 200}};
   EXPECT_THAT(badge_classes(page), ElementsAre("fine"));
   const std::string passed = lead_paragraph(page);
-  page.sweep.untested = "no fault ever met a hold: nothing was tested";
+  page.sweep.untested = "no fault occurred while the lock was held";
   EXPECT_THAT(badge_classes(page), ElementsAre("open"));
   expect_golden("reports/campaign/passed_and_untested", passed + lead_paragraph(page));
 }
 
-TEST(CampaignPage, ShowsTheEventsThatLedToAFailure) {
-  const std::string page = campaign_page(campaign());
-  EXPECT_THAT(page, HasSubstr("pause → expiry → grant → belief"));
-  EXPECT_THAT(page, HasSubstr("<a href=\"failure.1.html\">"));
+TEST(CampaignPage, MergesFailuresWithTheSameTitleAndSortsThemByDamage) {
+  CampaignPage page = campaign();
+  const auto failure = [](const std::string& title, Severity severity, std::uint64_t runs) {
+    return CampaignFailure{.runs = runs,
+                           .diagnosis = Diagnosis{.severity = severity, .title = title}};
+  };
+  page.failures = {failure("Crash", Severity::stuck, 50), failure("Pause", Severity::warning, 7),
+                   failure("Pause", Severity::harm, 2)};
+  const std::string table = all_between(campaign_page(page), "causes\">", "</table>").at(0);
+  EXPECT_THAT(all_between(table, "<th scope=\"row\">", "</th>"), ElementsAre("Pause", "Crash"));
+  EXPECT_THAT(all_between(table, "</td>\n<td>", "</td>"), ElementsAre("9", "50"));
 }
 
 TEST(CampaignPage, LinksOnlyToPagesThatExist) {
   const std::string page = campaign_page(campaign());
   EXPECT_THAT(page, HasSubstr("<code>failure.1.odds/odds.html</code>"));
-  EXPECT_THAT(all_between(page, "href=\"", "\""), ElementsAre("failure.1.html"));
+  EXPECT_THAT(all_between(page, "href=\"", "\""), testing::Each("failure.1.html"));
 }
 
 }  // namespace

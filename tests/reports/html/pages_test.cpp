@@ -36,8 +36,15 @@ std::string sample_campaign_page(const std::string& s) {
           {.property = "token-order", .unknown = 20, .not_tested = 20, .why_not_tested = s}}};
   page.drawn = s;
   page.failures = {
-      {.pattern = s + ": pause>expiry", .timeline = s, .scenario = s, .commands = {{s, s, s}}},
-      {.pattern = "no-lost-update: crash", .promised = false}};
+      {.property = s,
+       .runs = 3,
+       .timeline = s,
+       .scenario = s,
+       .commands = {{s, s, s}},
+       .diagnosis =
+           Diagnosis{.title = s, .result = s, .cause = s, .fix = {.text = s, .command = s}}},
+      {.error = s, .runs = 1},
+      {.property = "no-lost-update", .promised = false, .runs = 1}};
   return campaign_page(page);
 }
 

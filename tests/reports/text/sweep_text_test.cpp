@@ -28,28 +28,30 @@ SweepSummary summary() {
 
 TEST(SweepText, CountsEachPropertyAndNamesTheFirstSeed) {
   expect_golden("reports/sweep/failing",
-                tell(summary(), false, "lockstep run redis-setpx --seed 7"));
+                tell(summary(), {.reproduce = "lockstep run redis-setpx --seed 7"}));
 }
 
 TEST(SweepText, OneUndecidedRunIsNoPass) {
-  const std::string text = tell(summary(), false);
-  EXPECT_THAT(text, HasSubstr("UNKNOWN  deadlock-freedom"));
-  EXPECT_THAT(text, HasSubstr("UNKNOWN is never a pass"));
+  SweepSummary sweep = summary();
+  sweep.properties = {{.property = "deadlock-freedom", .holds = 1999, .unknown = 1, .open = 1}};
+  EXPECT_EQ(answer_of(sweep), Answer::unknown);
+  expect_golden("reports/sweep/inconclusive", tell(sweep, {.detail = Detail::brief}));
 }
 
 TEST(SweepText, RunsWhoseFaultsMetNoHoldTestedNothing) {
   SweepSummary sweep = summary();
-  EXPECT_THAT(tell(sweep, false), HasSubstr("in 500 of 2,000 runs no fault met a hold"));
+  const std::size_t doubts_before = doubts(sweep).size();
   sweep.overlapping_runs = 2000;
-  expect_golden("reports/sweep/all_runs_overlap", tell(sweep, false));
+  EXPECT_EQ(doubts(sweep).size(), doubts_before - 1);
+  expect_golden("reports/sweep/all_runs_overlap", tell(sweep, {}));
 }
 
 TEST(SweepText, WhatWasNotTestedIsNoPass) {
   SweepSummary sweep = summary();
-  sweep.untested = "no fault ever met a hold: nothing was tested";
+  sweep.untested = "no fault occurred while the lock was held";
   EXPECT_EQ(result_of(sweep.properties[0], sweep), CheckResult::fail);
   EXPECT_EQ(result_of(sweep.properties[1], sweep), CheckResult::unknown);
-  expect_golden("reports/sweep/untested", tell(sweep, false));
+  expect_golden("reports/sweep/untested", tell(sweep, {}));
 }
 
 TEST(SweepText, NoTimeAtAllIsNoDivisionByZero) {
@@ -74,9 +76,11 @@ TEST(OddsPage, NamesTheJumpInWordsAndInThePicture) {
               HasSubstr("It became likely at 3.000 s: <b>client-1 &lt;b&gt;paused&lt;/b&gt;</b>."
                         " Before, it was 5 % (0.6 to 17 %); after, 98 % (87 to 100 %)."));
   EXPECT_THAT(page, HasSubstr("<tr class=\"rise\"><td>\u25c6 jump</td><td class=\"n\">3.000</td>"));
-  EXPECT_THAT(page,
-              HasSubstr("role=\"img\" aria-label=\"Chance of belief-exclusion from 0.000 s to "
-                        "9.000 s. It rises from 5 % (0.6 to 17 %) to 98 % (87 to 100 %)"));
+  EXPECT_THAT(
+      page,
+      HasSubstr(
+          "role=\"img\" aria-label=\"Chance that belief-exclusion is violated, from 0.000 s to "
+          "9.000 s. It rises from 5 % (0.6 to 17 %) to 98 % (87 to 100 %)"));
   EXPECT_EQ(count_of(page, "client-1 &lt;b&gt;paused"), count_of(page, "client-1 "));
 }
 

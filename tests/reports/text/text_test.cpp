@@ -29,8 +29,7 @@ void expect_in_order(const std::string& text, const std::vector<std::string>& pa
 }
 
 TEST(Text, TheStoryNamesPauseExpirySecondGrantAndStaleWriteInThatOrder) {
-  expect_golden("reports/text/pause",
-                tell(story_outcome(), {.again = "lockstep run redis-setpx --seed 42"}));
+  expect_golden("reports/text/pause", tell(story_outcome(), {}));
 }
 
 TEST(Text, ARefusedWriteIsNoLostUpdate) {
@@ -38,11 +37,10 @@ TEST(Text, ARefusedWriteIsNoLostUpdate) {
 }
 
 TEST(Text, BeliefServiceAndEffectAreToldApart) {
-  expect_in_order(tell(story_outcome(), {}),
-                  {"belief  what the clients believed", "FAIL     belief-exclusion",
-                   "service  what the lock service granted", "PASS     service-exclusion",
-                   "effect  what the resource accepted", "FAIL     effect-exclusion", "progress",
-                   "UNKNOWN  deadlock-freedom"});
+  expect_in_order(
+      tell(story_outcome(), {}),
+      {"Clients' view", "FAIL     belief-exclusion", "Lock service", "PASS     service-exclusion",
+       "Protected resource", "effect-exclusion", "Progress", "UNKNOWN  deadlock-freedom"});
 }
 
 TEST(Text, AFigureIsNoPassEither) {
@@ -53,7 +51,7 @@ TEST(Text, AFigureIsNoPassEither) {
   figure.claimed = false;
   figure.explanation = "client-1 believed for 3 s after its lease had expired";
   outcome.verdicts = {figure};
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("figure   loss-detection  client-1 believed for 3 s"));
+  EXPECT_THAT(tell(outcome, {}), HasSubstr("INFO  loss-detection  client-1 believed for 3 s"));
 }
 
 TEST(Text, UnknownIsNeverAPass) {
@@ -85,7 +83,7 @@ TEST(Text, ARunWithoutAHoldSaysNothingAboutExclusion) {
 TEST(Text, ARunThatEndedEarlyIsNeverSilent) {
   Outcome outcome = story_outcome();
   outcome.failure = "assertion in redis-setpx";
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("STOPPED    assertion in redis-setpx"));
+  EXPECT_THAT(tell(outcome, {}), HasSubstr("Error   assertion in redis-setpx"));
 }
 
 TEST(Text, AViolationWithoutTwoHoldsIsToldByItsWitness) {

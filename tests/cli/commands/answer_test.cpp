@@ -1,0 +1,231 @@
+// The output of run, sweep and demo: the result comes first, and agrees with the exit code.
+#include "cli/input/saved_scenarios.hpp"
+#include "reports/wording/plain.hpp"
+#include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+using Words = std::vector<std::string>;
+
+Words operator+(Words words, const Words& more) {
+  words.insert(words.end(), more.begin(), more.end());
+  return words;
+}
+
+const Words redlock_sweep = {"sweep", "redlock", "--faults", "gc-pause", "--runs", "10"};
+const Words fenced_sweep = {"sweep",    "redis-fence-atomic", "--resource", "fence-all",
+                            "--faults", "gc-pause",           "--runs",     "10"};
+const Words require_no_loss = {"--require", "no-lost-update"};
+
+class AnswerFirst : public ScratchFolder {
+ protected:
+  /// The output with "DIR" for the scratch directory, which may have a long name.
+  static Words lines_of(const Ran& ran) {
+    Words lines = split_at(joined_by(split_at(ran.out, scratch_folder().string()), "DIR"), "\n");
+    lines.pop_back();
+    return lines;
+  }
+
+  static void expect_one_screen(const Ran& ran) {
+    const Words lines = lines_of(ran);
+    ASSERT_FALSE(lines.empty()) << ran.err;
+    EXPECT_LE(lines.size(), 25U) << ran.out;
+    for (const std::string& line : lines) EXPECT_LE(reports::columns(line), 80U) << line;
+    const std::string status = split_at(lines.front(), "  ").front();
+    EXPECT_THAT(status, testing::AnyOf("PASS", "WARN", "FAIL", "UNKNOWN"));
+    EXPECT_THAT(lines.back(), StartsWith(status + " "));
+    EXPECT_THAT(lines.back(), HasSubstr("(exit " + std::to_string(static_cast<int>(ran.code))));
+  }
+
+  static void expect_answer(const Words& args, const std::string& status, ExitCode code) {
+    const Ran ran = lockstep_with(args);
+    EXPECT_EQ(ran.code, code) << ran.out << ran.err;
+    EXPECT_THAT(ran.out, StartsWith(status + "  "));
+    expect_one_screen(ran);
+  }
+
+  /// Leaves out the wall-clock time at the end of a sweep's output.
+  static std::string without_time(const Ran& ran) { return ran.out.substr(0, ran.out.rfind(", ")); }
+
+  static std::string cause_in(const Ran& ran) {
+    const Words causes = substrings_between(ran.out + "\n", "\nCause  ", "\n\n");
+    EXPECT_EQ(causes.size(), 1U) << ran.out;
+    return causes.empty() ? "" : causes.front();
+  }
+};
+
+TEST_F(AnswerFirst, AFailingRun) {
+  const Ran ran = lockstep_with({"run", "write-after-pause"});
+  expect_one_screen(ran);
+  expect_cli_golden("answer/failing_run", ran.out);
+}
+
+TEST_F(AnswerFirst, APassingRun) {
+  const Ran ran = lockstep_with({"run", "redis-setpx"});
+  expect_one_screen(ran);
+  expect_cli_golden("answer/passing_run", ran.out);
+}
+
+TEST_F(AnswerFirst, APassingSweep) {
+  const Ran ran =
+      lockstep_with({"sweep", "redis-setpx-lease", "--resource", "same-store", "--runs", "200"});
+  expect_one_screen(ran);
+  EXPECT_EQ(ran.err, "");
+  expect_cli_golden("answer/passing_sweep", without_time(ran));
+}
+
+TEST_F(AnswerFirst, AFailingSweep) {
+  const Ran ran = lockstep_with(
+      {"sweep", "redis-setpx", "--faults", "gc-pause", "--runs", "200", "-o", path("out")});
+  expect_one_screen(ran);
+  EXPECT_EQ(ran.err, "");
+  expect_cli_golden("answer/failing_sweep", without_time(ran));
+}
+
+TEST_F(AnswerFirst, TheDemo) {
+  const Ran ran = lockstep_with({"demo", "-o", path("demo")});
+  expect_one_screen(ran);
+  expect_cli_golden("answer/demo", ran.out);
+}
+
+TEST_F(AnswerFirst, EverySavedScenarioFitsOnOneScreen) {
+  for (const NamedScenario& saved : named_scenarios()) {
+    SCOPED_TRACE(saved.name);
+    expect_one_screen(lockstep_with({"run", saved.name}));
+  }
+}
+
+TEST_F(AnswerFirst, QuietPrintsTheFirstLineAndVerbosePrintsTheDigest) {
+  for (const Words& args : {Words{"run", "write-after-pause"}, redlock_sweep, fenced_sweep,
+                            Words{"demo", "-o", path("demo")}}) {
+    const Ran brief = lockstep_with(args);
+    const Ran quiet = lockstep_with(args + Words{"-q"});
+    const Ran verbose = lockstep_with(args + Words{"-v"});
+    EXPECT_EQ(quiet.out + quiet.err, first_line(brief.out) + "\n");
+    EXPECT_EQ(first_line(verbose.out), first_line(brief.out));
+    EXPECT_THAT(verbose.out, HasSubstr("\nDigest "));
+    EXPECT_THAT(brief.out, Not(HasSubstr("service-exclusion")));
+    EXPECT_THAT(verbose.out, HasSubstr("service-exclusion"));
+    EXPECT_EQ(quiet.code, brief.code);
+    EXPECT_EQ(verbose.code, brief.code);
+  }
+}
+
+TEST_F(AnswerFirst, LostUpdatesThatExitWith0AreAWarning) {
+  expect_answer(redlock_sweep, "WARN", ExitCode::met);
+  expect_answer(redlock_sweep + require_no_loss, "FAIL", ExitCode::violation);
+  expect_cli_golden("answer/warning_sweep", without_time(lockstep_with(redlock_sweep)));
+}
+
+TEST_F(AnswerFirst, AFailureWithoutLostUpdatesSaysSo) {
+  expect_answer(fenced_sweep, "FAIL", ExitCode::violation);
+  expect_answer(fenced_sweep + require_no_loss, "PASS", ExitCode::met);
+  expect_cli_golden("answer/fenced_sweep", without_time(lockstep_with(fenced_sweep)));
+}
+
+TEST_F(AnswerFirst, ExactlyTheRequiredPropertiesDecideTheExitCodeOfARun) {
+  const Words bug = {"run", "write-after-pause"};
+  expect_answer(bug + require_no_loss, "FAIL", ExitCode::violation);
+  expect_answer(bug + Words{"--require", "linearizable"}, "WARN", ExitCode::met);
+  expect_answer(bug + Words{"--require", "linearizable,no-lost-update"}, "FAIL",
+                ExitCode::violation);
+  expect_answer(bug + require_no_loss + Words{"--require", "linearizable"}, "FAIL",
+                ExitCode::violation);
+  expect_answer(bug + require_no_loss + Words{"--expect", "violation"}, "FAIL", ExitCode::met);
+  expect_answer(Words{"run", "write-after-pause-fixed"} + require_no_loss, "PASS", ExitCode::met);
+}
+
+TEST_F(AnswerFirst, ARequiredPropertyThatWasNotTestedIsUnknown) {
+  // The lock issues no tokens, the workload has no jobs, and the last one is a metric.
+  for (const std::string property : {"token-order", "job-once", "bounded-wait"}) {
+    SCOPED_TRACE(property);
+    const Words rest = {"redis-setpx", "--faults", "none", "--require", property};
+    expect_answer(Words{"run"} + rest, "UNKNOWN", ExitCode::undecided);
+    expect_answer(Words{"sweep", "--runs", "3"} + rest, "UNKNOWN", ExitCode::undecided);
+  }
+}
+
+TEST_F(AnswerFirst, AnUnknownRequiredPropertyGetsASuggestion) {
+  for (const std::string command : {"run", "sweep"}) {
+    const Ran ran = lockstep_with({command, "redlock", "--require", "no-lost-updates"});
+    EXPECT_EQ(ran.code, ExitCode::usage);
+    expect_cli_golden("answer/unknown_property", ran.err);
+  }
+}
+
+TEST_F(AnswerFirst, RequireChangesJUnitAndStopAtFirstButNoGuaranteeInJson) {
+  const Words junit = {"--export", "junit=" + path("junit.xml")};
+  const Words fixed_run = {"run", "write-after-pause-fixed"};
+  for (const Words& args : {fenced_sweep, fixed_run}) {
+    lockstep_with(args + require_no_loss + junit);
+    EXPECT_THAT(content(path("junit.xml")), HasSubstr("failures=\"0\""));
+  }
+  lockstep_with(redlock_sweep + require_no_loss + junit);
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("failures=\"1\""));
+  EXPECT_EQ(run_json(fixed_run + require_no_loss).at("verdicts"),
+            run_json(fixed_run).at("verdicts"));
+  EXPECT_EQ(run_json(fenced_sweep + require_no_loss + Words{"--stop-at-first"}).at("runs"), 10);
+  EXPECT_EQ(run_json(redlock_sweep + require_no_loss + Words{"--stop-at-first"}).at("runs"), 2);
+}
+
+TEST_F(AnswerFirst, AResourceAliasGivesTheSameRunAsItsCode) {
+  const Words aliases = {"unfenced", "fence-writes", "fence-all", "compare-version", "same-store"};
+  for (std::size_t i = 0; i < aliases.size(); ++i) {
+    const std::string code = "RP" + std::to_string(i);
+    const Words run = {"run", "redis-setpx-lease", "--duration", "3s", "--resource"};
+    const nlohmann::json by_alias = run_json(run + Words{aliases[i]});
+    const nlohmann::json by_code = run_json(run + Words{code});
+    EXPECT_EQ(by_alias.at("scenario"), by_code.at("scenario")) << code;
+    EXPECT_EQ(by_alias.at("digest"), by_code.at("digest")) << code;
+  }
+}
+
+TEST_F(AnswerFirst, EveryCommandShowsTheSameCause) {
+  const std::string cause = cause_in(lockstep_with({"run", "write-after-pause"}));
+  EXPECT_EQ(cause_in(lockstep_with({"run", "write-after-pause", "-o", path("run")})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"explain", path("run")})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"replay", path("run")})), cause);
+  EXPECT_EQ(cause_in(lockstep_with({"shrink", path("run"), "-o", path("small")})),
+            cause_in(lockstep_with({"explain", path("small")})));
+  const std::string swept = cause_in(lockstep_with(redlock_sweep + Words{"-o", path("sweep")}));
+  EXPECT_THAT(swept, StartsWith(cause_in(lockstep_with({"explain", path("sweep")}))));
+}
+
+TEST_F(AnswerFirst, TheMatrixShowsThatAPauseDamagesDataUnderZooKeeper) {
+  const nlohmann::json matrix =
+      run_json({"matrix", "--locks", "zk-seq", "--faults", "G", "-o", path("matrix")});
+  EXPECT_GT(matrix.at("rows").at(0).at("effect_violations"), 0);
+  EXPECT_THAT(content(path("matrix/index.html")),
+              HasSubstr("href=\"cell.zk-seq.G.html\"><i class=\"cell harm\">"));
+}
+
+TEST_F(AnswerFirst, OddsSaysThatItMeasuresAViolation) {
+  const Ran ran = lockstep_with({"odds", "write-after-pause", "--futures", "2"});
+  expect_cli_golden("answer/odds_heading", paragraphs_in(ran.out).front());
+}
+
+TEST_F(AnswerFirst, TheSweepPageStartsWithTheCauseOfALostUpdate) {
+  lockstep_with({"sweep", "redis-setpx", "--faults", "gc-pause,crash,partition", "--runs", "100",
+                 "--no-shrink", "-o", path("sweep")});
+  const std::string page = content(path("sweep/index.html"));
+  EXPECT_THAT(substrings_between(page, "<h2>", "</h2>"),
+              testing::ElementsAre("Cause", "Fix", "Failures by cause", "Checks"));
+  const std::string first_link = substrings_between(page, "<a href=\"", ".html\"").at(0);
+  EXPECT_EQ(
+      lockstep_with(Words{"run", path("sweep/" + first_link + ".toml")} + require_no_loss).code,
+      ExitCode::violation);
+  const std::string table = substrings_between(page, "causes\">", "</table>").at(0);
+  Words titles = substrings_between(table, "<th scope=\"row\">", "</th>");
+  expect_cli_golden("answer/sweep_page_titles", joined_by(titles, "\n"));
+  std::ranges::sort(titles);
+  EXPECT_EQ(std::ranges::adjacent_find(titles), titles.end());
+  EXPECT_THAT(page, Not(HasSubstr("→")));
+}
+
+}  // namespace
+}  // namespace lockstep
