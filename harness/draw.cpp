@@ -43,11 +43,13 @@ void maybe_aim(Fault& fault, const Backend& backend, Random& random) {
   std::vector<std::string_view> steps = {"granted", "read", "checked", "wrote", "releasing"};
   if (backend.guests != nullptr) std::erase(steps, "checked");  // no program says that it does
   steps.insert(steps.end(), backend.steps.begin(), backend.steps.end());
+  if (fault.kind == "connection-reset") steps.insert(steps.end(), {"acquiring", command_step});
   fault.when.step = std::string(random.pick(steps));
   fault.when.at = WorldTime{};
   fault.when.occurrence = static_cast<std::uint32_t>(random.between(1, 5));
   const bool client = fault.targets.front().starts_with("client-");
-  if (client && (fault.kind == "gc-pause" || fault.kind == "crash")) fault.targets = {"self"};
+  constexpr std::string_view of_one_client[] = {"gc-pause", "crash", "sigterm", "connection-reset"};
+  if (client && std::ranges::count(of_one_client, fault.kind) > 0) fault.targets = {"self"};
 }
 
 /// Every other fault that strikes a task goes for one of the lock's own, where it has any.
@@ -139,7 +141,7 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
       // One is enough: a process that loses all its threads has merely crashed.
       if (std::ranges::count(scenario.faults, fault.kind, &Fault::kind) > 0) continue;
       maybe_aim_at_the_lock(fault, *kind, backend, own);
-    } else if (options.aim) {
+    } else if (options.aim && fault.kind != "release-race") {  // It chooses its own step.
       maybe_aim(fault, backend, own);
     }
     scenario.faults.push_back(std::move(fault));

@@ -54,7 +54,8 @@ Result<void> check(const Workload& workload) {
 }
 
 Result<void> check(const FaultKind& fault) {
-  const bool whole = fault.draw != nullptr && fault.strike != nullptr && fault.tell != nullptr;
+  const bool whole = fault.draw != nullptr &&
+                     (fault.strike != nullptr || fault.inject != nullptr) && fault.tell != nullptr;
   return whole ? Result<void>() : refuse("fault", fault.name, "lacks draw, strike or tell");
 }
 

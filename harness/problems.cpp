@@ -73,11 +73,12 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
     out.push_back({where + ".amount", std::move(what)});
   };
   if (kind.amount.empty()) return;
-  if (fault.amount == 0) {
+  if (fault.amount == 0 && fault.kind != "sigterm") {
     refuse(fmt::format("a {} of 0 does nothing; give its amount: {}", fault.kind, kind.amount));
   }
   constexpr std::int64_t century = std::chrono::nanoseconds(24h * 36525).count();
-  const bool length = fault.kind == "clock-jump" || fault.kind == "delay";
+  const bool length =
+      fault.kind == "clock-jump" || fault.kind == "delay" || fault.kind == "sigterm";
   if (length && (fault.amount > century || fault.amount < -century)) {
     refuse("is in nanoseconds, and at most a century");
   }
@@ -92,6 +93,41 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
     refuse("is a share of a million: 0 to 1000000");
   }
   if (fault.kind == "delay" && fault.amount < 0) refuse("a delay can't be negative");
+  if (fault.kind == "sigterm" && fault.amount < 0) refuse("a grace period can't be negative");
+}
+
+/// The `service` of a real program: "redis", "redis:5", "none" or a command. Empty for other locks.
+std::string service_of(const Scenario& scenario) {
+  if (find_backend(scenario.lock)->guests == nullptr) return {};
+  const Settings& settings = scenario.lock_settings;
+  const auto entry = std::ranges::find(settings.entries(), "service", &Settings::Entry::name);
+  return entry == settings.entries().end() ? "redis" : to_text(entry->value);
+}
+
+bool is_real_server(const std::string& service) {
+  const bool is_redis = service == "redis" || service.starts_with("redis:");
+  return !service.empty() && service != "none" && !is_redis;
+}
+
+/// Checks the faults that apply to only one type of node.
+void check_target_role(std::vector<Problem>& out, const std::string& where, const Fault& fault,
+                       const Scenario& scenario, const NodeNames& names) {
+  if (fault.targets.size() != 1) return;
+  const std::string& target = fault.targets.front();
+  const bool is_client = target == "self" || std::ranges::count(names.clients, target) > 0;
+  const bool is_server = std::ranges::count(names.servers, target) > 0;
+  std::string_view needed;
+  if (fault.kind == "connection-reset" || fault.kind == "release-race") {
+    if (!is_client) needed = "a client";
+  } else if (fault.kind == "sigterm") {
+    const bool is_program = is_server && is_real_server(service_of(scenario));
+    if (!is_client && !is_program) needed = "a client or a real server";
+  } else if (fault.kind == "redis-error") {
+    if (!is_server || target.starts_with("sentinel-")) needed = "a Redis server";
+  }
+  if (needed.empty()) return;
+  out.push_back({where + ".targets[0]", fmt::format("the target of {} must be {}, not \"{}\"",
+                                                    fault.kind, needed, target)});
 }
 
 /// A trigger that nothing can pull would leave a fault out, and the run calm.
@@ -122,7 +158,7 @@ void check_task(std::vector<Problem>& out, const std::string& where, const Fault
 }
 
 void check_fault(std::vector<Problem>& out, const std::string& where, const Fault& fault,
-                 const std::string& lock, const NodeNames& names,
+                 const Scenario& scenario, const NodeNames& names,
                  const std::vector<std::string>& nodes) {
   const FaultKind* kind = find_fault_kind(fault.kind);
   if (kind == nullptr) {
@@ -131,7 +167,7 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
                                       did_you_mean(fault.kind, names_in(all_fault_kinds())))});
     return;
   }
-  const std::string harmless = harmless_to(lock, fault.kind);
+  const std::string harmless = harmless_to(scenario, fault.kind);
   if (!harmless.empty()) out.push_back({where + ".kind", harmless});
   if (fault.targets.size() < kind->targets_min || fault.targets.size() > kind->targets_max) {
     out.push_back({where + ".targets",
@@ -146,8 +182,13 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
         {fmt::format("{}.targets[{}]", where, i),
          fmt::format("there is no node \"{}\"{}", target, known_nodes(target, names, nodes))});
   }
-  if (!fault.detail.empty() &&
-      std::find(kind->details.begin(), kind->details.end(), fault.detail) == kind->details.end()) {
+  check_target_role(out, where, fault, scenario, names);
+  if (fault.kind == "redis-error" && std::ranges::count(kind->details, fault.detail) == 0) {
+    out.push_back(
+        {where + ".detail", fmt::format("the detail of redis-error is one of {}, not \"{}\"",
+                                        fmt::join(kind->details, ", "), fault.detail)});
+  } else if (!fault.detail.empty() && std::find(kind->details.begin(), kind->details.end(),
+                                                fault.detail) == kind->details.end()) {
     out.push_back({where + ".detail", fmt::format("{} knows no \"{}\"", fault.kind, fault.detail)});
   }
   if (fault.lasts < Duration::zero()) out.push_back({where + ".lasts", "can't be negative"});
@@ -182,8 +223,25 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "no single thread of a real program can be struck";
   }
+  if (fault_kind == "redis-error" && find_backend(lock)->guests == nullptr) {
+    // Every lock on the simulated Redis has that server's parameters.
+    const std::vector<Parameter>& parameters = find_backend(lock)->parameters;
+    if (std::ranges::count(parameters, "maxmemory_policy", &Parameter::name) > 0) return {};
+    return fmt::format("redis-error needs the simulated Redis, and {} does not use it", lock);
+  }
   if (fault_kind != "force-unlock" || find_backend(lock)->end_grant != nullptr) return {};
   return fmt::format("nobody but its holder can end a grant of {} here", lock);
+}
+
+std::string harmless_to(const Scenario& scenario, std::string_view fault_kind) {
+  const std::string service = service_of(scenario);
+  if (fault_kind == "redis-error" && (service == "none" || is_real_server(service))) {
+    return fmt::format("redis-error needs the simulated Redis, but the service is \"{}\"", service);
+  }
+  if (service == "none" && (fault_kind == "connection-reset" || fault_kind == "release-race")) {
+    return fmt::format("{} needs a lock server, but the service is \"none\"", fault_kind);
+  }
+  return harmless_to(scenario.lock, fault_kind);
 }
 
 std::vector<Problem> problems_of(const Scenario& scenario) {
@@ -230,7 +288,7 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
   steps.emplace_back(command_step);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const std::string where = fmt::format("faults[{}]", i);
-    check_fault(out, where, scenario.faults[i], scenario.lock, names, nodes);
+    check_fault(out, where, scenario.faults[i], scenario, names, nodes);
     check_trigger(out, where, scenario.faults[i].when, names.clients, steps);
   }
   return out;

@@ -409,6 +409,11 @@ void Recorder::forget_grants(const std::string& server) {
 }
 
 void Recorder::on_step(sim::Node& node, std::string_view step) {
+  // After SIGTERM, a built-in client finishes its turn and exits instead of starting the next.
+  if (node.is_terminating() && backend_.guests == nullptr && step == "acquiring") {
+    const auto is_own = [&node](const auto& open) { return open.second.node == node.id(); };
+    if (std::ranges::none_of(open_, is_own)) return node.exit();
+  }
   if (nemesis_) nemesis_->on_step(node, step);
 }
 

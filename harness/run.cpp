@@ -71,6 +71,7 @@ class Run {
       servers_.push_back(NodeId{static_cast<std::uint32_t>(i)});
     }
     if (backend_.guests != nullptr) invite(names);
+    set_roles();
     for (std::size_t i = 0; i < names.servers.size(); ++i) {
       const auto main = [this, i](Env& env) {
         return guests_ ? guests_->serve(env, i) : backend_.serve(env, server_options(i));
@@ -103,6 +104,17 @@ class Run {
       world_.reseed(options_.reseed->seed);
       nemesis_->rest();
     });
+  }
+
+  void set_roles() {
+    sim::World::Roles& roles = world_.roles();
+    roles.servers = static_cast<std::uint32_t>(servers_.size());
+    if (const Duration lease = shortest_lease(); lease > 0s) roles.lease = lease;
+    if (!guests_) return;
+    roles.is_program_write = [](const Frame& frame) {
+      const auto* const request = content_of<ResourceRequest>(frame);
+      return request != nullptr && request->write;
+    };
   }
 
   /// A lock that marks a step of that name itself means its own.
@@ -215,7 +227,11 @@ class Run {
     session_options.policy = scenario_.resource;
     session_options.settings = std::move(work);
     Session session(env, resource, recorder_, std::move(session_options));
+    auto& node = static_cast<sim::Node&>(env);
+    node.set_handles_sigterm(true);  // Recorder::on_step ends the process between two turns.
     co_await workload_.client(session);
+    if (node.is_terminating()) co_return node.exit();
+    node.set_handles_sigterm(false);
     if (++clients_done_ == scenario_.clients) world_.stop();
   }
 

@@ -48,6 +48,8 @@ struct Problem {
 std::vector<Problem> problems_of(const Scenario& scenario);
 /// Why faults of a known kind can do nothing to that lock; empty: they can.
 std::string harmless_to(const std::string& lock, std::string_view fault_kind);
+/// The same, but it also considers the service that a real program uses.
+std::string harmless_to(const Scenario& scenario, std::string_view fault_kind);
 
 /// Puts the defaults of the lock's and the workload's parameters wherever nothing is set.
 /// Needs known names.

@@ -23,6 +23,8 @@ struct Cluster {
 
 /// Takes back what a fault did; called once, at its end or when the run is healed.
 using Undo = std::function<void()>;
+/// Ends a fault, after the current event. It may be called more than once.
+using Finish = std::function<void()>;
 
 /// A kind of fault: what it does to a world. Fault::amount and Fault::detail mean what it says.
 struct FaultKind {
@@ -31,7 +33,7 @@ struct FaultKind {
   std::string_view amount;                  // meaning and unit of Fault::amount; empty: unused
   std::vector<std::string_view> details{};  // what Fault::detail may say; empty: unused
   bool at_once = false;                     // it is over as it strikes
-  bool only_by_name = false;                // no lease survives it: it is no part of "any fault"
+  bool only_by_name = false;                // "any fault" does not include it
   std::size_t targets_min = 1;
   std::size_t targets_max = 1;
   /// A fault of this kind that strikes some time in [0, within), with a length and an amount that
@@ -44,6 +46,10 @@ struct FaultKind {
   std::string (*tell)(const Fault& fault, const std::vector<sim::Node*>& targets) = nullptr;
   /// Set where it strikes the task that reaches a step, there and then: at which steps it can.
   bool (*strikes_at)(std::string_view step) = nullptr;
+  /// Replaces `strike` for a fault that decides itself when it ends, by calling `finish`.
+  /// Fault::lasts then means what the kind says. The Undo must not be empty.
+  Undo (*inject)(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
+                 const Finish& finish) = nullptr;
 };
 
 // The table of contents: one line per kind, in the order in which `lockstep list` shows them.
@@ -60,7 +66,11 @@ struct FaultKind {
   X(duplicate)             \
   X(reorder)               \
   X(force_unlock)          \
-  X(dead_thread)
+  X(dead_thread)           \
+  X(sigterm)               \
+  X(connection_reset)      \
+  X(redis_error)           \
+  X(release_race)
 
 namespace faults {
 #define LOCKSTEP_DECLARE(name) FaultKind name();

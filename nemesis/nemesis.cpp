@@ -49,6 +49,13 @@ void Nemesis::strike(std::size_t index, sim::Node* self) {
   span.from = world_.now();
   const std::size_t number = spans_.size();
   spans_.push_back(std::move(span));
+  if (kind->inject != nullptr) {
+    const Finish finish = [this, number] {
+      world_.call_at(world_.now(), [this, number] { end(number); });
+    };
+    in_force_.emplace(number, kind->inject(world_, fault, targets, finish));
+    return;
+  }
   Undo undo = kind->strike(world_, fault, targets);
   if (undo) in_force_.emplace(number, std::move(undo));
   if (kind->at_once) spans_[number].to = world_.now();

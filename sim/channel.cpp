@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "sim/interceptor.hpp"
 #include "sim/keep_alive.hpp"
 #include "sim/link.hpp"
 #include "sim/node.hpp"
@@ -56,6 +57,13 @@ void Channel::release() {
 }
 
 void Channel::send(int side, SegmentKind kind, Frame frame) {
+  if (is_severed_) return;
+  Duration delay{};
+  for (const auto& interceptor : world_.interceptors()) {
+    const Interceptor::Action action = interceptor->on_send(*this, side, kind, frame);
+    if (action.drop) return;
+    delay += action.delay;
+  }
   Half& half = halves_[1 - side];
   Segment segment;
   segment.sent = world_.now();
@@ -82,7 +90,7 @@ void Channel::send(int side, SegmentKind kind, Frame frame) {
     }
   } else {
     const WorldTime now = world_.now();
-    half.last_arrival = std::max(half.last_arrival, half.link->segment_arrival(now, now));
+    half.last_arrival = std::max(half.last_arrival, half.link->segment_arrival(now, now) + delay);
     segment.arrives = half.last_arrival;
   }
   const auto& timeouts = halves_[side].timeouts;
@@ -241,6 +249,19 @@ void Channel::answer_after_boot(int side) {
   if (!half.unanswered) return;
   half.unanswered = false;
   send(side, SegmentKind::reset, Frame());
+}
+
+void Channel::reset_both_ends() {
+  for (const int side : {1, 0}) send(side, SegmentKind::reset, Frame());
+  is_severed_ = true;
+}
+
+bool Channel::is_in_flight(int side, const Frame& frame) {
+  Ring<Segment>& wire = halves_[side].wire;
+  for (std::size_t i = 0; i < wire.size(); ++i) {
+    if (frame && wire[i].frame && &*wire[i].frame == &*frame) return true;
+  }
+  return false;
 }
 
 // Socket

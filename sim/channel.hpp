@@ -67,6 +67,8 @@ class Channel {
   };
 
   World& world() { return world_; }
+  /// Unique in the world, and never 0.
+  std::uint64_t id() const { return id_; }
   Ports ports() const { return ports_; }
   Node& node(int side) { return *halves_[side].receiver; }
   Half& half(int side) { return halves_[side]; }
@@ -91,6 +93,10 @@ class Channel {
   void time_out(int side);
   /// A node without power is back: peers that wrote to it in vain are told with a reset.
   void answer_after_boot(int side);
+  /// Both sides get a reset after the segments that are in flight, and nothing more.
+  void reset_both_ends();
+  /// Whether the frame was sent to `side` and has not arrived yet.
+  bool is_in_flight(int side, const Frame& frame);
 
   void retain() { ++references_; }
   void release();
@@ -108,6 +114,7 @@ class Channel {
   Ports ports_;
   int references_ = 0;
   int open_retries_ = 0;
+  bool is_severed_ = false;  // by reset_both_ends
   Half halves_[2];
   Channel* previous_ = nullptr;  // the world's list of live channels
   Channel* next_ = nullptr;

@@ -100,6 +100,7 @@ void Node::kill() {
   if (!alive()) return;
   enter(NodeState::process_dead);
   end_process();
+  report_exit();
 }
 
 void Node::power_off() {
@@ -108,6 +109,51 @@ void Node::power_off() {
   enter(NodeState::without_power);
   end_process();
   disk_.lose_unsynced();
+  report_exit();
+}
+
+bool Node::send_sigterm(std::function<void()> on_exit) {
+  if (!alive() || is_terminating() || (hooks_ == nullptr && !handles_sigterm_)) return false;
+  on_exit_ = std::move(on_exit);
+  if (hooks_ != nullptr) hooks_->on_sigterm();
+  return true;
+}
+
+bool Node::withdraw_sigterm() {
+  if (handles_sigterm_) on_exit_ = nullptr;
+  return handles_sigterm_;
+}
+
+void Node::exit() {
+  world_.call_at(world_.now(), [this, incarnation = incarnation_] {
+    if (incarnation_ == incarnation) kill();
+  });
+}
+
+void Node::report_exit() {
+  handles_sigterm_ = false;
+  if (on_exit_) std::exchange(on_exit_, nullptr)();
+}
+
+void Node::delay_step(std::string_view step) {
+  step_to_delay_ = step;
+  hold_at_step();
+}
+
+void Node::hold_at_step() {
+  if (stepping_ == nullptr || step_ != step_to_delay_ || delayed_ != nullptr) return;
+  delayed_ = std::exchange(stepping_, nullptr);
+  delayed_->listed_at = &delayed_;
+  forget(*delayed_);
+  delayed_->parked = false;
+}
+
+void Node::end_step_delay() {
+  step_to_delay_ = {};
+  if (delayed_ == nullptr) return;
+  Waiter& waiter = *std::exchange(delayed_, nullptr);
+  waiter.listed_at = nullptr;
+  schedule(waiter, world_.now() + world_.options().step_max);
 }
 
 void Node::end_thread() {
@@ -294,6 +340,7 @@ void Node::wake_after_step(Waiter& waiter, std::string_view step) {
   step_ = step;
   const Duration takes = machine_.between(1us, world_.options().step_max);
   schedule(waiter, world_.now() + takes);
+  if (!step_to_delay_.empty()) hold_at_step();
 }
 
 const Node::Door& Node::door(std::uint16_t port) const {

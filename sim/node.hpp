@@ -42,6 +42,7 @@ class KernelHooks {
   /// `queued` connections to that port have arrived and wait for Env::accept.
   virtual Admission admit(NodeId from, Ports ports, std::size_t queued) = 0;
   virtual void on_wall_clock_set() = 0;
+  virtual void on_sigterm() {}
 };
 
 /// Invariant: no coroutine of a node that is not `up` ever runs.
@@ -66,6 +67,14 @@ class Node final : public Env, public Runtime {
   void power_off();
   /// The task that has just reached a step never goes on, and cleans nothing up; the others do.
   void end_thread();
+  /// Asks the process to exit. `on_exit` is called when it has ended, for whatever reason. Returns
+  /// false, and does nothing, if no process can get the signal or if it already has it.
+  bool send_sigterm(std::function<void()> on_exit);
+  /// Makes a simulated process forget the signal. Returns false for a real program, which cannot.
+  bool withdraw_sigterm();
+  /// The task that is at this step, or else the next to reach it, waits for `end_step_delay`.
+  void delay_step(std::string_view step);
+  void end_step_delay();
   /// Starts the process again (and the machine, when it was off).
   void start();
   /// The disk comes back empty.
@@ -90,6 +99,14 @@ class Node final : public Env, public Runtime {
   std::optional<SteadyTime> lost_power_at() const { return lost_power_at_; }
   /// The caller keeps `hooks` alive until it sets null.
   void set_hooks(KernelHooks* hooks) { hooks_ = hooks; }
+  bool is_step_delayed() const { return delayed_ != nullptr; }
+
+  /// Says whether the simulated process watches `is_terminating`. A restart resets it.
+  void set_handles_sigterm(bool handles) { handles_sigterm_ = handles; }
+  /// Whether the process has been sent SIGTERM.
+  bool is_terminating() const { return on_exit_ != nullptr; }
+  /// Ends the process after the current event. Unlike `kill`, its own coroutines may call this.
+  void exit();
 
   // Env
   NodeId id() const override { return id_; }
@@ -169,6 +186,8 @@ class Node final : public Env, public Runtime {
   void schedule(Waiter& waiter, WorldTime at);
   void disarm(Waiter& waiter);
   void end_process();
+  void report_exit();
+  void hold_at_step();
   void clock_changed(ClockKind kind);
   void drift();
   void enter(NodeState state);
@@ -201,6 +220,10 @@ class Node final : public Env, public Runtime {
   SimDisk disk_;
   std::optional<SteadyTime> lost_power_at_;
   KernelHooks* hooks_ = nullptr;
+  bool handles_sigterm_ = false;
+  std::function<void()> on_exit_;  // set between SIGTERM and the exit
+  std::string_view step_to_delay_;
+  Waiter* delayed_ = nullptr;  // the task that waits at that step
 };
 
 }  // namespace lockstep::sim

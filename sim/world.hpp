@@ -22,6 +22,8 @@
 
 namespace lockstep::sim {
 
+class Interceptor;
+
 /// A world has let as many events happen as it was allowed to.
 class GaveUp : public std::runtime_error {
  public:
@@ -69,6 +71,15 @@ class World {
     Duration step_max = 20us;
     bool trace = false;
     std::uint64_t event_limit = 0;  // then GaveUp is thrown; 0: never
+  };
+  /// What faults need to know about the nodes' roles in a lock test.
+  struct Roles {
+    std::uint32_t servers = 0;  // The lock service is the first `servers` nodes.
+    Duration lease = 10s;       // the shortest that a client asks for
+    /// Whether the frame is a write to the protected resource. Set only for real programs.
+    bool (*is_program_write)(const Frame& frame) = nullptr;
+
+    bool is_server(NodeId node) const { return index_of(node) < servers; }
   };
   static constexpr std::uint64_t checkpoint_interval = 1024;
 
@@ -124,6 +135,10 @@ class World {
   void watch_sends(std::function<void(Node& from, NodeId to)> watcher) {
     send_watcher_ = std::move(watcher);
   }
+
+  Roles& roles() { return roles_; }
+  /// These see each segment that is sent on a connection (sim/interceptor.hpp).
+  std::vector<std::shared_ptr<Interceptor>>& interceptors() { return interceptors_; }
 
   // Tracing costs time and memory; a run that is only judged goes without.
   bool tracing() const { return options_.trace; }
@@ -187,6 +202,8 @@ class World {
   std::vector<Flight*> landed_;                   // those of them that can be used again
   std::uint64_t calls_made_ = 0;
   std::vector<std::unique_ptr<Node>> nodes_;
+  Roles roles_;
+  std::vector<std::shared_ptr<Interceptor>> interceptors_;
 };
 
 }  // namespace lockstep::sim

@@ -65,9 +65,11 @@ void memory_section(Call& call, InfoText& info) {
 }
 
 void persistence_section(Call& call, InfoText& info) {
-  // The server accepts no connection before it has loaded its data, and it never forks.
-  for (const char* name : {"loading", "async_loading", "current_cow_peak", "current_cow_size",
-                           "current_cow_size_age"}) {
+  // The server accepts no connection before it has loaded its data, so only a fault makes it
+  // report `loading`. It never forks.
+  info.add("loading", call.db.has_fault(RedisError::loading) ? 1 : 0);
+  for (const char* name :
+       {"async_loading", "current_cow_peak", "current_cow_size", "current_cow_size_age"}) {
     info.add(name, 0);
   }
   info.add("current_fork_perc", "0.00");

@@ -20,7 +20,7 @@ Reply role_of_master(const ReplicationState& state) {
 }  // namespace
 
 bool Database::refuses_writes_as_replica() const {
-  return replication_.is_replica() && !loading_;
+  return (replication_.is_replica() && !loading_) || has_fault(RedisError::read_only);
 }
 
 bool Database::lacks_replicas() const {

@@ -87,7 +87,8 @@ FunctionLibraries& Database::functions() {
 
 Reply Database::run_script(Session& session, const Script& script, const Words& words,
                            bool read_only) {
-  script_started_without_room_ = config_.maxmemory > 0 && !make_room();
+  script_started_without_room_ =
+      (config_.maxmemory > 0 && !make_room()) || has_fault(RedisError::out_of_memory);
   script_wrote_ = false;
   script_read_only_ = read_only || script.read_only;
   if (script.declares_flags) {

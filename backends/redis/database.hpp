@@ -2,6 +2,7 @@
 // A Redis 7.0 server as a pure state machine: commands and time go in, replies come out.
 // One thread, no input or output: the coroutine around it (server.hpp) moves frames and bytes.
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -20,6 +21,7 @@
 #include "backends/redis/value.hpp"
 #include "core/note.hpp"
 #include "core/random.hpp"
+#include "core/redis_fault.hpp"
 
 namespace lockstep::redis {
 
@@ -94,6 +96,13 @@ class Database {
   bool met_unsupported() const { return !unsupported_.empty(); }
   /// The first such feature since the last call.
   std::string take_unsupported() { return std::exchange(unsupported_, {}); }
+
+  /// Begins or ends the fault redis-error. Several may overlap.
+  void apply(RedisFault fault);
+  /// Whether that fault makes the server refuse the current command's client.
+  bool has_fault(RedisError error) const {
+    return !loading_ && faults_.at(static_cast<std::size_t>(error)) > 0;
+  }
 
   /// Removes some of the dead keys nobody asks for. A server does this every 100 ms.
   void active_expire_cycle(std::int64_t now_us);
@@ -281,6 +290,7 @@ class Database {
   std::int64_t now_us_ = 0;
   std::int64_t script_us_ = 0;
   bool loading_ = false;
+  std::array<int, redis_error_names.size()> faults_{};  // how many are active, by RedisError
   bool in_exec_ = false;
   bool in_script_ = false;
   std::uint64_t acting_session_ = 0;

@@ -45,7 +45,33 @@ bool needs_memory(const Session& session, const Command& command) {
   return command.has(grows) || (session.in_transaction && !ends);
 }
 
+/// Whether COMMAND shows the flag `loading` for this command in Redis 7.0.15.
+bool runs_while_loading(const Command& command) {
+  // A container's name stands for all its subcommands.
+  constexpr std::string_view allowed[] = {
+      "acl",          "auth",         "client",   "command",     "config",   "debug",
+      "discard",      "echo",         "exec",     "hello",       "info",     "lastsave",
+      "latency",      "monitor",      "multi",    "psubscribe",  "publish",  "pubsub",
+      "punsubscribe", "quit",         "readonly", "readwrite",   "replconf", "reset",
+      "role",         "select",       "shutdown", "slowlog",     "spublish", "ssubscribe",
+      "subscribe",    "sunsubscribe", "time",     "unsubscribe", "unwatch",  "watch"};
+  const std::string_view name = command.name.substr(0, command.name.find('|'));
+  return std::ranges::count(allowed, name) > 0 || command.name.ends_with("|help");
+}
+
+/// This is `is_denyloading_command` of Redis's processCommand.
+bool needs_data(const Session& session, const Command& command) {
+  if (command.name != "exec") return !runs_while_loading(command);
+  return std::ranges::any_of(
+      session.queued, [](const Words& words) { return !runs_while_loading(*find_command(words)); });
+}
+
 }  // namespace
+
+void Database::apply(RedisFault fault) {
+  if (fault.error == RedisError::no_script) return forget_scripts();
+  faults_.at(static_cast<std::size_t>(fault.error)) += fault.begins ? 1 : -1;
+}
 
 Reply Database::execute(Session& session, const Words& words, std::int64_t now_us) {
   now_us_ = now_us;
@@ -75,7 +101,8 @@ std::optional<Reply> Database::refuse(Session& session, const Command* command,
   if (!session.authenticated && !config_.password.empty() && !command->has(before_auth)) {
     return Reply::error("NOAUTH Authentication required.");
   }
-  if (config_.maxmemory > 0 && !loading_ && !replication_.is_replica() && !make_room()) {
+  const bool has_limit = config_.maxmemory > 0 && !loading_ && !replication_.is_replica();
+  if ((has_limit && !make_room()) || has_fault(RedisError::out_of_memory)) {
     if (needs_memory(session, *command)) return Reply::error(std::string(out_of_memory));
   }
   if (may_write(session, *command)) {
@@ -86,6 +113,9 @@ std::optional<Reply> Database::refuse(Session& session, const Command* command,
     return Reply::error("ERR Can't execute '" + std::string(command->name) +
                         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are "
                         "allowed in this context");
+  }
+  if (has_fault(RedisError::loading) && needs_data(session, *command)) {
+    return Reply::error("LOADING Redis is loading the dataset in memory");
   }
   return std::nullopt;
 }

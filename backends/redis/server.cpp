@@ -111,6 +111,7 @@ class Server {
     message.on_unsupported(database_.take_unsupported());
     return std::nullopt;
   }
+  void apply(RedisFault fault) { database_.apply(fault); }
   Storage& storage() { return storage_; }
   Replication& replication() { return replication_; }
   BlockedClients& blocked() { return blocked_; }
@@ -205,6 +206,13 @@ Task<void> replicate(std::shared_ptr<Server> server) {
   co_await server->replication().run();
 }
 
+Task<void> receive_faults(std::shared_ptr<Server> server) {
+  for (;;) {
+    const Datagram datagram = co_await server->env().receive_datagram();
+    if (const auto* fault = content_of<RedisFault>(datagram.frame)) server->apply(*fault);
+  }
+}
+
 bool begins_replication(const Words& words) {
   return !words.empty() && equal_ignoring_case(words[0], "psync");
 }
@@ -285,6 +293,7 @@ Task<void> serve(Env& env, ServerOptions options) {
     co_return;
   }
   const auto server = std::make_shared<Server>(env, options.settings);
+  env.spawn(receive_faults(server));
   if (deployment.replicated()) {
     const NodeId master = deployment.first_master(deployment.group_of(options.self));
     std::optional<NodeId> follows;

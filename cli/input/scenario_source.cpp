@@ -346,7 +346,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& request) {
                        std::string(flag_of(problem.where)));
   }
   for (const std::string& fault : request.faults) {
-    const std::string harmless = harmless_to(scenario->lock, fault);
+    const std::string harmless = harmless_to(*scenario, fault);
     if (!harmless.empty()) return wrong_usage(harmless, "--faults " + fault);
   }
   DrawOptions options;

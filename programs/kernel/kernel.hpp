@@ -98,6 +98,8 @@ class Kernel final : private sim::KernelHooks {
  private:
   sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;
   void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
+  void on_sigterm() override;
+  Task<void> deliver_sigterm();
 
   Task<void> run_thread(Thread& thread);
   Task<Reply> answer(Thread& thread);
@@ -151,6 +153,7 @@ class Kernel final : private sim::KernelHooks {
   std::vector<std::unique_ptr<Thread>> threads_;
   Timers timers_;
   SharedFileCalls shared_file_calls_{*this};
+  Task<void> sigterm_{nullptr};
 };
 
 }  // namespace lockstep::programs

@@ -7,6 +7,7 @@
 #include "backends/redis/as_typed.hpp"
 #include "core/cut.hpp"
 #include "core/program_error.hpp"
+#include "core/signal.hpp"
 #include "core/sorting.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/http_resource.hpp"
@@ -37,6 +38,17 @@ void trace(const programs::Line& line, bool is_protocol) {
 /// What programs send each other: Redis's protocol as people write it, and of others the beginning.
 std::string describe_bytes(std::string_view bytes) {
   return cut(redis::as_typed(bytes).value_or(std::string(bytes)), longest_text);
+}
+
+bool is_terminating(Env& env) {
+  return static_cast<sim::Node&>(env).is_terminating();
+}
+
+/// Never returns: the node's process ends, and the fault that sent SIGTERM restarts it.
+Task<void> exit_after_sigterm(Env& env) {
+  static_cast<sim::Node&>(env).exit();
+  Signal unused;
+  co_await unused.wait();
 }
 
 WorldTime last_change_of_state(const Record& record, const std::string& node) {
@@ -111,6 +123,8 @@ Task<void> WorkerCluster::serve(Env& server, std::size_t) {
   const auto ended = co_await programs::run_program(server, programs_, std::move(program));
   if (!ended) {
     world_->stop();
+  } else if (is_terminating(server)) {
+    co_await exit_after_sigterm(server);
   } else if (ended->status != 0 || ended->signal != 0) {
     note_failure(server, *ended);
   } else {
@@ -139,6 +153,10 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   const std::vector<std::uint64_t> left = session->end(client.finished);
   abandoned_.insert(abandoned_.end(), left.begin(), left.end());
   if (client.finished || session->was_active()) failures_.made_progress(env.name(), now());
+  if (ended && is_terminating(env)) {
+    client.finished = false;
+    co_await exit_after_sigterm(env);
+  }
   if (!ended || client.finished) co_return false;
   note_failure(env, *ended);
   // One that has said nothing yet may have found no server, or no free lock, and given up.

@@ -29,6 +29,8 @@ inline Scenario random_scenario(std::uint64_t seed) {
   options.base.duration = random.scale_between(200ms, 10s);
   for (const FaultKind& kind : all_fault_kinds()) {
     if (harmless_to(options.base.lock, kind.name).empty()) options.faults.emplace_back(kind.name);
+    // Later kinds are left out, so that the digests can be compared with those of older builds.
+    if (kind.name == "dead-thread") break;
   }
   return draw(options, seed);
 }

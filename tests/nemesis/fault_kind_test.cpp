@@ -50,14 +50,15 @@ TEST_P(EveryFault, IsTakenBackWithoutATraceWhenItEnds) {
     std::vector<FaultSpan> spans;
     const std::vector<Fault> faults{fault};
     Nemesis nemesis(world, faults, spans);
-    for (std::uint32_t i = 0; kind.strikes_at != nullptr && i < fault.when.occurrence; ++i) {
-      nemesis.on_step(*world.find(fault.when.client), fault.when.step);
+    for (std::uint32_t i = 0; !fault.when.step.empty() && i < fault.when.occurrence; ++i) {
+      nemesis.on_step(*world.find("client-1"), fault.when.step);
     }
     world.run_until(WorldTime{} + 10s);
     nemesis.heal();
     ASSERT_EQ(spans.size(), 1u);
     EXPECT_THAT(spans[0].text, testing::Not(testing::IsEmpty()));
     EXPECT_NE(spans[0].to, never);
+    EXPECT_THAT(world.interceptors(), testing::IsEmpty());
     for (const auto& node : world.nodes()) {
       EXPECT_EQ(node->state(), sim::NodeState::up) << node->name();
       EXPECT_EQ(node->clock(ClockKind::steady).ppb(), 0);

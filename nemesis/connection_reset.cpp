@@ -1,0 +1,75 @@
+// A proxy or load balancer resets a connection after it has forwarded a command. The server
+// executes the command, and the client cannot know whether it did.
+
+#include <memory>
+
+#include "nemesis/node_trouble.hpp"
+#include "sim/interceptor.hpp"
+
+namespace lockstep {
+namespace {
+
+class ReplyReset final : public sim::Interceptor {
+ public:
+  ReplyReset(const sim::Node& client, Finish finish)
+      : client_(client), finish_(std::move(finish)) {}
+
+  Action on_send(sim::Channel& channel, int side, sim::SegmentKind kind,
+                 const Frame& frame) override {
+    if (is_done_) return {};
+    const bool is_data = kind == sim::SegmentKind::data;
+    const bool is_from_client = &channel.node(side) == &client_;
+    if (channel_ == 0) {
+      const bool is_to_server = channel.world().roles().is_server(channel.node(1 - side).id());
+      if (!is_data || !is_from_client || !is_to_server) return {};
+      channel_ = channel.id();
+      command_ = frame;
+      return {};
+    }
+    if (channel.id() != channel_) return {};
+    // If the connection is closed before the reply, the fault waits for another command.
+    if (!is_data) channel_ = 0;
+    // What the server sends before the command arrives is the reply to an earlier one.
+    if (!is_data || is_from_client || channel.is_in_flight(side, command_)) return {};
+    is_done_ = true;
+    channel.reset_both_ends();
+    finish_();
+    return {.drop = true};
+  }
+
+ private:
+  const sim::Node& client_;
+  Finish finish_;
+  std::uint64_t channel_ = 0;  // on which the command was sent; 0 until then
+  Frame command_;
+  bool is_done_ = false;
+};
+
+Fault draw(Random& random, const Cluster& cluster, Duration within) {
+  return draw_node_fault("connection-reset", random, cluster.clients, within);
+}
+
+Undo inject(sim::World& world, const Fault&, const std::vector<sim::Node*>& targets,
+            const Finish& finish) {
+  const auto reset = std::make_shared<ReplyReset>(*targets.front(), finish);
+  world.interceptors().push_back(reset);
+  return [&world, reset] { std::erase(world.interceptors(), reset); };
+}
+
+std::string describe(const Fault&, const std::vector<sim::Node*>& targets) {
+  return names_of(targets) + "'s connection was reset after its next command was executed";
+}
+
+}  // namespace
+
+FaultKind faults::connection_reset() {
+  return {.name = "connection-reset",
+          .summary = "a client's next command is executed, but a TCP reset replaces the reply",
+          .amount = "",
+          .only_by_name = true,
+          .draw = draw,
+          .tell = describe,
+          .inject = inject};
+}
+
+}  // namespace lockstep
