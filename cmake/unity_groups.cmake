@@ -95,20 +95,19 @@ lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
 lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json
   time/timestamp)
 lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left
-  diagnosis/question diagnosis/reason diagnosis/reason_clocks diagnosis/reason_late_write
+  diagnosis/question diagnosis/reason diagnosis/reason_clocks
   diagnosis/reason_missed_renewal diagnosis/reason_of_verdict diagnosis/remedy
   diagnosis/requested_lease diagnosis/servers diagnosis/severity diagnosis/story
   diagnosis/timeline_lanes diagnosis/traced diagnosis/warnings export/check_report export/edn
   export/graphviz export/markdown export/perfetto export/sarif export/shiviz html/campaign_page
   html/html html/library_report html/recording_page html/run_summary html/timeline
-  html/picture/failover html/picture/fault_text)
+  html/picture/failover)
 lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds export/outcome_json
   html/libraries_page html/prevention html/picture/lanes html/picture/moments
   html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
-  html/picture/steps html/picture/transfer_values html/picture/waits text/summary
-  text/summary_effect text/summary_without_overlap)
-lockstep_unity_group(reports html/matrix_page html/timeline_data html/picture/deadlock_cause
-  html/picture/late_release html/picture/names html/picture/passing_run text/summary_cause
+  html/picture/steps html/picture/transfer_values html/picture/waits text/summary)
+lockstep_unity_group(reports html/matrix_page html/timeline_data
+  diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)
 lockstep_unity_group(harness/campaign campaign_file error merge missing rows sqlite tables)
 lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder

@@ -37,14 +37,6 @@ bool was_cut_short(const Case& judged, const ServiceEvent& end) {
   return begun != events.rend() && end.at - begun->at < judged.lease / 2;
 }
 
-/// Is that node what the words for this fault begin with, so that "its" can follow?
-bool is_about(const FaultSpan& fault, const std::string& node) {
-  const bool stops =
-      fault.kind == "gc-pause" || fault.kind == "crash" || fault.kind == "power-loss";
-  return (stops || fault.kind == "partition") && !fault.targets.empty() &&
-         fault.targets.front() == node;
-}
-
 }  // namespace
 
 std::string at_text(WorldTime at) {
@@ -225,50 +217,16 @@ void Story::did(const Op& op) {
       op.index);
 }
 
-std::vector<const FaultSpan*> Story::faults_on(const std::string& node, WorldTime from,
-                                               WorldTime to) const {
-  std::vector<const FaultSpan*> met;
-  for (const FaultSpan& fault : record_.faults) {
-    if (fault.to < from || fault.from > to) continue;
-    const auto& targets = fault.targets;
-    if (std::find(targets.begin(), targets.end(), node) != targets.end()) met.push_back(&fault);
-  }
-  return met;
-}
-
 std::string Story::how_it_came(const Ledger& ledger, const Belief& stale, const Belief& rival,
                                WorldTime until) {
   const Grant* lost_grant = ledger.of(stale);
   const Grant* second = ledger.of(rival);
   if (second == lost_grant) second = nullptr;
   std::string phrase;
-  const WorldTime begun = lost_grant != nullptr ? lost_grant->from() : stale.from;
-  auto faults = faults_on(who(stale.process), begun, until);
-  // Where a grant takes a quorum, both the client's and the server's troubles count.
-  if (lost_grant != nullptr && (faults.empty() || record_.quorum > 1)) {
-    const ServiceEvent& last = lost_grant->ended ? *lost_grant->ended : *lost_grant->begun;
-    for (const FaultSpan* fault : faults_on(last.server, begun, until)) {
-      if (std::find(faults.begin(), faults.end(), fault) == faults.end()) faults.push_back(fault);
-    }
-  }
-  // A clock that jumps once the other has the lock did not give it the lock, nor did any other act
-  // of a moment.
-  std::erase_if(faults, [&](const FaultSpan* fault) {
-    const bool momentary = fault->kind == "clock-jump" || fault->from == fault->to;
-    return momentary && fault->from > rival.from;
-  });
-  // The last faults are the nearest to what happened; two are enough to be told.
-  if (faults.size() > 2) faults.erase(faults.begin(), faults.end() - 2);
-  for (const FaultSpan* fault : faults) {
-    struck(*fault);
-    join(phrase, fault->text);
-  }
-  const bool about_client = !faults.empty() && is_about(*faults.back(), who(stale.process));
   if (lost_grant != nullptr) granted(*lost_grant);
   if (lost_grant != nullptr && lost_grant->to() <= until) {
     lost(*lost_grant);
-    join(phrase,
-         (about_client ? "its " : who(stale.process) + "'s ") + fate_of(*this, *lost_grant->ended));
+    join(phrase, who(stale.process) + "'s " + fate_of(*this, *lost_grant->ended));
   }
   if (second != nullptr && second->from() <= until) {
     granted(*second);

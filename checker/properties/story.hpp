@@ -24,10 +24,9 @@ class Story {
   void struck(const FaultSpan& fault);
   void did(const Op& op);
 
-  /// How `stale` came to hold a lock that was given to `rival`: the faults that met it, the loss
-  /// of its grant, the second grant, as far as the record shows them and until `until`. Takes
-  /// them into the story and gives one phrase, "client-1 paused for 12 s, its lease of lock-1
-  /// expired at 3.2 s, client-2 was granted lock-1 at 3.3 s"; empty when the record shows none.
+  /// Adds how `stale` lost its grant and how `rival` got one, up to `until`. Returns that as one
+  /// phrase, or an empty string if the record shows neither. Names no fault, because one run cannot
+  /// show that a fault was the cause.
   std::string how_it_came(const Ledger& ledger, const Belief& stale, const Belief& rival,
                           WorldTime until);
 
@@ -46,8 +45,6 @@ class Story {
     Source source;
   };
   void add(WorldTime at, std::string who, Told told, std::int64_t op = -1);
-  std::vector<const FaultSpan*> faults_on(const std::string& node, WorldTime from,
-                                          WorldTime to) const;
 
   const Case& judged_;
   const Record& record_;

@@ -61,23 +61,21 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
   return claimed == Status::violated ? ExitCode::violation : ExitCode::met;
 }
 
-void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed) {
+void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std::string& again) {
   if (outcome.stats.events > most_events_again) return;
-  std::vector<Alternative> tried = alternatives(outcome);
-  const bool violated =
-      std::any_of(outcome.verdicts.begin(), outcome.verdicts.end(),
-                  [](const Verdict& verdict) { return verdict.status == Status::violated; });
-  if (fixed != nullptr && violated) {
-    Scenario scenario = fixed->scenario;
-    scenario.seed = outcome.scenario.seed;
-    std::string why = fixed->about.fix;
-    std::replace(why.begin(), why.end(), '\n', ' ');
-    while (why.ends_with(' ') || why.ends_with('.')) why.pop_back();
-    tried.push_back({.change = "with the fix, " + fixed->name + " (" + why + ")",
-                     .scenario = std::move(scenario),
-                     .fix = why});
+  std::optional<KnownFix> known;
+  if (fixed != nullptr) {
+    if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;
+    known = {fixed->scenario, fixed->about.fix, "lockstep run " + fixed->name};
+    std::ranges::replace(known->text, '\n', ' ');
+    while (known->text.ends_with(' ')) known->text.pop_back();
+    if (known->scenario.seed != outcome.scenario.seed) {
+      known->command += " --seed " + std::to_string(outcome.scenario.seed);
+    }
+    known->scenario.seed = outcome.scenario.seed;
   }
-  outcome.counterfactuals = try_out(outcome, tried);
+  find_needed_faults(outcome);
+  try_fixes(outcome, known, again);
 }
 
 reports::Background background_of(const Outcome& outcome, const NamedScenario& saved) {

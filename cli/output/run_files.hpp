@@ -24,10 +24,11 @@ std::string written(const Report& report, const Outcome& outcome,
 /// The exit code of a run that was to be safe, or was to break.
 ExitCode code_of(const Outcome& outcome, bool violation_expected);
 
-/// Adds what would have prevented its violations, tried out by runs; `fixed` is the sibling of a
-/// saved scenario, whose run is kept beside it. Does nothing for a run that is too long to be
-/// repeated.
-void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed = nullptr);
+/// Repeats the run to find the faults that its failure needs, and to verify a fix. Set
+/// Outcome::kept_for first. `fixed` is the fixed version of a saved scenario, and `again` is the
+/// command that repeats the run. Does nothing for a run that is too long to be repeated.
+void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed = nullptr,
+                         const std::string& again = {});
 
 /// What the page of this saved scenario's run tells beside it: where the bug comes from, and the
 /// same run with its fix.

@@ -1,116 +1,224 @@
 #include "harness/analysis/counterfactual.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "backends/backend.hpp"
-#include "core/violation.hpp"
 #include "harness/contained.hpp"
 #include "harness/run.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
+#include "reports/diagnosis/reason.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
 
-constexpr std::size_t most_faults = 4;  // that are left out one by one
+using FaultSet = std::set<std::size_t>;  // indices into Scenario::faults
 
-std::vector<std::string> with_status(const Outcome& outcome, Status status) {
-  std::vector<std::string> names;
-  for (const Verdict& verdict : outcome.verdicts) {
-    if (verdict.status == status && verdict.tested) names.push_back(verdict.property);
+constexpr std::size_t most_runs_of_programs = 8;
+constexpr std::size_t most_runs_of_models = 48;
+constexpr std::string_view fenced_redis_lock = "redis-fence-atomic";
+
+/// Compares `other` with the failing run. The explained property counts as prevented if its failure
+/// does not recur, even if `other` violates it in another way. Returns nothing if that is unknown.
+std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports::Failure& failure,
+                                           const Outcome& other) {
+  if (!other.failure.empty() || !other.diverged.empty()) return std::nullopt;
+  const auto is_open = [&](const std::string& property) {
+    const auto verdict = std::ranges::find(other.verdicts, property, &Verdict::property);
+    return !other.gave_up.empty() || (verdict != other.verdicts.end() && is_inconclusive(*verdict));
+  };
+  const bool recurs = reports::recurs_in(failure, other);
+  if (!recurs && is_open(failure.property)) return std::nullopt;
+  Counterfactual result{.change = {}, .violated = reports::violated_by(other)};
+  if (recurs && failure.error != nullptr) result.violated.push_back(failure.property);
+  if (!recurs) result.prevented.push_back(failure.property);
+  for (const std::string& property : reports::violated_by(outcome)) {
+    const bool remains = std::ranges::count(result.violated, property) > 0 || is_open(property);
+    if (property != failure.property && !remains) result.prevented.push_back(property);
   }
-  return names;
+  return result;
 }
 
-std::vector<std::string> violated_in(const Outcome& outcome) {
-  return with_status(outcome, Status::violated);
-}
-
-/// "client-1 paused for 12 s"; the kind, where the fault never came into force.
-std::string text_of(const Outcome& outcome, std::size_t fault) {
-  for (const FaultSpan& span : outcome.record.faults) {
-    if (span.fault == fault) return span.text;
+class FaultReduction {
+ public:
+  FaultReduction(const Outcome& outcome, const reports::Failure& failure)
+      : outcome_(outcome),
+        failure_(failure),
+        most_runs_(reports::uses_real_programs(outcome.scenario) ? most_runs_of_programs
+                                                                 : most_runs_of_models) {
+    for (const FaultSpan& span : outcome.record.faults) {
+      if (span.from <= failure.to) kept_.insert(span.fault);
+      if (span.from <= failure.to && span.to >= failure.from) concurrent_.insert(span.fault);
+    }
+    const Source decisive = reports::find_reason(outcome, failure).decisive;
+    if (decisive.of == Source::Of::fault) suspect_ = {outcome.record.faults[decisive.index].fault};
   }
-  return outcome.scenario.faults[fault].kind;
-}
 
-bool gives_tokens(const Outcome& outcome) {
-  return std::ranges::any_of(outcome.record.beliefs,
-                             [](const Belief& belief) { return belief.token != 0; });
-}
-
-bool can_guard_what_was_lost(const Outcome& outcome) {
-  const Backend* lock = find_backend(outcome.scenario.lock);
-  return lock != nullptr && lock->claims.guarded_store &&
-         violation_of(outcome, "no-lost-update") != nullptr;
-}
-
-/// What the resource refused first, in words.
-std::string refusal(const Outcome& outcome) {
-  for (const ResourceEvent& event : outcome.record.resource) {
-    const ResourceAccess& access = event.access;
-    if (access.accepted) continue;
-    const auto client = static_cast<std::size_t>(event.process);
-    const auto& names = outcome.record.processes;
-    const std::string who = client < names.size() ? names[client] : "a client";
-    return "At " + to_text(event.at) + " s the resource refuses the " +
-           (access.write ? "write" : "read") + " of " + who + ": " + access.refusal + ".";
+  std::vector<Counterfactual> reduce() && {
+    if (kept_.empty()) return {};
+    if (auto calm = result_with({})) {
+      calm->change = "without any fault";
+      calm->calm = true;
+      found_.push_back(std::move(*calm));
+      if (recurs(found_.back())) return std::move(found_);
+    }
+    // Most failures need only the fault that the record points to, or those that were active.
+    if (!keep_only(suspect_)) keep_only(concurrent_);
+    while (remove_one_by_one()) {
+    }
+    for (const std::size_t fault : kept_) {
+      const FaultSet others = all_but(fault);
+      if (!suspect_.contains(fault) && !results_.contains(others)) continue;
+      if (const auto result = result_with(others)) record(fault, *result);
+    }
+    return std::move(found_);
   }
-  return {};
+
+ private:
+  bool recurs(const Counterfactual& result) const {
+    return std::ranges::count(result.prevented, failure_.property) == 0;
+  }
+
+  FaultSet all_but(std::size_t fault) const {
+    FaultSet others = kept_;
+    others.erase(fault);
+    return others;
+  }
+
+  std::optional<Counterfactual> result_with(const FaultSet& faults) {
+    if (const auto known = results_.find(faults); known != results_.end()) return known->second;
+    Scenario scenario = outcome_.scenario;
+    scenario.faults.clear();
+    for (const std::size_t fault : faults)
+      scenario.faults.push_back(outcome_.scenario.faults[fault]);
+    return results_[faults] = compare_runs(outcome_, failure_, watched_run(scenario));
+  }
+
+  void record(std::size_t fault, Counterfactual result) {
+    const auto span = std::ranges::find(outcome_.record.faults, fault, &FaultSpan::fault);
+    result.left_out = reports::fault_label(outcome_, *span);
+    result.change = "without \"" + result.left_out + "\"";
+    found_.push_back(std::move(result));
+  }
+
+  /// Drops all other faults if the failure recurs with these.
+  bool keep_only(const FaultSet& faults) {
+    if (faults.empty() || faults == kept_ || results_.size() >= most_runs_) return false;
+    const std::optional<Counterfactual> result = result_with(faults);
+    if (!result || !recurs(*result)) return false;
+    for (const std::size_t fault : kept_) {
+      if (!faults.contains(fault)) record(fault, *result);
+    }
+    kept_ = faults;
+    return true;
+  }
+
+  /// Tries the suspect last, so that it remains if several faults would each suffice.
+  bool remove_one_by_one() {
+    std::vector<std::size_t> order(kept_.begin(), kept_.end());
+    std::ranges::stable_partition(order, [&](std::size_t one) { return !suspect_.contains(one); });
+    bool removed = false;
+    for (const std::size_t fault : order) removed = keep_only(all_but(fault)) || removed;
+    return removed;
+  }
+
+  const Outcome& outcome_;
+  const reports::Failure& failure_;
+  std::size_t most_runs_;
+  FaultSet kept_;
+  FaultSet concurrent_;
+  FaultSet suspect_;  // at most one
+  std::map<FaultSet, std::optional<Counterfactual>> results_;
+  std::vector<Counterfactual> found_;
+};
+
+/// The scenario with a Redis lock that issues fencing tokens in place of a Redis lock without them.
+std::optional<Scenario> with_token_lock(const Scenario& scenario) {
+  const Backend* fenced = find_backend(fenced_redis_lock);
+  const bool is_redis = scenario.lock.starts_with("redis-") || scenario.lock.starts_with("redlock");
+  if (fenced == nullptr || !is_redis) return std::nullopt;
+  Scenario changed = scenario;
+  changed.lock = fenced_redis_lock;
+  changed.lock_settings = Settings(fenced->parameters);
+  for (const Settings::Entry& entry : scenario.lock_settings.entries()) {
+    if (changed.lock_settings.contains(entry.name))
+      changed.lock_settings.put(entry.name, entry.value);
+  }
+  return problems_of(changed).empty() ? std::optional(changed) : std::nullopt;
+}
+
+/// Repeats the run with the new resource if that is the only change, and else sweeps the new setup.
+std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+                        const Scenario& fixed, const std::string& again) {
+  const std::string_view resource =
+      fixed.resource == ResourcePolicy::fence_all ? "fence-all" : "same-store";
+  const Scenario& original = outcome.scenario;
+  if (!again.empty() && fixed.lock == original.lock && original.resource == ResourcePolicy::none) {
+    return fmt::format("{} --resource {}", again, resource);
+  }
+  std::set<std::string> kinds;
+  for (const std::size_t fault : diagnosis.faults) kinds.insert(original.faults[fault].kind);
+  if (kinds.empty() || original.workload != "counter") return "";
+  return fmt::format("lockstep sweep {} --resource {} --faults {} --require no-lost-update",
+                     fixed.lock, resource, fmt::join(kinds, ","));
+}
+
+/// The closest setup in which the resource rejects a stale holder.
+std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+                                    const std::string& again) {
+  const Record& record = outcome.record;
+  const bool has_tokens =
+      std::ranges::any_of(record.beliefs, [](const Belief& belief) { return belief.token != 0; });
+  const std::optional<Scenario> sibling =
+      has_tokens ? std::optional(outcome.scenario) : with_token_lock(outcome.scenario);
+  if (!sibling && !record.claims.guarded_store) return std::nullopt;
+  KnownFix fix{sibling.value_or(outcome.scenario), diagnosis.fix.text, {}};
+  fix.scenario.resource = sibling ? ResourcePolicy::fence_all : ResourcePolicy::same_store;
+  if (!sibling) {
+    fix.text =
+        "Use fencing tokens, or keep the data in the lock's data store and check the lock in the "
+        "same transaction as each write.";
+  }
+  if (!problems_of(fix.scenario).empty()) return std::nullopt;
+  fix.command = command_for(outcome, diagnosis, fix.scenario, again);
+  return fix;
 }
 
 }  // namespace
 
-std::vector<Alternative> alternatives(const Outcome& outcome) {
-  std::vector<Alternative> found;
-  if (violated_in(outcome).empty()) return found;
-  const Scenario& scenario = outcome.scenario;
-  const std::size_t count = scenario.faults.size();
-  for (std::size_t i = 0; i < count && count <= most_faults; ++i) {
-    Scenario without = scenario;
-    without.faults.erase(without.faults.begin() + static_cast<std::ptrdiff_t>(i));
-    const std::string fault = text_of(outcome, i);
-    found.push_back({"without \"" + fault + "\"", std::move(without), fault});
-  }
-  if (count > 1) {
-    Scenario without = scenario;
-    without.faults.clear();
-    found.push_back({.change = "without any fault", .scenario = std::move(without), .calm = true});
-  }
-  const bool checks = scenario.resource == ResourcePolicy::fence_all ||
-                      scenario.resource == ResourcePolicy::same_store;
-  if (gives_tokens(outcome) && !checks) {
-    Scenario fenced = scenario;
-    fenced.resource = ResourcePolicy::fence_all;
-    found.push_back({"with a resource that refuses old fencing tokens, on reads and writes",
-                     std::move(fenced)});
-  } else if (!checks && can_guard_what_was_lost(outcome)) {
-    Scenario guarded = scenario;
-    guarded.resource = ResourcePolicy::same_store;
-    found.push_back({"with the data in the lock's own store (--resource RP4)", std::move(guarded)});
-  }
-  return found;
+void find_needed_faults(Outcome& outcome) {
+  outcome.counterfactuals.clear();
+  const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
+  if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure).reduce();
 }
 
-std::vector<Counterfactual> try_out(const Outcome& outcome,
-                                    const std::vector<Alternative>& alternatives) {
-  const std::vector<std::string> before = violated_in(outcome);
-  std::vector<Counterfactual> found;
-  for (const Alternative& alternative : alternatives) {
-    const Outcome other = watched_run(alternative.scenario);
-    if (!other.failure.empty() || !other.gave_up.empty() || !other.diverged.empty()) continue;
-    Counterfactual one{.change = alternative.change,
-                       .violated = violated_in(other),
-                       .left_out = alternative.left_out,
-                       .fix = alternative.fix,
-                       .calm = alternative.calm};
-    std::vector<std::string> perhaps = with_status(other, Status::unknown);
-    perhaps.insert(perhaps.end(), one.violated.begin(), one.violated.end());
-    for (const std::string& property : before) {
-      if (!std::ranges::count(perhaps, property)) one.prevented.push_back(property);
-    }
-    if (alternative.scenario.resource != outcome.scenario.resource) one.sentence = refusal(other);
-    found.push_back(std::move(one));
-  }
-  return found;
+void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again) {
+  const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
+  const std::optional<reports::Diagnosis> diagnosis = reports::diagnose(outcome);
+  if (!failure || !diagnosis) return;
+  const bool needs_fencing =
+      diagnosis->fix.is_fencing && diagnosis->severity == reports::Severity::harm;
+  std::optional<KnownFix> fix = known;
+  if (!fix && needs_fencing) fix = fencing_for(outcome, *diagnosis, again);
+  if (!fix) return;
+  const Outcome other = watched_run(fix->scenario);
+  // If the resource rejected nothing, then different timing saved the data, and not fencing.
+  const bool rejected = std::ranges::any_of(
+      other.record.resource, [](const ResourceEvent& event) { return !event.access.accepted; });
+  std::optional<Counterfactual> result = compare_runs(outcome, *failure, other);
+  if (!result || (!known && !rejected)) return;
+  // A fix must remove the violation, and not only change how it happens.
+  for (const std::string& property : result->violated) std::erase(result->prevented, property);
+  const bool is_fencing = needs_fencing && fix->scenario.resource == ResourcePolicy::fence_all;
+  result->fix = is_fencing ? diagnosis->fix.text : fix->text;
+  result->change = fix->command;
+  outcome.counterfactuals.push_back(std::move(*result));
 }
 
 }  // namespace lockstep

@@ -1,29 +1,28 @@
 #pragma once
-// What would have prevented a violation: the same run again, each time with one thing changed.
+// Repeats a failing run with one thing changed, to find the faults that it needs and to verify a
+// fix. reports::diagnose() reads the results from Outcome::counterfactuals.
 
+#include <optional>
 #include <string>
-#include <vector>
 
 #include "core/outcome.hpp"
 
 namespace lockstep {
 
-/// A scenario to run in place of an outcome's own.
-struct Alternative {
-  std::string change;  // this and the last two as in Counterfactual
+/// The scenario with a fix that its author knows.
+struct KnownFix {
   Scenario scenario;
-  std::string left_out{};
-  std::string fix{};
-  bool calm = false;
+  std::string text;     // full sentences
+  std::string command;  // runs `scenario`
 };
 
-/// What may be tried for this outcome: to leave out a fault, all faults, and to let the resource
-/// check tokens where the lock gives some, or else the lock's own store guard the data. None when
-/// nothing was violated.
-std::vector<Alternative> alternatives(const Outcome& outcome);
+/// Reduces the faults to a set that still causes the explained failure, and adds a counterfactual
+/// for each fault that it decided. Needs at most about 10 runs of real programs, or 50 others.
+void find_needed_faults(Outcome& outcome);
 
-/// Runs each, and says how it differs.
-std::vector<Counterfactual> try_out(const Outcome& outcome,
-                                    const std::vector<Alternative>& alternatives);
+/// Runs the known fix, or else fencing if the diagnosis recommends it, and adds the result. Its
+/// Counterfactual::change is the command that runs the fix, or is empty. `again` is the command
+/// that repeats the outcome's own run, if that is known.
+void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again);
 
 }  // namespace lockstep

@@ -1,20 +1,173 @@
 #include "reports/diagnosis/diagnosis.hpp"
 
+#include <algorithm>
+#include <map>
+
+#include "core/sorting.hpp"
+#include "core/violation.hpp"
+#include "reports/diagnosis/property_words.hpp"
+#include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/remedy.hpp"
+#include "reports/diagnosis/story_of_holds.hpp"
+#include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t most_evidence_lines = 8;
+
+/// Counts the accepted writes that the final values do not build on.
+std::uint64_t count_lost_updates(const Record& record) {
+  std::map<std::string, std::uint64_t> needed_version;  // by resource
+  std::uint64_t lost = 0;
+  for (auto event = record.resource.rbegin(); event != record.resource.rend(); ++event) {
+    const ResourceAccess& access = event->access;
+    if (!access.write || !access.accepted) continue;
+    std::uint64_t& needed =
+        needed_version.try_emplace(access.resource, access.version).first->second;
+    if (access.version > needed) {
+      ++lost;
+    } else {
+      needed = access.based_on;
+    }
+  }
+  return lost;
+}
+
+/// States both facts that matter: whether data was damaged, and what else was violated.
+std::string result_text(const Outcome& outcome, const Failure& failure) {
+  const std::string damage = worst_harm(violated_by(outcome));
+  if (damage.empty()) {
+    const auto updates = std::ranges::find(outcome.verdicts, "no-lost-update", &Verdict::property);
+    const bool is_intact = updates != outcome.verdicts.end() && updates->status == Status::holds;
+    return violation_text(failure.property, Tense::past) + (is_intact ? "; no updates lost" : "");
+  }
+  const std::uint64_t lost = damage == "no-lost-update" ? count_lost_updates(outcome.record) : 0;
+  std::string text =
+      lost > 0 ? counted(lost, "update") + " lost" : violation_text(damage, Tense::past);
+  if (worst_harm({failure.property}).empty()) {
+    text += "; " + violation_text(failure.property, Tense::past);
+  } else if (violation_of(outcome, "belief-exclusion") != nullptr) {
+    text += "; " + violation_text("belief-exclusion", Tense::past);
+  }
+  return text;
+}
+
+std::string title_of(const Reason& reason, const Failure& failure) {
+  if (!reason.title.empty()) return reason.title;
+  if (reason.assumption) return std::string(title_for(*reason.assumption));
+  return sentence_case(violation_text(failure.property, Tense::past));
+}
+
+/// Keeps the most important steps. Among equally important ones, it keeps the earliest.
+std::vector<StoryStep> select_evidence(std::vector<StoryStep> steps) {
+  std::erase_if(steps,
+                [](const StoryStep& step) { return step.importance == Importance::context; });
+  sort_stably_by(steps, &StoryStep::at);
+  while (steps.size() > most_evidence_lines) {
+    const auto least =
+        std::ranges::min_element(steps.rbegin(), steps.rend(), {}, &StoryStep::importance);
+    steps.erase(std::next(least).base());
+  }
+  for (StoryStep& step : steps) {
+    if (step.who == "nemesis") step.who = "network";
+  }
+  return steps;
+}
+
+/// Whether the lock already does what the general remedy for this assumption recommends.
+bool is_remedy_in_use(const Record& record, Assumption assumption) {
+  if (assumption == Assumption::work_fits_the_lease) {
+    return std::ranges::count(record.service, GrantChange::renewed, &ServiceEvent::change) > 0;
+  }
+  return assumption == Assumption::holder_learns_in_time &&
+         std::ranges::count(record.beliefs, BeliefEnd::deadline, &Belief::end) > 0;
+}
+
+/// Recommends the part of fencing that is missing.
+Fix missing_fencing(const Outcome& outcome) {
+  const ResourcePolicy policy = outcome.scenario.resource;
+  const bool is_damaged = severity_of(violated_by(outcome)) == Severity::harm;
+  if (policy == ResourcePolicy::same_store || (policy != ResourcePolicy::none && !is_damaged)) {
+    return {};
+  }
+  const bool has_tokens = std::ranges::any_of(
+      outcome.record.beliefs, [](const Belief& belief) { return belief.token != 0; });
+  if (has_tokens && violation_of(outcome, "token-order") != nullptr) {
+    return {.text = std::string(remedy_for(Assumption::tokens_rise))};
+  }
+  if (policy == ResourcePolicy::fence_all) {
+    return {.text = has_tokens ? "" : "Use a lock that issues fencing tokens."};
+  }
+  if (!has_tokens) return {.text = std::string(fencing_fix), .is_fencing = true};
+  return {.text = policy == ResourcePolicy::fence_writes
+                      ? "Make the resource check fencing tokens on reads as well as on writes."
+                      : "Send this lock's fencing tokens with every read and write, and make the "
+                        "resource reject old tokens.",
+          .is_fencing = true};
+}
+
+/// Returns a fix that Lockstep ran and that removed the failure or the data damage.
+std::optional<Fix> verified_fix(const Outcome& outcome, const Failure& failure) {
+  const std::string damage = worst_harm(violated_by(outcome));
+  for (const Counterfactual& other : outcome.counterfactuals) {
+    const std::string saved = worst_harm(other.prevented);
+    const bool is_intact = !saved.empty() && worst_harm(other.violated).empty();
+    const bool is_gone = std::ranges::count(other.prevented, failure.property) > 0 &&
+                         worst_harm({failure.property}).empty();
+    if (other.fix.empty() || (!is_intact && !is_gone)) continue;
+    std::string_view result = "no longer has this failure";
+    if (is_intact) result = damage == "no-lost-update" ? "loses no updates" : "damages no data";
+    if (other.violated.empty()) result = "passes";
+    return Fix{.text = other.fix + " With this change, the same run " + std::string(result) + ".",
+               .verified = true,
+               .command = other.change};
+  }
+  return std::nullopt;
+}
+
+Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason& reason) {
+  Fix fix{.text = reason.fix};
+  if (fix.text.empty() && reason.assumption) {
+    fix.text = is_remedy_in_use(outcome.record, *reason.assumption)
+                   ? fencing_fix
+                   : remedy_for(*reason.assumption);
+  }
+  if (fix.text == fencing_fix) fix = missing_fencing(outcome);
+  std::optional<Fix> verified = verified_fix(outcome, failure);
+  if (!verified) return fix;
+  verified->is_fencing = fix.is_fencing && verified->text.starts_with(fix.text);
+  return *verified;
+}
+
+}  // namespace
 
 std::optional<Diagnosis> diagnose(const Outcome& outcome) {
+  const std::optional<Failure> failure = failure_to_explain(outcome);
+  if (!failure) return std::nullopt;
+  const Blame blame(outcome, *failure);
   std::optional<Story> story = first_violation(outcome);
-  if (!story) return std::nullopt;
-  Diagnosis diagnosis{.verdict = story->verdict,
-                      .severity = severity_of(violated_by(outcome)),
-                      .assumption = story->assumption,
-                      .title = outcome.verdicts[story->verdict].property,
-                      .result = story->headline,
-                      .cause = story->why,
-                      .evidence = std::move(story->steps)};
-  if (story->assumption) diagnosis.fix.text = remedy_for(*story->assumption);
+  const Reason reason = story ? story->reason : find_reason(outcome, *failure);
+  Diagnosis diagnosis{.verdict = story ? story->verdict : 0,
+                      .severity = std::max(severity_of(violated_by(outcome)), Severity::warning),
+                      .assumption = reason.assumption,
+                      .title = title_of(reason, *failure),
+                      .result = result_text(outcome, *failure),
+                      .cause = blame.cause(reason),
+                      .fix = recommended_fix(outcome, *failure, reason),
+                      .property = failure->property,
+                      .protection = story ? story->harm : "",
+                      .needs_no_fault = blame.needs_no_fault()};
+  std::vector<StoryStep> steps = reason.steps;
+  for (const FaultSpan* fault : blame.faults_to_name(reason.decisive)) {
+    diagnosis.faults.push_back(fault->fault);
+    if (story) continue;
+    steps.push_back(fault_step(outcome, *fault));
+    steps.back().importance = Importance::essential;
+  }
+  if (story) steps.insert(steps.end(), story->steps.begin(), story->steps.end());
+  diagnosis.evidence = select_evidence(std::move(steps));
   return diagnosis;
 }
 

@@ -44,9 +44,10 @@ class IncidentFacts {
   /// The last that kept a hold's client from running between its call for the lock and its belief.
   const FaultSpan* pause_before(const Belief& belief) const;
 
- private:
+  /// When the client began the acquire call that led to `belief`.
   WorldTime asked_at(const Belief& belief) const;
 
+ private:
   const Record& record_;
   const Incident& incident_;
   std::string first_client_;

@@ -1,10 +1,7 @@
 #include "reports/diagnosis/reason_missed_renewal.hpp"
 
-#include <fmt/core.h>
-
 #include <algorithm>
 
-#include "core/source_of.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep::reports {
@@ -55,7 +52,7 @@ const FaultSpan* communication_fault(const Record& record, const Incident& incid
   return at_server;
 }
 
-std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident& incident) {
+const FaultSpan* dead_renewer(const Outcome& outcome, const Incident& incident) {
   const Record& record = outcome.record;
   const std::string holder = client_name(record, incident.first->process);
   // A session's renewal thread may have died before the hold began. A thread that died before a
@@ -69,12 +66,9 @@ std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident
   for (const FaultSpan& fault : record.faults) {
     if (fault.kind != "dead-thread" || fault.targets.front() != holder) continue;
     if (fault.from < since || fault.from > incident.ended->at) continue;
-    return Reason{Assumption::holder_learns_in_time, source_of(record.faults, fault),
-                  fmt::format("The thread that renews the lease of {} died at {} s. The lease ran "
-                              "out at {} s, and nothing told the thread at work.",
-                              holder, to_text(fault.from), to_text(incident.ended->at))};
+    return &fault;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 std::string lock_awaited_at_expiry(const Record& record, const Incident& incident) {

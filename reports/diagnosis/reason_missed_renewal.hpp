@@ -14,8 +14,8 @@ bool needs_network(const Outcome& outcome);
 const FaultSpan* communication_fault(const Record& record, const Incident& incident,
                                      WorldTime since);
 
-/// Returns a reason if the first holder's grant expired because its renewal thread had died.
-std::optional<Reason> dead_renewer_reason(const Outcome& outcome, const Incident& incident);
+/// Returns the fault that killed the first holder's renewal thread in this hold, or null.
+const FaultSpan* dead_renewer(const Outcome& outcome, const Incident& incident);
 
 /// Returns the other lock that the first holder was waiting for when its grant ended, or "".
 std::string lock_awaited_at_expiry(const Record& record, const Incident& incident);

@@ -1,196 +1,61 @@
-// Finds the broken assumption from the verdict, for violations without two overlapping holds.
+// Finds the reason for a violation without two overlapping holds.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <set>
 
-#include "reports/diagnosis/reason_late_write.hpp"
+#include "reports/diagnosis/reason.hpp"
+#include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
-#include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/traced.hpp"
-#include "reports/wording/plain.hpp"
+#include "reports/diagnosis/severity.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-/// Explains why no client could acquire the lock anymore.
-Reason no_progress_reason(BreachKind kind) {
-  switch (kind) {
-    case BreachKind::self_wait:
-      return {Assumption::knows_its_own,
-              {},
-              "A client waits for a grant that is its own: it does not know that it was granted, "
-              "and nobody else will end it."};
-    case BreachKind::no_quorum:
-      return {Assumption::majority_remembers,
-              {},
-              "Too few servers know what the service had agreed on: none of them can lead, and "
-              "nothing can be granted until somebody repairs the group by hand."};
-    case BreachKind::refused_session:
-      return {Assumption::majority_remembers,
-              {},
-              "The service came back without what its clients had seen. A server that knows less "
-              "than its client turns it away, and here all of them do."};
-    case BreachKind::lost_wake_up:
-      return {Assumption::waiters_are_woken,
-              {},
-              "The lock is free, and nobody tells those who wait for it."};
-    case BreachKind::split_votes:
-      return {Assumption::somebody_succeeds,
-              {},
-              "Nobody has enough servers: what attempts that failed left behind at some of them "
-              "keeps everybody out."};
-    case BreachKind::livelock:
-      return {Assumption::somebody_succeeds,
-              {},
-              "Attempts went on, and what one had won another's attempt undid."};
-    case BreachKind::shut_out:
-      return {Assumption::somebody_succeeds,
-              {},
-              "The lock is free at the service, and yet every attempt fails: something else keeps "
-              "the clients out."};
-    case BreachKind::leaked_permits:
-      return {Assumption::left_behind_ends,
-              {},
-              "Nobody holds a permit, and the service counts none as free: nothing ends what "
-              "attempts or releases left there."};
-    default:
-      return {Assumption::left_behind_ends,
-              {},
-              "A lock that nobody uses any more stayed taken until the run ended: what its last "
-              "holder left at the service has no end, or one that is far too late."};
-  }
-}
-
+/// The reason that a property's name alone implies.
 Reason general_reason(const Verdict& verdict) {
   const std::string& property = verdict.property;
-  const BreachKind kind = verdict.breach.kind;
-  if (kind == BreachKind::wait_cycle) {
-    return {Assumption::one_order,
-            {},
-            "Locks were taken in different orders: each waits for what the other holds, and "
-            "neither gives up what it has."};
-  }
-  if (property == "no-livelock") {
-    return {
-        Assumption::one_order,
-        {},
-        "Locks were taken in different orders, by clients that try again at the same pace: each "
-        "has what the other lacks, gives it back, and they meet again."};
-  }
-  if (property == "deadlock-freedom") return no_progress_reason(kind);
   if (property == "bounded-wait") {
     return {Assumption::first_come_first_served,
             {},
-            "The order in which clients asked is not the order in which they are served."};
+            "the service granted the lock to a client that had asked later than another"};
   }
   if (property == "permits-conserved" || property == "no-overselling") {
     return {Assumption::found_and_taken_at_once,
             {},
-            "What was counted and what was taken are not changed in one step: something came "
-            "between."};
-  }
-  if (property == "job-once") {
-    return {std::nullopt,
-            {},
-            "A lock that is free does not say that its job is done: whoever finds the lock "
-            "free does the job again."};
+            "another client changed the count between a check and its update"};
   }
   if (property == "token-order") {
     return {Assumption::tokens_rise,
             {},
-            "A token was not higher than those before it: no resource can tell old from new."};
-  }
-  if (kind == BreachKind::late_release) {
-    return {Assumption::own_commands_spare_it,
-            {},
-            "A release that comes late, or twice, ends whatever its sender holds by then."};
-  }
-  if (kind == BreachKind::foreign_renewal) {
-    return {
-        Assumption::lease_as_asked,
-        {},
-        "A renewal that does not check whose grant it makes longer may keep anybody's alive, and "
-        "its sender believes that the lock is still its own."};
-  }
-  if (kind == BreachKind::foreign_takeover) {
-    return {Assumption::release_of_its_own,
-            {},
-            "Who took the lock counted a lease as over that was not."};
-  }
-  if (property == "release-rights") {
-    return {
-        Assumption::release_of_its_own,
-        {},
-        "A release that does not check whose grant it ends, in the same step, may end anybody's."};
+            "the service issued a fencing token that was not higher than an earlier one"};
   }
   if (property == "effect-exclusion") {
     return {Assumption::delivered_in_time,
             {},
-            "An access of a hold that was over reached the resource among those of another."};
+            "a client accessed the resource during another client's critical section",
+            "Access outside the lock"};
   }
   if (property == "no-lost-update") {
     return {std::nullopt,
             {},
-            "Another write came between a read and the write that was based on it. Keep both "
-            "inside one critical section."};
+            "another write came between a read and the write that used it",
+            "Read and write not in one critical section",
+            "Hold the lock from before the read until after the write."};
   }
   if (property == "service-exclusion") {
     return {Assumption::no_more_than_there_is,
             {},
-            "The service let one more in while the grants before were still alive."};
-  }
-  if (kind == BreachKind::cut_section) {
-    return {
-        std::nullopt, {}, "A section was cut between its writes: no lock makes two writes one."};
+            "the service granted the lock while another client still held it"};
   }
   if (property == "loss-detection") {
-    return {Assumption::holder_learns_in_time,
-            {},
-            "A client that lost its grant was not told, and did not look."};
+    return {Assumption::holder_learns_in_time, {}, "a client lost the lock and did not notice it"};
   }
-  return {std::nullopt, {}, "What contradicts the property stands in its witness, piece by piece."};
-}
-
-/// Explains a lock that stays with a process whose holding thread has died.
-std::optional<Reason> dead_holder_thread_reason(const Record& record) {
-  for (const FaultSpan& fault : record.faults) {
-    const auto ended_by_it = [&fault](const Belief& belief) {
-      return belief.end == BeliefEnd::crashed && belief.to == fault.from;
-    };
-    if (fault.kind != "dead-thread" || record.beliefs.empty()) continue;
-    if (!ended_by_it(record.beliefs.back())) continue;
-    return Reason{Assumption::left_behind_ends, source_of(record.faults, fault),
-                  "The thread of " + fault.targets.front() +
-                      " that held the lock died, and its process lived on. To the service it is a "
-                      "holder like any other: release in a finally block, and bound how long a "
-                      "hold may last."};
+  if (property == "release-rights") {
+    return {Assumption::release_of_its_own, {}, "a client released another client's lock"};
   }
-  return std::nullopt;
-}
-
-/// Explains a grant that its holder does not know about and that outlived its lease. The missing
-/// expiry is the real cause.
-std::optional<Reason> missing_expiry_reason(const Outcome& outcome, const Verdict& verdict) {
-  const Record& record = outcome.record;
-  const Duration lease = lease_of(outcome);
-  const auto evidence = std::ranges::find(verdict.witness, Source::Of::service,
-                                          [](const Evidence& one) { return one.source.of; });
-  if (evidence == verdict.witness.end() || lease == Duration::zero()) return std::nullopt;
-  const ServiceEvent& grant = record.service[evidence->source.index];
-  const ServiceEvent* last = &grant;
-  for (const ServiceEvent& event : record.service) {
-    if (event.lock == grant.lock && event.owner == grant.owner && event.at > last->at)
-      last = &event;
-  }
-  if (record.ended_at - last->at < 2 * lease) return std::nullopt;
-  const std::string command = Traced(outcome).command_of(grant);
-  return Reason{
-      Assumption::left_behind_ends, source_of(verdict, *evidence),
-      fmt::format("{} does not know of its grant{}, which nobody renews, and which has not ended "
-                  "after its lease of {}: it has no expiry, or one that is far too late.",
-                  client_name(record, grant.holder),
-                  command.empty() ? "" : " by \"" + command + "\"", brief(lease))};
+  return {.clause = verdict.explanation};
 }
 
 /// Whether the linearizability check failed at a successful release.
@@ -211,58 +76,149 @@ bool is_within_one_process(const Outcome& outcome, const Verdict& verdict) {
   return uses_real_programs(outcome.scenario) && processes.size() == 1;
 }
 
-/// Empty for other properties. With faults, a delayed request may be the cause instead.
-std::string race_in_one_process(const Outcome& outcome, const Verdict& verdict) {
-  if (!is_within_one_process(outcome, verdict)) return {};
+/// With faults, a delayed request may be the cause instead.
+std::optional<Reason> race_in_one_process(const Outcome& outcome, const Verdict& verdict) {
+  if (!is_within_one_process(outcome, verdict)) return std::nullopt;
+  const std::string title = "Race within one process";
   if (verdict.property == "belief-exclusion") {
-    return "One process reported a second hold before it ended the first, so the lock does not "
-           "exclude its threads or tasks. If the second hold is reentrant, give both lines the "
-           "same \"holder\".";
+    return Reason{std::nullopt,
+                  {},
+                  "one process reported a second acquisition before it released the first",
+                  title,
+                  "Use a lock that excludes the threads or tasks of one process. If the second "
+                  "acquisition is reentrant, give both lines the same \"holder\"."};
   }
   const bool at_resource =
       verdict.property == "effect-exclusion" || verdict.property == "no-lost-update";
-  if (!at_resource || !outcome.record.faults.empty()) return {};
-  return "Two threads or tasks of one process updated the resource at the same time. Each needs "
-         "to hold the lock from its read to its write.";
+  if (!at_resource || !outcome.record.faults.empty()) return std::nullopt;
+  return Reason{std::nullopt,
+                {},
+                "two threads or tasks of one process updated the resource at the same time",
+                title,
+                "Make each thread or task hold the lock from its read to its write."};
+}
+
+/// Two clients that used different locks for the same resource.
+std::optional<Reason> lock_mismatch(const Record& record) {
+  const auto late = std::ranges::find_if(record.resource, loses_update);
+  if (late == record.resource.end()) return std::nullopt;
+  const auto writer = std::ranges::find(record.beliefs, late->access.section, &Belief::section);
+  if (writer == record.beliefs.end()) return std::nullopt;
+  for (const ResourceEvent& event : record.resource) {
+    const ResourceAccess& access = event.access;
+    const bool overwritten =
+        access.write && access.accepted && access.resource == late->access.resource &&
+        access.version > late->access.based_on && access.version < late->access.version;
+    if (!overwritten) continue;
+    const auto other = std::ranges::find(record.beliefs, access.section, &Belief::section);
+    if (other == record.beliefs.end() || other->lock == writer->lock) continue;
+    return different_keys({}, {client_name(record, other->process), other->lock},
+                          {client_name(record, writer->process), writer->lock});
+  }
+  return std::nullopt;
+}
+
+Reason job_reason(const Record& record, const Verdict& verdict) {
+  std::vector<const ResourceEvent*> writes;
+  for (const Evidence& evidence : verdict.witness) {
+    if (evidence.source.of != Source::Of::resource) continue;
+    const ResourceEvent& event = record.resource[evidence.source.index];
+    if (event.access.write && event.access.accepted) writes.push_back(&event);
+  }
+  if (writes.size() < 2) return {.clause = verdict.explanation};
+  return {std::nullopt,
+          {},
+          fmt::format("{} ran {} again after {} had finished it and released the lock",
+                      client_name(record, writes.back()->process), writes.back()->access.resource,
+                      client_name(record, writes.front()->process)),
+          "Job repeated after the lock was released",
+          "Record that the job is done, and check that record while you hold the lock."};
+}
+
+/// The reason for a command that changed a grant at `event`.
+std::optional<Reason> wrong_change(const Record& record, BreachKind kind,
+                                   const ServiceEvent& event) {
+  const std::string holder = client_name(record, event.holder);
+  const std::string sender = client_name(record, event.by);
+  switch (kind) {
+    case BreachKind::late_release: return late_release_reason({}, holder);
+    case BreachKind::foreign_release: return foreign_release_reason(record, event);
+    case BreachKind::foreign_renewal:
+      return Reason{Assumption::lease_as_asked,
+                    {},
+                    fmt::format("{} renewed {}'s lease without checking the owner", sender, holder),
+                    "Lease changed by a non-owner"};
+    case BreachKind::foreign_takeover:
+      return Reason{Assumption::release_of_its_own,
+                    {},
+                    fmt::format("{} took the lock before {}'s lease had expired", sender, holder),
+                    "Lock taken before its expiry",
+                    std::string(remedy_for(Assumption::found_and_taken_at_once))};
+    default: return std::nullopt;
+  }
+}
+
+Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
+  const Record& record = outcome.record;
+  const std::string& property = verdict.property;
+  if (blocks_progress(property)) return stuck_reason(outcome, verdict);
+  if (auto race = race_in_one_process(outcome, verdict)) return *race;
+  if (verdict.breach.kind == BreachKind::cut_section) {
+    return {std::nullopt,
+            {},
+            "a critical section stopped between two writes that belong together",
+            "Update applied only in part",
+            "Make both writes in one transaction. Otherwise, record them in a journal that the "
+            "next holder completes."};
+  }
+  if (property == "job-once") return job_reason(record, verdict);
+  if (property == "no-lost-update") {
+    if (auto copied = stale_write_reason(outcome)) return *copied;
+  }
+  if (!worst_harm({property}).empty()) {
+    if (auto mismatch = lock_mismatch(record)) return *mismatch;
+  }
+  if (failed_at_release(record, verdict)) {
+    return {Assumption::holder_learns_in_time,
+            {},
+            "a release reported success although the client had already lost the lock",
+            "Release hides a lost lock",
+            "Make the release fail if the client no longer owns the lock."};
+  }
+  for (const Evidence& evidence : verdict.witness) {
+    if (evidence.source.of != Source::Of::service || evidence.at != verdict.at) continue;
+    const ServiceEvent& event = record.service[evidence.source.index];
+    if (auto wrong = wrong_change(record, verdict.breach.kind, event)) return *wrong;
+  }
+  return general_reason(verdict);
+}
+
+/// For a stuck lock, the decisive evidence is the first server event. Otherwise it is the server
+/// event at the time of the violation. The fallback is the last evidence.
+Source decisive_evidence(const Record& record, const Verdict& verdict) {
+  if (verdict.witness.empty()) return {};
+  const bool stuck = verdict.property == "deadlock-freedom";
+  const auto decisive = std::ranges::find_if(verdict.witness, [&](const Evidence& evidence) {
+    return std::ranges::count(record.processes, evidence.who) == 0 &&
+           (stuck || evidence.at == verdict.at);
+  });
+  return source_of(verdict, decisive == verdict.witness.end() ? verdict.witness.back() : *decisive);
 }
 
 }  // namespace
 
-Reason reason_of(const Outcome& outcome, const Verdict& verdict) {
-  if (verdict.property == "no-lost-update") {
-    if (const auto copied = stale_write_reason(outcome)) return *copied;
+Reason find_reason(const Outcome& outcome, const Failure& failure) {
+  Reason reason;
+  if (failure.incident) {
+    reason = overlap_reason(outcome, *failure.incident, Blame(outcome, failure));
+  } else if (failure.verdict != nullptr) {
+    reason = witness_reason(outcome, *failure.verdict);
+    if (reason.decisive == Source()) {
+      reason.decisive = decisive_evidence(outcome.record, *failure.verdict);
+    }
   }
-  if (verdict.breach.kind == BreachKind::self_wait) {
-    if (const auto kept = missing_expiry_reason(outcome, verdict)) return *kept;
-  }
-  Reason reason = general_reason(verdict);
-  if (std::string race = race_in_one_process(outcome, verdict); !race.empty()) {
-    reason = {std::nullopt, {}, std::move(race)};
-  }
-  if (failed_at_release(outcome.record, verdict)) {
-    reason = {Assumption::holder_learns_in_time,
-              {},
-              "A release was reported as done when its lock was gone already. So its caller never "
-              "learns that it has worked without the lock."};
-  }
-  if (reason.assumption == Assumption::left_behind_ends) {
-    if (const auto kept = dead_holder_thread_reason(outcome.record)) return *kept;
-  }
-  if (verdict.witness.empty()) return reason;
-  const auto is_server_event = [&](const Evidence& evidence) {
-    const std::vector<std::string>& clients = outcome.record.processes;
-    return std::ranges::find(clients, evidence.who) == clients.end();
-  };
-  // For a stuck lock, the decisive evidence is the first server event. Otherwise it is the server
-  // event at the time of the violation. The fallback is the last evidence.
-  const bool stuck = verdict.property == "deadlock-freedom";
-  auto decisive = std::ranges::find_if(verdict.witness, [&](const Evidence& evidence) {
-    return stuck ? is_server_event(evidence)
-                 : evidence.at == verdict.at && is_server_event(evidence);
-  });
-  if (decisive == verdict.witness.end()) decisive = verdict.witness.end() - 1;
-  reason.decisive = source_of(verdict, *decisive);
-  return reason;
+  const bool is_real = failure.error != nullptr || uses_real_programs(outcome.scenario);
+  return is_real ? program_reason(outcome, failure, std::move(reason)) : reason;
 }
 
 }  // namespace lockstep::reports

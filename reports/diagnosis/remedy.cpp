@@ -1,102 +1,97 @@
 #include "reports/diagnosis/remedy.hpp"
 
+#include <algorithm>
+
 namespace lockstep::reports {
 namespace {
 
 struct Remedy {
   Assumption assumption;
+  std::string_view title;
   std::string_view text;
 };
 
 constexpr Remedy remedies[] = {
-    {Assumption::awake_holder,
-     "Let the data check, for no client notices its own pause: give each holder a number "
-     "that rises (a fencing token), send it with every read and write, and refuse older "
-     "ones."},
-    {Assumption::work_fits_the_lease,
-     "Renew the lease while the work goes on, and stop when a renewal fails; or set a "
-     "lease that outlasts the longest work."},
-    {Assumption::delivered_in_time,
-     "Let the data refuse what comes with an old fencing token: no check before sending "
-     "sees what arrives late."},
-    {Assumption::holder_learns_in_time,
-     "Let the holder count its time by its own clock, from when it last asked, and stop "
-     "when that is over, whether it hears anything or not."},
-    {Assumption::stops_when_told,
-     "Look whether the lock is still held just before each write, and stop if it is not."},
-    {Assumption::told_while_it_lives,
-     "Take the time that the answer took off the lease: if nothing is left, the attempt "
-     "has failed."},
-    {Assumption::server_clock_steady,
-     "Have the servers' clocks slewed and never stepped, and measure leases by a clock "
-     "that cannot be set."},
-    {Assumption::clients_clocks_agree,
-     "Measure leases and places in line by one clock, the server's, and not by those of "
-     "the clients."},
-    {Assumption::clocks_run_alike,
-     "Let the holder stop before its lease ends, by more than clocks drift apart in that "
-     "time."},
-    {Assumption::lease_as_asked,
-     "Change or end a lease only in a command that checks, in the same step, whose it is "
-     "and for how long it was asked."},
-    {Assumption::found_and_taken_at_once,
-     "Look and take in one step: one command or script that takes the lock only if it is "
-     "free."},
-    {Assumption::no_more_than_there_is,
-     "Have all clients use one key for one lock, and a service in which more than half of "
-     "the servers agree to each grant."},
-    {Assumption::granted_first,
-     "When the wait is over, look whether your own entry is still there and stands first, "
-     "before you take the lock for yours."},
-    {Assumption::holders_told_apart,
-     "Give each holder a name that nobody else has: a random token, or a connection of its "
-     "own."},
-    {Assumption::release_of_its_own,
-     "Release only what is your own: compare the owner and delete in one step, as a script "
-     "or a statement with a condition."},
-    {Assumption::own_commands_spare_it,
-     "Give each hold a token of its own, and end only the hold that has it: a late or "
-     "second command then finds nothing to end."},
-    {Assumption::survives_restart,
-     "Write a grant to disk before it is answered, or keep a server that restarted away "
-     "until every lease that it may have forgotten is over."},
-    {Assumption::survives_failover,
-     "Use a service in which more than half of the servers agree to each grant, such as "
-     "etcd, ZooKeeper or Consul: then whoever takes over knows it."},
-    {Assumption::one_for_all_servers,
-     "Have all clients ask one and the same server for the lock, or keep it in what the "
-     "servers do agree on: a row that is committed."},
-    {Assumption::majority_remembers,
-     "Have each server sync its log to disk before it answers, and never start one with an "
-     "empty disk under its old name."},
-    {Assumption::never_evicted,
-     "Keep locks on a server that evicts nothing: maxmemory-policy noeviction in Redis."},
-    {Assumption::renewed_or_lost,
-     "Let a renewal only extend a lock that is still there and still its own, and stop "
-     "when it is not."},
-    {Assumption::left_behind_ends,
-     "Set the lock and its end in one command, so that what a dead client leaves behind "
-     "ends by itself."},
-    {Assumption::waiters_are_woken,
-     "Let those who wait look again from time to time, and not rely on being told."},
-    {Assumption::knows_its_own,
-     "Choose a name for your entry before you ask, and look for it after a lost answer: "
-     "take it up, or remove it."},
-    {Assumption::one_order, "Take several locks in one order everywhere, say by name."},
-    {Assumption::somebody_succeeds,
-     "Give back everywhere what a failed attempt got, and try again after a random time."},
-    {Assumption::tokens_rise, "Draw tokens from a counter that survives restarts and failovers."},
-    {Assumption::first_come_first_served,
-     "Keep the line at the service, by its own numbers and its own clock."},
+    {Assumption::awake_holder, "Lease expired during a pause", fencing_fix},
+    {Assumption::work_fits_the_lease, "Work took longer than the lease",
+     "Renew the lease during the work, and stop if a renewal fails. Otherwise, use a lease that "
+     "is longer than the longest work."},
+    {Assumption::delivered_in_time, "Request arrived after the lock was lost", fencing_fix},
+    {Assumption::holder_learns_in_time, "Holder did not notice that it lost the lock",
+     "Measure the lease on the holder's monotonic clock, from its last confirmed request. Stop "
+     "the work when that time is over."},
+    {Assumption::stops_when_told, "Holder ignored the loss of the lock",
+     "Check that the lock is still held before each write, and stop if it is not."},
+    {Assumption::told_while_it_lives, "Lease expired before the reply arrived",
+     "Subtract the duration of the call from the lease. If no time is left, treat the call as "
+     "failed."},
+    {Assumption::server_clock_steady, "Lease expired early on the server",
+     "Configure time synchronization to slew the servers' clocks instead of stepping them, or "
+     "measure leases on a monotonic clock."},
+    {Assumption::clients_clocks_agree, "Lease depends on the clients' clocks",
+     "Measure leases and queue positions on the server's clock, not on the clients' wall clocks."},
+    {Assumption::clocks_run_alike, "Holder and server disagreed about the expiry",
+     "Stop the work before the lease ends, with a margin that is larger than the clock drift."},
+    {Assumption::lease_as_asked, "Lease was cut short",
+     "Change or end a lease only in an atomic step that checks its owner and its current expiry."},
+    {Assumption::found_and_taken_at_once, "Check and acquire are not atomic",
+     "Check and acquire in one atomic command or script, such as SET key value NX PX ttl."},
+    {Assumption::no_more_than_there_is, "Lock granted twice",
+     "Use a service that durably stores each grant on a majority of its servers."},
+    {Assumption::granted_first, "Client entered without the lock",
+     "Enter the critical section only after the service confirms that this client owns the lock."},
+    {Assumption::holders_told_apart, "Two clients share one owner identity",
+     "Give each holder its own identity: a random token or a dedicated connection."},
+    {Assumption::release_of_its_own, "Release by a non-owner",
+     "Compare the owner and delete the lock in one atomic step, such as a script or a "
+     "conditional statement."},
+    {Assumption::own_commands_spare_it, "Holder released its own lock by accident",
+     "Use a new token for each acquisition, and release only the lock that has this token."},
+    {Assumption::survives_restart, "Server lost the lock",
+     "Sync each grant to disk before replying, or keep a restarted server out of service until "
+     "all leases have expired."},
+    {Assumption::survives_failover, "New primary did not know the lock",
+     "Use a service that replicates each grant to a majority before it replies, such as etcd, "
+     "ZooKeeper or Consul."},
+    {Assumption::one_for_all_servers, "Lock is local to one server",
+     "Make all clients ask the same server for the lock, or keep the lock in a replicated row."},
+    {Assumption::majority_remembers, "Service lost its state",
+     "Sync the log to disk before replying. Never restart a server with an empty disk under its "
+     "old name."},
+    {Assumption::never_evicted, "Lock was evicted",
+     "Keep locks on a server that evicts nothing. In Redis, set maxmemory-policy to noeviction."},
+    {Assumption::renewed_or_lost, "Renewal re-created a lost lock",
+     "Renew only a lock that still exists and has the same owner. Stop the work if it does not."},
+    {Assumption::left_behind_ends, "Abandoned lock never expires",
+     "Set the lock and its expiry in one command, so that an abandoned lock expires."},
+    {Assumption::waiters_are_woken, "Waiter missed the release",
+     "Make waiting clients also retry periodically, because a notification can be lost."},
+    {Assumption::knows_its_own, "Client does not recognize its own lock",
+     "Choose the lock's owner value before the request. After a lost reply, look for that value, "
+     "and then use or delete the lock."},
+    {Assumption::one_order, "Locks acquired in different orders",
+     "Acquire multiple locks in the same order everywhere, for example sorted by name."},
+    {Assumption::somebody_succeeds, "Attempts block each other",
+     "Release everything that a failed attempt acquired, and retry after a random delay."},
+    {Assumption::tokens_rise, "Fencing token did not increase",
+     "Take fencing tokens from a counter that survives restarts and failovers."},
+    {Assumption::first_come_first_served, "Lock granted out of order",
+     "Keep the queue on the server, ordered by the server's own sequence numbers and clock."},
 };
+
+Remedy remedy_of(Assumption assumption) {
+  const auto* const found = std::ranges::find(remedies, assumption, &Remedy::assumption);
+  return found == std::end(remedies) ? Remedy{} : *found;
+}
 
 }  // namespace
 
+std::string_view title_for(Assumption assumption) {
+  return remedy_of(assumption).title;
+}
+
 std::string_view remedy_for(Assumption assumption) {
-  for (const Remedy& remedy : remedies) {
-    if (remedy.assumption == assumption) return remedy.text;
-  }
-  return "";
+  return remedy_of(assumption).text;
 }
 
 }  // namespace lockstep::reports

@@ -1,11 +1,17 @@
 #pragma once
-// The recommended change to code or settings for each broken assumption.
+// The title and the recommended change for each broken assumption.
 
 #include <string_view>
 
 #include "reports/diagnosis/assumption.hpp"
 
 namespace lockstep::reports {
+
+/// The fix for a stale holder that cannot know that it has lost the lock.
+constexpr std::string_view fencing_fix =
+    "Use a lock that issues fencing tokens, and make the resource reject old tokens.";
+
+std::string_view title_for(Assumption assumption);
 
 /// The advice is general. Lockstep has not verified it on the failing run.
 std::string_view remedy_for(Assumption assumption);

@@ -6,9 +6,10 @@
 #include <algorithm>
 
 #include "core/sorting.hpp"
-#include "core/violation.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
+#include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -36,17 +37,17 @@ std::string headline(const Outcome& outcome, WorldTime violated_at, const Incide
   const std::int64_t permits = permits_of(outcome);
   if (incident.first->to > at && violated_at < incident.first->to) {
     if (permits > 1) {
-      return fmt::format("at {} s {} believed that they held a permit of {}, which has {}",
-                         to_text(at), listed(believers(record, *incident.second)),
-                         incident.first->lock, permits);
+      return fmt::format("at {} s {} thought they held a permit of {}, which has {}", to_text(at),
+                         listed(believers(record, *incident.second)), incident.first->lock,
+                         permits);
     }
     if (incident.first->process == incident.second->process &&
         uses_real_programs(outcome.scenario)) {
-      return fmt::format("at {} s two threads or tasks of {} thought that they held {}",
-                         to_text(at), first, incident.first->lock);
+      return fmt::format("at {} s two threads or tasks of {} thought they held {}", to_text(at),
+                         first, incident.first->lock);
     }
-    return fmt::format("at {} s both {} and {} believed that they held {}", to_text(at), first,
-                       second, incident.first->lock);
+    return fmt::format("at {} s both {} and {} thought they held {}", to_text(at), first, second,
+                       incident.first->lock);
   }
   const ResourceEvent* late = IncidentFacts(record, incident).late_access();
   return fmt::format("at {} s {} of {} came after {} had taken over {}",
@@ -55,66 +56,59 @@ std::string headline(const Outcome& outcome, WorldTime violated_at, const Incide
                      incident.first->lock);
 }
 
-void tell_reason(Story& story, const Reason& why) {
-  story.assumption = why.assumption;
-  story.why = why.sentence;
-  if (!why.assumption) return;
-  story.why += fmt::format("{}It was assumed that {}.", why.sentence.empty() ? "" : " ",
-                           meaning_of(*why.assumption));
-}
-
 void find_decisive(Story& story, const Source& decisive) {
   const auto step = std::ranges::find(story.steps, decisive, &StoryStep::source);
   if (decisive.of == Source::Of::none || step == story.steps.end()) return;
   story.decisive = static_cast<std::size_t>(step - story.steps.begin());
+  step->importance = Importance::essential;
+}
+
+/// Describes events of the record in the same words as the story of two holds.
+StoryStep witness_step(const Outcome& outcome, const Verdict& verdict, const Evidence& evidence) {
+  const Record& record = outcome.record;
+  const Source source = source_of(verdict, evidence);
+  StoryStep step{.at = evidence.at, .who = evidence.who, .text = evidence.text, .source = source};
+  if (source.of == Source::Of::belief) step = belief_step(record, record.beliefs[source.index]);
+  if (source.of == Source::Of::service) step = service_step(outcome, record.service[source.index]);
+  if (source.of == Source::Of::resource) step = access_step(record, record.resource[source.index]);
+  step.kind = StepKind::witness;
+  step.importance = step.mark.empty() ? Importance::useful : Importance::important;
+  return step;
 }
 
 /// Where there are no two holds to tell of: the witness of the verdict, with the faults around it.
-void tell_witness(const Outcome& outcome, const Verdict& verdict, Story& story) {
-  const WorldTime at = verdict.at.value_or(outcome.record.ended_at);
+void tell_witness(const Outcome& outcome, const Verdict& verdict, const Blame& blame,
+                  Story& story) {
   story.headline = verdict.explanation;
-  const Reason why = reason_of(outcome, verdict);
-  tell_reason(story, why);
-  story.from = story.to = at;
+  story.from = story.to = story.at;
   for (const Evidence& evidence : verdict.witness) {
     story.from = std::min(story.from, evidence.at);
     story.to = std::max(story.to, evidence.at);
-    story.steps.push_back({evidence.at,
-                           StepKind::witness,
-                           evidence.who,
-                           evidence.text,
-                           {},
-                           source_of(verdict, evidence)});
+    if (evidence.source.of == Source::Of::fault) continue;  // added below, unless it is cleared
+    story.steps.push_back(witness_step(outcome, verdict, evidence));
   }
   std::size_t told = 0;
   for (const FaultSpan& fault : outcome.record.faults) {
-    if (fault.to < story.from || fault.from > story.to || told == most_faults) continue;
-    story.steps.push_back(fault_step(outcome.record, fault));
+    const bool is_near = fault.to >= story.from && fault.from <= story.to;
+    if (!is_near || blame.is_cleared(fault) || told == most_faults) continue;
+    story.steps.push_back(fault_step(outcome, fault));
     ++told;
   }
-  sort_stably_by(story.steps, &StoryStep::at);
-  find_decisive(story, why.decisive);
 }
 
-/// That no order explains what clients were told is a contradiction and no event: the holds that
-/// led to it are those behind what else broke.
-std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& verdict) {
-  auto incident = find_incident(outcome.record, verdict);
-  if (incident || verdict.property != "linearizable") return incident;
-  for (const Verdict& other : outcome.verdicts) {
-    if (other.status == Status::violated) incident = find_incident(outcome.record, other);
-    if (incident) break;
+/// One sentence when the resource refused all that came too late; else empty.
+std::string harm(const Outcome& outcome, const Incident& incident) {
+  bool refused = false;
+  bool accepted = false;
+  const WorldTime granted =
+      incident.granted != nullptr ? incident.granted->at : incident.second->from;
+  for (const ResourceEvent& event : outcome.record.resource) {
+    if (event.access.section != incident.first->section || event.at < granted) continue;
+    (event.access.accepted ? accepted : refused) = true;
   }
-  return incident;
-}
-
-/// The scenario has no lease of a real program's lock: what its commands said of it is added.
-void tell_asked_lease(const Outcome& outcome, const Belief& first, std::vector<StoryStep>& steps) {
-  const Duration asked = lease_of(outcome, first);
-  if (asked == Duration::zero() || lease_of(outcome) > Duration::zero()) return;
-  const auto began =
-      std::ranges::find(steps, source_of(outcome.record.beliefs, first), &StoryStep::source);
-  if (began != steps.end()) began->text += fmt::format(", for a lease of {}", brief(asked));
+  const bool whole = outcome.failure.empty() && outcome.gave_up.empty();
+  if (accepted || !refused || !whole || !worst_harm(violated_by(outcome)).empty()) return {};
+  return "The resource rejected the stale holder, so no data was damaged.";
 }
 
 }  // namespace
@@ -173,27 +167,34 @@ std::string event_kind(const Outcome& outcome, const Source& source) {
 }
 
 std::optional<Story> first_violation(const Outcome& outcome) {
-  const Verdict* verdict = first_violation_of(outcome);
-  if (verdict == nullptr) return std::nullopt;
+  const std::optional<Failure> failure = failure_to_explain(outcome);
+  if (!failure || failure->verdict == nullptr) return std::nullopt;
+  const Blame blame(outcome, *failure);
   Story story;
-  story.verdict = static_cast<std::size_t>(verdict - outcome.verdicts.data());
-  story.at = verdict->at.value_or(outcome.record.ended_at);
-  const auto incident = incident_behind(outcome, *verdict);
-  if (!incident) {
-    tell_witness(outcome, *verdict, story);
-    return story;
+  story.verdict = static_cast<std::size_t>(failure->verdict - outcome.verdicts.data());
+  story.at = failure->verdict->at.value_or(outcome.record.ended_at);
+  story.reason = find_reason(outcome, *failure);
+  story.assumption = story.reason.assumption;
+  story.why = blame.cause(story.reason);
+  if (const auto& incident = failure->incident) {
+    auto [steps, to] = steps_of(outcome, *incident, story.at, story.reason.decisive, blame);
+    story.steps = std::move(steps);
+    story.from = story.steps.front().at;
+    story.to = to;
+    story.headline = headline(outcome, story.at, *incident);
+    story.harm = harm(outcome, *incident);
+  } else {
+    tell_witness(outcome, *failure->verdict, blame, story);
   }
-  const Reason why = reason(outcome, *incident);
-  auto [steps, to] = steps_of(outcome, *incident, story.at, why.decisive);
-  story.steps = std::move(steps);
-  tell_asked_lease(outcome, *incident->first, story.steps);
-  tell_reason(story, why);
-  find_decisive(story, why.decisive);
-  story.from = story.steps.front().at;
-  story.to = to;
-  story.headline = headline(outcome, story.at, *incident);
-  story.harm = harm(outcome, *incident);
-  story.advice = advice(outcome, *incident);
+  for (const FaultSpan* fault : blame.faults_to_name(story.reason.decisive)) {
+    StoryStep step = fault_step(outcome, *fault);
+    step.importance = Importance::essential;
+    std::erase_if(story.steps, [&](const StoryStep& other) { return other.source == step.source; });
+    story.from = std::min(story.from, step.at);
+    story.steps.insert(story.steps.begin(), std::move(step));
+  }
+  sort_stably_by(story.steps, &StoryStep::at);
+  find_decisive(story, story.reason.decisive);
   return story;
 }
 

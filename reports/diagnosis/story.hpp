@@ -1,6 +1,5 @@
 #pragma once
-// The story of a run's first violation, in time order: who held, what struck, when the grant ended
-// and who got it next, and which write came too late.
+// The events behind the failure that the diagnosis explains, in order of time.
 
 #include <optional>
 #include <string>
@@ -49,6 +48,9 @@ enum class StepFlag {
   overdue       // a grant outlives its lease
 };
 
+/// The short evidence of a diagnosis keeps the most important steps.
+enum class Importance { context, useful, important, essential };
+
 struct StoryStep {
   WorldTime at{};
   StepKind kind{};
@@ -57,12 +59,17 @@ struct StoryStep {
   std::string mark{};  // what is wrong here, in two or three words; empty: nothing
   Source source{};     // what this sentence tells
   StepFlag flag = StepFlag::none;
+  Importance importance = Importance::context;
 };
 
-/// What a person may try next.
-struct Advice {
-  std::string text;
-  std::string flag{};  // what to add to the command of this run; empty: nothing
+/// The mechanism of a failure.
+struct Reason {
+  std::optional<Assumption> assumption{};
+  Source decisive{};               // the event that broke the assumption
+  std::string clause{};            // names no fault: "client-1's 10 s lease expired"
+  std::string title{};             // if empty, the assumption decides
+  std::string fix{};               // if empty, the assumption decides
+  std::vector<StoryStep> steps{};  // evidence that the record and the verdict do not have
 };
 
 struct Story {
@@ -72,15 +79,15 @@ struct Story {
   WorldTime to{};
   std::string headline;  // one sentence
   std::vector<StoryStep> steps;
-  std::string why;  // why it happened, and what had been assumed; empty: nobody knows
+  std::string why;                         // the same as Diagnosis::cause
   std::optional<Assumption> assumption{};  // that broke; none: the record does not say
   std::optional<std::size_t> decisive{};   // index of the step with which it did
   std::string harm{};                      // what became of it, when it did no harm; else empty
-  std::vector<Advice> advice;
+  Reason reason{};
 };
 
-/// The story of the violation that came first; none when nothing was violated. Strings are as in
-/// the outcome: escape them for where they go.
+/// The story of the violation that failure_to_explain() selects; none when nothing was violated.
+/// Strings are as in the outcome: escape them for where they go.
 std::optional<Story> first_violation(const Outcome& outcome);
 
 /// Two holds of one lock of which the second began before the first had had its last effect.
@@ -93,21 +100,6 @@ struct Incident {
 
 /// The two holds behind a violation; none when it is of another sort.
 std::optional<Incident> find_incident(const Record& record, const Verdict& verdict);
-
-/// Which assumption broke, with which event, and how, in a sentence or two.
-struct Reason {
-  std::optional<Assumption> assumption{};
-  Source decisive{};
-  std::string sentence{};
-};
-Reason reason(const Outcome& outcome, const Incident& incident);
-/// The same of a violation that is not of two holds.
-Reason reason_of(const Outcome& outcome, const Verdict& verdict);
-
-/// What may be tried.
-std::vector<Advice> advice(const Outcome& outcome, const Incident& incident);
-/// One sentence when the resource refused all that came too late; else empty.
-std::string harm(const Outcome& outcome, const Incident& incident);
 
 /// "client-1"; "process 7" where the record has no name.
 std::string client_name(const Record& record, std::int64_t process);

@@ -6,9 +6,10 @@
 
 #include "core/sorting.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
-#include "reports/diagnosis/lease_left.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -18,15 +19,13 @@ constexpr std::size_t most_faults = 8;
 constexpr std::size_t most_elections = 4;
 constexpr std::size_t most_lines = 3;  // of each program
 
-std::string token_text(std::uint64_t token) {
-  return token == 0 ? std::string("without a token") : fmt::format("with token {}", token);
-}
-
 /// Collects the steps of one incident.
 class Teller {
  public:
-  Teller(const Outcome& outcome, const Incident& incident, WorldTime violated_at)
+  Teller(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
+         const Blame& blame)
       : outcome_(outcome),
+        blame_(blame),
         record_(outcome.record),
         incident_(incident),
         facts_(outcome.record, incident),
@@ -36,18 +35,20 @@ class Teller {
         first_client_(client_name(record_, first_.process)),
         second_client_(client_name(record_, second_.process)),
         from_(first_.from),
+        violated_at_(violated_at),
         to_(std::max(violated_at, second_.from)) {
     find_accesses();
   }
 
   std::vector<StoryStep> steps(const Source& decisive) {
-    add_belief(first_, first_client_);
+    add_belief(first_);
     add_faults(decisive);
     add_elections();
     add_resumes();
     add_service();
-    add_belief(second_, second_client_);
+    add_belief(second_);
     for (const ResourceEvent* event : accesses_) add_access(*event);
+    add_lost_update();
     add_lines(first_client_);
     if (second_client_ != first_client_) add_lines(second_client_);
     add_decisive(decisive);
@@ -58,8 +59,13 @@ class Teller {
 
  private:
   void add(WorldTime at, StepKind kind, std::string who, std::string text, Source source,
-           std::string mark = {}) {
-    steps_.push_back({at, kind, std::move(who), std::move(text), std::move(mark), source});
+           Importance importance = Importance::context) {
+    add({at, kind, std::move(who), std::move(text), {}, source}, importance);
+  }
+  void add(StoryStep step, Importance importance) {
+    const auto known = std::ranges::find(steps_, step.source, &StoryStep::source);
+    StoryStep& kept = known == steps_.end() ? steps_.emplace_back(std::move(step)) : *known;
+    kept.importance = std::max(kept.importance, importance);
   }
 
   bool of_incident(const ResourceEvent& event) const {
@@ -107,22 +113,26 @@ class Teller {
     }
   }
 
-  void add_belief(const Belief& belief, const std::string& client) {
-    const bool overlaps = &belief == &second_ && first_.to > second_.from;
-    std::string text =
-        fmt::format("{} {}", overlaps ? "is told that it holds" : "acquires", belief.lock);
-    if (belief.token != 0) text += fmt::format(" with token {}", belief.token);
-    const Duration lease = lease_of(outcome_);
-    if (&belief == &first_ && lease > Duration::zero()) {
-      text += fmt::format(", for a lease of {}", brief(lease));
+  void add_belief(const Belief& belief) {
+    StoryStep step = belief_step(record_, belief);
+    if (&belief == &second_ && first_.to > second_.from) {
+      step.mark = permits_of(outcome_) > 1 ? "too many holders" : "two holders";
     }
-    const Duration session = session_of(outcome_);
-    if (&belief == &first_ && session > Duration::zero()) {
-      text += fmt::format(", in a session of {}", brief(session));
-    }
-    if (overlaps) text += fmt::format("; {} still believes so too", first_client_);
-    add(belief.from, StepKind::acquired, client, std::move(text),
-        source_of(record_.beliefs, belief), overlaps ? "two holders" : "");
+    add(std::move(step), Importance::essential);
+  }
+
+  /// Adds the write that lost an update, and the last write that it overwrote.
+  void add_lost_update() {
+    const auto& all = record_.resource;
+    const auto write = std::ranges::find_if(all, loses_update);
+    if (write == all.end() || (!of_incident(*write) && write->at != violated_at_)) return;
+    if (write->at > to_) return;
+    add(access_step(record_, *write), Importance::essential);
+    const auto lost = std::find_if(std::make_reverse_iterator(write), all.rend(), [&](auto& event) {
+      return event.access.write && event.access.accepted &&
+             event.access.resource == write->access.resource;
+    });
+    if (lost != all.rend()) add(access_step(record_, *lost), Importance::important);
   }
 
   /// Whatever else is told: without the event that decided it all would be in vain.
@@ -131,27 +141,10 @@ class Teller {
     if (decisive.of == Source::Of::fault) add_fault(record_.faults[decisive.index]);
     if (decisive.of == Source::Of::resource) add_access(record_.resource[decisive.index]);
     if (decisive.of != Source::Of::service) return;
-    const ServiceEvent& event = record_.service[decisive.index];
-    event.change == GrantChange::renewed ? add_renewal(event) : add_change(event);
+    add_change(record_.service[decisive.index]);
   }
 
-  void add_fault(const FaultSpan& fault) { steps_.push_back(fault_step(record_, fault)); }
-
-  void add_renewal(const ServiceEvent& event) {
-    const bool foreign = event.by >= 0 && event.by != event.holder;
-    if (!foreign) {
-      add(event.at, StepKind::granted, traced_.doer(event),
-          fmt::format("renews the grant of {} for the last time", first_client_),
-          source_of(record_.service, event));
-      return;
-    }
-    const std::string command = traced_.command_of(event);
-    const bool shortened = facts_.left_at(event, lease_of(outcome_)).has_value();
-    add(event.at, StepKind::granted, traced_.doer(event),
-        fmt::format("changes when the lease of {} ends, on the word of {}{}", first_client_,
-                    client_name(record_, event.by), command.empty() ? "" : ": " + command),
-        source_of(record_.service, event), shortened ? "lease cut short" : "");
-  }
+  void add_fault(const FaultSpan& fault) { add(fault_step(outcome_, fault), Importance::context); }
 
   /// Where servers renew without a word for the record, what they said to the holder.
   void add_promise() {
@@ -159,9 +152,8 @@ class Teller {
     const auto promise = traced_.last_promise(first_client_, from_, incident_.ended->at);
     if (!promise) return;
     add(promise->at, StepKind::granted, promise->server,
-        fmt::format("renews the lease of {} for {}, for the last time before it ends",
-                    first_client_, brief(promise->lasts)),
-        {Source::Of::trace, promise->entry});
+        fmt::format("renews {}'s lease for {}", first_client_, format_rounded(promise->lasts)),
+        {Source::Of::trace, promise->entry}, Importance::useful);
   }
 
   /// A leader that is cut off hears of no election, and may lead on for long.
@@ -170,7 +162,7 @@ class Teller {
     const bool both = std::ranges::any_of(outcome_.record.leaders, [&](const LedSpan& span) {
       return span.server == name && span.from <= at && span.to > to_;
     });
-    return both ? ", while " + name + " goes on leading, too" : ", in place of " + name;
+    return both ? "; " + name + " still leads too" : ", replacing " + name;
   }
 
   /// Who came to lead the service since the first of what is told.
@@ -183,9 +175,9 @@ class Teller {
       const bool another = before != nullptr && before->node != leader.node;
       if (leader.from >= since && leader.from <= to_ && told++ < most_elections) {
         add(leader.from, StepKind::elected, traced_.name_of(leader),
-            fmt::format("leads from now on, in term {}{}", leader.term,
+            fmt::format("is elected in term {}{}", leader.term,
                         another ? successor_of(*before, leader.from) : ""),
-            {Source::Of::trace, traced_.entry_of(leader)});
+            {Source::Of::trace, traced_.entry_of(leader)}, Importance::useful);
       }
       before = &leader;
     }
@@ -195,7 +187,7 @@ class Teller {
   void add_lines(const std::string& client) {
     for (const std::size_t entry : traced_.lines_of(client, from_, to_, most_lines)) {
       const TraceEntry& line = outcome_.trace.entries[entry];
-      add(line.at, StepKind::said, client, fmt::format("says \"{}\"", line.text),
+      add(line.at, StepKind::said, client, fmt::format("prints \"{}\"", line.text),
           {Source::Of::trace, entry});
     }
   }
@@ -210,7 +202,7 @@ class Teller {
     std::size_t told = 0;
     for (const FaultSpan& fault : record_.faults) {
       if (fault.to < since || fault.from > to_ || told == most_faults) continue;
-      if (!concerns(fault, decisive)) continue;
+      if (!concerns(fault, decisive) || blame_.is_cleared(fault)) continue;
       add_fault(fault);
       ++told;
     }
@@ -235,8 +227,7 @@ class Teller {
       const bool back = before != nullptr && before->state != "up" && span.state == "up";
       if (back && span.from >= from_ && span.from <= to_) {
         add(span.from, StepKind::resumed, span.node,
-            before->state == "paused" ? "runs on, as if no time had passed" : "runs again",
-            source_of(record_.nodes, span));
+            before->state == "paused" ? "resumes" : "restarts", source_of(record_.nodes, span));
       }
       before = &span;
     }
@@ -256,7 +247,7 @@ class Teller {
         to_others.push_back(&event);
       }
     }
-    renewal != nullptr ? add_renewal(*renewal) : add_promise();
+    renewal != nullptr ? add_change(*renewal) : add_promise();
     const ServiceEvent* own = incident_.ended == nullptr ? facts_.grant_of(first_) : nullptr;
     if (own != nullptr && own->at < from_) add_change(*own);
     add_others(to_others);
@@ -274,54 +265,9 @@ class Teller {
   }
 
   void add_change(const ServiceEvent& event) {
-    const std::string holder = event.holder < 0 ? event.owner : client_name(record_, event.holder);
-    if (event.change == GrantChange::granted) {
-      const bool again = &event == incident_.granted;
-      add(event.at, StepKind::granted, traced_.doer(event),
-          fmt::format("grants {} to {}", event.lock, holder), source_of(record_.service, event),
-          again ? "second grant" : "");
-      return;
-    }
-    std::string text = fmt::format("{} of {} {}", event.lock, holder, name_of(event.change));
-    std::string mark;
-    const bool foreign = event.by >= 0 && event.by != event.holder;
-    if (event.change == GrantChange::expired && foreign && makes_room(event)) {
-      const std::string next = client_name(record_, event.by);
-      text = is_displaced_by_rank(outcome_, event)
-                 ? fmt::format("ranks {} before {}, and gives it the permit", next, holder)
-                 : fmt::format("counts the lease of {} as over, when {} asks", holder, next);
-      mark = "expiry";
-    } else if (event.change == GrantChange::expired && !foreign) {
-      text = outcome_.record.claims.held_by_connection
-                 ? fmt::format("frees the lock with the connection of {}", holder)
-                 : fmt::format("the lease of {} expires", holder);
-      mark = "expiry";
-    } else if (event.by >= 0 && event.by == event.holder) {
-      text = fmt::format("gets {} back from {}", event.lock, holder);
-    } else if (event.by >= 0) {
-      text = fmt::format("ends the grant of {} on the word of {}", holder,
-                         client_name(record_, event.by));
-      mark = "foreign unlock";
-    } else {
-      text = fmt::format("the grant of {} is {}", holder, name_of(event.change));
-      mark = "grant lost";
-    }
-    const bool of_first = event.holder < 0 || event.holder == first_.process;
-    if (event.owner == first_.owner && of_first && first_.to > event.at) {
-      const bool away = out_of_action(record_, first_client_, event.at) != nullptr;
-      const bool named_last = holder == first_client_ && event.by < 0;
-      text += fmt::format("; {} {}", named_last ? "it" : first_client_,
-                          away ? "cannot know" : "has not noticed");
-    }
-    add(event.at, StepKind::grant_end, traced_.doer(event), std::move(text),
-        source_of(record_.service, event), std::move(mark));
-  }
-
-  /// The command that ended the one grant made another.
-  bool makes_room(const ServiceEvent& end) const {
-    return std::ranges::any_of(record_.service, [&](const ServiceEvent& event) {
-      return event.change == GrantChange::granted && event.at == end.at && event.by == end.by;
-    });
+    const bool is_renewal = event.change == GrantChange::renewed && event.at <= second_.from;
+    const Importance other = is_renewal ? Importance::useful : Importance::context;
+    add(service_step(outcome_, event), &event == incident_.ended ? Importance::important : other);
   }
 
   bool newer_holds(const ResourceEvent& event) const {
@@ -338,33 +284,16 @@ class Teller {
 
   void add_access(const ResourceEvent& event) {
     const ResourceAccess& access = event.access;
-    const std::string client = client_name(record_, event.process);
-    const std::string token = token_text(access.token);
     if (access.write) add_sending(event);
-    if (!access.accepted) {
-      add(event.at, StepKind::refused, "resource",
-          fmt::format("refuses the {} of {} {}: {}", access.write ? "write" : "read", client, token,
-                      access.refusal),
-          source_of(record_.resource, event), "refused");
-      return;
+    StoryStep step = access_step(record_, event);
+    if (access.write && access.accepted && is_stale(event)) {
+      if (step.mark.empty()) step.mark = "stale write";
+      step.flag = StepFlag::stale_write;
     }
-    if (!access.write) {
-      add(event.at, StepKind::accepted, "resource",
-          fmt::format("lets {} read {} = {} {}", client, access.resource, access.value, token),
-          source_of(record_.resource, event));
-      return;
-    }
-    std::string mark = is_stale(event) ? "stale write" : "";
-    std::string text =
-        fmt::format("accepts {} = {} from {} {}", access.resource, access.value, client, token);
-    if (access.version > access.based_on + 1) {
-      mark += mark.empty() ? "lost update" : ", lost update";
-      text += fmt::format("; it overwrites {} that {} never saw",
-                          counted(access.version - access.based_on - 1, "write"), client);
-    }
-    add(event.at, StepKind::accepted, "resource", std::move(text),
-        source_of(record_.resource, event), std::move(mark));
-    if (is_stale(event)) steps_.back().flag = StepFlag::stale_write;
+    const bool is_read_of_first = !access.write && access.section == first_.section;
+    const Importance other = is_read_of_first ? Importance::useful : Importance::context;
+    const bool matters = !step.mark.empty() || event.at == violated_at_;
+    add(std::move(step), matters ? Importance::important : other);
   }
 
   /// A write that was on its way while the lock changed hands.
@@ -378,12 +307,13 @@ class Teller {
     }
     if (sent == nullptr || sent->time > granted) return;
     add(sent->time, StepKind::sent, client_name(record_, event.process),
-        fmt::format("sends its write of {} = {}, which arrives {} later", event.access.resource,
-                    event.access.value, brief(event.at - sent->time)),
-        source_of(record_.history, *sent), "late write");
+        fmt::format("sends {} = {}, which takes {}", event.access.resource, event.access.value,
+                    format_rounded(event.at - sent->time)),
+        source_of(record_.history, *sent), Importance::important);
   }
 
   const Outcome& outcome_;
+  const Blame& blame_;
   const Record& record_;
   const Incident& incident_;
   IncidentFacts facts_;
@@ -393,30 +323,108 @@ class Teller {
   std::string first_client_;
   std::string second_client_;
   WorldTime from_;
+  WorldTime violated_at_;
   WorldTime to_;
   const Belief* victim_ = nullptr;  // a third hold, whose update is lost
   std::vector<const ResourceEvent*> accesses_;
   std::vector<StoryStep> steps_;
 };
 
-/// "paused for 12.4 s" of "client-1 paused for 12.4 s".
-std::string without_name(const std::string& text, const std::string& who) {
-  const std::string start = who + " ";
-  return text.starts_with(start) ? text.substr(start.size()) : text;
+std::string token_text(std::uint64_t token) {
+  return token == 0 ? "" : fmt::format(" with token {}", token);
+}
+
+std::string change_text(const Outcome& outcome, const ServiceEvent& event) {
+  const Record& record = outcome.record;
+  const std::string holder = event.holder < 0 ? event.owner : client_name(record, event.holder);
+  const bool is_foreign = event.by >= 0 && event.by != event.holder;
+  const std::string by = is_foreign ? " for " + client_name(record, event.by) : "";
+  switch (event.change) {
+    case GrantChange::granted: return fmt::format("grants {} to {}", event.lock, holder);
+    case GrantChange::renewed:
+      return fmt::format("{} {}'s lease{}", is_foreign ? "changes" : "renews", holder, by);
+    case GrantChange::released: return fmt::format("releases {}'s lock{}", holder, by);
+    case GrantChange::evicted: return fmt::format("evicts {}'s lock", holder);
+    case GrantChange::forgotten: return fmt::format("loses {}'s lock", holder);
+    case GrantChange::revoked: return fmt::format("removes {}'s lock on request", holder);
+    case GrantChange::expired: break;
+  }
+  if (is_foreign) return fmt::format("ends {}'s lease{}", holder, by);
+  if (record.claims.held_by_connection) return fmt::format("closes {}'s connection", holder);
+  return fmt::format("expires {}'s {}", holder,
+                     record.claims.held_by_session ? "session" : "lease");
 }
 
 }  // namespace
 
-StoryStep fault_step(const Record& record, const FaultSpan& fault) {
-  const std::string who = fault.targets.size() == 1 ? fault.targets[0] : "nemesis";
-  return {fault.from, StepKind::fault,
-          who,        without_name(fault.text, who),
-          {},         source_of(record.faults, fault)};
+StoryStep belief_step(const Record& record, const Belief& belief) {
+  return {.at = belief.from,
+          .kind = StepKind::acquired,
+          .who = client_name(record, belief.process),
+          .text = "acquires " + belief.lock + token_text(belief.token),
+          .source = source_of(record.beliefs, belief)};
+}
+
+StoryStep service_step(const Outcome& outcome, const ServiceEvent& event) {
+  const bool begins = event.change == GrantChange::granted || event.change == GrantChange::renewed;
+  const bool by_non_owner =
+      event.change == GrantChange::released && event.by >= 0 && event.by != event.holder;
+  // The members of a replicated service act as one: "etcd".
+  const bool is_member =
+      std::ranges::count(outcome.record.leaders, event.server, &LedSpan::server) > 0;
+  return {.at = event.at,
+          .kind = begins ? StepKind::granted : StepKind::grant_end,
+          .who = is_member ? event.server.substr(0, event.server.rfind('-')) : event.server,
+          .text = change_text(outcome, event),
+          .mark = by_non_owner ? "not the owner" : "",
+          .source = source_of(outcome.record.service, event)};
+}
+
+StoryStep access_step(const Record& record, const ResourceEvent& event) {
+  const ResourceAccess& access = event.access;
+  StoryStep step{.at = event.at,
+                 .kind = access.accepted ? StepKind::accepted : StepKind::refused,
+                 .who = client_name(record, event.process),
+                 .text = fmt::format("{} {} = {}", access.write ? "writes" : "reads",
+                                     access.resource, access.value),
+                 .source = source_of(record.resource, event)};
+  if (loses_update(event)) step.mark = counted(updates_lost_by(event), "update") + " lost";
+  if (access.accepted) return step;
+  step.text = fmt::format("tries to {} {}{}", access.write ? "write" : "read", access.resource,
+                          token_text(access.token));
+  step.mark = "rejected";
+  return step;
+}
+
+StoryStep fault_step(const Outcome& outcome, const FaultSpan& fault) {
+  StoryStep step{.at = fault.from,
+                 .kind = StepKind::fault,
+                 .who = "nemesis",
+                 .text = describe_fault(outcome, fault),
+                 .source = source_of(outcome.record.faults, fault)};
+  if (fault.targets.empty()) return step;
+  const std::string clause = step.text;
+  step.who = fault.targets.front();
+  for (const auto& [past, present] : {std::pair(" was ", "is "),
+                                      {" crashed", "crashes"},
+                                      {" lost power", "loses power"},
+                                      {" restarted after a crash", "crashes and restarts"},
+                                      {" restarted", "restarts"},
+                                      {" could not", "cannot"},
+                                      {"'s clock jumped", "its clock jumps"},
+                                      {"'s clock ran", "its clock runs"},
+                                      {" ", ""}}) {
+    const std::string start = step.who + past;
+    if (!clause.starts_with(start) || clause.starts_with(step.who + " and ")) continue;
+    step.text = present + clause.substr(start.size());
+    break;
+  }
+  return step;
 }
 
 IncidentSteps steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
-                       const Source& decisive) {
-  Teller teller(outcome, incident, violated_at);
+                       const Source& decisive, const Blame& blame) {
+  Teller teller(outcome, incident, violated_at, blame);
   IncidentSteps told;
   told.steps = teller.steps(decisive);
   told.to = teller.to();

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/blame.hpp"
 
 namespace lockstep::reports {
 
@@ -14,7 +14,12 @@ struct IncidentSteps {
   WorldTime to{};
 };
 IncidentSteps steps_of(const Outcome& outcome, const Incident& incident, WorldTime violated_at,
-                       const Source& decisive);
-StoryStep fault_step(const Record& record, const FaultSpan& fault);
+                       const Source& decisive, const Blame& blame);
+
+// Each of these describes one event of the record in a short line.
+StoryStep belief_step(const Record& record, const Belief& belief);
+StoryStep service_step(const Outcome& outcome, const ServiceEvent& event);
+StoryStep access_step(const Record& record, const ResourceEvent& event);
+StoryStep fault_step(const Outcome& outcome, const FaultSpan& fault);
 
 }  // namespace lockstep::reports

@@ -104,6 +104,10 @@ bool loses_update(const ResourceEvent& event) {
   return access.write && access.accepted && access.version > access.based_on + 1;
 }
 
+std::uint64_t updates_lost_by(const ResourceEvent& write) {
+  return loses_update(write) ? write.access.version - write.access.based_on - 1 : 0;
+}
+
 std::vector<TracedMessage> traced_messages(const Trace& trace) {
   std::vector<std::vector<const TraceEntry*>> arrivals(trace.entries.size() + 1);
   for (const TraceEntry& entry : trace.entries) {

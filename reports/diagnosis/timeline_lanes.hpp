@@ -42,6 +42,8 @@ std::vector<Overlap> overlaps(const Record& record);
 std::vector<bool> late_accesses(const Record& record);
 /// Whether an accepted write was based on an older version than the one it replaced.
 bool loses_update(const ResourceEvent& event);
+/// Returns how many updates an accepted write overwrote without having read them.
+std::uint64_t updates_lost_by(const ResourceEvent& write);
 
 /// A message as its sender and its receiver saw it.
 struct TracedMessage {

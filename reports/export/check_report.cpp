@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
@@ -103,6 +103,12 @@ std::string step_text(const StoryStep& step) {
   return fmt::format("{} s {}: {}{}", to_text(step.at), step.who, step.text, mark);
 }
 
+void add_diagnosis(CheckCase& one, const Diagnosis& diagnosis) {
+  for (const StoryStep& step : diagnosis.evidence) one.steps.push_back(step_text(step));
+  const std::string fix = diagnosis.fix.text.empty() ? "" : "Fix: " + diagnosis.fix.text + "\n";
+  one.detail = fmt::format("Cause: {}\n{}{}", diagnosis.cause, fix, one.detail);
+}
+
 }  // namespace
 
 CheckResult result_of(const CheckCase& one) {
@@ -112,16 +118,23 @@ CheckResult result_of(const CheckCase& one) {
 
 CheckSuite suite_of(const Outcome& outcome) {
   CheckSuite suite{"lockstep " + outcome.scenario.lock, std::to_string(outcome.scenario.seed), {}};
-  const auto story = first_violation(outcome);
+  const auto diagnosis = diagnose(outcome);
   const bool program_failed = std::ranges::any_of(outcome.program_errors, &ProgramError::fatal);
   const std::string open = !outcome.diverged.empty() ? "this run can't be repeated"
                            : program_failed          ? "a program failed"
                                                      : outcome.gave_up;
+  const auto fails = [](const Verdict& verdict) {
+    return verdict.status == Status::violated && verdict.claimed;
+  };
+  bool explained = diagnosis && std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
+                     return verdict.property == diagnosis->property && fails(verdict);
+                   });
   for (const Verdict& verdict : outcome.verdicts) {
     CheckCase one = case_of(verdict, open);
-    if (story && &outcome.verdicts[story->verdict] == &verdict) {
-      for (const StoryStep& step : story->steps) one.steps.push_back(step_text(step));
-      if (!story->why.empty()) one.detail = story->why + "\n" + one.detail;
+    // The explained property may not be guaranteed, and then only another case fails the command.
+    if (diagnosis && (verdict.property == diagnosis->property || (!explained && fails(verdict)))) {
+      add_diagnosis(one, *diagnosis);
+      explained = explained || fails(verdict);
     }
     suite.cases.push_back(std::move(one));
   }

@@ -5,7 +5,7 @@
 
 #include "checker/check_result.hpp"
 #include "formats/scenario/toml.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/text/summary.hpp"
@@ -45,27 +45,30 @@ std::string verdicts_table(const Outcome& outcome) {
   return text;
 }
 
-std::string steps_table(const Story& story) {
-  std::string text = "| s | who | what | |\n|--:|---|---|---|\n";
-  for (const StoryStep& step : story.steps) {
+std::string diagnosis_markdown(const Diagnosis& diagnosis) {
+  std::string text = fmt::format("**{}**\n\n**Cause:** {}\n\n", in_markdown(diagnosis.result),
+                                 in_markdown(diagnosis.cause));
+  text += "| s | node | event | |\n|--:|---|---|---|\n";
+  for (const StoryStep& step : diagnosis.evidence) {
     text += fmt::format("| {} | {} | {} | {} |\n", to_text(step.at), in_markdown(step.who),
                         in_markdown(step.text), in_markdown(step.mark));
   }
-  return text;
+  const Fix& fix = diagnosis.fix;
+  if (!fix.text.empty()) text += "\n**Fix:** " + in_markdown(fix.text) + "\n";
+  if (!fix.command.empty()) text += "\n" + fenced("sh", printable(fix.command) + "\n");
+  return text + "\n";
 }
 
 std::string summary_of(const Outcome& outcome) {
   const Scenario& scenario = outcome.scenario;
   std::string text =
       fmt::format("### lockstep: {}, seed {}\n\n", in_markdown(scenario.lock), scenario.seed);
-  const auto story = first_violation(outcome);
-  text += fmt::format("**{}**\n\n",
-                      in_markdown(story ? story->headline : headline_without_violation(outcome)));
-  if (story && !story->why.empty()) text += in_markdown(story->why) + "\n\n";
-  if (story) text += steps_table(*story) + "\n";
+  const auto diagnosis = diagnose(outcome);
+  text += diagnosis ? diagnosis_markdown(*diagnosis)
+                    : "**" + in_markdown(headline_without_violation(outcome)) + "**\n\n";
   text += verdicts_table(outcome);
   text += markdown_warnings(warnings(outcome));
-  text += "\n<details><summary>See it again</summary>\n\n";
+  text += "\n<details><summary>Reproduce</summary>\n\n";
   text += "Put this into `scenario.toml`, then `lockstep run scenario.toml -o out/again`.\n\n";
   return text + fenced("toml", write_scenario(scenario)) + "\n</details>\n";
 }

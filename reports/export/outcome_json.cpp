@@ -6,7 +6,7 @@
 #include "checker/check_result.hpp"
 #include "formats/scenario/fields.hpp"
 #include "formats/syntax/json_writer.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {
@@ -131,6 +131,20 @@ void write_program_problems(JsonWriter& json, const Outcome& outcome) {
   json.field("program_warnings", outcome.program_warnings);
 }
 
+void write_story_steps(JsonWriter& json, std::string_view key,
+                       const std::vector<StoryStep>& steps) {
+  json.key(key).array();
+  for (const StoryStep& step : steps) {
+    json.object();
+    write_time(json, "at_ns", step.at);
+    json.field("kind", name_of(step.kind)).field("who", step.who).field("text", step.text);
+    json.field("mark", step.mark);
+    json.field("source", name_of(step.source.of)).field("index", step.source.index);
+    json.end();
+  }
+  json.end();
+}
+
 void write_story(JsonWriter& json, const Outcome& outcome) {
   json.key("story");
   const auto story = first_violation(outcome);
@@ -145,16 +159,28 @@ void write_story(JsonWriter& json, const Outcome& outcome) {
   story->assumption ? json.value(name_of(*story->assumption)) : json.null();
   json.key("decisive");
   story->decisive ? json.value(*story->decisive) : json.null();
-  json.key("steps").array();
-  for (const StoryStep& step : story->steps) {
-    json.object();
-    write_time(json, "at_ns", step.at);
-    json.field("kind", name_of(step.kind)).field("who", step.who).field("text", step.text);
-    json.field("mark", step.mark);
-    json.field("source", name_of(step.source.of)).field("index", step.source.index);
-    json.end();
+  write_story_steps(json, "steps", story->steps);
+  json.end();
+}
+
+void write_diagnosis(JsonWriter& json, const Outcome& outcome) {
+  json.key("diagnosis");
+  const auto diagnosis = diagnose(outcome);
+  if (!diagnosis) {
+    json.null();
+    return;
   }
-  json.end().end();
+  json.object().field("property", diagnosis->property).field("title", diagnosis->title);
+  json.field("result", diagnosis->result).field("cause", diagnosis->cause);
+  json.key("assumption");
+  diagnosis->assumption ? json.value(name_of(*diagnosis->assumption)) : json.null();
+  json.key("faults").array();
+  for (const std::size_t fault : diagnosis->faults) json.value(fault);
+  json.end().field("needs_no_fault", diagnosis->needs_no_fault);
+  write_story_steps(json, "evidence", diagnosis->evidence);
+  const Fix& fix = diagnosis->fix;
+  json.key("fix").object().field("text", fix.text).field("verified", fix.verified);
+  json.field("command", fix.command).end().end();
 }
 
 void write_stats(JsonWriter& json, const Stats& stats, std::optional<Duration> wall) {
@@ -261,6 +287,7 @@ std::string outcome_json(const Outcome& outcome, std::optional<Duration> wall) {
   json.object();
   json.field("schema_version", outcome_schema_version);
   write_verdicts(json, outcome.verdicts);
+  write_diagnosis(json, outcome);
   write_story(json, outcome);
   json.field("failure", outcome.failure).field("gave_up", outcome.gave_up);
   json.field("diverged", outcome.diverged);

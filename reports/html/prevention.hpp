@@ -1,5 +1,5 @@
 #pragma once
-// The section of a run's page that lists fixes and the faults that the violation needs.
+// The section of a run's page with the fix, the evidence and the faults that the failure needs.
 
 #include <string>
 

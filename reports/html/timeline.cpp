@@ -53,17 +53,6 @@ std::string run_header(const Outcome& outcome, const Background& background,
        {"warnings", shown}});
 }
 
-/// Renders the prevention section from a copy of the outcome without its trace, which may be huge.
-std::string prevention_of(const Outcome& outcome, const Picture& picture) {
-  Outcome untraced;
-  untraced.scenario = outcome.scenario;
-  untraced.record = outcome.record;
-  untraced.verdicts = outcome.verdicts;
-  untraced.kept_for = outcome.kept_for;
-  untraced.counterfactuals = outcome.counterfactuals;
-  return prevention(untraced, picture);
-}
-
 std::string chart_script() {
   std::string script;
   for (const std::string_view file :
@@ -102,7 +91,7 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
   return render_timeline({.title = view.summary().title + ": " + name,
                           .header_html = run_header(outcome, background, view),
                           .picture_html = view.picture_section(),
-                          .prevention_html = prevention_of(outcome, view.picture()),
+                          .prevention_html = prevention(outcome, view.picture()),
                           .text_report = tell(outcome, {}),
                           .data = timeline_data(outcome)});
 }

@@ -40,10 +40,7 @@ class Page {
         record_(outcome.record),
         traced_(outcome),
         story_(first_violation(outcome)) {
-    if (story_ && recorded != nullptr) {
-      story_->why = story_->harm = "";
-      story_->advice.clear();
-    }
+    if (story_ && recorded != nullptr) story_->why = story_->harm = "";
   }
 
   std::string write() {
@@ -151,11 +148,6 @@ class Page {
     const auto incident = find_incident(record_, outcome_.verdicts[story_->verdict]);
     json_.field("lock", incident ? locks_.of(incident->first->lock) : std::size_t{0});
     json_.field("why", story_->why).field("harm", story_->harm);
-    json_.key("advice").array();
-    for (const Advice& advice : story_->advice) {
-      json_.value(advice.flag.empty() ? advice.text : advice.text + ": add " + advice.flag);
-    }
-    json_.end();
     json_.key("steps").array();
     for (const StoryStep& step : story_->steps) {
       json_.object();
@@ -372,18 +364,19 @@ class Page {
       const bool acts = step.kind == StepKind::granted || step.kind == StepKind::accepted ||
                         step.kind == StepKind::refused;
       if (!acts) continue;
+      const std::string server = step.source.of == Source::Of::resource ? "resource" : step.who;
       std::optional<std::size_t> asked;
       std::optional<std::size_t> answered;
       for (std::size_t i = 0; i < messages.size(); ++i) {
         const TracedMessage& message = messages[i];
         const auto& nodes = outcome_.trace.nodes;
-        const bool comes = nodes[message.sent->peer] == step.who && message.received != nullptr &&
+        const bool comes = nodes[message.sent->peer] == server && message.received != nullptr &&
                            message.received->at <= step.at;
         if (comes && step.at - message.received->at < 5ms &&
             (!asked || message.received->at >= messages[*asked].received->at)) {
           asked = i;
         }
-        const bool goes = nodes[message.sent->node] == step.who && message.sent->at >= step.at;
+        const bool goes = nodes[message.sent->node] == server && message.sent->at >= step.at;
         if (goes && !answered && message.sent->at - step.at < 5ms) answered = i;
       }
       if (asked) json_.value(*asked);

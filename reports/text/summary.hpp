@@ -11,11 +11,11 @@ namespace lockstep::reports {
 struct Summary {
   Severity severity{};
   bool undecided = false;  // no violation was found, but some checks were inconclusive
-  std::string title;       // "An update is lost"
-  std::string text;        // "client-1 was paused for 12 s and its lease of 10 s ran out, so ..."
+  std::string title;       // "2 updates lost"
+  std::string text;        // "client-1 was paused for 12 s, and its 10 s lease expired."
 };
 
-/// Describes the worst violation, which is not always the first one.
+/// For a failing run, this is the headline of its diagnosis.
 Summary summarize(const Outcome& outcome);
 
 /// Returns the title as an HTML badge that shows the severity.

@@ -6,11 +6,11 @@
 #include <string_view>
 
 #include "core/violation.hpp"
+#include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/late_release.hpp"
 #include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/traced.hpp"
-#include "reports/html/picture/fault_text.hpp"
-#include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/transfer_values.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -473,17 +473,6 @@ class SentenceBuilder {
 };
 
 }  // namespace
-
-std::string format_rounded(Duration length) {
-  const std::int64_t tenths = (length + 50ms) / 100ms;
-  if (length < 1s) return fmt::format("{} ms", (length + 500us) / 1ms);
-  return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10)
-                          : fmt::format("{}.{} s", tenths / 10, tenths % 10);
-}
-
-std::uint64_t updates_lost_by(const ResourceEvent& write) {
-  return loses_update(write) ? write.access.version - write.access.based_on - 1 : 0;
-}
 
 WorldTime just_after(const Scene& scene, const Moment& moment) {
   const bool last = &moment == &scene.moments.back();

@@ -9,11 +9,10 @@
 
 #include "core/sorting.hpp"
 #include "core/violation.hpp"
+#include "reports/diagnosis/late_release.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
-#include "reports/html/picture/deadlock_cause.hpp"
 #include "reports/html/picture/failover.hpp"
-#include "reports/html/picture/late_release.hpp"
 #include "reports/html/picture/participants.hpp"
 #include "reports/html/picture/passing_run.hpp"
 #include "reports/html/picture/sentence.hpp"
@@ -54,7 +53,7 @@ class StepSelector {
     add_failovers();
     drop_idle_renewals(decisive);
     if (property == "bounded-wait") add_overtaking(record_, steps_);
-    if (story && blocks_progress(property)) add_deadlock(outcome_.verdicts[story->verdict]);
+    if (story && blocks_progress(property)) add_deadlock(*story);
     drop_steps_after_damage();
     sort_stably_by(steps_, &StoryStep::at);
     return {std::move(steps_), decisive};
@@ -417,16 +416,26 @@ class StepSelector {
     }
   }
 
-  void add_deadlock(const Verdict& verdict) {
+  /// Returns the time from the last acquisition or release to the end of the run.
+  Duration time_without_progress() const {
+    WorldTime since{};
+    for (const Belief& belief : record_.beliefs) {
+      since = std::max(since, belief.to < record_.ended_at ? belief.to : belief.from);
+    }
+    return record_.ended_at - since;
+  }
+
+  void add_deadlock(const Story& story) {
+    const Verdict& verdict = outcome_.verdicts[story.verdict];
     constexpr Duration before_the_end = 3ms;  // all beliefs end when the run ends
-    for (StoryStep& step : deadlock_cause_of(outcome_, verdict).steps) {
-      if (is_free_text(step) || !has_step(step.source)) steps_.push_back(std::move(step));
+    for (const StoryStep& step : story.reason.steps) {
+      if (step.source.of == Source::Of::trace) continue;
+      if (is_free_text(step) || !has_step(step.source)) steps_.push_back(step);
     }
     std::string text = capitalised(describe_violation(verdict.property));
     const auto stuck_for =
-        std::chrono::floor<std::chrono::seconds>(time_without_progress(record_) - before_the_end);
-    if (stuck_for > 10s)
-      text += ". It has been so for " + format_rounded(stuck_for) + " when the run ends";
+        std::chrono::floor<std::chrono::seconds>(time_without_progress() - before_the_end);
+    if (stuck_for > 10s) text += " for the last " + format_rounded(stuck_for) + " of the run";
     steps_.push_back({.at = record_.ended_at - before_the_end,
                       .kind = StepKind::witness,
                       .who = {},

@@ -14,7 +14,7 @@ function setUpStepThrough() {
   const stop = () => {
     clearInterval(timer);
     timer = 0;
-    play.textContent = "Tell it step by step";
+    play.textContent = "Step through";
   };
   /** @param {number} step */
   const show = (step) => {

@@ -63,9 +63,8 @@ function writeReasons(box) {
     line.append(make("b", `${name}: `), text);
     box.append(line);
   };
-  add("The assumption that broke", data.story.why);
-  add("But", data.story.harm);
-  for (const advice of data.story.advice) add("Try", advice);
+  add("Cause", data.story.why);
+  add("Result", data.story.harm);
 }
 
 function markStep() {

@@ -1,4 +1,4 @@
-#include "reports/html/picture/late_release.hpp"
+#include "reports/diagnosis/late_release.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,23 @@
+#include "reports/wording/sentences.hpp"
+
+#include <fmt/core.h>
+
+#include <cstdint>
+
+namespace lockstep::reports {
+
+std::string format_rounded(Duration length) {
+  const std::int64_t tenths = (length + 50ms) / 100ms;
+  if (length < 1s) return fmt::format("{} ms", (length + 500us) / 1ms);
+  return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10)
+                          : fmt::format("{}.{} s", tenths / 10, tenths % 10);
+}
+
+std::string sentence_case(std::string clause) {
+  const std::size_t end = clause.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+  const bool is_word = end != 0 && end != std::string::npos && clause[end] == ' ';
+  if (is_word) clause[0] = static_cast<char>(clause[0] - 'a' + 'A');
+  return clause;
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,16 @@
+#pragma once
+// Builds sentences from clauses.
+
+#include <string>
+
+#include "core/time.hpp"
+
+namespace lockstep::reports {
+
+/// Formats a rounded duration: "12.4 s", "30 ms".
+std::string format_rounded(Duration length);
+
+/// Capitalizes a clause that starts with an ordinary word. Names such as client-1 keep their case.
+std::string sentence_case(std::string clause);
+
+}  // namespace lockstep::reports
