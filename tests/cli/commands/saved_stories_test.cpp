@@ -1,5 +1,5 @@
 // The explanation of each saved scenario is about the property that the scenario violates, agrees
-// with the run's record, and gives advice that works.
+// with the run's record, names only faults that the failure needs, and gives a fix that works.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -7,7 +7,9 @@
 #include <regex>
 
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/output/run_files.hpp"
 #include "harness/run.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "tests/reports/story_checker.hpp"
 
@@ -25,12 +27,15 @@ class SavedStories : public ::testing::TestWithParam<std::string> {
     options.trace = true;
     outcome = run(bug().scenario, options);
     outcome.kept_for = bug().about.violates;
+    add_counterfactuals(outcome, find_named_scenario(GetParam() + "-fixed"));
+    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
     std::optional<reports::Story> found = reports::first_violation(outcome);
     if (!found) FAIL() << "nothing is violated";
     story = std::move(*found);
   }
   Outcome outcome;
   reports::Story story;
+  reports::Diagnosis diagnosis;
 };
 
 TEST_P(SavedStories, ExplainThePropertyThatTheScenarioViolates) {
@@ -50,17 +55,35 @@ TEST_P(SavedStories, ContainNoRawOperations) {
   }
 }
 
-TEST_P(SavedStories, GiveAdviceThatWorks) {
-  for (const reports::Advice& advice : story.advice) {
-    if (advice.flag.empty()) continue;
-    ASSERT_EQ(advice.flag, "--resource RP2") << "a flag that this test can't try";
-    Scenario fenced = bug().scenario;
-    fenced.resource = ResourcePolicy::fence_all;
-    // Fencing rejects late accesses. It cannot detect a job that runs twice, each time on time.
-    const std::vector<std::string> violated = reports::violated_by(run(fenced));
-    EXPECT_THAT(violated, ::testing::Not(::testing::Contains("no-lost-update")));
-    EXPECT_THAT(violated, ::testing::Not(::testing::Contains("effect-exclusion")));
+TEST_P(SavedStories, NameOnlyFaultsThatTheFailureNeeds) {
+  for (const std::size_t fault : diagnosis.faults) {
+    Scenario without = bug().scenario;
+    without.faults.erase(without.faults.begin() + static_cast<std::ptrdiff_t>(fault));
+    EXPECT_THAT(reports::violated_by(run(without)),
+                ::testing::Not(::testing::Contains(diagnosis.property)))
+        << "without fault " << fault << ": " << diagnosis.cause;
   }
+}
+
+TEST_P(SavedStories, NameAFaultUnlessTheyFailWithoutFaults) {
+  EXPECT_EQ(diagnosis.faults.empty(), diagnosis.needs_no_fault) << diagnosis.cause;
+  if (!diagnosis.needs_no_fault) return;
+  Scenario without = bug().scenario;
+  without.faults.clear();
+  EXPECT_THAT(reports::violated_by(run(without)), ::testing::Contains(diagnosis.property));
+}
+
+TEST_P(SavedStories, CallAFixVerifiedOnlyIfItWorks) {
+  EXPECT_NE(diagnosis.fix.text, "");
+  if (!diagnosis.fix.verified) return;
+  const NamedScenario* fixed = find_named_scenario(GetParam() + "-fixed");
+  ASSERT_NE(fixed, nullptr);
+  Scenario scenario = fixed->scenario;
+  scenario.seed = bug().scenario.seed;
+  const std::vector<std::string> violated = reports::violated_by(run(scenario));
+  const bool saves_data =
+      diagnosis.severity == reports::Severity::harm && reports::worst_harm(violated).empty();
+  EXPECT_TRUE(saves_data || std::ranges::count(violated, diagnosis.property) == 0);
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, SavedStories, ::testing::ValuesIn(names_of_bugs()),

@@ -1,7 +1,8 @@
-// Tests which violations are explained as two overlapping holds, and the cause and advice for them.
+// Tests which violations are explained as two overlapping holds, and the cause and fix for them.
 #include <gtest/gtest.h>
 
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
+#include "reports/diagnosis/reason.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
@@ -65,33 +66,53 @@ TEST(Incident, IsNotFoundForAnInterruptedSectionOrAWaitCycle) {
   EXPECT_FALSE(find_incident(overlap, violation("no-wait-cycle", BreachKind::wait_cycle)));
 }
 
-TEST(Advice, RecommendsFencingIfTokensOrderTheHolders) {
-  Outcome outcome;
-  outcome.record = two_holds("lock-1", "lock-1", 300);
-  outcome.verdicts = {violation("no-lost-update")};
-  const auto advised = [&](std::uint64_t first, std::uint64_t second) {
-    outcome.record.beliefs[0].token = first;
-    outcome.record.beliefs[1].token = second;
-    const auto incident = find_incident(outcome.record, violation("no-lost-update"));
-    return incident && advice(outcome, *incident).at(0).flag == "--resource RP2";
-  };
-  EXPECT_TRUE(advised(1, 2));
-  EXPECT_TRUE(advised(39, 20)) << "the older holder learned of its grant late";
-  EXPECT_FALSE(advised(7, 7));
-  EXPECT_FALSE(advised(0, 1));
-  outcome.verdicts.push_back(violation("token-order"));
-  EXPECT_FALSE(advised(39, 20));
+/// The pause scenario with a run that shows whether the failure needs its pause.
+Outcome pause_scenario(bool fails_without_pause) {
+  Outcome outcome = StoryFixture().outcome();
+  Counterfactual other{.change = {}, .left_out = fault_label(outcome, outcome.record.faults[0])};
+  (fails_without_pause ? other.violated : other.prevented) = violated_by(outcome);
+  outcome.counterfactuals = {other};
+  return outcome;
 }
 
-TEST(Advice, HasNoFlagIfNoDataWasDamaged) {
-  Outcome outcome;
-  outcome.record = two_holds("lock-1", "lock-1", 300);
-  outcome.record.beliefs[0].token = 1;
-  outcome.record.beliefs[1].token = 2;
-  outcome.verdicts = {violation("belief-exclusion")};
-  const auto incident = find_incident(outcome.record, outcome.verdicts.front());
-  ASSERT_TRUE(incident);
-  for (const auto& one : advice(outcome, *incident)) EXPECT_EQ(one.flag, "") << one.text;
+TEST(Diagnosis, NamesAFaultOnlyIfTheFailureGoesAwayWithoutIt) {
+  const Diagnosis needed = diagnose(pause_scenario(false)).value();
+  EXPECT_EQ(needed.faults, std::vector<std::size_t>{0});
+  EXPECT_FALSE(needed.needs_no_fault);
+
+  const Diagnosis cleared = diagnose(pause_scenario(true)).value();
+  EXPECT_TRUE(cleared.faults.empty());
+  EXPECT_TRUE(cleared.needs_no_fault);
+  EXPECT_EQ(std::ranges::count(cleared.evidence, StepKind::fault, &StoryStep::kind), 0);
+
+  const Diagnosis untested = diagnose(StoryFixture().outcome()).value();
+  EXPECT_TRUE(untested.faults.empty());
+  EXPECT_FALSE(untested.needs_no_fault);
+}
+
+TEST(Diagnosis, RecommendsFencingOnlyIfItIsNotInUse) {
+  Outcome outcome = pause_scenario(false);
+  const Fix fix = diagnose(outcome).value().fix;
+  EXPECT_TRUE(fix.is_fencing);
+  EXPECT_FALSE(fix.verified);
+  outcome.scenario.resource = ResourcePolicy::fence_all;
+  EXPECT_EQ(diagnose(outcome).value().fix.text, "");
+}
+
+TEST(Diagnosis, DoesNotRecommendFencingWithTokensThatDoNotIncrease) {
+  Outcome outcome = pause_scenario(false);
+  outcome.kept_for = {"belief-exclusion"};
+  outcome.verdicts.insert(outcome.verdicts.begin(), violation("token-order"));
+  EXPECT_FALSE(diagnose(outcome).value().fix.is_fencing);
+}
+
+Reason reason_of_first_verdict(const Outcome& outcome) {
+  const Verdict& verdict = outcome.verdicts.front();
+  const Failure failure{.property = verdict.property,
+                        .verdict = &verdict,
+                        .incident = find_incident(outcome.record, verdict),
+                        .to = outcome.record.ended_at};
+  return find_reason(outcome, failure);
 }
 
 /// The pause scenario, in which client-1 overruns its 10 s lease by 3.2 s. Tests add a clock fault
@@ -113,8 +134,7 @@ class ClockStory {
     return assumption();
   }
   std::optional<Assumption> assumption() const {
-    const auto incident = find_incident(outcome.record, outcome.verdicts.front());
-    return reason(outcome, *incident).assumption;
+    return reason_of_first_verdict(outcome).assumption;
   }
 
   Outcome outcome = StoryFixture().outcome();
@@ -122,8 +142,7 @@ class ClockStory {
 
 /// Returns the kind of event that the explanation names as decisive.
 Source::Of decisive_kind(const Outcome& outcome) {
-  const auto incident = find_incident(outcome.record, outcome.verdicts.front());
-  return reason(outcome, *incident).decisive.of;
+  return reason_of_first_verdict(outcome).decisive.of;
 }
 
 constexpr std::int64_t percent = 10'000'000;       // of clock drift
