@@ -193,7 +193,8 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
                    const ExhaustResult& result, Duration wall, Terminal& terminal) {
   std::vector<OutputFile> files;
   if (result.violation) {
-    const TimedOutcome timed = timed_run(*result.violation, true, options.bounds);
+    TimedOutcome timed = timed_run(*result.violation, true, options.bounds);
+    add_counterfactuals(timed.outcome);
     files = files_of(timed.outcome, timed.wall);
   }
   files.push_back({"exhaust.json", json_of(options, result, wall)});

@@ -171,7 +171,8 @@ std::vector<OutputFile> files_of(const std::vector<MatrixCell>& cells, const std
   const Report& timeline = *find_report("timeline");
   for (const MatrixCell& cell : cells) {
     if (!cell.scenario) continue;
-    const Outcome outcome = run(*cell.scenario, RunOptions{.trace = true});
+    Outcome outcome = run(*cell.scenario, RunOptions{.trace = true});
+    add_counterfactuals(outcome);
     files.push_back({timeline_of(cell), timeline.write(outcome)});
     files.push_back(
         {fmt::format("cell.{}.{}.toml", cell.lock, cell.fault), write_scenario(*cell.scenario)});

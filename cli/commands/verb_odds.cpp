@@ -85,7 +85,8 @@ std::vector<OutputFile> files_of(const Scenario& scenario, const NoReturn& resul
   files.push_back({page.scenario, write_scenario(scenario)});
   if (!needs_plug_in(scenario)) {
     page.timeline = "timeline.html";
-    const Outcome outcome = timed_run(scenario, true).outcome;
+    Outcome outcome = timed_run(scenario, true).outcome;
+    add_counterfactuals(outcome);
     files.push_back({page.timeline, find_report("timeline")->write(outcome)});
   }
   files.push_back({"odds.html", reports::odds_page(page)});

@@ -34,8 +34,10 @@ Checked<ExitCode> versus(const VersusRequest& request, VerbContext context) {
   const Checked<Scenario> right = scenario_of(request, request.b);
   if (!right) return complain(right.error());
   const Bounds bounds = bounds_of(request.scenario);
-  const Outcome before = timed_run(*left, keep, bounds).outcome;
-  const Outcome after = timed_run(*right, keep, bounds).outcome;
+  Outcome before = timed_run(*left, keep, bounds).outcome;
+  Outcome after = timed_run(*right, keep, bounds).outcome;
+  add_counterfactuals(before);
+  add_counterfactuals(after);
   const reports::VersusSide a{request.a, before};
   const reports::VersusSide b{request.b, after};
   Terminal& terminal = context.terminal;

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "cli/output/run_files.hpp"
 #include "cli/support/spread.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/run.hpp"
@@ -57,7 +58,8 @@ std::vector<OutputFile> library_files(reports::LibraryTable& table,
     LibraryRow& row = table.rows[failing[i] / columns];
     LibraryCell& cell = row.cells[column];
     const Scenario scenario = trial_scenario(library, *trials[column], cell.seed);
-    const Outcome outcome = run(scenario, RunOptions{.trace = true});
+    Outcome outcome = run(scenario, RunOptions{.trace = true});
+    add_counterfactuals(outcome);
     const std::string name = fmt::format("{}.{}", library.name, cell.fault);
     cell.story = "cell." + name + ".html";
     const reports::Background about{

@@ -62,7 +62,8 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
 }
 
 void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std::string& again) {
-  if (outcome.stats.events > most_events_again) return;
+  const bool is_repeatable = outcome.failure.empty() && outcome.diverged.empty();
+  if (!is_repeatable || outcome.stats.events > most_events_again) return;
   std::optional<KnownFix> known;
   if (fixed != nullptr) {
     if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;

@@ -263,6 +263,7 @@ class OverlappingPrograms {
     } else {
       return std::nullopt;
     }
+    if (sent.empty()) show_last(reason, first_.calls, 1, Importance::important);
     if (!sent.empty()) show(reason, sent.back(), Importance::essential, "last renewal");
     return reason;
   }
@@ -384,7 +385,8 @@ Reason stuck_programs(const Outcome& outcome, const Verdict& verdict, Reason rea
   return reason;
 }
 
-Reason program_error_reason(const Outcome& outcome, const ProgramError& error) {
+Reason program_error_reason(const Outcome& outcome, const Failure& failure) {
+  const ProgramError& error = *failure.error;
   Reason reason{
       .clause = error.text.empty() ? error.node + " " + error.ending
                                    : fmt::format("{} exited with the error \"{}\"", error.node,
@@ -393,6 +395,15 @@ Reason program_error_reason(const Outcome& outcome, const ProgramError& error) {
       .fix =
           "Handle this error in the program. If a library raises it during normal use, look "
           "for a version that fixes it."};
+  const Blame blame(outcome, failure);
+  if (std::ranges::any_of(outcome.record.faults, [&](const FaultSpan& fault) {
+        return fault.kind == "release-race" && blame.is_needed(fault);
+      })) {
+    reason.title = "Release raced with a renewal";
+    reason.fix =
+        "Stop the renewal before the release, and ignore the result of a renewal that is still in "
+        "flight.";
+  }
   const std::vector<Call> calls = calls_in(outcome);
   const Calls own = calls_where(
       calls, [&](const Call& call) { return call.client == error.node && call.at <= error.at; });
@@ -410,7 +421,7 @@ Reason program_error_reason(const Outcome& outcome, const ProgramError& error) {
 }  // namespace
 
 Reason program_reason(const Outcome& outcome, const Failure& failure, Reason recorded) {
-  if (failure.error != nullptr) return program_error_reason(outcome, *failure.error);
+  if (failure.error != nullptr) return program_error_reason(outcome, failure);
   if (failure.incident) {
     return OverlappingPrograms(outcome, failure, *failure.incident, std::move(recorded)).explain();
   }

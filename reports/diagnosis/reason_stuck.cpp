@@ -253,7 +253,10 @@ class StuckLock {
     reason_.clause = fmt::format("{}'s lock did not expire after {} as it should", holder_,
                                  format_rounded(lasts));
     const std::string command = Traced(outcome_).command_of(last);
-    if (!command.empty()) add(last.at, holder_, "sends " + shortened(command, 48));
+    if (!command.empty()) {
+      add(last.at, holder_, "sends " + shortened(command, 48));
+      reason_.steps.back().kind = StepKind::sent;
+    }
     add(last.at + lasts, last.server, fmt::format("does not expire {}'s lock", holder_),
         StepFlag::overdue);
     std::size_t leaders = 0;

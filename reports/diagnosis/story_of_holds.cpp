@@ -413,6 +413,7 @@ StoryStep fault_step(const Outcome& outcome, const FaultSpan& fault) {
                                       {" could not", "cannot"},
                                       {"'s clock jumped", "its clock jumps"},
                                       {"'s clock ran", "its clock runs"},
+                                      {"'s ", "its "},
                                       {" ", ""}}) {
     const std::string start = step.who + past;
     if (!clause.starts_with(start) || clause.starts_with(step.who + " and ")) continue;

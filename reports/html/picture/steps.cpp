@@ -429,7 +429,7 @@ class StepSelector {
     const Verdict& verdict = outcome_.verdicts[story.verdict];
     constexpr Duration before_the_end = 3ms;  // all beliefs end when the run ends
     for (const StoryStep& step : story.reason.steps) {
-      if (step.source.of == Source::Of::trace) continue;
+      if (step.kind == StepKind::sent || step.kind == StepKind::said) continue;  // not drawn
       if (is_free_text(step) || !has_step(step.source)) steps_.push_back(step);
     }
     std::string text = capitalised(describe_violation(verdict.property));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/run_files.hpp"
 #include "harness/run.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -24,6 +25,7 @@ class MisleadingRun : public ScratchFolder {
     RunOptions options;
     options.trace = true;
     outcome = run(scenario, options);
+    add_counterfactuals(outcome);
     story = reports::first_violation(outcome).value_or(reports::Story());
     if (!story.steps.empty()) tests::StoryChecker(outcome, story).expect_matches_record();
   }
@@ -40,6 +42,7 @@ class MisleadingRun : public ScratchFolder {
     const auto event = std::ranges::find(outcome.record.service, change, &ServiceEvent::change);
     return event == outcome.record.service.end() ? ServiceEvent() : *event;
   }
+  WorldTime decisive_time() const { return story.steps.at(story.decisive.value()).at; }
   static std::string at(WorldTime time) { return to_text(time) + " s"; }
   void expect_story(const std::string& name) const {
     expect_cli_golden("stories/" + name, story.headline + "\n" + story.why);
@@ -57,7 +60,10 @@ TEST_F(MisleadingRun, BlamesTheMissingExpiryAndNotTheHolder) {
 
 TEST_F(MisleadingRun, DistinguishesAnExpiryFromItsLaterDiscovery) {
   run_as({"row-ttl-txntime", "--faults", "usual", "--swarm", "--seed", "1"});
-  EXPECT_THAT(story.why, HasSubstr(at(first(GrantChange::expired).at)));
+  const auto& service = outcome.record.service;
+  EXPECT_TRUE(std::ranges::any_of(service, [&](const ServiceEvent& event) {
+    return event.change == GrantChange::expired && event.at == decisive_time();
+  }));
   expect_story("expiry_found_late");
 }
 
@@ -125,7 +131,7 @@ TEST_F(MisleadingRun, ReportsEndlessAcquisitionsWithoutWorkAsALivelock) {
 TEST_F(MisleadingRun, AGrantThatWasOnALostDiskIsNotCalledUnsynced) {
   run_as({"redis-setpx", "--faults", "state-loss", "--set", "persistence=aof", "--set",
           "appendfsync=always", "--swarm", "--seed", "1"});
-  EXPECT_THAT(story.why, HasSubstr(at(first(GrantChange::forgotten).at)));
+  EXPECT_EQ(decisive_time(), first(GrantChange::forgotten).at);
   expect_story("lost_disk");
 }
 
@@ -139,7 +145,7 @@ TEST_F(MisleadingRun, BlamesALateReadOnTheNetworkAndNotOnTheRelease) {
   ASSERT_NE(late, outcome.record.resource.end());
   EXPECT_FALSE(late->access.write);
   EXPECT_THAT(story.headline, HasSubstr(at(late->at)));
-  EXPECT_THAT(story.why, HasSubstr(at(late->at)));
+  EXPECT_EQ(decisive_time(), late->at);
   expect_story("late_read");
 }
 

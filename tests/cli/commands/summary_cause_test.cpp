@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "backends/backend.hpp"
+#include "harness/analysis/counterfactual.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/story.hpp"
@@ -13,9 +14,11 @@ namespace {
 
 /// One run of the matrix cell for `lock` and `fault`.
 Outcome run_under(const char* lock, const char* fault, std::uint64_t seed) {
-  return run(
-      aimed_scenario(*find_backend(lock), *find_fault_class(fault), ResourcePolicy::none, seed),
-      RunOptions{.trace = true});
+  Outcome outcome =
+      run(aimed_scenario(*find_backend(lock), *find_fault_class(fault), ResourcePolicy::none, seed),
+          RunOptions{.trace = true});
+  find_needed_faults(outcome);
+  return outcome;
 }
 
 TEST(SummaryCause, IsNotTheLeaseIfTheHolderReleasedTheLock) {

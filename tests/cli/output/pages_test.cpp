@@ -182,7 +182,7 @@ TEST_F(Pages, ASavedScenarioHasOneStoryWhetherItIsRunOrExplained) {
 
 TEST_F(Pages, ShowThatAClientLostOneLockWhileWaitingForAnother) {
   const Ran ran = lockstep_with({"run", "two-locks-with-leases", "-o", path("out")});
-  EXPECT_THAT(ran.out, HasSubstr("was still waiting for lock-"));
+  EXPECT_THAT(ran.out, HasSubstr(" waited for lock-"));
   EXPECT_THAT(content(path("out/timeline.html")), HasSubstr(" waited for lock-"));
   EXPECT_THAT(content(path("out/timeline.html")), HasSubstr("wants lock-1</span>"));
 }

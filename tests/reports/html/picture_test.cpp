@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/html/picture/remarks.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/text/summary.hpp"
@@ -19,8 +20,13 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-/// Returns the summary, and each moment's sentence with its remarks, for a golden file.
-std::string narration(const Outcome& outcome) {
+/// Returns the summary, and each moment's sentence with its remarks, for a golden file. Every fault
+/// counts as needed.
+std::string narration(Outcome outcome) {
+  for (const FaultSpan& fault : outcome.record.faults) {
+    outcome.counterfactuals.push_back(
+        {.change = {}, .prevented = violated_by(outcome), .left_out = fault_label(outcome, fault)});
+  }
   const Summary summary = summarize(outcome);
   std::string text = summary.title + "\n" + summary.text + "\n\n";
   const Scene scene = scene_of(outcome);

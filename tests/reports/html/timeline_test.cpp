@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/timeline_data.hpp"
@@ -72,35 +72,31 @@ TEST(Timeline, TheStoryOfThePageIsTheStoryInWords) {
   for (const json& step : data["story"]["steps"]) {
     if (step["mark"] != "") marks.push_back(step["mark"]);
   }
-  EXPECT_THAT(marks,
-              ElementsAre("expiry", "second grant", "two holders", "stale write, lost update"));
+  EXPECT_THAT(marks, ElementsAre("two holders", "1 update lost"));
 }
 
-TEST(Timeline, PreventionBeginsWithWhatToChangeAndEndsWithTheFaults) {
+TEST(Timeline, ShowsTheFixThenTheEvidenceAndThenTheNeededFaults) {
   Outcome outcome = story_outcome();
-  outcome.counterfactuals = {{.change = "without \"client-1 paused for 12.4 s\"",
-                              .prevented = {"belief-exclusion", "effect-exclusion"},
-                              .left_out = "client-1 paused for 12.4 s"},
-                             {.change = "with a resource that refuses old fencing tokens",
-                              .prevented = {"effect-exclusion"},
-                              .violated = {"belief-exclusion"}}};
-  const std::string page = page_of(outcome);
-  const std::size_t general = page.find("<li>Let the data check, for no client notices");
-  const std::size_t tried = page.find("<li>Run it with a resource that refuses old fencing tokens");
-  const std::size_t fault = page.find("client-1</span> paused for 12.4 s</th>");
-  EXPECT_LT(general, tried);
-  EXPECT_LT(tried, fault);
-  EXPECT_NE(fault, std::string::npos);
-  EXPECT_THAT(page, HasSubstr("add <code>--resource RP2</code>"));
+  outcome.counterfactuals = {{.change = {},
+                              .prevented = violated_by(outcome),
+                              .left_out = fault_label(outcome, outcome.record.faults[0])}};
+  const std::string section =
+      all_between(page_of(outcome), "<section id=\"prevention\"", "</section>").at(0);
+  expect_golden("reports/timeline/diagnosis", section);
 }
 
-TEST(Timeline, AFixThatIsKnownComesFirst) {
+TEST(Timeline, MarksAFixAsVerifiedOnlyIfItRemovedTheFailure) {
   Outcome outcome = story_outcome();
-  outcome.counterfactuals = {{.change = "with the fix", .fix = "Compare and delete in one step"}};
-  const std::string page = page_of(outcome);
-  EXPECT_THAT(page, HasSubstr("<ul class=\"fixes\">\n<li>Compare and delete in one step. "));
-  expect_golden("reports/timeline/known_fix",
-                all_between(page, "<ul class=\"fixes\">\n", "</ul>").at(0));
+  const auto fixes = [&] {
+    return all_between(page_of(outcome), "<ul class=\"fixes\">\n", "</ul>").at(0);
+  };
+  const std::string untried = fixes();
+  outcome.counterfactuals = {{.change = "lockstep run fixed",
+                              .violated = violated_by(outcome),
+                              .fix = "Compare and delete in one step."}};
+  EXPECT_EQ(fixes(), untried);
+  std::swap(outcome.counterfactuals[0].violated, outcome.counterfactuals[0].prevented);
+  expect_golden("reports/timeline/known_fix", fixes());
 }
 
 TEST(Timeline, ARunWithoutVerdictsIsUndecided) {
@@ -241,7 +237,7 @@ TEST(Output, OfManyLinesIsThoseAroundTheViolation) {
   const json data = json::parse(timeline_data(outspoken(6000)));  // for a minute
   ASSERT_EQ(data["lines"].size(), 1000u);
   EXPECT_EQ(data["linesLeftOut"], 5000);
-  EXPECT_EQ(data["lines"][500][0], nanos(ms(19400)));
+  EXPECT_EQ(data["lines"][500][0], nanos(ms(22510)));  // the first line after the stale write
 }
 
 TEST(Output, IsInTheStoryAsFarAsItBelongsThere) {
@@ -250,8 +246,8 @@ TEST(Output, IsInTheStoryAsFarAsItBelongsThere) {
   for (const StoryStep& step : story->steps) {
     if (step.kind == StepKind::said) said.push_back(step.who + " " + step.text);
   }
-  EXPECT_THAT(said, ElementsAre("client-1 says \"line 2248\"", "client-1 says \"line 2249\"",
-                                "client-1 says \"line 2250\""));
+  EXPECT_THAT(said, ElementsAre("client-1 prints \"line 2248\"", "client-1 prints \"line 2249\"",
+                                "client-1 prints \"line 2250\""));
 }
 
 }  // namespace

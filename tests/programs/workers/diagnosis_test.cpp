@@ -1,0 +1,171 @@
+// The diagnosis of real programs quotes their commands, file operations and errors.
+#include "reports/diagnosis/diagnosis.hpp"
+
+#include <gmock/gmock.h>
+
+#include "harness/analysis/counterfactual.hpp"
+#include "tests/programs/workers/workers.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class ProgramDiagnosis : public Workers {
+ protected:
+  void SetUp() override {
+    Workers::SetUp();
+    scenario.duration = 20s;
+    scenario.lock_settings.put("service", std::string("redis"));
+  }
+
+  void diagnose(const std::string& property, const std::string& script) {
+    run_python(R"(
+def work(seconds=1):
+    say("holds")
+    value = get()
+    time.sleep(seconds)
+    put(value + 1)
+    say("releases")
+)" + script);
+    Outcome outcome = run(scenario, {.trace = true});
+    outcome.kept_for = {property};
+    find_needed_faults(outcome);
+    diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis());
+    EXPECT_EQ(diagnosis.property, property);
+    for (const reports::StoryStep& step : diagnosis.evidence) {
+      evidence.push_back(step.who + " " + step.text);
+    }
+  }
+
+  void add_fault(std::string kind, std::string target, Duration at, Duration lasts) {
+    scenario.faults.push_back({.kind = std::move(kind),
+                               .targets = {std::move(target)},
+                               .when = {.at = WorldTime(at)},
+                               .lasts = lasts});
+  }
+
+  reports::Diagnosis diagnosis;
+  std::vector<std::string> evidence;
+};
+
+TEST_F(ProgramDiagnosis, ShowsThatBothClientsReadAFreeLockAndNamesNoNeedlessFault) {
+  add_fault("gc-pause", "client-1", 700ms, 100ms);
+  diagnose("no-lost-update", R"(
+if redis("GET", "job") == "$-1":
+    time.sleep(0.5)
+    redis("SETEX", "job", 10, me)
+    work()
+)");
+  EXPECT_EQ(diagnosis.assumption, reports::Assumption::found_and_taken_at_once);
+  EXPECT_THAT(diagnosis.faults, IsEmpty());
+  EXPECT_TRUE(diagnosis.needs_no_fault);
+  EXPECT_THAT(evidence,
+              testing::IsSupersetOf({"client-1 GET job -> (nil)", "client-2 GET job -> (nil)"}));
+}
+
+TEST_F(ProgramDiagnosis, ShowsTheRefusalThatAClientIgnored) {
+  diagnose("no-lost-update", R"(
+time.sleep(0 if me == "client-1" else 0.5)
+redis("SET", "job", me, "NX")
+work()
+)");
+  EXPECT_EQ(diagnosis.assumption, reports::Assumption::granted_first);
+  EXPECT_THAT(evidence, Contains("client-2 SET job client-2 NX -> (nil)"));
+}
+
+TEST_F(ProgramDiagnosis, NamesTheRestartAndTheScriptThatRedisForgot) {
+  add_fault("gc-pause", "client-1", 500ms, 100ms);
+  add_fault("crash", "redis-1", 3s, 100ms);
+  diagnose("deadlock-freedom", R"(
+script = redis("SCRIPT", "LOAD", "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 300)") while True
+      : say("wants") try
+      : is_granted = redis("EVALSHA", script, 1, "job", me) == "+OK"
+    except OSError:
+        is_granted = False
+    work(0.01) if is_granted else say("failed")
+    time.sleep(2)
+)");
+  EXPECT_THAT(diagnosis.faults, ElementsAre(1));
+  EXPECT_THAT(diagnosis.cause, HasSubstr("NOSCRIPT"));
+  EXPECT_THAT(evidence, Contains(HasSubstr("-> NOSCRIPT")));
+}
+
+TEST_F(ProgramDiagnosis, ShowsThatALockFileWasDeletedWhileItWasInUse) {
+  scenario.lock_settings.put("service", std::string("none"));
+  diagnose("no-lost-update", R"(
+import fcntl
+os.chdir("/dev/shm/shared")
+if me == "client-2":
+    time.sleep(0.5)
+    os.unlink("job.lock")
+fcntl.flock(os.open("job.lock", os.O_RDWR | os.O_CREAT), fcntl.LOCK_EX)
+work()
+)");
+  EXPECT_EQ(diagnosis.title, "Lock file deleted while in use");
+  EXPECT_THAT(evidence, Contains("client-2 unlink(job.lock) -> 0"));
+}
+
+TEST_F(ProgramDiagnosis, ShowsTheFileErrorThatAClientIgnored) {
+  scenario.lock_settings.put("service", std::string("none"));
+  diagnose("no-lost-update", R"(
+time.sleep(0 if me == "client-1" else 0.5)
+try:
+    os.mkdir("/dev/shm/shared/job")
+except OSError:
+    pass
+work()
+)");
+  EXPECT_EQ(diagnosis.assumption, reports::Assumption::granted_first);
+  EXPECT_THAT(evidence, Contains("client-2 mkdir(job) -> EEXIST"));
+}
+
+TEST_F(ProgramDiagnosis, NamesTheSignalAfterWhichTheRenewalStopped) {
+  add_fault("sigterm", "client-1", 1500ms, 60s);
+  diagnose("no-lost-update", R"(
+import signal
+stopping = threading.Event()
+signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+def renew():
+    while not stopping.wait(1):
+        redis("PEXPIRE", "job", 2000)
+time.sleep(0 if me == "client-1" else 0.5)
+acquire("job", "PX", 2000)
+threading.Thread(target=renew, daemon=True).start()
+work(6)
+)");
+  EXPECT_THAT(diagnosis.faults, ElementsAre(0));
+  EXPECT_EQ(diagnosis.title, "Renewal stopped before the work ended");
+  EXPECT_THAT(evidence, Contains("client-1 PEXPIRE job 2000 -> 1"));
+}
+
+TEST_F(ProgramDiagnosis, QuotesTheErrorWithWhichTheWaitingClientsKeepFailing) {
+  scenario.lock_settings.put("service", std::string("none"));
+  diagnose("deadlock-freedom", R"(
+if me == "client-1":
+    work(0.01)
+while True:
+    say("wants")
+    print('{"failed": "job"} The table is already locked', flush=True)
+    time.sleep(2)
+)");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("The table is already locked"));
+}
+
+TEST_F(ProgramDiagnosis, QuotesTheErrorWithWhichAProgramExited) {
+  scenario.clients = 1;
+  diagnose("program-error", R"(
+acquire("job", "PX", 1500)
+work()
+redis("DEL", "job")
+raise RuntimeError("lost the mutex")
+)");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("RuntimeError: lost the mutex"));
+  EXPECT_THAT(evidence, Contains("client-1 DEL job -> 1"));
+}
+
+}  // namespace
+}  // namespace lockstep
