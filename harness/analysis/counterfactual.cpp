@@ -61,7 +61,7 @@ class FaultReduction {
   }
 
   std::vector<Counterfactual> reduce() && {
-    if (kept_.empty()) return {};
+    if (outcome_.record.faults.empty()) return {};
     if (auto calm = result_with({})) {
       calm->change = "without any fault";
       calm->calm = true;
@@ -75,7 +75,8 @@ class FaultReduction {
     for (const std::size_t fault : kept_) {
       const FaultSet others = all_but(fault);
       if (!suspect_.contains(fault) && !results_.contains(others)) continue;
-      if (const auto result = result_with(others)) record(fault, *result);
+      const std::optional<Counterfactual> result = result_with(others);
+      if (result && (recurs(*result) || !has_substitute(fault))) record(fault, *result);
     }
     return std::move(found_);
   }
@@ -83,6 +84,14 @@ class FaultReduction {
  private:
   bool recurs(const Counterfactual& result) const {
     return std::ranges::count(result.prevented, failure_.property) == 0;
+  }
+
+  /// Whether the faults that were dropped cause the same incident in place of `fault`.
+  bool has_substitute(std::size_t fault) const {
+    if (kept_.size() == outcome_.scenario.faults.size()) return false;
+    Scenario scenario = outcome_.scenario;
+    scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(fault));
+    return reports::recurs_as_early_in(failure_, watched_run(scenario));
   }
 
   FaultSet all_but(std::size_t fault) const {

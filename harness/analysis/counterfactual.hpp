@@ -17,7 +17,7 @@ struct KnownFix {
 };
 
 /// Reduces the faults to a set that still causes the explained failure, and adds a counterfactual
-/// for each fault that it decided. Needs at most about 10 runs of real programs, or 50 others.
+/// for each fault that it decided. Needs at most about 12 runs of real programs, or 50 others.
 void find_needed_faults(Outcome& outcome);
 
 /// Runs the known fix, or else fencing if the diagnosis recommends it, and adds the result. Its

@@ -95,10 +95,16 @@ std::string fault_label(const Outcome& outcome, const FaultSpan& fault) {
 const Counterfactual* Blame::run_without(const FaultSpan& fault) const {
   const std::vector<Counterfactual>& runs = outcome_.counterfactuals;
   if (runs.empty()) return nullptr;
-  auto found = std::ranges::find(runs, fault_label(outcome_, fault), &Counterfactual::left_out);
+  const auto found =
+      std::ranges::find(runs, fault_label(outcome_, fault), &Counterfactual::left_out);
   if (found != runs.end()) return &*found;
-  found = std::ranges::find(runs, true, &Counterfactual::calm);
-  return found != runs.end() && !prevents_failure(*found) ? &*found : nullptr;
+  const Counterfactual* calm = run_without_faults();
+  return calm != nullptr && !prevents_failure(*calm) ? calm : nullptr;
+}
+
+const Counterfactual* Blame::run_without_faults() const {
+  const auto found = std::ranges::find(outcome_.counterfactuals, true, &Counterfactual::calm);
+  return found == outcome_.counterfactuals.end() ? nullptr : &*found;
 }
 
 bool Blame::prevents_failure(const Counterfactual& other) const {
@@ -122,6 +128,7 @@ const FaultSpan* Blame::suspect(const FaultSpan* fault) const {
 }
 
 bool Blame::needs_no_fault() const {
+  if (const Counterfactual* calm = run_without_faults()) return !prevents_failure(*calm);
   const bool is_simulated = outcome_.stats.events > 0;  // imported logs do not show faults
   return is_simulated && std::ranges::all_of(outcome_.record.faults, [&](const FaultSpan& fault) {
            return is_cleared(fault);
@@ -155,7 +162,12 @@ std::vector<const FaultSpan*> Blame::faults_to_name(const Source& decisive) cons
 std::string Blame::cause(const Reason& reason) const {
   const std::vector<const FaultSpan*> named = faults_to_name(reason.decisive);
   const std::string alone = sentence_case(reason.clause) + ".";
-  if (named.empty()) return needs_no_fault() ? alone + " This happens without any fault." : alone;
+  if (named.empty()) {
+    if (needs_no_fault()) return alone + " This happens without any fault.";
+    return run_without_faults() == nullptr
+               ? alone
+               : alone + " This does not happen without the injected faults.";
+  }
   const FaultSpan& first = *named.front();
   const std::string start = describe_fault(outcome_, first);
   if (named.size() > 1) {

@@ -29,6 +29,7 @@ class Blame {
 
  private:
   const Counterfactual* run_without(const FaultSpan& fault) const;
+  const Counterfactual* run_without_faults() const;
   bool prevents_failure(const Counterfactual& other) const;
 
   const Outcome& outcome_;

@@ -44,7 +44,10 @@ Failure failure_of(const Outcome& outcome, const Verdict& verdict) {
                             facts.asked_at(*failure.incident->second));
     failure.to = std::max(failure.to, failure.incident->second->from);
   }
-  if (blocks_progress(verdict.property)) failure.to = record.ended_at;
+  // These verdicts are dated at the last progress, which may precede the fault that stopped it.
+  if (blocks_progress(verdict.property) || verdict.breach.kind == BreachKind::cut_section) {
+    failure.to = record.ended_at;
+  }
   return failure;
 }
 
@@ -87,6 +90,13 @@ bool recurs_in(const Failure& failure, const Outcome& other) {
   }
   const std::optional<Failure> again = failure_named(other, failure.property);
   return again && mechanism_of(*again) == mechanism_of(failure);
+}
+
+bool recurs_as_early_in(const Failure& failure, const Outcome& other) {
+  if (!recurs_in(failure, other)) return false;
+  const Failure again = failure_named(other, failure.property).value_or(Failure());
+  if (!failure.incident || !again.incident) return true;
+  return again.incident->first->from <= failure.incident->second->from;
 }
 
 }  // namespace lockstep::reports

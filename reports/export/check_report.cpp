@@ -123,18 +123,14 @@ CheckSuite suite_of(const Outcome& outcome) {
   const std::string open = !outcome.diverged.empty() ? "this run can't be repeated"
                            : program_failed          ? "a program failed"
                                                      : outcome.gave_up;
-  const auto fails = [](const Verdict& verdict) {
-    return verdict.status == Status::violated && verdict.claimed;
-  };
-  bool explained = diagnosis && std::ranges::any_of(outcome.verdicts, [&](const Verdict& verdict) {
-                     return verdict.property == diagnosis->property && fails(verdict);
-                   });
+  bool has_failed = false;
   for (const Verdict& verdict : outcome.verdicts) {
     CheckCase one = case_of(verdict, open);
-    // The explained property may not be guaranteed, and then only another case fails the command.
-    if (diagnosis && (verdict.property == diagnosis->property || (!explained && fails(verdict)))) {
+    // CI systems show the first failure, which may not be the explained property.
+    const bool is_first_failure = !has_failed && !one.failure.empty();
+    has_failed = has_failed || is_first_failure;
+    if (diagnosis && (verdict.property == diagnosis->property || is_first_failure)) {
       add_diagnosis(one, *diagnosis);
-      explained = explained || fails(verdict);
     }
     suite.cases.push_back(std::move(one));
   }

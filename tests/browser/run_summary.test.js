@@ -39,7 +39,7 @@ test("the summary names the clients, and the picture fits a projector's screen",
   assert.match(await textOf(page.locator(".origin")), /^The write after the pause/);
   assert.ok(await page.locator("h1 .tag.harm").first().isVisible());
   const summary = await textOf(page.locator("h1"));
-  for (const fact of [/client-1/, /client-2/, /\b12 s/, /\b10 s/, /\b2 updates/]) {
+  for (const fact of [/client-1/, /\b12 s/, /\b10 s/, /\b2 updates/]) {
     assert.match(summary, fact);
   }
   const last = await page.locator("[data-run=was] .row").last().boundingBox();

@@ -10,11 +10,11 @@ const pause = "write-after-pause.html";
 
 test("the details tell the violation, each step and what broke", async () => {
   const { page, seen } = await open(pause);
-  assert.match(await page.textContent("#banner h2"), /VIOLATED.*both client-1 and client-2 believed/);
+  assert.match(await page.textContent("#banner h2"), /VIOLATED.*both client-1 and client-2 thought/);
   assert.ok(await page.locator("#story li").count() >= 8);
   assert.match(await page.textContent("#story"), /paused for 12 s/);
-  assert.match(await page.textContent("#story"), /assumption that broke: client-1 stood still/);
-  assert.match(await page.textContent("#prevention"), /the resource refuses the write of client-1: token/);
+  assert.match(await page.textContent("#story"), /Cause: client-1 was paused for 12 s/);
+  assert.match(await page.textContent("#prevention"), /fencing tokens.*verified/);
   await shot(page, "opening");
   clean(seen);
 });
@@ -145,7 +145,7 @@ everywhere("keyboard: all views, events, rows, faults, and causes", async () => 
   }
   assert.ok(windows.size >= 6, `${windows.size} different windows`);
   await page.keyboard.press("v");
-  assert.match(await said(page), /client-1 paused for 12 s/);
+  assert.match(await said(page), /client-1.*paused for 12 s/);
   await page.keyboard.press(".");
   const next = await said(page);
   await page.keyboard.press(",");

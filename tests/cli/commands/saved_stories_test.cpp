@@ -65,12 +65,11 @@ TEST_P(SavedStories, NameOnlyFaultsThatTheFailureNeeds) {
   }
 }
 
-TEST_P(SavedStories, NameAFaultUnlessTheyFailWithoutFaults) {
-  EXPECT_EQ(diagnosis.faults.empty(), diagnosis.needs_no_fault) << diagnosis.cause;
-  if (!diagnosis.needs_no_fault) return;
+TEST_P(SavedStories, SayWhetherTheyFailWithoutFaults) {
   Scenario without = bug().scenario;
   without.faults.clear();
-  EXPECT_THAT(reports::violated_by(run(without)), ::testing::Contains(diagnosis.property));
+  const bool fails = std::ranges::count(reports::violated_by(run(without)), diagnosis.property) > 0;
+  EXPECT_EQ(diagnosis.needs_no_fault, fails) << diagnosis.cause;
 }
 
 TEST_P(SavedStories, CallAFixVerifiedOnlyIfItWorks) {

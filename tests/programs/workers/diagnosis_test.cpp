@@ -81,9 +81,12 @@ TEST_F(ProgramDiagnosis, NamesTheRestartAndTheScriptThatRedisForgot) {
   add_fault("gc-pause", "client-1", 500ms, 100ms);
   add_fault("crash", "redis-1", 3s, 100ms);
   diagnose("deadlock-freedom", R"(
-script = redis("SCRIPT", "LOAD", "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 300)") while True
-      : say("wants") try
-      : is_granted = redis("EVALSHA", script, 1, "job", me) == "+OK"
+source = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 300);"
+script = redis("SCRIPT", "LOAD", source)
+while True:
+    say("wants")
+    try:
+        is_granted = redis("EVALSHA", script, 1, "job", me) == "+OK"
     except OSError:
         is_granted = False
     work(0.01) if is_granted else say("failed")

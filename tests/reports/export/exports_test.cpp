@@ -147,7 +147,7 @@ TEST(Sarif, HasARuleForEachPropertyAndNoResultForAPass) {
   }
   EXPECT_EQ(run["results"].size(), results);
   const json& flow = run["results"][0]["codeFlows"][0]["threadFlows"][0]["locations"];
-  EXPECT_THAT(flow.dump(), HasSubstr("10.102 s client-1: paused for 12.4 s"));
+  EXPECT_THAT(flow.dump(), HasSubstr("10.102 s client-1: is paused for 12.4 s"));
 }
 
 TEST(Sarif, WhatWasNotPromisedIsANoteAndNoFailureForJUnit) {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "reports/diagnosis/blame.hpp"
 #include "tests/reports/story_fixture.hpp"
 
 namespace lockstep::reports {
@@ -78,6 +79,9 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   Outcome outcome = story_outcome();
   outcome.program_errors.push_back({"client-1", false, "ended with 1", "disk is full"});
   outcome.program_warnings.emplace_back("the server exited");
+  outcome.counterfactuals = {{.change = {},
+                              .prevented = violated_by(outcome),
+                              .left_out = fault_label(outcome, outcome.record.faults[0])}};
   const json document = json::parse(outcome_json(outcome, 12ms));
   std::vector<std::string> differences;
   compare(root, root, document, "", differences);
