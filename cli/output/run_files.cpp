@@ -69,7 +69,7 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std
     if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;
     known = {fixed->scenario, fixed->about.fix, "lockstep run " + fixed->name};
     std::ranges::replace(known->text, '\n', ' ');
-    while (known->text.ends_with(' ')) known->text.pop_back();
+    known->text.erase(known->text.find_last_not_of(' ') + 1);  // house: trims trailing blanks
     if (known->scenario.seed != outcome.scenario.seed) {
       known->command += " --seed " + std::to_string(outcome.scenario.seed);
     }

@@ -93,10 +93,10 @@ bool recurs_in(const Failure& failure, const Outcome& other) {
 }
 
 bool recurs_as_early_in(const Failure& failure, const Outcome& other) {
-  if (!recurs_in(failure, other)) return false;
-  const Failure again = failure_named(other, failure.property).value_or(Failure());
-  if (!failure.incident || !again.incident) return true;
-  return again.incident->first->from <= failure.incident->second->from;
+  if (failure.error != nullptr) return recurs_in(failure, other);
+  const std::optional<Failure> again = failure_named(other, failure.property);
+  if (!again || !failure.incident || !again->incident) return again.has_value();
+  return again->incident->first->from <= failure.incident->second->from;
 }
 
 }  // namespace lockstep::reports

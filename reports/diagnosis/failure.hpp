@@ -30,7 +30,7 @@ std::optional<Failure> failure_to_explain(const Outcome& outcome);
 
 /// Whether `other` violates the same property in the same way. Times and clients may differ.
 bool recurs_in(const Failure& failure, const Outcome& other);
-/// Like recurs_in(), but false if `other` has the failure only in a later pair of holds.
+/// Whether `other` violates the same property in any way, and not only in a later pair of holds.
 bool recurs_as_early_in(const Failure& failure, const Outcome& other);
 
 }  // namespace lockstep::reports

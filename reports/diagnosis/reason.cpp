@@ -267,6 +267,16 @@ class Reasoner {
     }
     if (const auto late = sent_in_time()) return *late;  // it only waited for the answer
     const std::string awaited = lock_awaited_at_expiry(record_, incident_);
+    const Duration waited = first_.from - began;
+    if (awaited.empty() && waited > lease_ / 4 && first_.to - first_.from < lease_) {
+      return {
+          Assumption::work_fits_the_lease, source(*ended_),
+          fmt::format("{}'s acquire call used up {} of its {}, which then expired during the work",
+                      holder_, format_rounded(waited), lease_text()),
+          "Slow acquire left too little of the lease",
+          "Subtract the duration of the acquire call from the lease, and stop the work when the "
+          "rest is over."};
+    }
     return {Assumption::work_fits_the_lease, source(*ended_),
             awaited.empty() ? fmt::format("{} worked for longer than its {}", holder_, lease_text())
                             : fmt::format("{} waited for {} until its {} on {} expired", holder_,

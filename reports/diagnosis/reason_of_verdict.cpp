@@ -162,6 +162,11 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const std::string& property = verdict.property;
   if (blocks_progress(property)) return stuck_reason(outcome, verdict);
+  if (property == "permits-conserved") {
+    const auto leak = std::ranges::find(outcome.verdicts, BreachKind::leaked_permits,
+                                        [](const Verdict& other) { return other.breach.kind; });
+    if (leak != outcome.verdicts.end()) return stuck_reason(outcome, *leak);
+  }
   if (auto race = race_in_one_process(outcome, verdict)) return *race;
   if (verdict.breach.kind == BreachKind::cut_section) {
     return {std::nullopt,

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "backends/backend.hpp"
+#include "core/violation.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
@@ -54,7 +55,9 @@ TEST(Explanations, NameTheAssumptionAndTheEventThatTheVerdictsState) {
     if (row.explained.fault.empty()) continue;
     SCOPED_TRACE(
         fmt::format("{} under {}, seed {}", row.lock, row.explained.fault, row.explained.seed));
-    const Outcome outcome = shown(row);
+    Outcome outcome = shown(row);
+    // The rows describe the first violation. Later data damage may be only its consequence.
+    if (const Verdict* first = first_violation_of(outcome)) outcome.kept_for = {first->property};
     const auto story = reports::first_violation(outcome);
     ASSERT_TRUE(story) << "nothing is violated";
     ASSERT_TRUE(story->assumption) << story->why;

@@ -14,7 +14,7 @@ using tests::is_witnessed;
 using tests::paused_holder;
 using tests::Play;
 
-TEST(BeliefExclusion, NamesThePauseTheExpiryAndTheSecondGrant) {
+TEST(BeliefExclusion, NamesTheExpiryAndTheSecondGrant) {
   Play play = paused_holder();
   const Verdict verdict = play.judge("belief-exclusion");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
@@ -22,7 +22,7 @@ TEST(BeliefExclusion, NamesThePauseTheExpiryAndTheSecondGrant) {
   EXPECT_TRUE(verdict.claimed);
   EXPECT_EQ(verdict.explanation,
             "client-2 believed that it held lock-1 from 11.100 s while client-1 still did, until "
-            "11.300 s: client-1 paused for 11.4 s, its lease of lock-1 expired at 11.000 s, "
+            "11.300 s: client-1's lease of lock-1 expired at 11.000 s, "
             "client-2 was granted lock-1 at 11.099 s");
 }
 

@@ -19,18 +19,18 @@ bool tells(const Verdict& verdict, std::string_view who, std::string_view text) 
   });
 }
 
-TEST(NoLostUpdate, NamesThePauseTheExpiryTheSecondGrantAndTheStaleWrite) {
+TEST(NoLostUpdate, NamesTheExpiryTheSecondGrantAndTheStaleWrite) {
   Play play = paused_holder();
   const Verdict verdict = play.judge("no-lost-update");
   EXPECT_TRUE(is_witnessed(play.record, verdict));
   EXPECT_EQ(verdict.at, at_ms(12'905));
   EXPECT_FALSE(verdict.claimed);
   EXPECT_EQ(verdict.explanation,
-            "client-1 paused for 11.4 s, its lease of lock-1 expired at 11.000 s, client-2 was "
+            "client-1's lease of lock-1 expired at 11.000 s, client-2 was "
             "granted lock-1 at 11.099 s, and then client-1's stale write of 1 at 12.905 s, based "
             "on version 0, was accepted over client-2's write of 1 at 11.200 s, based on version "
             "0 too: client-2's update of counter is lost");
-  EXPECT_TRUE(tells(verdict, "nemesis", "client-1 paused"));
+  EXPECT_FALSE(tells(verdict, "nemesis", "client-1 paused")) << "only a diagnosis names faults";
   EXPECT_TRUE(tells(verdict, "redis-1", "ends client-1's grant of lock-1: expired"));
   EXPECT_TRUE(tells(verdict, "redis-1", "grants lock-1 to client-2"));
   EXPECT_TRUE(tells(verdict, "counter", "accepts client-1's write of 1 (token 1)"));

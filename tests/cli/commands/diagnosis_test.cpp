@@ -38,7 +38,7 @@ occurrence = 2
 TEST_F(OneDiagnosis, FollowsTheIncidentThatDamagedData) {
   const std::string scenario = file("two-pauses.toml", two_pauses);
   const nlohmann::json result =
-      run_json({"run", scenario, "-o", path("out"), "--export", "markdown=" + path("run.md"),
+      run_json({"run", scenario, "-o", path("out"), "--export", "markdown=" + path("summary"),
                 "--export", "junit=" + path("run.xml")});
   const nlohmann::json& diagnosis = result.at("diagnosis");
   EXPECT_EQ(diagnosis.at("property"), "no-lost-update");
@@ -47,7 +47,7 @@ TEST_F(OneDiagnosis, FollowsTheIncidentThatDamagedData) {
   const std::string page = content(path("out/timeline.html"));
   const std::string story = visible_text(substrings_between(page, "<header>", "</section>").at(0));
   for (const std::string& text :
-       {lockstep_with({"run", scenario}).out, story, content(path("run.md"))}) {
+       {lockstep_with({"run", scenario}).out, story, content(path("summary"))}) {
     EXPECT_THAT(text, HasSubstr("was paused for 13 s"));
     EXPECT_THAT(text, HasSubstr(" lost"));
     EXPECT_THAT(text, Not(HasSubstr("18.5 s")));

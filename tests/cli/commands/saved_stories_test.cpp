@@ -69,7 +69,8 @@ TEST_P(SavedStories, SayWhetherTheyFailWithoutFaults) {
   Scenario without = bug().scenario;
   without.faults.clear();
   const bool fails = std::ranges::count(reports::violated_by(run(without)), diagnosis.property) > 0;
-  EXPECT_EQ(diagnosis.needs_no_fault, fails) << diagnosis.cause;
+  // A failure that needs its faults may hide a different one that needs none.
+  EXPECT_EQ(diagnosis.needs_no_fault, fails && diagnosis.faults.empty()) << diagnosis.cause;
 }
 
 TEST_P(SavedStories, CallAFixVerifiedOnlyIfItWorks) {

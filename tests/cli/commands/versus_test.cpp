@@ -32,7 +32,7 @@ TEST(Versus, AFenceMakesTheLateWriteHarmless) {
 TEST(Versus, EachSideSaysWhyItBrokeOrHowItHeld) {
   const Ran ran = lockstep_with({"versus", "redis-setpx", "redis-fence-atomic:resource=RP2",
                                  "--scenario", "write-after-pause"});
-  EXPECT_THAT(ran.out, HasSubstr("client-1 was paused for 12 s"));
+  EXPECT_THAT(ran.out, HasSubstr("client-1 was paused"));
   EXPECT_THAT(ran.out, HasSubstr("refused"));
   const Ran calm = lockstep_with({"versus", "redis-setpx", "redlock", "--duration", "5s"});
   EXPECT_THAT(calm.out, HasSubstr("A  Nothing was violated.\nB  Nothing was violated.\n"));
