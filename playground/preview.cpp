@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "harness/run.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/html/picture/moments.hpp"
-#include "reports/text/summary.hpp"
 
 namespace lockstep::playground {
 namespace {
@@ -31,11 +31,15 @@ std::optional<WorldTime> preview_horizon(const Outcome& full) {
   }
   const auto parts = static_cast<std::int64_t>(full.stats.events / min_preview_events);
   const bool violated = std::ranges::count(full.verdicts, Status::violated, &Verdict::status) > 0;
-  const std::string title = reports::summarize(full).title;
+  // The number of lost updates grows with the run, so only the explained property is compared.
+  const auto explained = [](const Outcome& outcome) {
+    return reports::diagnose(outcome).value_or(reports::Diagnosis()).property;
+  };
+  const std::string property = explained(full);
   for (Duration length = std::max(shown + shown / 16 + 1ms, full.scenario.duration / (parts + 1));
        length < full.scenario.duration; length += length / 2) {
     const WorldTime horizon(length);
-    if (!violated || reports::summarize(run(full.scenario, {.horizon = horizon})).title == title) {
+    if (!violated || explained(run(full.scenario, {.horizon = horizon})) == property) {
       return horizon;
     }
   }

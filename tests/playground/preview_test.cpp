@@ -17,7 +17,8 @@ namespace {
 TEST(Preview, GivesTheSummaryOfALongRunAtATenthOfItsCost) {
   const Outcome full = run(*load_saved_scenario("key-by-build"));
   const Outcome preview = run(full.scenario, {.horizon = preview_horizon(full)});
-  EXPECT_EQ(reports::summarize(preview).title, reports::summarize(full).title);
+  EXPECT_EQ(reports::summarize(preview).severity, reports::summarize(full).severity);
+  EXPECT_EQ(reports::summarize(preview).text, reports::summarize(full).text);
   EXPECT_LT(preview.stats.events, std::max<std::uint64_t>(full.stats.events / 10, 5000));
 }
 

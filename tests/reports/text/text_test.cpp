@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
+#include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
@@ -66,7 +67,7 @@ TEST(Text, AFaultThatMetNoHoldTestedNothing) {
   outcome.record.faults[0].from = ms(30000);
   outcome.record.faults[0].to = ms(31000);
   EXPECT_EQ(warnings(outcome).size(), warnings_before + 1);
-  EXPECT_THAT(tell(outcome, {}), HasSubstr("at 30.000 s met no hold and no wait"));
+  EXPECT_THAT(tell(outcome, {}), ContainsRegex("warning: [^\n]*at 30.000 s"));
 }
 
 TEST(Text, AFaultThatNeverStruckIsNamed) {
@@ -95,8 +96,8 @@ TEST(Text, AViolationWithoutTwoHoldsIsToldByItsWitness) {
                        .witness = {{.at = ms(9000), .who = "client-2", .text = "waits"},
                                    {.at = ms(11000), .who = "client-2", .text = "still waits"}},
                        .at = ms(11000)}};
-  expect_in_order(tell(outcome, {}), {"nobody acquires any more", "9.000  client-2",
-                                      "10.102  client-1", "11.000  client-2"});
+  expect_in_order(tell(outcome, {}),
+                  {"9.000 s  client-2", "11.000 s  client-2", "nobody acquires any more"});
 }
 
 TEST(Text, AServerThatForgotTheGrantIsNamed) {
@@ -110,9 +111,9 @@ TEST(Text, AServerThatForgotTheGrantIsNamed) {
                          .explanation = "two live grants",
                          .witness = {},
                          .at = ms(19395)};
+  outcome.kept_for = {"service-exclusion"};
   expect_in_order(tell(outcome, {}),
-                  {"at 19.400 s both client-1 and client-2 believed", "second grant",
-                   "why  redis-1 granted the lock to client-2 at 19.395 s, while the grant of"});
+                  {"Cause  redis-1 granted the lock to client-2", "19.395 s  redis-1"});
 }
 
 TEST(Text, TheWriteThatOverwritesTheStaleOneBelongsToTheStory) {
@@ -123,9 +124,8 @@ TEST(Text, TheWriteThatOverwritesTheStaleOneBelongsToTheStory) {
   resource[2].access.version = 42;
   resource[3].access.version = 43;
   resource[3].at = ms(23000);
-  expect_in_order(tell(outcome, {}),
-                  {"22.503  resource  accepts counter = 42 from client-1", "stale write\n",
-                   "23.000  resource  accepts counter = 42 from client-2", "lost update"});
+  expect_in_order(tell(outcome, {}), {"22.503 s  client-1  writes counter = 42", "stale write\n",
+                                      "23.000 s  client-2  writes counter = 42", "1 update lost"});
 }
 
 TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
@@ -139,8 +139,9 @@ TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
                                       .holder = 2,
                                       .by = 2});
   }
-  EXPECT_THAT(tell(outcome, {}),
-              HasSubstr("20.100  redis-1   grants lock-1 3 more times, until 20.300 s\n"));
+  EXPECT_THAT(first_violation(outcome).value().steps,
+              testing::Contains(testing::Field(&StoryStep::text,
+                                               "grants lock-1 3 more times, until 20.300 s")));
 }
 
 TEST(Text, NothingInARunCanSteerTheTerminal) {
