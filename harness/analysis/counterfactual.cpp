@@ -199,6 +199,28 @@ std::optional<KnownFix> fencing_for(const Outcome& outcome, const reports::Diagn
   return fix;
 }
 
+/// A lock that a connection holds ends with its server, whatever the server writes to disk. Data in
+/// the same store is safe from that.
+std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
+                                       const std::string& again) {
+  const Scenario& original = outcome.scenario;
+  const Claims& claims = outcome.record.claims;
+  if (!claims.held_by_connection || !claims.guarded_store) return std::nullopt;
+  if (diagnosis.assumption != reports::Assumption::survives_restart ||
+      diagnosis.severity != reports::Severity::harm ||
+      original.resource == ResourcePolicy::same_store) {
+    return std::nullopt;
+  }
+  KnownFix fix{original,
+               "Keep the data in the lock's data store, and check the lock in the same transaction "
+               "as each write.",
+               {}};
+  fix.scenario.resource = ResourcePolicy::same_store;
+  if (!problems_of(fix.scenario).empty()) return std::nullopt;
+  fix.command = command_for(outcome, diagnosis, fix.scenario, again);
+  return fix;
+}
+
 }  // namespace
 
 void find_needed_faults(Outcome& outcome) {
@@ -214,6 +236,8 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std
   const bool needs_fencing =
       diagnosis->fix.is_fencing && diagnosis->severity == reports::Severity::harm;
   std::optional<KnownFix> fix = known;
+  if (!fix) fix = same_store_for(outcome, *diagnosis, again);
+  const bool must_reject = !fix;
   if (!fix && needs_fencing) fix = fencing_for(outcome, *diagnosis, again);
   if (!fix) return;
   const Outcome other = watched_run(fix->scenario);
@@ -221,7 +245,7 @@ void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std
   const bool rejected = std::ranges::any_of(
       other.record.resource, [](const ResourceEvent& event) { return !event.access.accepted; });
   std::optional<Counterfactual> result = compare_runs(outcome, *failure, other);
-  if (!result || (!known && !rejected)) return;
+  if (!result || (must_reject && !rejected)) return;
   // A fix must remove the violation, and not only change how it happens.
   for (const std::string& property : result->violated) std::erase(result->prevented, property);
   const bool is_fencing = needs_fencing && fix->scenario.resource == ResourcePolicy::fence_all;

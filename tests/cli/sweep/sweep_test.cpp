@@ -117,7 +117,7 @@ TEST_F(Sweep, ALockThatCanGuardItsDataIsToldSoWhereUpdatesAreLost) {
   EXPECT_THAT(said("RP0"), HasSubstr("(add --resource same-store)"));
   lockstep_with({"run", path("RP0/scenario.toml"), "-o", path("one")});
   EXPECT_THAT(content(path("one/timeline.html")),
-              HasSubstr("(--resource RP4). <em class=\"tag fine\">then no"));
+              HasSubstr("in the same transaction as each write. With this change"));
   EXPECT_THAT(said("RP4"), testing::ContainsRegex("PASS +no-lost-update"));
 }
 
