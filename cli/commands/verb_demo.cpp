@@ -66,15 +66,15 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
   const std::string second_run = reports::labelled(
       reports::answer_label(harmed(after) ? reports::Answer::fail : reports::Answer::pass,
                             text.colour),
-      fmt::format("{} with --resource {} {} under the same pause.", after.scenario.lock,
+      fmt::format("{} with --resource {} {}.", after.scenario.lock,
                   alias_of(after.scenario.resource),
-                  harmed(after) ? "also loses updates" : "loses no updates"),
+                  harmed(after) ? "also loses updates" : "rejects the stale write"),
       reports::diagnosis_indent);
-  constexpr std::size_t evidence_lines = 10;
+  constexpr std::size_t evidence_lines = 8;
   return reports::paragraphs(
       {first_line, reports::cause_text(*diagnosis, text.colour),
        reports::evidence_text(diagnosis->evidence, text.colour, evidence_lines),
-       reports::fix_text(diagnosis->fix, text.colour) + second_run});
+       reports::fix_text(diagnosis->fix, text.colour), second_run});
 }
 
 void print_demo(const Act& unfenced, const Act& fenced, ExitCode code,

@@ -37,7 +37,7 @@ struct SweepJob {
   /// What FinishedSweep::failures groups runs by; empty: pattern_note of each run.
   std::function<std::string(const Outcome&)> note{};
   std::vector<std::string> required{};  // the properties that decide the exit code
-  bool announces_seeds = true;
+  bool announces_seeds = true;          // prints the range of seeds on stderr before the first run
 };
 
 /// Broken promises and bugs first, then what most runs showed.

@@ -205,8 +205,9 @@ Checked<ExitCode> sweep_seeds(const SweepRequest& asked, VerbContext context) {
   const Checked<void> writable = check_machines(request.junit, request.output);
   if (!writable) return complain(writable.error());
   Terminal& terminal = context.terminal;
-  const Checked<SweepJob> job = job_of(request, terminal);
+  Checked<SweepJob> job = job_of(request, terminal);
   if (!job) return complain(job.error());
+  if (context.json) job->announces_seeds = true;
   const Checked<FinishedSweep> finished = carry_out(*job, terminal);
   if (!finished) return complain(finished.error());
   const SeeAgain again(request, *finished, context);

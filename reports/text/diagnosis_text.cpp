@@ -147,7 +147,8 @@ std::string evidence_text(std::span<const StoryStep> evidence, bool colour, std:
 }
 
 std::string cause_text(const Diagnosis& diagnosis, bool colour) {
-  return labelled(AnsiStyle(colour).bold("Cause"), diagnosis.cause, diagnosis_indent);
+  return labelled(AnsiStyle(colour).bold("Cause"), diagnosis.cause, diagnosis_indent) +
+         labelled("", diagnosis.protection, diagnosis_indent);
 }
 
 std::string fix_text(const Fix& fix, bool colour) {

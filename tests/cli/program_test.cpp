@@ -73,10 +73,10 @@ TEST_F(Program, OnlyProgramsAcceptAService) {
 
 TEST_F(Program, AFailureToStartEndsTheSweepEarlyAsUndecided) {
   const std::string worker = file("worker.sh", "echo no such module >&2; exit 1\n");
-  const Ran ran = lockstep_with({"sweep", worker, "--workers", "1", "-q"});
+  const Ran ran = lockstep_with({"sweep", worker, "--workers", "1"});
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("\n3 runs, "));
-  EXPECT_THAT(ran.out, HasSubstr("no such module"));
+  EXPECT_THAT(ran.out, HasSubstr("3 of 3 runs gave up"));
+  EXPECT_THAT(ran.out, testing::ContainsRegex("no\\s+such\\s+module"));
 }
 
 }  // namespace

@@ -94,8 +94,8 @@ TEST(Usage, AListByCommasIsOneWordAndNamesSomething) {
 }
 
 TEST(Usage, OneIsNotMany) {
-  EXPECT_THAT(lockstep_with({"sweep", "redis-setpx", "-f", "none", "-c", "1", "-n", "1"}).out,
-              testing::StartsWith("redis-setpx counter, RP0, 1 client\n"));
+  EXPECT_THAT(lockstep_with({"sweep", "redis-setpx", "-f", "none", "-c", "1", "-n", "1", "-v"}).out,
+              testing::AllOf(HasSubstr(" in 1 run\n"), HasSubstr(", 1 client, ")));
 }
 
 TEST(Usage, ANumberIsToldAsItWasTyped) {

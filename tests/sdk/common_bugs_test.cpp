@@ -63,16 +63,15 @@ TEST(Damage, ThatOutlastsItsFaultIsReportedWithEachLaterViolation) {
 }
 
 TEST(Sweep, ListsTestedAndUntestedFaults) {
-  const Said said = sweep("no-slip", 50);
-  EXPECT_THAT(said.text, HasSubstr("tried     "));
-  EXPECT_THAT(said.text, HasSubstr("client pause longer than the lease"));
+  const Said said = with_plugin("common_bugs", "sweep", "no-slip -v --runs 50");
+  EXPECT_THAT(said.text, testing::ContainsRegex("\nTested [^\n]*client pauses"));
   EXPECT_THAT(said.text, HasSubstr("Not tested  server state loss"));
 }
 
 TEST(Sweep, WarnsThatShortWorkNeverNeedsARenewal) {
-  const Said said = with_plugin("common_bugs", "sweep", "no-slip -q --runs 20 --faults none");
-  EXPECT_THAT(said.text, HasSubstr("no renewal was needed"));
-  EXPECT_THAT(said.text, HasSubstr("nobody took over"));
+  const Said said = with_plugin("common_bugs", "sweep", "no-slip --runs 20 --faults none");
+  EXPECT_THAT(said.text, HasSubstr("lease renewal"));
+  EXPECT_THAT(said.text, HasSubstr("takeover of a lost lock"));
 }
 
 }  // namespace

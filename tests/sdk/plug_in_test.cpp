@@ -82,13 +82,13 @@ TEST(PlugIn, ARunIsKeptReplayedAndExplained) {
   std::filesystem::remove_all(folder);
   const std::string seed = std::string("my-lock --swarm --seed 1 --expect violation") + pauses;
   const Said ran = with_plugin("template_redis", "run", seed + "-o " + folder.string());
-  EXPECT_THAT(ran.text, HasSubstr("lockstep replay --plugin"));
+  EXPECT_THAT(ran.text, testing::ContainsRegex("lockstep explain[ \\\n]+--plugin"));
   EXPECT_TRUE(std::filesystem::exists(folder / "timeline.html"));
   EXPECT_THAT(with_plugin("template_redis", "replay", folder.string()).text,
               HasSubstr("the same run"));
   const Said told = with_plugin("template_redis", "explain", folder.string());
   EXPECT_THAT(told.text, HasSubstr("belief-exclusion"));
-  EXPECT_THAT(told.text, HasSubstr("lockstep replay --plugin"));
+  EXPECT_THAT(told.text, testing::ContainsRegex("lockstep replay[ \\\n]+--plugin"));
   std::filesystem::remove_all(folder);
 }
 
@@ -104,7 +104,7 @@ TEST(PlugIn, AViolationIsMadeSmall) {
   EXPECT_LE(shrunk.code, 1) << shrunk.text;
   const Said small =
       with_plugin("template_redis", "run",
-                  (folder / "small" / "scenario.toml").string() + " --expect violation");
+                  (folder / "small" / "scenario.toml").string() + " -v --expect violation");
   EXPECT_EQ(small.code, 0) << shrunk.text << small.text;
   EXPECT_THAT(small.text, HasSubstr("counter, 2 clients"));
   std::filesystem::remove_all(folder);
@@ -215,7 +215,7 @@ TEST(Mischief, AThrowIsTheRunsFailure) {
 TEST(Mischief, ACrashIsToldWithItsLastWords) {
   const Said said = mischief("crashes");
   EXPECT_EQ(said.code, 70) << said.text;
-  EXPECT_THAT(said.text, HasSubstr("an assertion did not hold"));
+  EXPECT_THAT(said.text, HasSubstr("mine.cpp:7: an assertion"));
 }
 
 /// Checks that the run is inconclusive, and compares the reason with a golden file.

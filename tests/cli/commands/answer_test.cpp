@@ -93,10 +93,12 @@ TEST_F(AnswerFirst, TheDemo) {
   expect_cli_golden("answer/demo", ran.out);
 }
 
-TEST_F(AnswerFirst, EverySavedScenarioFitsOnOneScreen) {
+TEST_F(AnswerFirst, EverySavedScenarioFitsOnOneScreenAndSaysFailOnlyIfItExitsWith1) {
   for (const NamedScenario& saved : named_scenarios()) {
     SCOPED_TRACE(saved.name);
-    expect_one_screen(lockstep_with({"run", saved.name}));
+    const Ran ran = lockstep_with({"run", saved.name});
+    expect_one_screen(ran);
+    EXPECT_EQ(count_occurrences(ran.out, "FAIL") > 0, ran.code == ExitCode::violation) << ran.out;
   }
 }
 
@@ -190,8 +192,8 @@ TEST_F(AnswerFirst, EveryCommandShowsTheSameCause) {
   EXPECT_EQ(cause_in(lockstep_with({"run", "write-after-pause", "-o", path("run")})), cause);
   EXPECT_EQ(cause_in(lockstep_with({"explain", path("run")})), cause);
   EXPECT_EQ(cause_in(lockstep_with({"replay", path("run")})), cause);
-  EXPECT_EQ(cause_in(lockstep_with({"shrink", path("run"), "-o", path("small")})),
-            cause_in(lockstep_with({"explain", path("small")})));
+  const std::string shrunk = cause_in(lockstep_with({"shrink", path("run"), "-o", path("small")}));
+  EXPECT_EQ(cause_in(lockstep_with({"explain", path("small")})), shrunk);
   const std::string swept = cause_in(lockstep_with(redlock_sweep + Words{"-o", path("sweep")}));
   EXPECT_THAT(swept, StartsWith(cause_in(lockstep_with({"explain", path("sweep")}))));
 }

@@ -81,7 +81,7 @@ TEST(SavedScenario, EachIsFoundByItsNameAndEachBugByItsScenario) {
 
 TEST(SavedScenario, RunsByItsName) {
   EXPECT_EQ(lockstep_with({"run", "write-after-pause"}).code, ExitCode::violation);
-  const Ran ran = lockstep_with({"run", "write-after-pause-fixed"});
+  const Ran ran = lockstep_with({"run", "write-after-pause-fixed", "-v"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("PASS +no-lost-update"));
 }
 

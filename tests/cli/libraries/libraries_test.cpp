@@ -134,8 +134,8 @@ TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
     words.insert(words.end(), {"--in", folder});
     const Ran ran = lockstep_with(words);
     EXPECT_EQ(ran.code, ExitCode::violation) << name << "\n" << ran.out << ran.err;
-    EXPECT_THAT(ran.out, AnyOf(HasSubstr("believed that they held job"),
-                               HasSubstr("nobody acquired job within")))
+    EXPECT_THAT(ran.out, AnyOf(HasSubstr("two clients thought they held the lock"),
+                               HasSubstr("the lock was stuck")))
         << name;
   }
 }

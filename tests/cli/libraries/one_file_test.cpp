@@ -36,7 +36,7 @@ std::vector<Step> steps_of(const std::string& transcript) {
 
 /// Times and counts differ between versions of Python and its libraries.
 std::string without_numbers(const std::string& printed) {
-  static const std::regex run("run +seed[\\s\\S]*?\n\n");
+  static const std::regex run("\nRun  [\\s\\S]*?\n\n|(\n +[0-9.]+ s  [^\n]*)+");
   static const std::regex number(
       R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|[0-9][0-9.,]*)");
   return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), number, "#");

@@ -57,7 +57,7 @@ TEST(CampaignPage, ALostUpdateComesBeforeTheOverlapThatLedToIt) {
 TEST(CampaignPage, MentionsRunsWithoutAnEffectiveFaultOnlyIfThereAreAny) {
   CampaignPage page = campaign();
   const auto statistics = [&] {
-    return all_between(campaign_page(page), "<p class=\"small\">", "</p>").at(0) + "\n";
+    return all_between(campaign_page(page), "<p class=\"small\">", "</p>").back() + "\n";
   };
   expect_golden("reports/campaign/all_runs_overlap", statistics());
   page.sweep.overlapping_runs = 150;

@@ -110,8 +110,8 @@ TEST(MatrixPage, InterpretsTheCodesOfTheTokenAndFifoColumns) {
   };
   EXPECT_THAT(page_with("RP2", "ok"), HasSubstr(">holds</span>"));
   EXPECT_THAT(page_with("RP2", "ok, Fo: ok"), HasSubstr(">holds</span>"));
-  EXPECT_THAT(page_with("RP2", "ok, Fo: F"), HasSubstr(">the data was harmed</span>"));
-  EXPECT_THAT(page_with("RP1", "f"), HasSubstr(">the data was harmed</span>"));
+  EXPECT_THAT(page_with("RP2", "ok, Fo: F"), HasSubstr(">data was damaged</span>"));
+  EXPECT_THAT(page_with("RP1", "f"), HasSubstr(">data was damaged</span>"));
   EXPECT_THAT(page_with("RP1", "d"), HasSubstr(">a rightful holder is refused</span>"));
   EXPECT_THAT(page_with("FIFO", "yes"), HasSubstr("\"cell fine\"><small>1st<"));
   EXPECT_THAT(page_with("FIFO", "no"), HasSubstr("\"cell fine\"><small>any<"));
