@@ -22,6 +22,7 @@ constexpr const char* exit_codes =
 constexpr const char* examples =
     "\nTry:\n"
     "  lockstep demo\n"
+    "  lockstep test redlock\n"
     "  lockstep run redis-setpx --workload counter --resource RP0 --faults gc-pause --seed 42\n"
     "  lockstep sweep redis-setpx --workload counter --faults gc-pause --runs 1000\n"
     "  lockstep check --model owner-mutex history.edn\n";
@@ -33,6 +34,7 @@ class Grammar {
     app_.require_subcommand(1);
     app_.footer(std::string(examples) + exit_codes);
     add_demo();
+    add_test();
     add_list();
     add_run();
     add_sweep();
@@ -124,6 +126,22 @@ class Grammar {
     CLI::App& sub = add("demo", "a lock breaks under a pause; fencing makes it harmless", demo_);
     add_output(sub, demo_.output, "where the two runs go (out/demo)");
     add_details(sub, demo_.verbose);
+  }
+  void add_test() {
+    CLI::App& sub = add("test", "Find out whether a lock is safe, and what to change", test_);
+    add_scenario(sub, test_.scenario, Drawn::nothing);
+    sub.add_option("--budget", test_.budget, "Real time to spend [default: 60s]")->take_last();
+    sub.add_option("-n,--runs", test_.runs,
+                   "Stop after the round that reaches this many runs [default: from the budget]")
+        ->check(counts_to(most_runs));
+    add_names(sub, "--accept", test_.accepted,
+              "Do not fail for these risks (comma-separated, repeatable); \"risks\" accepts all");
+    sub.add_option("-j,--workers", test_.workers, "Number of threads [default: one per core]")
+        ->check(counts_to(most_workers));
+    sub.add_flag("-v,--verbose", test_.verbose, "Explain every finding, and list what was tested");
+    add_junit(sub, test_.junit);
+    add_exports(sub, test_.exports);
+    add_output(sub, test_.output, "Directory for the HTML report and the shrunk failing runs");
   }
   void add_list() {
     CLI::App& sub = add("list", "what there is: locks, workloads, faults, ...", list_);
@@ -453,11 +471,12 @@ class Grammar {
   Request finished() {
     if (colour_ == "always") request_.colours = Colours::on;
     if (colour_ == "never") request_.colours = Colours::off;
-    for (ScenarioRequest* scenario : {&run_.scenario, &sweep_.scenario}) {
+    for (ScenarioRequest* scenario : {&run_.scenario, &sweep_.scenario, &test_.scenario}) {
       scenario->plugins = request_.plugins;
     }
     if (std::holds_alternative<RunRequest>(request_.verb)) request_.verb = run_;
     if (std::holds_alternative<SweepRequest>(request_.verb)) request_.verb = sweep_;
+    if (std::holds_alternative<TestRequest>(request_.verb)) request_.verb = test_;
     return request_;
   }
 
@@ -468,6 +487,7 @@ class Grammar {
   ListRequest list_;
   RunRequest run_;
   SweepRequest sweep_;
+  TestRequest test_;
   CiRequest ci_;
   MergeRequest merge_;
   CampaignRequest campaign_;

@@ -70,6 +70,17 @@ struct SweepRequest {
   std::vector<std::string> required{};  // as in RunRequest
   bool verbose = false;
 };
+struct TestRequest {
+  ScenarioRequest scenario;  // without faults
+  std::string budget = "60s";
+  std::optional<std::uint64_t> runs{};
+  std::vector<std::string> accepted{};  // identifiers of risks, or "risks"
+  std::uint64_t workers = 0;
+  std::string junit{};
+  std::vector<std::string> exports{};
+  OutputFolder output{};
+  bool verbose = false;
+};
 struct CiRequest {
   std::string file = "lockstep.json";
   std::optional<std::string> budget;
@@ -226,7 +237,8 @@ struct Request {
                CampaignRequest, MatrixRequest, ExhaustRequest, ScoreboardRequest, ShrinkRequest,
                CompareRequest, VersusRequest, OpenRequest, PlaygroundRequest, OddsRequest,
                EnvelopeRequest, ReplayRequest, CheckRequest, ExplainRequest, NewRequest,
-               ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest>
+               ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest,
+               TestRequest>
       verb{};
   std::vector<std::string> plugins{};
   bool json = false;

@@ -131,11 +131,34 @@ FileResult<void> read_expectation(const PlacedJson& table, CiCheck& check) {
   return {};
 }
 
+FileResult<TestJob> read_test(const PlacedJson& table, std::optional<std::uint64_t> runs) {
+  for (const char* name : {"faults", "fault_every", "strategy", "expect", "properties"}) {
+    if (const PlacedJson* field = table.find(name)) {
+      return wrong(*field, fmt::format("a check with the mode \"test\" cannot have \"{}\"", name),
+                   "remove this field; the test chooses its own faults");
+    }
+  }
+  const auto scenario = request_in(table);
+  if (!scenario) return misread(scenario.error());
+  TestRequest request{.scenario = *scenario, .runs = runs};
+  const PlacedJson* accept = table.find("accept");
+  if (accept != nullptr) {
+    const auto names = texts_in(*accept, "accept");
+    if (!names) return misread(names.error());
+    request.accepted = *names;
+  }
+  Checked<TestJob> job = test_job_of(request);
+  if (job) return std::move(*job);
+  const Complaint& error = job.error();
+  const bool is_about_accept = accept != nullptr && error.where.starts_with("--accept");
+  return wrong(is_about_accept ? *accept : blamed(table, error.where), error.what, error.advice);
+}
+
 FileResult<CiCheck> read_check(const PlacedJson& table) {
   if (table.kind != Kind::table) return wrong(table, "a check is an object");
   const auto known = known_fields(
       table, {"name", "lock", "settings", "workload", "resource", "clients", "duration", "faults",
-              "fault_every", "seed", "strategy", "runs", "expect", "properties"});
+              "fault_every", "seed", "strategy", "runs", "expect", "properties", "mode", "accept"});
   if (!known) return misread(known.error());
   CiCheck check;
   const PlacedJson* name = table.find("name");
@@ -147,13 +170,27 @@ FileResult<CiCheck> read_check(const PlacedJson& table) {
     return wrong(*name, "a name is letters, digits, - and _: a folder is named after it");
   }
   check.name = name->text;
-  if (const auto expected = read_expectation(table, check); !expected) {
-    return misread(expected.error());
-  }
   if (const PlacedJson* runs = table.find("runs")) {
     if (runs->kind != Kind::whole || runs->whole < 1)
       return wrong(*runs, "runs is a number from 1");
     check.runs = static_cast<std::uint64_t>(runs->whole);
+  }
+  const PlacedJson* mode = table.find("mode");
+  if (mode != nullptr && mode->text == "test") {
+    FileResult<TestJob> job = read_test(table, check.runs);
+    if (!job) return misread(job.error());
+    check.options = job->options;
+    check.test = std::move(*job);
+    return check;
+  }
+  if (mode != nullptr && mode->text != "sweep") {
+    return wrong(*mode, "mode must be \"sweep\" or \"test\"");
+  }
+  if (const PlacedJson* accept = table.find("accept")) {
+    return wrong(*accept, "only a test can accept risks", "add \"mode\": \"test\" to this check");
+  }
+  if (const auto expected = read_expectation(table, check); !expected) {
+    return misread(expected.error());
   }
   if (const PlacedJson* strategy = table.find("strategy")) {
     if (find_strategy(strategy->text) == nullptr) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/support/complaint.hpp"
+#include "cli/assess/test_job.hpp"
 #include "harness/draw.hpp"
 
 namespace lockstep {
@@ -19,6 +20,8 @@ struct CiCheck {
   /// What it is about; empty: whatever the lock promises, or whatever is violated.
   std::vector<std::string> properties;
   std::optional<std::uint64_t> runs;  // at most
+  /// Set if the check has `"mode": "test"`. It then runs `lockstep test` instead of a sweep.
+  std::optional<TestJob> test{};
 };
 
 struct CiFile {

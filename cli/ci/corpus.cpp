@@ -45,7 +45,7 @@ std::vector<std::string> Corpus::idle(const CiFile& file) const {
   for (const auto& entry : fs::directory_iterator(folder_, absent)) {
     const std::string name = entry.path().filename().string();
     const bool replayed = std::ranges::any_of(file.checks, [&](const CiCheck& check) {
-      return check.name == name && !check.violation_expected;
+      return check.name == name && !check.violation_expected && !check.test;
     });
     const bool saved = entry.is_directory(absent) || entry.path().extension() == ".toml";
     if (saved && !replayed) idle.push_back(entry.path().string());

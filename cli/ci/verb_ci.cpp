@@ -15,6 +15,7 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/job.hpp"
+#include "cli/assess/test_runner.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
@@ -162,7 +163,11 @@ class CiSession {
       }
       const auto left = static_cast<std::int64_t>(file_.checks.size() - i);
       const Duration share = std::max<Duration>((end - Clock::now()) / left, 1ms);
-      if (const Checked<void> ok = sweep(file_.checks[i], share); !ok) return complain(ok.error());
+      if (file_.checks[i].test) {
+        test(file_.checks[i].name, *file_.checks[i].test, share);
+      } else if (const Checked<void> ok = sweep(file_.checks[i], share); !ok) {
+        return complain(ok.error());
+      }
     }
     return code_;
   }
@@ -236,11 +241,32 @@ class CiSession {
   }
 
   void replay_corpus(const CiCheck& check) {
-    if (check.violation_expected) return;
+    if (check.violation_expected || check.test) return;
     for (const std::string& path : corpus_.files_of(check)) {
       if (enough()) break;
       replay(check, path);
     }
+  }
+
+  /// Each finding is a case of its own, so that reports show accepted risks too.
+  void test(const std::string& name, TestJob job, Duration budget) {
+    job.budget = budget;
+    job.command = test_command(job.request, budget);
+    const FinishedTest finished = run_test(job, terminal_);
+    reports::CheckSuite suite = reports::test_suite(finished.report);
+    for (reports::CheckCase& one : suite.cases) {
+      one.name = name + "/" + one.name;
+      if (one.file.empty()) one.file = request_.file;
+      Extent extent{finished.report.runs};
+      if (&one == &suite.cases.back()) {
+        extent.not_tested = finished.report.not_tested;
+        extent.warnings = finished.report.warnings;
+      }
+      const std::string more = one.remark.empty() ? reports::counted(extent.runs, "run") : one.remark;
+      tell(std::move(one), std::move(extent), more);
+    }
+    const bool interrupted = finished.code == ExitCode::interrupted;
+    code_ = interrupted ? finished.code : worse(code_, finished.code);
   }
 
   Checked<FinishedSweep> search(const CiCheck& check, Duration budget) {

@@ -19,7 +19,8 @@ constexpr auto result_name_patterns = std::to_array<const char*>(
      "fixed.toml",    "versus.html",     "versus.json",    "a.toml",        "b.toml",
      "odds.json",     "odds.html",       "base.toml",      "exhaust.json",  "scoreboard.json",
      "scoreboard.md", "playground.html", "libraries.json", "libraries.md",  "cell.*.html",
-     "cell.*.toml",   "failure.*.html",  "failure.*.toml", "report.*.md",   "first.*.toml"});
+     "cell.*.toml",   "failure.*.html",  "failure.*.toml", "report.*.md",   "first.*.toml",
+     "test.json",     "finding.*.html",  "finding.*.toml"});
 
 /// Patterns for fnmatch.
 struct SignaturePattern {

@@ -66,15 +66,17 @@ Progress::~Progress() {
 }
 
 void Progress::show(const SweepResult& so_far) {
-  const auto now = Clock::now();
-  const std::string text = line(so_far, goal_, now - begin_);
+  show(line(so_far, goal_, Clock::now() - begin_));
+}
+
+void Progress::show(const std::string& text) {
   if (terminal_.err_is_terminal) {
     terminal_.err << "\r\x1b[K  " << text << std::flush;
   } else {
     terminal_.err << text << "\n" << std::flush;
   }
   shown_ = true;
-  next_ = now + (terminal_.err_is_terminal ? on_a_terminal : in_a_log);
+  next_ = Clock::now() + (terminal_.err_is_terminal ? on_a_terminal : in_a_log);
 }
 
 std::string Progress::line(const SweepResult& so_far, const ProgressGoal& goal, Duration passed) {

@@ -30,6 +30,7 @@ class Progress {
   /// True now and then: time for show().
   bool due() const { return !terminal_.quiet && Clock::now() >= next_; }
   void show(const SweepResult& so_far);
+  void show(const std::string& text);
 
   /// "1,200 of 5,000 runs, 950 runs/s, 20 h simulated, belief-exclusion 31, 4 s left".
   static std::string line(const SweepResult& so_far, const ProgressGoal& goal, Duration passed);

@@ -25,11 +25,13 @@ enum class ToleratedBy : std::uint8_t {
   nobody
 };
 
+/// Changes a fault-free Scenario so that a fault is likely to occur while the lock is held.
+using Aim = void (*)(Scenario& scenario, const Backend& backend, Random& random);
+
 struct FaultClass {
   std::string_view code;     // the column name in the matrix, such as "G"
   std::string_view summary;  // one line
-  /// Changes a fault-free Scenario so that this fault is likely to occur while the lock is held.
-  void (*aim)(Scenario& scenario, const Backend& backend, Random& random) = nullptr;
+  Aim aim = nullptr;
   /// Whether the fault occurred while the lock was held. If not, the run tested nothing.
   bool (*met)(const Outcome& outcome) = nullptr;
   ToleratedBy tolerated_by = ToleratedBy::all_locks;

@@ -1,13 +1,12 @@
 #include "harness/search/default_faults.hpp"
 
 #include <algorithm>
-#include <cstdlib>
+#include <span>
 
 #include "backends/backend.hpp"
 #include "harness/injection/aim.hpp"
-#include "harness/injection/fault_class.hpp"
+#include "harness/injection/long_holds.hpp"
 #include "harness/matrix/cell.hpp"
-#include "harness/run.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
@@ -15,18 +14,6 @@ namespace {
 
 constexpr std::string_view client_clock_jumps = "Jc";
 constexpr std::string_view slight_drift = "d";
-
-bool is_tolerated(const FaultClass& fault_class, const Backend& backend) {
-  if (!can_strike(fault_class, backend)) return false;
-  switch (fault_class.tolerated_by) {
-    case ToleratedBy::all_locks: return true;
-    case ToleratedBy::redundant_locks:
-      return backend.replicated || backend.standby_knows_all || backend.quorum > 1;
-    case ToleratedBy::consensus_groups: return backend.replicated;
-    case ToleratedBy::nobody: break;
-  }
-  return false;
-}
 
 /// Returns the faults that correct locks of this kind tolerate, but that are not in the matrix.
 std::vector<FaultClass> extra_fault_classes(const Backend& backend) {
@@ -95,46 +82,49 @@ std::string workload_for(const Backend& backend, Random& random) {
   return backend.claims.readers && random.below(2) == 0 ? "document" : "";
 }
 
-/// Makes some work take longer than the lease, so that the lease must be renewed more than once.
-void outlast_lease(Scenario& scenario, Duration lease) {
-  scenario.workload_settings.put("work_max", lease * 5 / 2);
-  scenario.duration = lease * 8;
-}
-
-/// Sets the holder's wall clock back during long work. A lock that trusts it then stops too late.
-void set_clock_back_during_hold(Scenario& scenario, Duration lease) {
-  outlast_lease(scenario, lease);
-  for (Fault& fault : scenario.faults) {
-    if (fault.kind != "clock-jump" || fault.when.step.empty()) continue;
-    fault.targets = {"self"};
-    fault.amount = -std::abs(fault.amount);
-  }
-}
-
-/// Slows the clients' clocks, speeds up the servers' clocks, and makes the work fill the lease. A
-/// lock without a drift allowance then stops too late.
-void drift_clocks_during_hold(Scenario& scenario, Duration lease) {
-  outlast_lease(scenario, lease);
-  scenario.workload_settings.put("work_min", lease);
-  const std::vector<std::string> clients = node_names(scenario).clients;
-  for (Fault& fault : scenario.faults) {
-    if (fault.kind != "clock-drift") continue;
-    const bool is_client = std::ranges::find(clients, fault.targets.front()) != clients.end();
-    fault.amount = is_client ? -aim::drift_allowed_ppb : aim::drift_allowed_ppb;
-  }
-}
-
 /// Chooses among the resource policies that the lock supports. Workloads with readers get no
 /// fencing, because readers arrive in any order and would be rejected as stale.
 ResourcePolicy resource_for(const Backend& backend, const std::string& workload, Random& random) {
-  std::vector<ResourcePolicy> policies = {ResourcePolicy::none};
-  if (!workload.empty() && find_workload(workload)->needs_readers) return policies.front();
-  if (backend.claims.ordered_token) policies.push_back(ResourcePolicy::fence_all);
-  if (backend.claims.guarded_store) policies.push_back(ResourcePolicy::same_store);
+  if (!workload.empty() && find_workload(workload)->needs_readers) return ResourcePolicy::none;
+  const std::vector<ResourcePolicy> policies = supported_resources(backend);
   return random.pick(policies);
 }
 
+/// Applies the user's values before a fault is aimed, because the fault's timing depends on them.
+void prepare(Scenario& scenario, const DrawOptions& options, bool long_work) {
+  if (long_work) aim::outlast_lease(scenario);
+  // Keep the base's operation count, so that no client stops early. An unused lock shows no bugs.
+  const std::string operations = "operations";
+  scenario.workload_settings.put(operations, options.base.workload_settings.number(operations));
+  // Keep the base's lock order. It is the application's choice, and not a fault to tolerate.
+  const std::string order = "order";
+  if (scenario.workload_settings.contains(order) &&
+      options.base.workload_settings.contains(order)) {
+    scenario.workload_settings.put(order, options.base.workload_settings.text(order));
+  }
+  FixedValues(options).apply_to(scenario);
+}
+
 }  // namespace
+
+bool tolerates(const Backend& backend, const FaultClass& fault_class) {
+  if (!can_strike(fault_class, backend)) return false;
+  switch (fault_class.tolerated_by) {
+    case ToleratedBy::all_locks: return true;
+    case ToleratedBy::redundant_locks:
+      return backend.replicated || backend.standby_knows_all || backend.quorum > 1;
+    case ToleratedBy::consensus_groups: return backend.replicated;
+    case ToleratedBy::nobody: break;
+  }
+  return false;
+}
+
+std::vector<ResourcePolicy> supported_resources(const Backend& backend) {
+  std::vector<ResourcePolicy> policies = {ResourcePolicy::none};
+  if (backend.claims.ordered_token) policies.push_back(ResourcePolicy::fence_all);
+  if (backend.claims.guarded_store) policies.push_back(ResourcePolicy::same_store);
+  return policies;
+}
 
 bool uses_default_faults(const DrawOptions& options) {
   return options.faults.size() == 1 && options.faults.front() == default_faults_name;
@@ -154,7 +144,7 @@ Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) 
   Random random(seed, "usual trial");
   std::vector<const FaultClass*> tolerated;
   for (const FaultClass& one : all_fault_classes()) {
-    if (is_tolerated(one, backend)) tolerated.push_back(&one);
+    if (tolerates(backend, one)) tolerated.push_back(&one);
   }
   FaultClass chosen = *random.pick(tolerated);
   Random unmarked(seed, "between commands");
@@ -172,29 +162,35 @@ Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed) 
     circumstances.lease = options.base.lock_settings.duration(backend.lease);
   }
   const bool long_work = random.below(3) == 0;
-  circumstances.given = [&](Scenario& scenario) {
-    if (long_work) outlast_lease(scenario, scenario.lock_settings.duration(backend.lease));
-    // Keep the base's operation count, so that no client stops early. An unused lock shows no bugs.
-    const std::string operations = "operations";
-    scenario.workload_settings.put(operations, options.base.workload_settings.number(operations));
-    // Keep the base's lock order. It is the application's choice, and not a fault to tolerate.
-    const std::string order = "order";
-    if (scenario.workload_settings.contains(order) &&
-        options.base.workload_settings.contains(order)) {
-      scenario.workload_settings.put(order, options.base.workload_settings.text(order));
-    }
-    given.apply_to(scenario);
-  };
+  circumstances.given = [&](Scenario& scenario) { prepare(scenario, options, long_work); };
   const ResourcePolicy resource = given.has("resource")
                                       ? options.base.resource
                                       : resource_for(backend, circumstances.workload, random);
   Scenario scenario = aimed_scenario(backend, chosen, resource, seed, circumstances);
   if (chosen.code == client_clock_jumps && random.below(2) == 0) {
-    set_clock_back_during_hold(scenario, scenario.lock_settings.duration(backend.lease));
+    aim::set_clock_back_during_hold(scenario);
   }
   if (chosen.code == slight_drift && backend.claims.checks_lease) {
-    drift_clocks_during_hold(scenario, scenario.lock_settings.duration(backend.lease));
+    aim::drift_clocks_during_hold(scenario);
   }
+  given.apply_to(scenario);
+  return scenario;
+}
+
+Scenario scenario_with_shape(const DrawOptions& options, const RunShape& shape,
+                             std::uint64_t seed) {
+  const Backend& backend = *find_backend(options.base.lock);
+  const FixedValues given(options);
+  const RunConditions conditions{
+      .workload = given.has("workload") ? options.base.workload : shape.workload,
+      .begin_together = shape.begin_together,
+      .lease = given.has(backend.lease) ? aim::lease_of(options.base) : shape.lease,
+      .given = [&](Scenario& scenario) { prepare(scenario, options, shape.long_work); }};
+  const ResourcePolicy resource = given.has("resource") ? options.base.resource : shape.resource;
+  Scenario scenario =
+      aimed_scenario(backend, {"", "", shape.aims.front()}, resource, seed, conditions);
+  Random random(seed, "further faults");
+  for (const Aim further : std::span(shape.aims).subspan(1)) further(scenario, backend, random);
   given.apply_to(scenario);
   return scenario;
 }
@@ -208,7 +204,7 @@ FaultClassNames default_fault_names(const Scenario& base) {
   const Backend& backend = *find_backend(base.lock);
   FaultClassNames names;
   for (const FaultClass& one : all_fault_classes()) {
-    if (is_tolerated(one, backend)) {
+    if (tolerates(backend, one)) {
       names.tried.push_back(one.summary);
     } else if (can_strike(one, backend)) {
       names.left_out.push_back(one.summary);

@@ -3,12 +3,14 @@
 // fault that a correct lock tolerates, targeted as in the matrix. So every violation is a bug in
 // the lock, and the report can list the faults that were not tested.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/outcome.hpp"
 #include "harness/draw.hpp"
+#include "harness/injection/fault_class.hpp"
 
 namespace lockstep {
 
@@ -25,6 +27,24 @@ std::vector<std::string> fallback_fault_kinds();
 
 /// Generates the scenario for one seed. Values in DrawOptions::given are copied from the base.
 Scenario default_fault_scenario(const DrawOptions& options, std::uint64_t seed);
+
+/// Whether a correct lock of this type keeps its guarantees under a fault class.
+bool tolerates(const Backend& backend, const FaultClass& fault_class);
+/// The resource policies that the lock can be used with.
+std::vector<ResourcePolicy> supported_resources(const Backend& backend);
+
+/// What default_fault_scenario() chooses at random.
+struct RunShape {
+  std::string workload{};
+  ResourcePolicy resource = ResourcePolicy::none;
+  bool begin_together = false;
+  bool long_work = false;
+  std::optional<Duration> lease{};  // if empty, the lease varies with the seed
+  std::vector<Aim> aims{};          // at least one
+};
+
+/// Like default_fault_scenario(), with the caller's choices. DrawOptions::given overrides them.
+Scenario scenario_with_shape(const DrawOptions& options, const RunShape& shape, std::uint64_t seed);
 
 /// Whether the run's fault affected a hold. Some classes, such as long work, inject no Fault.
 bool default_fault_affected_hold(const Outcome& outcome);

@@ -85,7 +85,7 @@ std::vector<std::string> split_command(std::string_view command) {
 std::vector<std::string> inherited_variables() {
   std::vector<std::string> set;
   for (const char* name : {"PATH", "HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "CLASSPATH",
-                           "JAVA_HOME", "GEM_PATH", "LD_LIBRARY_PATH"}) {
+                           "JAVA_HOME", "GEM_PATH", "RUBYLIB", "LD_LIBRARY_PATH"}) {
     if (std::getenv(name) != nullptr) set.emplace_back(name);
   }
   return set;

@@ -47,6 +47,12 @@ test("a replay that is the same, and one that is not", () => {
   assert.equal(prints("replay", "changed").same, false);
 });
 
+test("a test with a bug, and one with risks", () => {
+  assert.equal(prints("test", "redis-setpx-del", "-n", "1").status, "bug");
+  assert.equal(prints("test", "redis-setpx", "-n", "1", "-o", "tested").status, "risk");
+  valid("verbs.schema.json", JSON.parse(written("tested/test.json")));
+});
+
 test("sweeps, what they keep, and campaigns", () => {
   prints("sweep", "redis-setpx", "-f", "gc-pause", "-n", "40", "-o", "swept");
   valid("verbs.schema.json", JSON.parse(written("swept/sweep.json")));

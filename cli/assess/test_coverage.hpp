@@ -1,0 +1,15 @@
+#pragma once
+// What a test has covered, and whether that is enough for a pass.
+
+#include "cli/assess/test_job.hpp"
+#include "harness/assess/findings.hpp"
+#include "harness/assess/plan.hpp"
+#include "reports/assess/test_report.hpp"
+
+namespace lockstep {
+
+/// Returns the report without its findings.
+reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
+                                    const TestJob& job);
+
+}  // namespace lockstep

@@ -1,0 +1,75 @@
+#include "cli/assess/test_job.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "backends/backend.hpp"
+#include "cli/input/scenario_source.hpp"
+#include "core/finding.hpp"
+#include "programs/workers/worker_lock.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::string_view all_risks = "risks";
+constexpr Duration default_budget = 60s;
+/// A run cannot be interrupted, so a program that spins must not take much of the budget.
+constexpr std::uint64_t max_program_events = 1'000'000;
+
+Checked<void> check_accepted(const std::vector<std::string>& accepted) {
+  std::vector<std::string> known{std::string(all_risks)};
+  for (const RiskType& type : risk_types) known.emplace_back(type.id);
+  for (const std::string& id : accepted) {
+    if (std::ranges::count(known, id) > 0) continue;
+    const std::string near = did_you_mean(id, known);
+    return wrong_usage(
+        fmt::format("\"{}\" is not the identifier of a risk; bugs cannot be accepted", id),
+        "--accept " + id,
+        near.empty() ? fmt::format("use one of: {}", fmt::join(known, ", ")) : near);
+  }
+  return {};
+}
+
+/// The test keeps a scenario's lock and data, and replaces its faults and its timing.
+void keep_setup_of_scenario(DrawOptions& options) {
+  options.given.insert(options.given.end(), {"workload", "resource"});
+  for (const Settings::Entry& entry : options.base.lock_settings.entries()) {
+    options.given.push_back(entry.name);
+  }
+}
+
+}  // namespace
+
+Checked<TestJob> test_job_of(const TestRequest& request) {
+  if (const Checked<void> ok = check_accepted(request.accepted); !ok) return complain(ok.error());
+  const Checked<Duration> budget = length_of_time("--budget", request.budget);
+  if (!budget) return complain(budget.error());
+  Checked<DrawOptions> options = drawing(request.scenario);
+  if (!options) return complain(options.error());
+  Bounds bounds = bounds_of(request.scenario);
+  if (options->base.lock == worker_lock) {
+    if (bounds.events == 0) bounds.events = max_program_events;
+  } else if (find_backend(request.scenario.lock) == nullptr) {
+    keep_setup_of_scenario(*options);
+  }
+  return TestJob{request, std::move(*options), bounds, *budget, test_command(request, *budget)};
+}
+
+std::string test_command(const TestRequest& request, Duration budget) {
+  std::string command = "lockstep test" + words_of(request.scenario, true);
+  // A longer budget makes the same runs first, so the default covers every shorter one.
+  if (budget > default_budget) {
+    command +=
+        fmt::format(" --budget {}s", std::chrono::ceil<std::chrono::seconds>(budget).count());
+  }
+  if (request.runs) command += fmt::format(" --runs {}", *request.runs);
+  return command;
+}
+
+bool accepts(const TestRequest& request, const std::string& risk) {
+  return std::ranges::any_of(request.accepted,
+                             [&](const std::string& id) { return id == risk || id == all_risks; });
+}
+
+}  // namespace lockstep

@@ -1,0 +1,50 @@
+#pragma once
+// The kinds and identifiers of the findings of `lockstep test`.
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace lockstep {
+
+/// From the most to the least serious.
+enum class FindingKind : std::uint8_t {
+  bug,   // a correct lock of this type would not do this
+  risk,  // data is exposed under a condition that this design cannot tolerate
+  note   // the design's limit was reached, but the data was protected
+};
+
+constexpr std::string_view name_of(FindingKind kind) {
+  return kind == FindingKind::bug ? "bug" : kind == FindingKind::risk ? "risk" : "note";
+}
+
+struct RiskType {
+  std::string_view id;    // users store it in their CI configuration, so it never changes
+  std::string_view when;  // completes "data is unsafe if"
+};
+
+/// Reports list risks in this order, which starts with the most common ones in production.
+inline constexpr auto risk_types = std::to_array<RiskType>({
+    {"pause", "a client pauses beyond its lease"},
+    {"long-work", "work outlasts the lease"},
+    {"partition", "a holder is cut off from the service"},
+    {"delayed-write", "a write arrives after the lease"},
+    {"late-reply", "a reply arrives late"},
+    {"late-release", "a release arrives after the lease"},
+    {"connection-reset", "a connection is reset"},
+    {"packet-loss", "packets are lost"},
+    {"redis-error", "Redis answers with errors"},
+    {"release-race", "a release races with a renewal"},
+    {"failover", "the service fails over"},
+    {"server-restart", "a server restarts"},
+    {"state-loss", "a server loses its state"},
+    {"server-clock-jump", "a server's clock jumps"},
+    {"client-clock-jump", "a client's clock jumps"},
+    {"clock-drift", "clocks drift"},
+    {"message-delay", "messages are delayed"},
+    {"client-crash", "a client crashes"},
+    {"sigterm", "a client gets SIGTERM"},
+    {"contention", "clients compete for the lock"},
+});
+
+}  // namespace lockstep

@@ -1,0 +1,99 @@
+#include "harness/assess/findings.hpp"
+
+#include <algorithm>
+
+#include "checker/check_result.hpp"
+#include "core/program_error.hpp"
+#include "harness/run.hpp"
+#include "harness/shrink.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+void keep_first(std::string& kept, const std::string& text) {
+  if (kept.empty()) kept = text;
+}
+
+/// Versions that lack something, with those that save the most first.
+std::vector<Scenario> reductions_of(const Scenario& scenario, const LockType& type) {
+  std::vector<Scenario> smaller;
+  if (scenario.faults.size() > 1) {
+    smaller.push_back(scenario);
+    smaller.back().faults.clear();
+  }
+  const std::string operations = "operations";
+  const std::int64_t count = scenario.workload_settings.number(operations);
+  for (Scenario& one : smaller_by_one(scenario)) {
+    if (one.workload_settings.number(operations) == count) smaller.push_back(std::move(one));
+  }
+  for (std::int64_t fewer = 1; !type.is_program && fewer <= 8; fewer *= 2) {
+    if (count != 0 && fewer >= count) break;
+    smaller.push_back(scenario);
+    smaller.back().workload_settings.put(operations, fewer);
+  }
+  std::erase_if(smaller, [](const Scenario& one) { return !problems_of(one).empty(); });
+  return smaller;
+}
+
+}  // namespace
+
+TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType& type) {
+  TrialResult result{.symptom = classify(outcome, trial, type),
+                     .is_contended = outcome.stats.holds > 0 && !outcome.stats.uncontended,
+                     .obstacle = outcome.gave_up,
+                     .divergence = outcome.diverged,
+                     .events = outcome.stats.events};
+  // A plugin's run has no record, but its statistics count the faults.
+  const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
+                            outcome.stats.faults_in_hold > 0;
+  result.is_conclusive = was_injected && outcome.gave_up.empty() && tested_safety(outcome.verdicts);
+  const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::server);
+  if (error != outcome.program_errors.end()) result.program_error = error->text;
+  return result;
+}
+
+void Findings::add(const Trial& trial, const TrialResult& result) {
+  ++runs;
+  events += result.events;
+  saw_contention = saw_contention || result.is_contended;
+  keep_first(obstacle, result.obstacle);
+  keep_first(divergence, result.divergence);
+  const std::string summary(trial.conditions.front().summary);
+  if (!result.program_error.empty())
+    keep_first(excused_error, summary + ": " + result.program_error);
+  if (result.is_conclusive && std::ranges::count(tested, summary) == 0) tested.push_back(summary);
+  if (!result.symptom) return;
+  const Symptom& symptom = *result.symptom;
+  auto known = std::ranges::find_if(list, [&](const Finding& finding) {
+    const bool same_sort =
+        (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
+    return same_sort && finding.symptom.id == symptom.id;
+  });
+  if (known == list.end()) known = list.insert(known, {symptom, trial});
+  if (shows_more_damage(symptom, known->symptom)) *known = {symptom, trial, known->runs};
+  ++known->runs;
+}
+
+bool Findings::has_bug() const {
+  return std::ranges::any_of(
+      list, [](const Finding& finding) { return finding.symptom.kind == FindingKind::bug; });
+}
+
+Scenario shrink_finding(const Finding& finding, const LockType& type,
+                        const std::function<std::optional<Outcome>(const Scenario&)>& run) {
+  Scenario smallest = finding.trial.scenario;
+  for (bool shrunk = true; shrunk;) {
+    shrunk = false;
+    for (Scenario& candidate : reductions_of(smallest, type)) {
+      const std::optional<Outcome> outcome = run(candidate);
+      if (!outcome) return smallest;
+      shrunk = classify(*outcome, finding.trial, type) == finding.symptom;
+      if (!shrunk) continue;
+      smallest = std::move(candidate);
+      break;
+    }
+  }
+  return smallest;
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,125 @@
+#include "harness/assess/model_injections.hpp"
+
+#include <algorithm>
+
+#include "harness/injection/long_holds.hpp"
+#include "harness/matrix/cell.hpp"
+#include "harness/run.hpp"
+#include "harness/search/default_faults.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// A fault class of the matrix, with the allowance for locks that tolerate it.
+struct MatrixColumn {
+  std::string_view code;
+  Condition condition;
+};
+
+constexpr MatrixColumn matrix_columns[] = {
+    {"G", {"pause", "client pauses", Allowance::lease_expires}},
+    {"C", {"client-crash", "client crashes"}},
+    {"Ps", {"partition", "partitions", Allowance::lease_expires}},
+    {"Pa", {"partition", "lost replies", Allowance::lease_expires}},
+    {"S", {"message-delay", "message delay"}},
+    {"X", {"packet-loss", "packet loss", Allowance::lease_expires}},
+    {"T", {"late-reply", "late replies", Allowance::lease_expires}},
+    {"E", {"delayed-write", "delayed writes", Allowance::lease_expires}},
+    {"Rf", {"server-restart", "server restarts"}},
+    {"Rn", {"state-loss", "server state loss"}},
+    {"Fo", {"failover", "failover"}},
+    {"Jc", {"client-clock-jump", "clock jumps"}},
+    {"J+", {"server-clock-jump", "clock jumps"}},
+    {"J-", {"server-clock-jump", "clock jumps"}},
+    {"d", {"clock-drift", "clock drift"}},
+    {"D", {"clock-drift", "clock drift"}},
+};
+
+void set_clocks_apart(Scenario& scenario, const Backend&, Random& random) {
+  aim::set_clocks_apart(scenario, random);
+}
+
+void client_jumps_back_during_hold(Scenario& scenario, const Backend& backend, Random& random) {
+  aim::client_jumps(scenario, backend, random);
+  aim::set_clock_back_during_hold(scenario);
+}
+
+void drift_during_hold(Scenario& scenario, const Backend& backend, Random& random) {
+  aim::drift_within(scenario, backend, random);
+  aim::drift_clocks_during_hold(scenario);
+}
+
+void reset_connection(Scenario& scenario, const Backend& backend, Random& random) {
+  Fault reset = aim::fault_of("connection-reset", {"self"});
+  aim::at_any_step(reset, backend, random);
+  scenario.faults.push_back(std::move(reset));
+}
+
+void redis_errors(Scenario& scenario, const Backend& backend, Random& random) {
+  const std::vector<std::string> replies{"NOSCRIPT", "READONLY", "OOM", "LOADING"};
+  const Duration lease = aim::lease_of(scenario);
+  Fault errors = aim::fault_of("redis-error", {}, random.between(lease / 10, lease * 3 / 2));
+  errors.detail = random.pick(replies);
+  aim::at_any_step(errors, backend, random);
+  aim::strike(scenario, errors, {aim::most_servers(scenario, backend, random)});
+}
+
+void terminate_client(Scenario& scenario, const Backend& backend, Random& random) {
+  const Duration lease = aim::lease_of(scenario);
+  Fault deploy = aim::fault_of("sigterm", {"self"});
+  deploy.amount = random.scale_between(lease / 100, lease).count();
+  aim::at_any_step(deploy, backend, random);
+  scenario.faults.push_back(std::move(deploy));
+}
+
+void race_release_with_renewal(Scenario& scenario, const Backend&, Random& random) {
+  Fault race = aim::fault_of("release-race", {"self"});
+  if (random.below(2) == 0) race.detail = "slow-reply";
+  race.when.step = "granted";
+  race.when.occurrence = static_cast<std::uint32_t>(random.between(1, 4));
+  scenario.faults.push_back(std::move(race));
+}
+
+}  // namespace
+
+std::vector<Injection> injections_for(const Backend& backend) {
+  constexpr Allowance expires = Allowance::lease_expires;
+  // Such a lock is gone with its connection, and the holder finds out only at its next command.
+  const Allowance if_disconnected =
+      backend.claims.held_by_connection ? Allowance::grant_is_lost : Allowance::nothing;
+  std::vector<Injection> all;
+  for (auto [code, condition] : matrix_columns) {
+    const FaultClass& fault_class = *find_fault_class(code);
+    if (!can_strike(fault_class, backend)) continue;
+    if (!tolerates(backend, fault_class)) condition.allowance = Allowance::grant_is_lost;
+    if (code == "Rf" || code == "Fo") {
+      condition.allowance = std::max(condition.allowance, if_disconnected);
+    }
+    all.push_back({condition, fault_class.aim});
+  }
+  all.push_back({{"pause", "faults between commands", expires}, aim::between_commands});
+  all.push_back({{"client-clock-jump", "clock jumps"}, set_clocks_apart});
+  all.push_back({{"client-clock-jump", "clock jumps"}, client_jumps_back_during_hold});
+  all.push_back({{"clock-drift", "clock drift"}, drift_during_hold});
+  if (backend.leader_asks_majority) {
+    all.push_back({{"clock-drift", "a leader with a slow clock", expires}, aim::slow_leader});
+  }
+  if (!aim::renewing_step(backend).empty()) {
+    all.push_back({{"late-reply", "late replies", expires}, aim::late_renewal});
+  }
+  const auto add_if_possible = [&](std::string_view kind, const Injection& injection) {
+    if (harmless_to(std::string(backend.name), kind).empty()) all.push_back(injection);
+  };
+  add_if_possible("connection-reset",
+                  {{"connection-reset", "connection resets", std::max(expires, if_disconnected)},
+                   reset_connection});
+  add_if_possible("redis-error", {{"redis-error", "Redis errors", expires}, redis_errors});
+  add_if_possible("sigterm", {{"sigterm", "SIGTERM"}, terminate_client});
+  if (!aim::renewing_step(backend).empty()) {
+    add_if_possible("release-race", {{"release-race", "a release racing with a renewal", expires},
+                                     race_release_with_renewal});
+  }
+  return all;
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,175 @@
+#include <algorithm>
+#include <array>
+
+#include "backends/backend.hpp"
+#include "harness/assess/model_injections.hpp"
+#include "harness/assess/plan.hpp"
+#include "harness/injection/aim.hpp"
+#include "harness/matrix/expected_verdicts.hpp"
+#include "harness/search/default_faults.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+constexpr std::uint64_t seeds_without_faults = 48;
+constexpr std::uint64_t seeds_per_fault = 8;  // in each round
+/// The rounds up to this one use the lock's own lease and one fault, so that they read easily.
+constexpr std::uint64_t last_plain_round = 3;
+
+constexpr Condition contention{"contention", "contention"};
+constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
+
+bool renews(const Backend& backend) {
+  return !aim::renewing_step(backend).empty() || backend.claims.held_by_session ||
+         backend.claims.held_by_connection || !backend.claims.expires;
+}
+
+class ModelPlan final : public Plan {
+ public:
+  explicit ModelPlan(const DrawOptions& options)
+      : options_(options),
+        backend_(*find_backend(options.base.lock)),
+        injections_(injections_for(backend_)),
+        long_work_{"long-work", "work longer than the lease",
+                   renews(backend_) ? Allowance::nothing : Allowance::lease_expires},
+        seed_(options.base.seed) {
+    type_.lease = options.base.lock_settings.duration(backend_.lease);
+    type_.lease_is_known = true;
+    // Some locks of the catalog are meant for data in their own store, or for several locks.
+    const auto row = std::ranges::find(expected_verdicts(), backend_.name, &ExpectedRow::lock);
+    if (row != expected_verdicts().end()) usual_ = {row->workload, row->resource};
+    if (is_given("resource")) usual_.resource = options.base.resource;
+  }
+
+  std::vector<Trial> next_round() override {
+    std::vector<Trial> trials;
+    if (round_ == 0) {
+      add_trials_without_faults(trials, seeds_without_faults);
+      add_deadline_probes(trials);
+    } else {
+      for (const Injection& injection : injections_) {
+        for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
+      }
+      if (round_ > last_plain_round) add_trials_without_faults(trials, seeds_per_fault);
+    }
+    ++round_;
+    return trials;
+  }
+
+  void learn(const Trial&, const Outcome& outcome) override {
+    const auto ends = std::ranges::count(outcome.record.beliefs, BeliefEnd::deadline, &Belief::end);
+    type_.has_deadline = type_.has_deadline || (ends > 0 && backend_.claims.checks_lease);
+  }
+
+  LockType type() const override { return type_; }
+
+  std::vector<Condition> conditions() const override {
+    std::vector<Condition> all{contention, simultaneous_starts};
+    if (!is_given("work_max")) all.push_back(long_work_);
+    for (const Injection& injection : injections_) all.push_back(injection.condition);
+    return all;
+  }
+
+  std::vector<std::string> left_out() const override {
+    std::vector<std::string> names{"the real library and server (this is a model of them)"};
+    if (backend_.fail_over == nullptr) names.emplace_back("failover");
+    if (is_given("work_max")) names.emplace_back("work longer than the given work_max");
+    names.emplace_back("an operator who deletes the lock");
+    return names;
+  }
+
+ private:
+  bool is_given(std::string_view name) const {
+    return std::ranges::count(options_.given, name) > 0;
+  }
+
+  void add_trials_without_faults(std::vector<Trial>& trials, std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i) {
+      trials.push_back(make({{contention, aim::calm}}, usual_));
+      RunShape together = usual_;
+      together.begin_together = true;
+      trials.push_back(make({{simultaneous_starts, aim::calm}}, together));
+      if (!is_given("work_max")) trials.push_back(make({{long_work_, aim::overlong_work}}, usual_));
+    }
+  }
+
+  /// A holder that is paused beyond its lease shows whether it has a deadline of its own.
+  void add_deadline_probes(std::vector<Trial>& trials) {
+    for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
+      trials.push_back(make({injections_.front()}, usual_));
+      trials.back().is_probe = true;
+    }
+  }
+
+  Trial trial_with(const Injection& injection) {
+    if (round_ <= last_plain_round) return make({injection}, usual_);
+    Random random(seed_, "test variation");
+    if (random.below(3) == 0) return make({injection}, usual_);
+    RunShape shape = usual_;
+    if (shape.workload.empty() && backend_.claims.readers && random.below(2) == 0) {
+      shape.workload = "document";
+    } else if (!is_given("resource")) {
+      const std::vector<ResourcePolicy> policies = supported_resources(backend_);
+      shape.resource = random.pick(policies);
+    }
+    shape.begin_together = random.below(4) == 0;
+    shape.long_work = random.below(3) == 0;
+    std::vector<Injection> chosen{injection};
+    const Injection& second = random.pick(injections_);
+    if (random.below(2) == 0 && can_combine(injection, second)) chosen.push_back(second);
+    Trial trial = make(chosen, shape);
+    trial.reports_risks = false;
+    return trial;
+  }
+
+  /// Two faults that destroy state may exceed what a replicated service promises to survive.
+  static bool can_combine(const Injection& a, const Injection& b) {
+    return std::ranges::none_of(std::array{a.condition, b.condition}, [](const Condition& one) {
+      return one.allowance == Allowance::grant_is_lost || one.id == "state-loss";
+    });
+  }
+
+  Trial make(const std::vector<Injection>& injections, RunShape shape) {
+    if (round_ <= last_plain_round) shape.lease = type_.lease;
+    Trial trial;
+    for (const Injection& injection : injections) {
+      shape.aims.push_back(injection.aim);
+      trial.conditions.push_back(injection.condition);
+    }
+    trial.scenario = scenario_with_shape(options_, shape, seed_++);
+    // Each fault may use up a part of the lease, and two together all of it.
+    Allowance& allowance = trial.conditions.front().allowance;
+    if (injections.size() > 1) allowance = std::max(allowance, Allowance::lease_expires);
+    if (restarts_without_state(trial)) allowance = Allowance::grant_is_lost;
+    const Duration work = trial.scenario.workload_settings.duration("work_max");
+    if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
+      trial.conditions.push_back(long_work_);
+    }
+    return trial;
+  }
+
+  /// The user's settings may turn off the persistence that a restart relies on.
+  static bool restarts_without_state(const Trial& trial) {
+    const Settings& settings = trial.scenario.lock_settings;
+    if (std::ranges::count(trial.conditions, "server-restart", &Condition::id) == 0) return false;
+    if (!settings.contains("persistence") || !settings.contains("appendfsync")) return false;
+    return settings.text("persistence") != "aof" || settings.text("appendfsync") != "always";
+  }
+
+  const DrawOptions options_;
+  const Backend& backend_;
+  const std::vector<Injection> injections_;
+  const Condition long_work_;
+  RunShape usual_;
+  LockType type_;
+  std::uint64_t seed_;
+  std::uint64_t round_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Plan> plan_for_model(const DrawOptions& options) {
+  return std::make_unique<ModelPlan>(options);
+}
+
+}  // namespace lockstep::assess

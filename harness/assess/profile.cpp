@@ -1,0 +1,151 @@
+#include "harness/assess/profile.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "core/sorting.hpp"
+#include "harness/run.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// A lock that is free again sooner after a crash was released with the process.
+constexpr Duration shortest_lease = 1500ms;
+/// Commands within this time after a hold belong to its release.
+constexpr Duration release_time = 100ms;
+/// Commands are told apart by this much of their text, without digits.
+constexpr std::size_t signature_length = 40;
+
+struct Sent {
+  const TraceEntry* entry;
+  bool is_request;
+};
+
+std::vector<Sent> commands_of(const Outcome& outcome, const std::string& client) {
+  const std::vector<std::string> servers = node_names(outcome.scenario).servers;
+  const Trace& trace = outcome.trace;
+  std::vector<Sent> sent;
+  for (const TraceEntry& entry : trace.entries) {
+    if (trace.nodes[entry.node] != client) continue;
+    const bool is_handshake = entry.text == "SYN" || entry.text == "FIN" || entry.text == "RST";
+    const bool is_request = entry.kind == TraceKind::send && !is_handshake &&
+                            std::ranges::count(servers, trace.nodes[entry.peer]) > 0;
+    if (is_request || entry.kind == TraceKind::disk) sent.push_back({&entry, is_request});
+  }
+  return sent;
+}
+
+std::string word_of(const std::string& text, std::size_t index) {
+  std::size_t start = 0;
+  for (; index > 0 && start != std::string::npos; --index) {
+    start = text.find(' ', start);
+    if (start != std::string::npos) ++start;
+  }
+  if (start == std::string::npos) return {};
+  std::string word = text.substr(start, text.find(' ', start) - start);
+  std::ranges::transform(word, word.begin(), [](unsigned char c) { return std::toupper(c); });
+  return word;
+}
+
+/// Redis commands carry random tokens, so only their name and first argument count.
+std::string signature_of(const Sent& sent) {
+  const std::string& text = sent.entry->text;
+  const std::string name = word_of(text, 0);
+  const bool is_redis = sent.is_request && text.starts_with(name) &&
+                        std::ranges::all_of(name, [](char c) { return c >= 'A' && c <= 'Z'; });
+  if (is_redis) return name + word_of(text, 1).substr(0, signature_length);
+  std::string signature = text;
+  std::erase_if(signature, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return signature.substr(0, sent.is_request ? 2 * signature_length : std::string::npos);
+}
+
+bool checks_owner(const std::string& text, const std::string& next) {
+  static const std::set<std::string> changes{"DEL", "UNLINK", "EXPIRE", "PEXPIRE"};
+  return word_of(text, 0) == "GET" && changes.contains(word_of(next, 0)) &&
+         word_of(text, 1) == word_of(next, 1);
+}
+
+Hold hold_of(const Record& record, const Belief& belief) {
+  const WorldTime to = std::min(belief.to, record.ended_at);
+  WorldTime working = belief.from;
+  for (const ResourceEvent& event : record.resource) {
+    if (event.process != belief.process || event.at < belief.from || event.at > to) continue;
+    if (!event.access.write) working = event.at;
+    break;
+  }
+  // The reply to the read is then on its way, so a pause leaves the holder with stale data.
+  const std::string& client = record.processes.at(static_cast<std::size_t>(belief.process));
+  return {{client, working + 1ns}, belief.from, to};
+}
+
+/// A command, and how many commands lie between it and the nearest grant or release.
+using Ranked = std::pair<std::size_t, Command>;
+
+void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string>& seen,
+                  std::vector<Ranked>& ranked) {
+  const std::vector<Sent> sent = commands_of(outcome, hold.working.client);
+  const auto count_until = [&](WorldTime at) {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(sent, [at](const Sent& one) { return one.entry->at < at; }));
+  };
+  const std::size_t granted = count_until(hold.from);
+  const std::size_t released = count_until(hold.to);
+  // Going backwards keeps the successful attempt out of a waiter's many equal ones.
+  for (std::size_t i = count_until(hold.to + release_time); i-- > 0;) {
+    const bool after_work = i >= released;
+    if (!seen.insert((after_work ? "release " : "") + signature_of(sent[i])).second) continue;
+    const std::string& next = i + 1 < sent.size() ? sent[i + 1].entry->text : std::string();
+    const std::size_t distance = i < granted ? granted - 1 - i : after_work ? i - released : 0;
+    ranked.push_back({distance,
+                      {{hold.working.client, sent[i].entry->at},
+                       sent[i].is_request,
+                       after_work,
+                       checks_owner(sent[i].entry->text, next)}});
+  }
+}
+
+}  // namespace
+
+Profile profile_of(const Outcome& traced) {
+  Profile profile{.scenario = traced.scenario, .uses_resource = !traced.record.resource.empty()};
+  const Settings& settings = traced.scenario.lock_settings;
+  const std::string service = settings.contains("service") ? settings.text("service") : "";
+  profile.has_simulated_redis = service == "redis" || service.starts_with("redis:");
+  for (const Belief& belief : traced.record.beliefs) {
+    profile.holds.push_back(hold_of(traced.record, belief));
+  }
+  // The first holder finds the lock free, and the next ones have to wait for it.
+  constexpr std::size_t studied_holds = 3;
+  std::set<std::string> seen;
+  std::vector<Ranked> ranked;
+  for (std::size_t i = 0; i < std::min(profile.holds.size(), studied_holds); ++i) {
+    add_commands(traced, profile.holds[i], seen, ranked);
+  }
+  sort_stably_by(ranked, &Ranked::first);
+  for (Ranked& one : ranked) profile.commands.push_back(std::move(one.second));
+  return profile;
+}
+
+std::optional<Duration> measured_lease(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  if (record.beliefs.empty()) return {};
+  const Belief& first = record.beliefs.front();
+  std::map<std::string, WorldTime> started;
+  for (const ServiceEvent& event : record.service) {
+    const std::string key = event.server + " " + event.lock;
+    if (event.change == GrantChange::granted || event.change == GrantChange::renewed) {
+      started[key] = event.at;
+    } else if (event.change == GrantChange::expired && started.contains(key)) {
+      if (event.at > first.to)
+        return std::chrono::round<std::chrono::milliseconds>(event.at - started[key]);
+    }
+  }
+  const auto next = std::ranges::find(record.beliefs.begin() + 1, record.beliefs.end(), first.lock,
+                                      &Belief::lock);
+  if (next == record.beliefs.end() || next->from - first.from < shortest_lease) return {};
+  return std::chrono::floor<std::chrono::milliseconds>(next->from - first.from);
+}
+
+}  // namespace lockstep::assess

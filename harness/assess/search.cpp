@@ -1,0 +1,127 @@
+#include "harness/assess/search.hpp"
+
+#include <mutex>
+#include <optional>
+
+#include "core/violation.hpp"
+#include "harness/plug_in.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+// The work for one second of the budget. Two cores need about half of that second for it.
+constexpr std::uint64_t program_runs_per_second = 3;
+constexpr std::uint64_t model_runs_per_second = 150;
+constexpr std::uint64_t model_events_per_second = 300'000;
+
+/// A plan needs these to try every condition once. Only the clock can cut them short.
+constexpr std::uint64_t required_program_rounds = 3;
+constexpr std::uint64_t required_model_rounds = 2;
+
+bool work_is_done(const Findings& findings, std::uint64_t rounds, bool is_program,
+                  const SearchOptions& options) {
+  if (rounds < (is_program ? required_program_rounds : required_model_rounds)) return false;
+  if (options.runs) return findings.runs >= *options.runs;
+  const auto seconds = static_cast<std::uint64_t>(options.budget / 1s);
+  if (is_program) return findings.runs >= seconds * program_runs_per_second;
+  return findings.runs >= seconds * model_runs_per_second ||
+         findings.events >= seconds * model_events_per_second;
+}
+
+/// Runs trials on several threads, and adds their results in the order of the trials.
+class Round {
+ public:
+  Round(Plan& plan, const SearchOptions& options, Findings& findings)
+      : plan_(plan),
+        options_(options),
+        findings_(findings),
+        trials_(plan.next_round()),
+        type_(plan.type()),
+        finished_(trials_.size()) {}
+
+  std::size_t size() const { return trials_.size(); }
+
+  void run(std::size_t index) {
+    if (is_stopped()) return;
+    const Trial& trial = trials_[index];
+    Outcome outcome = trial.is_probe ? probe(trial) : run_trial(trial.scenario, options_.bounds);
+    Finished finished{result_of(outcome, trial, type_)};
+    if (trial.is_probe) finished.probe = std::move(outcome);
+    const std::lock_guard lock(mutex_);
+    finished_[index] = std::move(finished);
+    for (; added_ < size() && finished_[added_]; ++added_) add(added_);
+  }
+
+  /// After a stop, some results wait behind a trial that never ran.
+  void add_remaining() {
+    for (; added_ < size(); ++added_) {
+      if (finished_[added_]) add(added_);
+    }
+  }
+
+ private:
+  struct Finished {
+    TrialResult result;
+    std::optional<Outcome> probe{};
+  };
+
+  bool is_stopped() {
+    const std::lock_guard lock(mutex_);
+    if (!findings_.was_stopped && options_.should_stop) {
+      findings_.was_stopped = options_.should_stop(findings_);
+    }
+    return findings_.was_stopped;
+  }
+
+  Outcome probe(const Trial& trial) const {
+    // The first probe also shows whether a program is deterministic, because it is run twice.
+    if (is_first_) return watched_run(trial.scenario, {.trace = true}, options_.bounds);
+    return run_traced(trial.scenario, options_.bounds);
+  }
+
+  void add(std::size_t index) {
+    const Finished& finished = finished_[index].value();
+    findings_.add(trials_[index], finished.result);
+    if (finished.probe) plan_.learn(trials_[index], *finished.probe);
+    finished_[index].reset();
+  }
+
+  Plan& plan_;
+  const SearchOptions& options_;
+  Findings& findings_;
+  const bool is_first_ = findings_.runs == 0;
+  const std::vector<Trial> trials_;
+  const LockType type_;
+  std::mutex mutex_;
+  std::vector<std::optional<Finished>> finished_;
+  std::size_t added_ = 0;
+};
+
+}  // namespace
+
+Outcome run_trial(const Scenario& scenario, const Bounds& bounds) {
+  Outcome outcome = run_by_origin(scenario, bounds);
+  // A plugin runs in a child process, which returns no record. Only a failure needs one.
+  if (!needs_plug_in(scenario) || first_violation_of(outcome) == nullptr) return outcome;
+  return watched_run(scenario, {}, bounds);
+}
+
+Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {
+  if (needs_plug_in(scenario)) return watched_run(scenario, {.trace = true}, bounds);
+  return run(scenario, {.trace = true, .event_limit = bounds.events});
+}
+
+Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
+  Findings findings;
+  const bool is_program = plan.type().is_program;
+  for (std::uint64_t rounds = 0; !work_is_done(findings, rounds, is_program, options); ++rounds) {
+    Round round(plan, options, findings);
+    if (round.size() == 0) break;
+    pool.for_each(round.size(), [&](std::size_t index) { round.run(index); });
+    round.add_remaining();
+    if (findings.was_stopped || findings.has_bug() || !findings.divergence.empty()) break;
+  }
+  return findings;
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,80 @@
+// The result of `lockstep test` for programs: JSON, and the checks behind JUnit and SARIF.
+#include <fmt/core.h>
+
+#include "formats/syntax/json_writer.hpp"
+#include "reports/assess/test_report.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+void write_finding(JsonWriter& json, const TestFinding& finding) {
+  const Diagnosis& diagnosis = finding.diagnosis;
+  json.object().field("id", finding.id).field("kind", name_of(finding.kind));
+  json.field("accepted", finding.accepted).field("summary", summary_of(finding));
+  json.field("runs", finding.runs).field("seed", finding.seed);
+  json.field("property", diagnosis.property).field("result", diagnosis.result);
+  json.field("cause", diagnosis.cause).key("evidence").array();
+  for (const StoryStep& step : diagnosis.evidence) {
+    json.object().field("at_ns", step.at.time_since_epoch().count()).field("node", step.who);
+    json.field("text", step.text).field("mark", step.mark).end();
+  }
+  json.end().key("fix").object().field("text", fix_of(finding));
+  json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
+  json.field("reproduce", finding.reproduce).end();
+}
+
+CheckCase case_of(const TestFinding& finding) {
+  CheckCase one{fmt::format("{}/{}", name_of(finding.kind), finding.id)};
+  std::string text = summary_of(finding);
+  if (finding.kind != FindingKind::note) {
+    text += ". " + finding.diagnosis.cause;
+    one.detail = fmt::format("Fix: {} Reproduce: {}", fix_of(finding), finding.reproduce);
+  }
+  if (is_open(finding)) {
+    one.failure = text;
+  } else {
+    one.remark = finding.accepted ? "accepted risk: " + text : text;
+    one.otherwise = finding.accepted ? CheckResult::fail : CheckResult::pass;
+  }
+  for (const StoryStep& step : finding.diagnosis.evidence) {
+    one.steps.push_back(
+        fmt::format("{}: {} {}", brief(step.at.time_since_epoch()), step.who, step.text));
+  }
+  return one;
+}
+
+}  // namespace
+
+std::string test_json(const TestReport& report) {
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "test");
+  json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
+  json.field("target", report.subject).key("findings").array();
+  for (const TestFinding& finding : report.findings) write_finding(json, finding);
+  json.end().field("unknown", report.unknown).field("remedy", report.remedy);
+  json.field("tested", report.tested).field("not_tested", report.not_tested);
+  json.field("warnings", report.warnings).key("lease_ms");
+  report.lease ? json.value(*report.lease / 1ms) : json.null();
+  json.field("first_seed", report.seed).field("runs", report.runs);
+  json.field("cut_short", report.was_cut_short).field("wall_ms", report.wall / 1ms).end();
+  return json.text() + "\n";
+}
+
+CheckSuite test_suite(const TestReport& report) {
+  CheckSuite suite{"lockstep test", std::to_string(report.seed), {}, report.warnings};
+  for (const TestFinding& finding : report.findings) suite.cases.push_back(case_of(finding));
+  if (status_of(report) != TestStatus::bug) {
+    CheckCase no_bugs{"no-bugs"};
+    no_bugs.undecided = !report.unknown.empty();
+    no_bugs.remark = report.unknown;
+    no_bugs.detail = report.remedy;
+    suite.cases.push_back(std::move(no_bugs));
+    suite.warnings.push_back("not tested: " + listed(report.not_tested));
+  }
+  for (CheckCase& one : suite.cases) one.file = report.file;
+  suite.cases.back().wall = report.wall;
+  return suite;
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,67 @@
+#pragma once
+// The result of `lockstep test`, and its renderings.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/finding.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
+#include "reports/export/check_report.hpp"
+#include "reports/text/answer.hpp"
+
+namespace lockstep::reports {
+
+enum class TestStatus : std::uint8_t { bug, risk, pass, unknown };
+
+std::string_view name_of(TestStatus status);
+
+struct TestFinding {
+  std::string id;
+  FindingKind kind{};
+  bool accepted = false;
+  std::uint64_t runs = 0;  // that showed it
+  Diagnosis diagnosis{};   // of the shrunk run; empty for a note
+  std::uint64_t seed = 0;
+  std::string reproduce{};  // a command
+};
+
+struct TestReport {
+  std::string subject;
+  std::string file{};  // the tested program or scenario, if there is one
+  /// Bugs come first, then open risks, accepted risks and notes.
+  std::vector<TestFinding> findings{};
+  std::string unknown{};  // why too little was observed; empty if it was enough
+  std::string remedy{};   // what to add in that case
+  std::vector<std::string> tested{};
+  std::vector<std::string> not_tested{};
+  std::vector<std::string> warnings{};
+  std::optional<Duration> lease{};
+  std::uint64_t seed = 0;  // the first
+  std::uint64_t runs = 0;
+  bool was_cut_short = false;  // the budget or an interrupt ended the search
+  Duration wall{};
+};
+
+/// An accepted risk does not count.
+TestStatus status_of(const TestReport& report);
+bool is_open(const TestFinding& finding);
+
+/// The result in one line, without the status and the subject.
+std::string summary_of(const TestReport& report);
+std::string summary_of(const TestFinding& finding);
+/// Never empty, because users must learn what to do next.
+std::string fix_of(const TestFinding& finding);
+
+/// The files of a finding in the output directory.
+std::string scenario_file_of(const TestFinding& finding);
+std::string timeline_file_of(const TestFinding& finding);
+
+std::string test_text(const TestReport& report, const TextOptions& options);
+std::string test_json(const TestReport& report);
+std::string test_page(const TestReport& report);
+/// One case for each finding, for JUnit, SARIF and Markdown.
+CheckSuite test_suite(const TestReport& report);
+
+}  // namespace lockstep::reports

@@ -1,0 +1,158 @@
+// The result of `lockstep test` on the terminal. The first lines say whether the lock is safe, and
+// what to change.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "reports/assess/test_report.hpp"
+#include "reports/text/ansi_style.hpp"
+#include "reports/text/diagnosis_text.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t min_evidence_lines = 6;
+
+class TestText {
+ public:
+  TestText(const TestReport& report, const TextOptions& options)
+      : report_(report), options_(options), style_(options.colour), status_(status_of(report)) {}
+
+  std::string whole() const {
+    if (options_.detail == Detail::headline) return first_line();
+    if (status_ == TestStatus::pass || status_ == TestStatus::unknown) {
+      return paragraphs({first_line() + next_step(), finding_lists(0), coverage(true), ending()});
+    }
+    const TestFinding& main = report_.findings.front();
+    const std::string answer = first_line() + cause_and_fix(main);
+    const std::string rest = paragraphs({finding_lists(1) + coverage(is_full()), ending()});
+    const std::size_t used = count_lines(answer + rest) + 2;
+    const std::size_t room = std::max(max_brief_lines, used + min_evidence_lines) - used;
+    std::vector<std::string> blocks{answer, evidence_text(main.diagnosis.evidence, options_.colour,
+                                                          is_full() ? std::string::npos : room)};
+    for (std::size_t i = 1; is_full() && i < report_.findings.size(); ++i) {
+      blocks.push_back(details(report_.findings[i]));
+    }
+    blocks.push_back(rest);
+    return paragraphs(blocks);
+  }
+
+ private:
+  bool is_full() const { return options_.detail == Detail::full; }
+
+  static std::string upper(std::string_view word) {
+    std::string text(word);
+    for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    return text;
+  }
+
+  std::string status_label() const {
+    const std::string word = upper(name_of(status_));
+    if (status_ == TestStatus::bug) return style_.red(word);
+    return status_ == TestStatus::pass ? style_.green(word) : style_.yellow(word);
+  }
+
+  std::string first_line() const {
+    const std::size_t indent = name_of(status_).size() + 2;
+    std::string line = fmt::format("{}: {}", report_.subject, summary_of(report_));
+    if (indent + columns(line) > terminal_columns) line = summary_of(report_);
+    if (options_.detail != Detail::headline) return labelled(status_label(), line, indent);
+    return fmt::format("{}  {}\n", status_label(), printable(line));
+  }
+
+  std::string next_step() const {
+    const bool has_accepted = std::ranges::any_of(report_.findings, &TestFinding::accepted);
+    const std::string text = status_ == TestStatus::unknown ? report_.remedy
+                             : has_accepted
+                                 ? "Nothing needs to change while you accept these risks."
+                                 : "Nothing needs to change for the tested conditions.";
+    return labelled(style_.bold("Fix"), text, name_of(status_).size() + 2);
+  }
+
+  std::string cause_and_fix(const TestFinding& finding) const {
+    Fix fix = finding.diagnosis.fix;
+    fix.text = fix_of(finding);
+    return cause_text(finding.diagnosis, options_.colour) + fix_text(fix, options_.colour);
+  }
+
+  std::string details(const TestFinding& finding) const {
+    if (finding.kind == FindingKind::note) return "";
+    const std::string title = fmt::format("{}: {}", finding.id, summary_of(finding));
+    return paragraphs(
+        {labelled(style_.bold(upper(name_of(finding.kind))), title, diagnosis_indent) +
+             cause_and_fix(finding),
+         evidence_text(finding.diagnosis.evidence, options_.colour)});
+  }
+
+  std::string field(std::string_view label, const std::vector<std::string>& items) const {
+    return labelled(style_.bold(label), fmt::format("{}", fmt::join(items, ", ")), field_indent);
+  }
+
+  /// `explained` is the number of findings that were shown in detail.
+  std::string finding_lists(std::size_t explained) const {
+    std::string bugs;
+    std::vector<std::string> risks;
+    std::vector<std::string> accepted;
+    std::vector<std::string> notes;
+    for (std::size_t i = 0; i < report_.findings.size(); ++i) {
+      const TestFinding& finding = report_.findings[i];
+      if (finding.kind == FindingKind::note) {
+        notes.push_back(finding.id);
+      } else if (finding.kind == FindingKind::risk) {
+        (finding.accepted ? accepted : risks).push_back(finding.id);
+      } else if (i >= explained) {
+        bugs += field("Also a bug", {fmt::format("{}: {}", finding.id, finding.diagnosis.cause)});
+      }
+    }
+    if (!notes.empty()) {
+      notes.front().insert(0, "Two clients held the lock, but the resource protected the data: ");
+    }
+    return bugs + field("Risks", risks) + field("Accepted", accepted) + field("Note", notes);
+  }
+
+  std::string coverage(bool with_tested) const {
+    std::string text = with_tested ? field("Tested", report_.tested) : "";
+    // The search stops at a bug, so the list would be long and of no use yet.
+    if (status_ != TestStatus::bug || is_full()) text += field("Not tested", report_.not_tested);
+    if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
+    return text;
+  }
+
+  std::string ending() const {
+    std::string text = warning_lines(report_.warnings, options_) + reproduce_lines(options_);
+    if (status_ == TestStatus::risk) {
+      text += fmt::format("help: to live with a risk, add --accept {}, or --accept risks for all\n",
+                          report_.findings.front().id);
+    }
+    const auto count = [&](FindingKind kind) {
+      const auto matches = [kind](const TestFinding& one) {
+        return one.kind == kind && is_open(one);
+      };
+      return counted(static_cast<std::uint64_t>(std::ranges::count_if(report_.findings, matches)),
+                     name_of(kind));
+    };
+    const std::string counts = status_ == TestStatus::bug
+                                   ? count(FindingKind::bug)
+                                   : count(FindingKind::bug) + ", " + count(FindingKind::risk);
+    const std::string code =
+        options_.exit_code ? fmt::format(" (exit {})", *options_.exit_code) : "";
+    return text + fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,
+                              counted(report_.runs, "run"),
+                              report_.was_cut_short ? " until the time was up" : "");
+  }
+
+  const TestReport& report_;
+  const TextOptions& options_;
+  const AnsiStyle style_;
+  const TestStatus status_;
+};
+
+}  // namespace
+
+std::string test_text(const TestReport& report, const TextOptions& options) {
+  return TestText(report, options).whole();
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,151 @@
+// `lockstep test` on built-in locks: statuses, exit codes, accepted risks and reports.
+#include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::Contains;
+using testing::Each;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+using Words = std::vector<std::string>;
+
+/// The number of runs ends these tests, so that they do not depend on the machine's speed.
+Words test_of(Words args) {
+  args.insert(args.begin(), "test");
+  args.insert(args.end(), {"--budget", "1h", "--runs", "300"});
+  return args;
+}
+
+Words ids_of(const nlohmann::json& result, const std::string& kind) {
+  Words ids;
+  for (const nlohmann::json& finding : result.at("findings")) {
+    if (finding.at("kind") == kind) ids.push_back(finding.at("id"));
+  }
+  return ids;
+}
+
+class TestCommand : public ScratchFolder {
+ protected:
+  std::string checks_with(const std::string& fields) const {
+    return file("lockstep.json",
+                R"({"budget": "1h", "checks": [{"name": "job", "runs": 300, )" + fields + "}]}");
+  }
+};
+
+TEST_F(TestCommand, RedlockIsARiskThatFencingFixes) {
+  const nlohmann::json result = run_json(test_of({"redlock"}));
+  EXPECT_EQ(result.at("status"), "risk");
+  const nlohmann::json& first = result.at("findings").at(0);
+  EXPECT_EQ(first.at("id"), "pause");
+  EXPECT_THAT(first.at("fix").at("text").get<std::string>(), HasSubstr("fencing"));
+  EXPECT_EQ(first.at("fix").at("verified"), true);
+}
+
+TEST_F(TestCommand, AFencedLockHasNoRiskFromAPause) {
+  const Words args = test_of({"redis-fence-atomic", "--resource", "RP2", "--accept", "risks"});
+  const nlohmann::json result = run_json(args);
+  EXPECT_EQ(result.at("status"), "pass");
+  EXPECT_THAT(ids_of(result, "risk"), Not(Contains("pause")));
+  EXPECT_THAT(ids_of(result, "note"), Contains("pause"));
+  EXPECT_EQ(lockstep_with(args).code, ExitCode::met);
+}
+
+TEST_F(TestCommand, AcceptingOneRiskLeavesTheOthersOpen) {
+  const nlohmann::json result = run_json(test_of({"redis-setpx", "--accept", "pause"}));
+  EXPECT_EQ(result.at("status"), "risk");
+  for (const nlohmann::json& finding : result.at("findings")) {
+    EXPECT_EQ(finding.at("accepted"), finding.at("id") == "pause");
+  }
+}
+
+TEST_F(TestCommand, AcceptingAllRisksStillFailsForABug) {
+  const Ran ran = lockstep_with(test_of({"redis-setpx-del", "--accept", "risks"}));
+  EXPECT_EQ(ran.code, ExitCode::violation);
+  EXPECT_THAT(ran.out, StartsWith("BUG  "));
+}
+
+TEST_F(TestCommand, ABugOrAMisspelledRiskCannotBeAccepted) {
+  EXPECT_EQ(lockstep_with({"test", "redlock", "--accept", "two-holders"}).code, ExitCode::usage);
+  const Ran ran = lockstep_with({"test", "redlock", "--accept", "pasue"});
+  EXPECT_EQ(ran.code, ExitCode::usage);
+  EXPECT_THAT(ran.err, HasSubstr("\"pause\""));
+}
+
+TEST_F(TestCommand, ABudgetThatAllowsNoRunIsUnknown) {
+  const Words args{"test", "redlock", "--budget", "1ns"};
+  EXPECT_EQ(lockstep_with(args).code, ExitCode::undecided);
+  const nlohmann::json result = run_json(args);
+  EXPECT_EQ(result.at("status"), "unknown");
+  EXPECT_THAT(result.at("remedy").get<std::string>(), HasSubstr("--budget"));
+}
+
+TEST_F(TestCommand, ASingleClientIsUnknown) {
+  EXPECT_EQ(run_json(test_of({"pg-xact", "--clients", "1"})).at("status"), "unknown");
+}
+
+TEST_F(TestCommand, TheResultDoesNotDependOnTheNumberOfThreads) {
+  nlohmann::json one = run_json(test_of({"redis-setpx", "-j", "1"}));
+  nlohmann::json three = run_json(test_of({"redis-setpx", "-j", "3"}));
+  one.erase("wall_ms");
+  three.erase("wall_ms");
+  EXPECT_EQ(one, three);
+}
+
+TEST_F(TestCommand, TheTerminalShowsTheAnswerFirst) {
+  for (const char* lock : {"redis-setpx", "redis-setpx-del", "pg-xact"}) {
+    const Ran ran = lockstep_with(test_of({lock}));
+    EXPECT_LE(count_occurrences(ran.out, "\n"), 25U) << ran.out;
+    expect_cli_golden(std::string("test/") + lock, ran.out);
+  }
+}
+
+TEST_F(TestCommand, TheSavedRunOfAFindingIsShrunkAndFailsAgain) {
+  const nlohmann::json result = run_json(test_of({"redis-setnx-expire", "-o", path("out")}));
+  EXPECT_THAT(ids_of(result, "bug"), Contains("deadlock"));
+  EXPECT_EQ(nlohmann::json::parse(content(path("out/test.json"))), result);
+  const std::string saved = path("out/finding.deadlock.toml");
+  EXPECT_EQ(lockstep_with({"run", saved}).code, ExitCode::violation);
+  EXPECT_EQ(count_occurrences(content(saved), "\nkind = "), 1U);
+  EXPECT_THAT(content(path("out/index.html")), HasSubstr("href=\"finding.deadlock.html\""));
+  EXPECT_THAT(names("out"), Contains("finding.deadlock.html"));
+}
+
+TEST_F(TestCommand, JunitAndSarifFailOnlyForOpenFindings) {
+  const Words open =
+      ids_of(run_json(test_of({"redis-setpx", "--accept", "pause", "--junit", path("junit.xml"),
+                               "--export", "sarif=" + path("test.sarif")})),
+             "risk");
+  EXPECT_EQ(count_occurrences(content(path("junit.xml")), "<failure"), open.size() - 1);
+  const auto sarif = nlohmann::json::parse(content(path("test.sarif")));
+  ASSERT_EQ(sarif.at("runs").at(0).at("results").size(), open.size());
+  for (const nlohmann::json& result : sarif.at("runs").at(0).at("results")) {
+    EXPECT_EQ(result.at("level"), result.at("ruleId") == "risk/pause" ? "note" : "error");
+  }
+}
+
+TEST_F(TestCommand, CiIsGreenWithAcceptedRisksAndRedForANewBug) {
+  const std::string fields = R"("mode": "test", "accept": ["risks"], "lock": )";
+  const nlohmann::json green = run_json({"ci", checks_with(fields + R"("redis-setpx")")});
+  EXPECT_THAT(field_of_each(green.at("checks"), "name"), Contains("job/risk/pause"));
+  EXPECT_THAT(field_of_each(green.at("checks"), "failure"), Each(""));
+  EXPECT_EQ(lockstep_with({"ci", path("lockstep.json")}).code, ExitCode::met);
+  const nlohmann::json red = run_json({"ci", checks_with(fields + R"("redis-setnx-expire")")});
+  EXPECT_THAT(field_of_each(red.at("checks"), "name"), ElementsAre("job/bug/deadlock"));
+  EXPECT_EQ(lockstep_with({"ci", path("lockstep.json")}).code, ExitCode::violation);
+}
+
+TEST_F(TestCommand, CiRefusesFieldsOfTheOtherMode) {
+  for (const char* fields :
+       {R"("mode": "test", "faults": ["crash"])", R"("mode": "tset")",
+        R"("expect": "safe", "accept": ["pause"])", R"("mode": "test", "accept": ["deadlock"])"}) {
+    const std::string checks = checks_with(std::string(R"("lock": "redlock", )") + fields);
+    EXPECT_EQ(lockstep_with({"ci", checks}).code, ExitCode::bad_file) << fields;
+  }
+}
+
+}  // namespace
+}  // namespace lockstep
