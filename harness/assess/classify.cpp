@@ -74,7 +74,7 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
   }
   // The checkers expect undamaged data in any run without faults, even if the lease is too short.
   const bool is_protected = outcome.scenario.resource != ResourcePolicy::none;
-  const bool only_long_work = outcome.scenario.faults.empty() && allowance != Allowance::nothing;
+  const bool only_long_work = outcome.record.faults.empty() && allowance != Allowance::nothing;
   if (allowance == Allowance::grant_is_lost || (only_long_work && !is_protected)) return {};
   for (const std::string_view property : damage_properties) {
     const Verdict* verdict = violated(outcome, property);

@@ -145,6 +145,11 @@ std::optional<Duration> measured_lease(const Outcome& outcome) {
   const auto next = std::ranges::find(record.beliefs.begin() + 1, record.beliefs.end(), first.lock,
                                       &Belief::lock);
   if (next == record.beliefs.end() || next->from - first.from < shortest_lease) return {};
+  // The crashed client restarts when the probe ends, so its own next hold says nothing.
+  const auto client_of = [&](const Belief& belief) {
+    return record.processes.at(static_cast<std::size_t>(belief.process));
+  };
+  if (client_of(*next) == client_of(first)) return {};
   return std::chrono::floor<std::chrono::milliseconds>(next->from - first.from);
 }
 
