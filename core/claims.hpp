@@ -36,6 +36,9 @@ struct Claims {
   bool independent_masters = false;
   /// The lock is a semaphore, even if it has only one permit.
   bool semaphore = false;
+  /// All holds of a client have one owner name, so the service cannot tell which of them a delayed
+  /// or repeated release belongs to. `lockstep test` treats that as a limit of the design.
+  bool reentrant = false;
 };
 
 /// In words, for a person: "no two hold it at once; tells its client when to stop".

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/support/complaint.hpp"
 #include "cli/assess/test_job.hpp"
+#include "cli/support/complaint.hpp"
 #include "harness/draw.hpp"
 
 namespace lockstep {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 
+#include "cli/assess/test_runner.hpp"
 #include "cli/check/output.hpp"
 #include "cli/ci/ci_file.hpp"
 #include "cli/ci/corpus.hpp"
@@ -15,7 +16,6 @@
 #include "cli/output/shrink_files.hpp"
 #include "cli/sweep/campaign_rows.hpp"
 #include "cli/sweep/job.hpp"
-#include "cli/assess/test_runner.hpp"
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
@@ -262,7 +262,8 @@ class CiSession {
         extent.not_tested = finished.report.not_tested;
         extent.warnings = finished.report.warnings;
       }
-      const std::string more = one.remark.empty() ? reports::counted(extent.runs, "run") : one.remark;
+      const std::string more =
+          one.remark.empty() ? reports::counted(extent.runs, "run") : one.remark;
       tell(std::move(one), std::move(extent), more);
     }
     const bool interrupted = finished.code == ExitCode::interrupted;

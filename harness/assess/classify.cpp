@@ -52,9 +52,13 @@ const Condition& most_lenient(const Trial& trial) {
 }
 
 /// Whether a correct lock of this type keeps the property under this allowance.
-bool is_required(const Verdict& verdict, Allowance allowance, const LockType& type) {
+bool is_required(const Verdict& verdict, const Claims& claims, Allowance allowance,
+                 const LockType& type) {
   if (verdict.property == "deadlock-freedom") return true;
   if (!verdict.claimed || allowance == Allowance::grant_is_lost) return false;
+  const bool confuses_own_holds =
+      verdict.breach.kind == BreachKind::late_release || verdict.property == "linearizable";
+  if (claims.reentrant && confuses_own_holds) return allowance == Allowance::nothing;
   const bool counts_holders =
       verdict.property == "belief-exclusion" || (verdict.property == "permits-conserved" &&
                                                  verdict.breach.kind != BreachKind::leaked_permits);
@@ -68,7 +72,7 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
   const Allowance allowance = most_lenient(trial).allowance;
   for (const auto& [property, id] : bug_names) {
     const Verdict* verdict = violated(outcome, property);
-    if (verdict != nullptr && is_required(*verdict, allowance, type)) {
+    if (verdict != nullptr && is_required(*verdict, outcome.record.claims, allowance, type)) {
       return Symptom{FindingKind::bug, std::string(id), verdict->property};
     }
   }

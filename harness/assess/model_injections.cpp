@@ -67,7 +67,8 @@ void redis_errors(Scenario& scenario, const Backend& backend, Random& random) {
 void terminate_client(Scenario& scenario, const Backend& backend, Random& random) {
   const Duration lease = aim::lease_of(scenario);
   Fault deploy = aim::fault_of("sigterm", {"self"});
-  deploy.amount = random.scale_between(lease / 100, lease).count();
+  const Duration grace = random.scale_between(lease / 100, lease);
+  deploy.amount = Duration(std::chrono::ceil<std::chrono::milliseconds>(grace)).count();
   aim::at_any_step(deploy, backend, random);
   scenario.faults.push_back(std::move(deploy));
 }

@@ -18,6 +18,13 @@ constexpr std::uint64_t last_plain_round = 3;
 
 constexpr Condition contention{"contention", "contention"};
 constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
+constexpr Condition acquire_timeouts{"contention", "acquire timeouts"};
+
+/// Clients often give up, and sometimes just when they are granted the lock.
+void impatient_clients(Scenario& scenario, const Backend&, Random& random) {
+  const Duration patience = random.scale_between(Duration(1ms), aim::lease_of(scenario) / 10);
+  aim::put_if_there(scenario.workload_settings, "patience", patience);
+}
 
 bool renews(const Backend& backend) {
   return !aim::renewing_step(backend).empty() || backend.claims.held_by_session ||
@@ -65,6 +72,7 @@ class ModelPlan final : public Plan {
 
   std::vector<Condition> conditions() const override {
     std::vector<Condition> all{contention, simultaneous_starts};
+    if (!is_given("patience")) all.push_back(acquire_timeouts);
     if (!is_given("work_max")) all.push_back(long_work_);
     for (const Injection& injection : injections_) all.push_back(injection.condition);
     return all;
@@ -90,6 +98,9 @@ class ModelPlan final : public Plan {
       together.begin_together = true;
       trials.push_back(make({{simultaneous_starts, aim::calm}}, together));
       if (!is_given("work_max")) trials.push_back(make({{long_work_, aim::overlong_work}}, usual_));
+      if (i % 4 == 0 && !is_given("patience")) {
+        trials.push_back(make({{acquire_timeouts, impatient_clients}}, usual_));
+      }
     }
   }
 

@@ -37,6 +37,15 @@ std::vector<Sent> commands_of(const Outcome& outcome, const std::string& client)
   return sent;
 }
 
+std::string upper_case(std::string text) {
+  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::toupper(c); });
+  return text;
+}
+
+bool contains(const std::string& text, std::string_view part) {
+  return text.find(part) != std::string::npos;
+}
+
 std::string word_of(const std::string& text, std::size_t index) {
   std::size_t start = 0;
   for (; index > 0 && start != std::string::npos; --index) {
@@ -44,9 +53,7 @@ std::string word_of(const std::string& text, std::size_t index) {
     if (start != std::string::npos) ++start;
   }
   if (start == std::string::npos) return {};
-  std::string word = text.substr(start, text.find(' ', start) - start);
-  std::ranges::transform(word, word.begin(), [](unsigned char c) { return std::toupper(c); });
-  return word;
+  return upper_case(text.substr(start, text.find(' ', start) - start));
 }
 
 /// Redis commands carry random tokens, so only their name and first argument count.
@@ -67,6 +74,28 @@ bool checks_owner(const std::string& text, const std::string& next) {
          word_of(text, 1) == word_of(next, 1);
 }
 
+/// Whether a query is followed by a statement that changes data, as in "insert if there is no row".
+bool checks_before_writing(const std::string& text, const std::string& next) {
+  const auto writes = [](const std::string& statement) {
+    return contains(statement, "INSERT ") || contains(statement, "DELETE FROM ") ||
+           (contains(statement, "UPDATE ") && contains(statement, " SET "));
+  };
+  return contains(upper_case(text), "SELECT ") && !writes(upper_case(text)) &&
+         writes(upper_case(next));
+}
+
+Duration retry_interval_of(const Outcome& outcome, const Hold& first) {
+  Duration longest{};
+  for (const std::string& client : node_names(outcome.scenario).clients) {
+    if (client == first.working.client) continue;
+    const std::vector<Sent> sent = commands_of(outcome, client);
+    for (std::size_t i = 1; i < sent.size() && sent[i].entry->at < first.to; ++i) {
+      longest = std::max(longest, sent[i].entry->at - sent[i - 1].entry->at);
+    }
+  }
+  return longest;
+}
+
 Hold hold_of(const Record& record, const Belief& belief) {
   const WorldTime to = std::min(belief.to, record.ended_at);
   WorldTime working = belief.from;
@@ -80,7 +109,7 @@ Hold hold_of(const Record& record, const Belief& belief) {
   return {{client, working + 1ns}, belief.from, to};
 }
 
-/// A command, and how many commands lie between it and the nearest grant or release.
+/// A command with its rank. The lower the rank, the likelier a fault after it exposes a bug.
 using Ranked = std::pair<std::size_t, Command>;
 
 void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string>& seen,
@@ -98,7 +127,7 @@ void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string
     if (!seen.insert((after_work ? "release " : "") + signature_of(sent[i])).second) continue;
     const std::string& next = i + 1 < sent.size() ? sent[i + 1].entry->text : std::string();
     const std::size_t distance = i < granted ? granted - 1 - i : after_work ? i - released : 0;
-    ranked.push_back({distance,
+    ranked.push_back({checks_before_writing(sent[i].entry->text, next) ? 0 : distance + 1,
                       {{hold.working.client, sent[i].entry->at},
                        sent[i].is_request,
                        after_work,
@@ -116,6 +145,7 @@ Profile profile_of(const Outcome& traced) {
   for (const Belief& belief : traced.record.beliefs) {
     profile.holds.push_back(hold_of(traced.record, belief));
   }
+  if (!profile.holds.empty()) profile.retry_interval = retry_interval_of(traced, profile.holds[0]);
   // The first holder finds the lock free, and the next ones have to wait for it.
   constexpr std::size_t studied_holds = 3;
   std::set<std::string> seen;
@@ -128,7 +158,7 @@ Profile profile_of(const Outcome& traced) {
   return profile;
 }
 
-std::optional<Duration> measured_lease(const Outcome& outcome) {
+std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval) {
   const Record& record = outcome.record;
   if (record.beliefs.empty()) return {};
   const Belief& first = record.beliefs.front();
@@ -144,7 +174,8 @@ std::optional<Duration> measured_lease(const Outcome& outcome) {
   }
   const auto next = std::ranges::find(record.beliefs.begin() + 1, record.beliefs.end(), first.lock,
                                       &Belief::lock);
-  if (next == record.beliefs.end() || next->from - first.from < shortest_lease) return {};
+  if (next == record.beliefs.end()) return {};
+  if (next->from - first.from < std::max(shortest_lease, retry_interval * 5 / 4)) return {};
   // The crashed client restarts when the probe ends, so its own next hold says nothing.
   const auto client_of = [&](const Belief& belief) {
     return record.processes.at(static_cast<std::size_t>(belief.process));

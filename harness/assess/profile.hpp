@@ -33,8 +33,11 @@ struct Hold {
 struct Profile {
   Scenario scenario;
   std::vector<Hold> holds{};
-  /// One command of each sort, ordered so that those next to a grant or a release come first.
+  /// One command of each sort. Reads that are followed by a write come first, and then the commands
+  /// next to a grant or a release.
   std::vector<Command> commands{};
+  /// The longest time between two commands of a client that was waiting for the first holder.
+  Duration retry_interval{};
   bool uses_resource = false;
   bool has_simulated_redis = false;
 };
@@ -43,6 +46,6 @@ Profile profile_of(const Outcome& traced);
 
 /// The lease of the first hold in a run whose first holder crashed: from the grant to its expiry in
 /// the service's log, or else to the next hold. Returns nothing if neither shows a lease.
-std::optional<Duration> measured_lease(const Outcome& outcome);
+std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval);
 
 }  // namespace lockstep::assess

@@ -55,7 +55,8 @@ class ProgramPlan final : public Plan {
     if (probe.scenario.faults.empty()) {
       Profile profile = profile_of(outcome);
       if (!profile.holds.empty()) profile_ = std::move(profile);
-    } else if (const auto lease = measured_lease(outcome); lease && !type_.lease_is_known) {
+    } else if (const auto lease = measured_lease(outcome, profile_.retry_interval);
+               lease && !type_.lease_is_known) {
       type_.lease = *lease;
       type_.lease_is_known = true;
     }

@@ -19,6 +19,8 @@ constexpr Condition release_race{"release-race", "a release racing with a renewa
 constexpr Condition long_work{"long-work", "work longer than the lease", expires};
 constexpr Condition partition{"partition", "partitions", expires};
 constexpr Condition connection_reset{"connection-reset", "connection resets", expires};
+/// A lock without a lease may be bound to the connection, and then ends with it.
+constexpr Condition session_reset{"connection-reset", "connection resets", loses_grant};
 constexpr Condition redis_error{"redis-error", "Redis errors", expires};
 constexpr Condition state_loss{"state-loss", "server state loss", loses_grant};
 constexpr Condition server_restart{"server-restart", "server restarts", loses_grant};
@@ -35,6 +37,8 @@ class TrialMaker {
   TrialMaker(const Profile& profile, const LockType& type, std::uint64_t repetition)
       : profile_(profile),
         lease_(type.lease),
+        has_lease_(type.lease_is_known),
+        reset_(has_lease_ || profile.has_simulated_redis ? connection_reset : session_reset),
         hold_(profile.holds.at(repetition % std::min<std::size_t>(profile.holds.size(), 4))),
         work_(hold_.to - hold_.from),
         beyond_lease_(rounded(lease_ * 11 / 10 + std::min(work_, lease_) + 1s)),
@@ -54,7 +58,7 @@ class TrialMaker {
       lists[2].push_back(trial(client_crash, fault_at(after, "crash", restart_time)));
       if (command.is_request) {
         const Moment before{command.sent.client, command.sent.at - 1ns};
-        lists[3].push_back(trial(connection_reset, fault_at(before, "connection-reset")));
+        lists[3].push_back(trial(reset_, fault_at(before, "connection-reset")));
       }
       if (command.after_work) {
         lists[4].push_back(trial(pause, fault_at(after, "gc-pause", beyond_lease_)));
@@ -91,7 +95,7 @@ class TrialMaker {
       if (!command.is_request || !profile_.has_simulated_redis) continue;
       // A client that repeats a lost command does so after the others have had their turn.
       const Moment before{command.sent.client, command.sent.at - 1ns};
-      trials.push_back(trial(connection_reset, fault_at(before, "connection-reset")));
+      trials.push_back(trial(reset_, fault_at(before, "connection-reset")));
       const Moment after{command.sent.client, command.sent.at + 1ns};
       trials.back().scenario.faults.push_back(fault_at(after, "gc-pause", brief()));
     }
@@ -106,8 +110,9 @@ class TrialMaker {
 
   /// Long enough for another client to acquire the lock, and too short for a lease to expire.
   Duration brief() const {
-    const Duration spare = work_ < lease_ / 2 ? lease_ / 5 : lease_ / 20;
-    return std::chrono::floor<std::chrono::milliseconds>(std::min<Duration>(spare, 600ms));
+    const Duration wanted = std::max<Duration>(rounded(profile_.retry_interval * 5 / 4), 600ms);
+    const Duration spare = !has_lease_ ? lease_ / 3 : work_ < lease_ / 2 ? lease_ / 5 : lease_ / 20;
+    return std::chrono::floor<std::chrono::milliseconds>(std::min(spare, wanted));
   }
 
   static Fault fault_at(const Moment& moment, std::string kind, Duration lasts = {}) {
@@ -182,6 +187,8 @@ class TrialMaker {
 
   const Profile& profile_;
   const Duration lease_;
+  const bool has_lease_;
+  const Condition reset_;
   const Hold hold_;
   const Duration work_;
   const Duration beyond_lease_;  // long enough for the next holder to finish its work

@@ -10,8 +10,8 @@
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/story.hpp"
-#include "reports/diagnosis/traced.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/diagnosis/traced.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {

@@ -196,6 +196,7 @@ Backend backends::redis_fair() {
   lock.retells = {
       {"Redisson", "3.24.0 on, on one server; before, answers_once=false", "RedissonFairLock"}};
   lock.claims.fifo = true;
+  lock.claims.reentrant = true;
   lock.steps = {"renewing", "renewed", "entering", "giving-up"};
   lock.interpret = redis::interpret_owner_hash;
   lock.interpret_queue = redis::interpret_queue;

@@ -61,6 +61,7 @@ Backend backends::redis_fenced() {
                    {{"ignores_lease", false, "the lease that was asked for is not passed on"},
                     {"watchdog_timeout", Duration(30s), "the lease of those who asked for none"}});
   lock.claims.ordered_token = true;
+  lock.claims.reentrant = true;
   lock.connect = redis::make_lock<redis::FencedLock>;
   lock.retells = {{"Redisson", "3.19.0 on", "RedissonFencedLock"}};
   return lock;

@@ -80,6 +80,7 @@ Backend backends::redis_reentrant() {
        redis::answers_once});
   lock.retells = {
       {"Redisson", "3.24.0 on, on one server; before, answers_once=false", "RedissonLock"}};
+  lock.claims.reentrant = true;
   lock.steps = {"renewing", "renewed"};
   lock.interpret = redis::interpret_owner_hash;
   lock.connect = redis::make_lock<redis::ReentrantLock>;

@@ -140,8 +140,8 @@ TEST(Text, GrantsThatHaveNothingToDoWithTheConflictAreOneLine) {
                                       .by = 2});
   }
   EXPECT_THAT(first_violation(outcome).value().steps,
-              testing::Contains(testing::Field(&StoryStep::text,
-                                               "grants lock-1 3 more times, until 20.300 s")));
+              testing::Contains(
+                  testing::Field(&StoryStep::text, "grants lock-1 3 more times, until 20.300 s")));
 }
 
 TEST(Text, NothingInARunCanSteerTheTerminal) {
