@@ -3,6 +3,16 @@
 #include <algorithm>
 
 namespace lockstep {
+namespace {
+
+/// Whether the last operation of the process is a release that it has called.
+bool was_releasing(const Record& record, std::int64_t process) {
+  const auto last = std::find_if(record.history.rbegin(), record.history.rend(),
+                                 [process](const Op& op) { return op.process == process; });
+  return last != record.history.rend() && last->f == "release";
+}
+
+}  // namespace
 
 std::int64_t Recorder::begin_process(const sim::Node& node) {
   const auto number = static_cast<std::int64_t>(record_.processes.size());
@@ -274,7 +284,12 @@ void Recorder::write_grant(const std::string& server, const KeyChange& change, G
   if (grant.holder != no_node && grant.change == GrantChange::released) {
     const std::int64_t holder =
         grant.owner.empty() ? event.holder : holder_of(grant.lock, grant.owner);
-    if (by != holder && by != process_of(grant.holder)) grant.change = GrantChange::expired;
+    // A restarted client removes the stale permit of its former process like any other.
+    const bool is_stale_permit = by != holder && backend_.interpret_permits &&
+                                 !grant.owner.empty() && !was_releasing(record_, holder);
+    if (is_stale_permit || (by != holder && by != process_of(grant.holder))) {
+      grant.change = GrantChange::expired;
+    }
   }
   const bool ends = grant.change == GrantChange::released || grant.change == GrantChange::expired;
   const bool by_hand = change.cause == ChangeCause::command && operator_ != no_node;

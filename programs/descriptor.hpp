@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -28,12 +29,29 @@ class Descriptor {
   int number() const { return number_; }
   int release() { return std::exchange(number_, -1); }
   Descriptor duplicate() const { return Descriptor(::fcntl(number_, F_DUPFD_CLOEXEC, 0)); }
-  void close() {
-    if (number_ >= 0) ::close(release());
-  }
+  /// Waits for any InheritanceGuard, so that no child of another thread keeps the file open.
+  void close();
 
  private:
   int number_ = -1;
+};
+
+/// A new process inherits the descriptors of all threads. While it has them, a socket that a
+/// program of another run closes stays open, so that run would see the end of the connection too
+/// late. A guard must exist from before the clone until the child has closed what it inherited. Its
+/// own thread must not close a Descriptor in that time.
+class InheritanceGuard {
+ public:
+  InheritanceGuard();
+  ~InheritanceGuard();
+  InheritanceGuard(const InheritanceGuard&) = delete;
+  InheritanceGuard& operator=(const InheritanceGuard&) = delete;
+
+  /// The child must call this first, because nothing ends its copy of the guard.
+  static void forget_in_child();
+
+ private:
+  std::lock_guard<std::mutex> lock_;
 };
 
 /// Returns an error whose text is `what`, a colon and strerror(errno).

@@ -45,6 +45,7 @@ class TestRun {
         job_.budget, job_.request.runs, job_.bounds,
         [this](const assess::Findings& so_far) { return should_stop(so_far); }};
     const assess::Findings findings = assess::search(*plan_, options, pool_);
+    note_first_bug(findings);
     const std::vector<assess::Finding> list = to_report(findings);
     FinishedTest finished{coverage_report(*plan_, findings, job_),
                           std::vector<Outcome>(list.size())};
@@ -53,6 +54,7 @@ class TestRun {
     if (!list.empty() && progress_.due()) progress_.show("shrinking and explaining the findings");
     pool_.for_each(list.size(),
                    [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
+    report.first_bug = first_bug_;
     report.wall = Clock::now() - begin_;
     finished.code = interrupt_.flag() ? ExitCode::interrupted : exit_code_of(status_of(report));
     return finished;
@@ -63,7 +65,12 @@ class TestRun {
     return interrupt_.flag() || Clock::now() - begin_ >= job_.budget / 100 * percent;
   }
 
+  void note_first_bug(const assess::Findings& so_far) {
+    if (!first_bug_ && so_far.has_bug()) first_bug_ = Clock::now() - begin_;
+  }
+
   bool should_stop(const assess::Findings& so_far) {
+    note_first_bug(so_far);
     if (progress_.due()) progress_.show(progress_line(so_far));
     return has_used(so_far.list.empty() ? search_percent : search_percent_with_findings);
   }
@@ -128,6 +135,7 @@ class TestRun {
   const TestJob& job_;
   const Clock::time_point begin_ = Clock::now();
   const std::unique_ptr<assess::Plan> plan_;
+  std::optional<Duration> first_bug_;
   InterruptScope interrupt_;
   Progress progress_;
   assess::WorkerPool pool_;

@@ -15,24 +15,34 @@ namespace {
 constexpr Duration shortest_lease = 1500ms;
 /// Commands within this time after a hold belong to its release.
 constexpr Duration release_time = 100ms;
-/// Commands are told apart by this much of their text, without digits.
+constexpr Duration longest_gap_in_request = 1ms;
+/// Commands are distinguished by this much of their text, without digits.
 constexpr std::size_t signature_length = 40;
 
 struct Sent {
   const TraceEntry* entry;
   bool is_request;
+  WorldTime complete;  // A request may take several writes, as in PostgreSQL's extended protocol.
 };
 
 std::vector<Sent> commands_of(const Outcome& outcome, const std::string& client) {
   const std::vector<std::string> servers = node_names(outcome.scenario).servers;
   const Trace& trace = outcome.trace;
   std::vector<Sent> sent;
+  bool awaits_reply = false;
   for (const TraceEntry& entry : trace.entries) {
     if (trace.nodes[entry.node] != client) continue;
+    if (entry.kind == TraceKind::receive) awaits_reply = false;
     const bool is_handshake = entry.text == "SYN" || entry.text == "FIN" || entry.text == "RST";
     const bool is_request = entry.kind == TraceKind::send && !is_handshake &&
                             std::ranges::count(servers, trace.nodes[entry.peer]) > 0;
-    if (is_request || entry.kind == TraceKind::disk) sent.push_back({&entry, is_request});
+    if (is_request && awaits_reply && sent.back().entry->peer == entry.peer &&
+        entry.at - sent.back().complete < longest_gap_in_request) {
+      sent.back().complete = entry.at;
+    } else if (is_request || entry.kind == TraceKind::disk) {
+      sent.push_back({&entry, is_request, entry.at});
+      awaits_reply = is_request;
+    }
   }
   return sent;
 }
@@ -109,6 +119,12 @@ Hold hold_of(const Record& record, const Belief& belief) {
   return {{client, working + 1ns}, belief.from, to};
 }
 
+/// Redis looks for expired keys every 100 ms, so it reports an expiry up to that much too late.
+Duration without_expiry_delay(Duration length) {
+  constexpr Duration period = 100ms;
+  return length < period ? length : length / period * period;
+}
+
 /// A command with its rank. The lower the rank, the likelier a fault after it exposes a bug.
 using Ranked = std::pair<std::size_t, Command>;
 
@@ -124,11 +140,13 @@ void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string
   // Going backwards keeps the successful attempt out of a waiter's many equal ones.
   for (std::size_t i = count_until(hold.to + release_time); i-- > 0;) {
     const bool after_work = i >= released;
-    if (!seen.insert((after_work ? "release " : "") + signature_of(sent[i])).second) continue;
     const std::string& next = i + 1 < sent.size() ? sent[i + 1].entry->text : std::string();
+    const bool is_check = checks_before_writing(sent[i].entry->text, next);
+    const char* role = is_check ? "check " : after_work ? "release " : "";
+    if (!seen.insert(role + signature_of(sent[i])).second) continue;
     const std::size_t distance = i < granted ? granted - 1 - i : after_work ? i - released : 0;
-    ranked.push_back({checks_before_writing(sent[i].entry->text, next) ? 0 : distance + 1,
-                      {{hold.working.client, sent[i].entry->at},
+    ranked.push_back({is_check ? 0 : distance + 1,
+                      {{hold.working.client, sent[i].complete},
                        sent[i].is_request,
                        after_work,
                        checks_owner(sent[i].entry->text, next)}});
@@ -139,9 +157,6 @@ void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string
 
 Profile profile_of(const Outcome& traced) {
   Profile profile{.scenario = traced.scenario, .uses_resource = !traced.record.resource.empty()};
-  const Settings& settings = traced.scenario.lock_settings;
-  const std::string service = settings.contains("service") ? settings.text("service") : "";
-  profile.has_simulated_redis = service == "redis" || service.starts_with("redis:");
   for (const Belief& belief : traced.record.beliefs) {
     profile.holds.push_back(hold_of(traced.record, belief));
   }
@@ -155,7 +170,28 @@ Profile profile_of(const Outcome& traced) {
   }
   sort_stably_by(ranked, &Ranked::first);
   for (Ranked& one : ranked) profile.commands.push_back(std::move(one.second));
+  const Settings& settings = traced.scenario.lock_settings;
+  const std::string service = settings.contains("service") ? settings.text("service") : "";
+  profile.uses_service = std::ranges::any_of(profile.commands, &Command::is_request);
+  profile.has_simulated_redis =
+      profile.uses_service && (service == "redis" || service.starts_with("redis:"));
   return profile;
+}
+
+std::vector<Moment> takeover_commands(const Outcome& traced) {
+  constexpr std::size_t most_commands = 5;
+  const Record& record = traced.record;
+  const auto crashed = std::ranges::find(record.beliefs, BeliefEnd::crashed, &Belief::end);
+  if (record.beliefs.end() - crashed < 2) return {};
+  const Hold next = hold_of(record, *std::next(crashed));
+  std::vector<Moment> moments;
+  for (const Sent& sent : commands_of(traced, next.working.client)) {
+    const bool is_takeover = sent.complete < next.from && next.from - sent.complete < release_time;
+    if (is_takeover) moments.push_back({next.working.client, sent.complete});
+  }
+  std::ranges::reverse(moments);
+  moments.resize(std::min(moments.size(), most_commands));
+  return moments;
 }
 
 std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval) {
@@ -168,8 +204,7 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
     if (event.change == GrantChange::granted || event.change == GrantChange::renewed) {
       started[key] = event.at;
     } else if (event.change == GrantChange::expired && started.contains(key)) {
-      if (event.at > first.to)
-        return std::chrono::round<std::chrono::milliseconds>(event.at - started[key]);
+      if (event.at > first.to) return without_expiry_delay(event.at - started[key]);
     }
   }
   const auto next = std::ranges::find(record.beliefs.begin() + 1, record.beliefs.end(), first.lock,

@@ -39,10 +39,14 @@ struct Profile {
   /// The longest time between two commands of a client that was waiting for the first holder.
   Duration retry_interval{};
   bool uses_resource = false;
-  bool has_simulated_redis = false;
+  bool uses_service = false;
+  bool has_simulated_redis = false;  // and uses it
 };
 
 Profile profile_of(const Outcome& traced);
+
+/// The last commands with which a waiter took over the lock of a crashed holder, latest first.
+std::vector<Moment> takeover_commands(const Outcome& traced);
 
 /// The lease of the first hold in a run whose first holder crashed: from the grant to its expiry in
 /// the service's log, or else to the next hold. Returns nothing if neither shows a lease.

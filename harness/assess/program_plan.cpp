@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <utility>
 
 #include "backends/backend.hpp"
 #include "harness/assess/plan.hpp"
@@ -37,14 +38,18 @@ class ProgramPlan final : public Plan {
       case Stage::first_runs: stage_ = Stage::lease; return runs_without_faults();
       case Stage::lease: stage_ = Stage::faults; return lease_probes();
       case Stage::faults: stage_ = Stage::other_seed; break;
-      case Stage::other_seed:
+      case Stage::other_seed: {
         stage_ = Stage::faults;
         ++repetition_;
-        return runs_without_faults();
+        std::vector<Trial> trials = paused_takeovers(profile_, type_, std::exchange(takeover_, {}));
+        std::ranges::move(runs_without_faults(), std::back_inserter(trials));
+        return trials;
+      }
     }
     std::vector<Trial> trials = single_faults(profile_, type_, repetition_);
     if (repetition_ == 0) {
       for (const Trial& trial : trials) conditions_.push_back(trial.conditions.front());
+      if (type_.lease_is_known) trials.push_back(takeover_probe(profile_, type_));
     } else {
       std::ranges::move(pairs_of_faults(profile_, type_, repetition_), std::back_inserter(trials));
     }
@@ -55,6 +60,8 @@ class ProgramPlan final : public Plan {
     if (probe.scenario.faults.empty()) {
       Profile profile = profile_of(outcome);
       if (!profile.holds.empty()) profile_ = std::move(profile);
+    } else if (stage_ == Stage::other_seed) {
+      takeover_ = takeover_commands(outcome);
     } else if (const auto lease = measured_lease(outcome, profile_.retry_interval);
                lease && !type_.lease_is_known) {
       type_.lease = *lease;
@@ -114,6 +121,7 @@ class ProgramPlan final : public Plan {
   const Backend& backend_;
   LockType type_;
   Profile profile_;
+  std::vector<Moment> takeover_;
   std::vector<Condition> conditions_{contention, simultaneous_starts, client_crash};
   Stage stage_ = Stage::first_runs;
   std::uint64_t repetition_ = 0;

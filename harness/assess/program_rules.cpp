@@ -86,7 +86,7 @@ bool overlap_is_allowed(const Outcome& outcome, const Verdict& overlap, const Tr
     if (!affects_a_holder(fault, record, overlap.breach)) {
       // A late release frees the next holder's lock. That is by design if the lock has no owners,
       // but not if the program checks the owner in a separate command.
-      return is_long && !trial.splits_check_and_act;
+      return is_long && fault.kind != "crash" && !trial.splits_check_and_act;
     }
     const bool delays_holder = allowance == Allowance::lease_expires || fault.kind == "gc-pause";
     return delays_holder && (is_long || hold_was_long);

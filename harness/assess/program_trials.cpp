@@ -19,8 +19,7 @@ constexpr Condition release_race{"release-race", "a release racing with a renewa
 constexpr Condition long_work{"long-work", "work longer than the lease", expires};
 constexpr Condition partition{"partition", "partitions", expires};
 constexpr Condition connection_reset{"connection-reset", "connection resets", expires};
-/// A lock without a lease may be bound to the connection, and then ends with it.
-constexpr Condition session_reset{"connection-reset", "connection resets", loses_grant};
+constexpr Condition reset_ending_grant{"connection-reset", "connection resets", loses_grant};
 constexpr Condition redis_error{"redis-error", "Redis errors", expires};
 constexpr Condition state_loss{"state-loss", "server state loss", loses_grant};
 constexpr Condition server_restart{"server-restart", "server restarts", loses_grant};
@@ -36,9 +35,9 @@ class TrialMaker {
  public:
   TrialMaker(const Profile& profile, const LockType& type, std::uint64_t repetition)
       : profile_(profile),
+        repetition_(repetition),
         lease_(type.lease),
         has_lease_(type.lease_is_known),
-        reset_(has_lease_ || profile.has_simulated_redis ? connection_reset : session_reset),
         hold_(profile.holds.at(repetition % std::min<std::size_t>(profile.holds.size(), 4))),
         work_(hold_.to - hold_.from),
         beyond_lease_(rounded(lease_ * 11 / 10 + std::min(work_, lease_) + 1s)),
@@ -58,7 +57,7 @@ class TrialMaker {
       lists[2].push_back(trial(client_crash, fault_at(after, "crash", restart_time)));
       if (command.is_request) {
         const Moment before{command.sent.client, command.sent.at - 1ns};
-        lists[3].push_back(trial(reset_, fault_at(before, "connection-reset")));
+        lists[3].push_back(trial(reset_at(command), fault_at(before, "connection-reset")));
       }
       if (command.after_work) {
         lists[4].push_back(trial(pause, fault_at(after, "gc-pause", beyond_lease_)));
@@ -79,13 +78,25 @@ class TrialMaker {
     return trials;
   }
 
+  Trial takeover() const {
+    return trial(client_crash, fault_at(hold_.working, "crash", beyond_lease_ + brief()));
+  }
+
+  Trial paused_takeover(const Moment& command) const {
+    Trial made = takeover();
+    made.scenario.faults.push_back(
+        fault_at({command.client, command.at + 1ns}, "gc-pause", brief()));
+    made.reports_risks = false;
+    return made;
+  }
+
   /// All waiters find the dead holder's lock stale at about the same time. Slow links widen the
   /// window between a waiter's check and its takeover.
   std::vector<Trial> pairs_of_faults() const {
     std::vector<Trial> trials;
     const Fault crash = fault_at(hold_.working, "crash", lease_ * 2);
     for (const Duration delay : {Duration(20ms), Duration(200ms)}) {
-      if (nodes_.servers.empty()) break;
+      if (!profile_.uses_service) break;
       Fault slow = fault_at({nodes_.servers.front(), hold_.working.at}, "delay", lease_ * 2);
       slow.amount = std::min(delay, lease_ / 50).count();
       trials.push_back(trial(client_crash, crash));
@@ -95,7 +106,7 @@ class TrialMaker {
       if (!command.is_request || !profile_.has_simulated_redis) continue;
       // A client that repeats a lost command does so after the others have had their turn.
       const Moment before{command.sent.client, command.sent.at - 1ns};
-      trials.push_back(trial(reset_, fault_at(before, "connection-reset")));
+      trials.push_back(trial(reset_at(command), fault_at(before, "connection-reset")));
       const Moment after{command.sent.client, command.sent.at + 1ns};
       trials.back().scenario.faults.push_back(fault_at(after, "gc-pause", brief()));
     }
@@ -113,6 +124,13 @@ class TrialMaker {
     const Duration wanted = std::max<Duration>(rounded(profile_.retry_interval * 5 / 4), 600ms);
     const Duration spare = !has_lease_ ? lease_ / 3 : work_ < lease_ / 2 ? lease_ / 5 : lease_ / 20;
     return std::chrono::floor<std::chrono::milliseconds>(std::min(spare, wanted));
+  }
+
+  /// A lock without a lease may end with its connection. In a lock without owners, a release that
+  /// the client repeats frees the next holder's lock. Both are limits of the design.
+  const Condition& reset_at(const Command& command) const {
+    const bool outlives_connection = has_lease_ || profile_.has_simulated_redis;
+    return outlives_connection && !command.after_work ? connection_reset : reset_ending_grant;
   }
 
   static Fault fault_at(const Moment& moment, std::string kind, Duration lasts = {}) {
@@ -137,7 +155,7 @@ class TrialMaker {
     deploy.amount = Duration(30s).count();
     trials.push_back(trial(sigterm, deploy, work_ + 1s));
     trials.push_back(trial(client_crash, fault_at(holder, "crash", restart_time)));
-    if (!nodes_.servers.empty()) add_faults_of_the_service(trials);
+    if (profile_.uses_service) add_faults_of_the_service(trials);
     if (profile_.uses_resource) {
       // A program's work cannot be lengthened from outside, but its resource can be slow.
       Fault slow = fault_at({nodes_.resources.front(), hold_.from}, "delay", beyond_lease_);
@@ -165,8 +183,11 @@ class TrialMaker {
     trials.push_back(trial(profile_.has_simulated_redis ? state_loss : server_restart,
                            at_servers("crash", downtime)));
     if (profile_.uses_resource) {
-      trials.push_back(
-          trial(release_race, fault_at(hold_.working, "release-race", lease_ * 17 / 20)));
+      // Only after the first release does Redis know the release script, so that it is fast.
+      const Hold& later = profile_.holds.at(std::min(repetition_ + 1, profile_.holds.size() - 1));
+      Fault race = fault_at(later.working, "release-race", lease_ * 17 / 20);
+      if (repetition_ % 2 == 1) race.detail = "slow-reply";
+      trials.push_back(trial(release_race, race));
     }
     Fault cut = at_servers("partition", beyond_lease_);
     cut.targets.insert(cut.targets.begin(), hold_.working.client);
@@ -186,9 +207,9 @@ class TrialMaker {
   }
 
   const Profile& profile_;
+  const std::size_t repetition_;
   const Duration lease_;
   const bool has_lease_;
-  const Condition reset_;
   const Hold hold_;
   const Duration work_;
   const Duration beyond_lease_;  // long enough for the next holder to finish its work
@@ -201,6 +222,22 @@ class TrialMaker {
 std::vector<Trial> single_faults(const Profile& profile, const LockType& type,
                                  std::uint64_t repetition) {
   return TrialMaker(profile, type, repetition).single_faults();
+}
+
+Trial takeover_probe(const Profile& profile, const LockType& type) {
+  Trial probe = TrialMaker(profile, type, 0).takeover();
+  probe.is_probe = true;
+  return probe;
+}
+
+std::vector<Trial> paused_takeovers(const Profile& profile, const LockType& type,
+                                    const std::vector<Moment>& commands) {
+  std::vector<Trial> trials;
+  trials.reserve(commands.size());
+  for (const Moment& command : commands) {
+    trials.push_back(TrialMaker(profile, type, 0).paused_takeover(command));
+  }
+  return trials;
 }
 
 std::vector<Trial> pairs_of_faults(const Profile& profile, const LockType& type,

@@ -13,7 +13,15 @@ namespace lockstep::assess {
 std::vector<Trial> single_faults(const Profile& profile, const LockType& type,
                                  std::uint64_t repetition);
 
-/// Returns trials in which the holder crashes, and a waiter is paused while it takes over.
+/// Returns a probe in which the holder stays dead until a waiter has taken over.
+Trial takeover_probe(const Profile& profile, const LockType& type);
+
+/// Returns the probe's run with the waiter paused after each of these commands, so that a second
+/// waiter finds the same stale lock.
+std::vector<Trial> paused_takeovers(const Profile& profile, const LockType& type,
+                                    const std::vector<Moment>& commands);
+
+/// Returns crashes with slow links, and connection resets with pauses.
 std::vector<Trial> pairs_of_faults(const Profile& profile, const LockType& type,
                                    std::uint64_t repetition);
 

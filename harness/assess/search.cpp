@@ -14,6 +14,9 @@ constexpr std::uint64_t program_runs_per_second = 3;
 constexpr std::uint64_t model_runs_per_second = 150;
 constexpr std::uint64_t model_events_per_second = 300'000;
 
+/// A program's runs are slow, so the search for a second bug does not delay the answer for long.
+constexpr std::size_t program_runs_after_bug = 10;
+
 /// A plan needs these to try every condition once. Only the clock can cut them short.
 constexpr std::uint64_t required_program_rounds = 3;
 constexpr std::uint64_t required_model_rounds = 2;
@@ -42,19 +45,19 @@ class Round {
   std::size_t size() const { return trials_.size(); }
 
   void run(std::size_t index) {
-    if (is_stopped()) return;
+    if (!should_run(index)) return;
     const Trial& trial = trials_[index];
     Outcome outcome = trial.is_probe ? probe(trial) : run_trial(trial.scenario, options_.bounds);
     Finished finished{result_of(outcome, trial, type_)};
     if (trial.is_probe) finished.probe = std::move(outcome);
     const std::lock_guard lock(mutex_);
     finished_[index] = std::move(finished);
-    for (; added_ < size() && finished_[added_]; ++added_) add(added_);
+    for (; added_ < limit_ && finished_[added_]; ++added_) add(added_);
   }
 
   /// After a stop, some results wait behind a trial that never ran.
   void add_remaining() {
-    for (; added_ < size(); ++added_) {
+    for (; added_ < limit_; ++added_) {
       if (finished_[added_]) add(added_);
     }
   }
@@ -65,12 +68,13 @@ class Round {
     std::optional<Outcome> probe{};
   };
 
-  bool is_stopped() {
+  bool should_run(std::size_t index) {
     const std::lock_guard lock(mutex_);
+    if (index >= limit_) return false;
     if (!findings_.was_stopped && options_.should_stop) {
       findings_.was_stopped = options_.should_stop(findings_);
     }
-    return findings_.was_stopped;
+    return !findings_.was_stopped;
   }
 
   Outcome probe(const Trial& trial) const {
@@ -84,6 +88,9 @@ class Round {
     findings_.add(trials_[index], finished.result);
     if (finished.probe) plan_.learn(trials_[index], *finished.probe);
     finished_[index].reset();
+    if (type_.is_program && findings_.has_bug()) {
+      limit_ = std::min(limit_, index + 1 + program_runs_after_bug);
+    }
   }
 
   Plan& plan_;
@@ -95,14 +102,17 @@ class Round {
   std::mutex mutex_;
   std::vector<std::optional<Finished>> finished_;
   std::size_t added_ = 0;
+  std::size_t limit_ = trials_.size();  // Later trials do not count, even if they have run.
 };
 
 }  // namespace
 
 Outcome run_trial(const Scenario& scenario, const Bounds& bounds) {
+  // All trials of a program share a few seeds, so run_by_origin() might run each of them twice.
+  if (!needs_plug_in(scenario)) return run(scenario, {.event_limit = bounds.events});
   Outcome outcome = run_by_origin(scenario, bounds);
   // A plugin runs in a child process, which returns no record. Only a failure needs one.
-  if (!needs_plug_in(scenario) || first_violation_of(outcome) == nullptr) return outcome;
+  if (first_violation_of(outcome) == nullptr) return outcome;
   return watched_run(scenario, {}, bounds);
 }
 

@@ -272,6 +272,7 @@ bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
 }  // namespace
 
 void run_supervisor(SupervisorConfig config) {
+  InheritanceGuard::forget_in_child();
   ::setsid();  // Only Lockstep must receive a terminal's Ctrl-C.
   sigset_t all;
   ::sigfillset(&all);
@@ -282,6 +283,7 @@ void run_supervisor(SupervisorConfig config) {
   const int channel = config.channel;
   if (channel > 3) ::close_range(3, static_cast<unsigned>(channel) - 1, 0);
   ::close_range(static_cast<unsigned>(channel) + 1, ~0u, 0);
+  (void)::send(channel, "!", 1, MSG_NOSIGNAL);  // Lockstep's InheritanceGuard may end now.
   const int null_device = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   for (int standard = 0; standard < 3; ++standard) ::dup2(null_device, standard);
   if (config.user) {  // Map the user and group to themselves.

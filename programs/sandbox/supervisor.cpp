@@ -1,6 +1,7 @@
 #include "programs/sandbox/supervisor.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -100,6 +101,19 @@ Result<std::string> serialize_exec_args(const Program& program) {
   return text;
 }
 
+namespace {
+
+/// The supervisor sends one byte when it has closed the inherited descriptors, unless it dies.
+void wait_until_descriptors_are_closed(int channel, int pidfd) {
+  pollfd either[2] = {{channel, POLLIN, 0}, {pidfd, POLLIN, 0}};
+  while (::poll(either, 2, -1) < 0 && errno == EINTR) {
+  }
+  char byte = 0;
+  (void)::recv(channel, &byte, 1, MSG_DONTWAIT);
+}
+
+}  // namespace
+
 Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared) {
   if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
   raise_descriptor_limit();
@@ -133,10 +147,12 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
       supervisor->missing_feature_ = supervisor->why_no_disk_;
     }
     int pidfd = -1;
+    const InheritanceGuard guard;
     const long made =
         ::syscall(SYS_clone, flags | CLONE_PIDFD | SIGCHLD, nullptr, &pidfd, nullptr, nullptr);
     if (made == 0) run_supervisor(config);
     if (made < 0) continue;
+    wait_until_descriptors_are_closed(channel[0], pidfd);
     supervisor->pid_ = static_cast<int>(made);
     supervisor->pidfd_ = Descriptor(pidfd);
     break;

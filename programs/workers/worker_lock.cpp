@@ -24,6 +24,7 @@ Duration liveness_bound(const Settings& settings) {
 }  // namespace
 
 void add_worker_lock() {
+  if (find_backend(worker_lock) != nullptr) return;
   Backend lock;
   lock.name = worker_lock;
   lock.summary = "a program of this machine, with the lock library that it has";

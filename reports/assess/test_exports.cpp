@@ -57,7 +57,9 @@ std::string test_json(const TestReport& report) {
   json.field("warnings", report.warnings).key("lease_ms");
   report.lease ? json.value(*report.lease / 1ms) : json.null();
   json.field("first_seed", report.seed).field("runs", report.runs);
-  json.field("cut_short", report.was_cut_short).field("wall_ms", report.wall / 1ms).end();
+  json.field("cut_short", report.was_cut_short).key("first_bug_ms");
+  report.first_bug ? json.value(*report.first_bug / 1ms) : json.null();
+  json.field("wall_ms", report.wall / 1ms).end();
   return json.text() + "\n";
 }
 

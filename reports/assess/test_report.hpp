@@ -40,7 +40,8 @@ struct TestReport {
   std::optional<Duration> lease{};
   std::uint64_t seed = 0;  // the first
   std::uint64_t runs = 0;
-  bool was_cut_short = false;  // the budget or an interrupt ended the search
+  bool was_cut_short = false;           // the budget or an interrupt ended the search
+  std::optional<Duration> first_bug{};  // the real time until a run showed a bug
   Duration wall{};
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -352,6 +353,34 @@ bool explain_missing_expiry(Reason& reason, const std::vector<Call>& calls, cons
   return true;
 }
 
+/// Two clients found no row with the same query, and both then inserted one. Returns a clause that
+/// says so, or an empty string.
+std::string show_double_insert(Reason& reason, const std::vector<Call>& calls) {
+  struct Insert {
+    const Call* query;
+    const Call* write;
+  };
+  std::map<std::string, const Call*> previous;  // by client
+  std::vector<Insert> inserts;
+  for (const Call& call : calls) {
+    const Call* query = std::exchange(previous[call.client], &call);
+    if (call.verb() != "INSERT" || call.is_error() || call.reply == "INSERT 0 0") continue;
+    if (query == nullptr || !query->is_read() || !query->is_negative()) continue;
+    for (const Insert& other : inserts) {
+      const bool is_race = other.query->request == query->request && query < other.write &&
+                           other.write->request == call.request;
+      if (!is_race) continue;
+      for (const Call* one : {other.query, query, other.write}) show(reason, one);
+      show(reason, &call, Importance::essential, "second row");
+      const std::string table = call.words.size() > 2 ? call.words[2] : "a table";
+      return fmt::format("{} and {} both found no row in {}, and both inserted one",
+                         other.write->client, call.client, table);
+    }
+    inserts.push_back({query, &call});
+  }
+  return {};
+}
+
 Reason stuck_programs(const Outcome& outcome, const Verdict& verdict, Reason reason) {
   const Record& record = outcome.record;
   const std::vector<Call> calls = calls_in(outcome);
@@ -359,9 +388,10 @@ Reason stuck_programs(const Outcome& outcome, const Verdict& verdict, Reason rea
   const Calls waiting = calls_where(calls, [&](const Call& call) { return call.at >= since; });
   const bool is_explained =
       explain_lasting_error(reason, waiting) || explain_missing_expiry(reason, calls, waiting);
+  const std::string double_insert = is_explained ? "" : show_double_insert(reason, calls);
   if (!is_explained) {
     show_command(reason, record, calls, decisive_event(record, reason));
-    show_last(reason, waiting, 3, Importance::important);
+    show_last(reason, waiting, double_insert.empty() ? 3 : 1, Importance::important);
   }
   const RepeatedLine line = repeated_line(outcome, since);
   if (line.count == 0) return reason;
@@ -382,6 +412,10 @@ Reason stuck_programs(const Outcome& outcome, const Verdict& verdict, Reason rea
   reason.fix =
       "Find the state that causes this error, and make the code that creates it atomic. "
       "Give the lock an expiry, so that clients can recover.";
+  if (!double_insert.empty()) {
+    reason.clause = fmt::format("{}; after that, {}", double_insert, reason.clause);
+    reason.fix = "Insert the row atomically, with a unique key and ON CONFLICT DO NOTHING.";
+  }
   return reason;
 }
 

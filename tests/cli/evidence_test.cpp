@@ -89,7 +89,7 @@ class ProgramEvidence : public ScratchFolder {
  protected:
   void SetUp() override {
     LOCKSTEP_NEEDS_PROGRAMS();
-    if (find_backend(worker_lock) == nullptr) add_worker_lock();
+    add_worker_lock();
   }
 };
 

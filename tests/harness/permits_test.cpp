@@ -38,6 +38,19 @@ TEST(PermitsInRecord, AreTheirHoldersAgainAfterARestart) {
   EXPECT_LT(unknown * 5, restored);
 }
 
+TEST(PermitsInRecord, ExpireWhenARestartedClientRemovesItsStalePermit) {
+  Scenario scenario = aimed_scenario(*find_backend("sem-zset-lua"), *find_fault_class("C"),
+                                     ResourcePolicy::none, 1);
+  scenario.clients = 1;
+  Fault crash{.kind = "crash", .targets = {"self"}, .lasts = 100ms};
+  crash.when.step = "granted";
+  scenario.faults = {crash};
+  const Outcome outcome = run(scenario);
+  EXPECT_EQ(std::ranges::count(outcome.record.service, GrantChange::expired, &ServiceEvent::change),
+            1);
+  EXPECT_EQ(std::ranges::count(outcome.verdicts, Status::violated, &Verdict::status), 0);
+}
+
 TEST(PermitsInRecord, HaveAGrantForEachBelief) {
   for (const char* lock : {"sem-counter-lua", "sem-zset-lua", "sem-permit-expirable"}) {
     const Outcome outcome = run_of(lock, "0", 3);

@@ -1,5 +1,4 @@
 // `lockstep test` on real programs. Each buggy worker differs from a correct one in a few lines.
-#include "backends/backend.hpp"
 #include "programs/workers/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -45,15 +44,20 @@ class TestOfProgram : public ScratchFolder {
   void SetUp() override {
     LOCKSTEP_NEEDS_PROGRAMS();
     if (!std::filesystem::exists("/usr/bin/python3")) GTEST_SKIP() << "needs Debian's python3";
-    if (find_backend(worker_lock) == nullptr) add_worker_lock();
+    add_worker_lock();
   }
 
-  static nlohmann::json test(const std::string& command) {
-    return run_json({"test", command, "--budget", "1h", "--runs", "1"});
+  /// Every single fault is tried once, however few `runs` are asked for.
+  static nlohmann::json test(const std::string& command, const std::string& runs = "1") {
+    return run_json({"test", command, "--budget", "1h", "--runs", runs});
   }
 
-  nlohmann::json test_worker(const std::string& changes) const {
-    return test("/usr/bin/python3 -S " + file("worker.py", prelude + changes + main_loop));
+  nlohmann::json test_worker(const std::string& changes, const std::string& runs = "1") const {
+    return test("/usr/bin/python3 -S " + file("worker.py", prelude + changes + main_loop), runs);
+  }
+
+  static std::vector<std::string> causes_of(const nlohmann::json& result) {
+    return field_of_each(result.at("findings"), "cause");
   }
 
   static void expect_bug(const nlohmann::json& result, const std::string& id) {
@@ -100,6 +104,99 @@ def release(): call("INCR", "job")
 )");
   expect_bug(result, "program-error");
   EXPECT_THAT(result.at("findings").dump(), HasSubstr("not an integer"));
+}
+
+TEST_F(TestOfProgram, AScriptThatIsNeverLoadedAgainIsABug) {
+  const nlohmann::json result = test_worker(R"(
+sha = call("SCRIPT", "LOAD", 'return redis.call("set", "job", ARGV[1], "NX", "PX", 4000)')
+def acquire():
+    print('{"wants": "job"}', flush=True)
+    try: return call("EVALSHA", sha, "0", token)
+    except RuntimeError: return None
+)");
+  expect_bug(result, "deadlock");
+  EXPECT_THAT(causes_of(result), Contains(HasSubstr("NOSCRIPT")));
+}
+
+TEST_F(TestOfProgram, ALockFileThatIsDeletedAfterUseIsABug) {
+  const nlohmann::json result = test_worker(R"(
+import fcntl
+def acquire():
+    global held
+    held = os.open("/dev/shm/shared/job.lock", os.O_CREAT | os.O_RDWR)
+    try: return not fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError: os.close(held)
+def release():
+    os.close(held)
+    try: os.unlink("/dev/shm/shared/job.lock")
+    except OSError: pass
+)");
+  expect_bug(result, "two-holders");
+  EXPECT_THAT(causes_of(result), Contains(HasSubstr("deleted job.lock")));
+}
+
+TEST_F(TestOfProgram, TwoWaitersThatRemoveTheSameStaleLockAreABug) {
+  const std::string changes = R"(
+path = "/dev/shm/shared/job.lock"
+def acquire():
+    try: return not os.mkdir(path)
+    except OSError: pass
+    try:
+        if time.time() - os.stat(path).st_mtime < 4: return False
+        os.rmdir(path)
+    except OSError: pass
+    return acquire()
+def release():
+    try: os.rmdir(path)
+    except OSError: pass
+)";
+  expect_bug(test_worker(changes, "40"), "two-holders");
+}
+
+TEST_F(TestOfProgram, ARowThatTwoClientsInsertIsFoundAlthoughTheyRetryRarely) {
+  // A database whose lock is unusable once its table has two rows.
+  const std::string database = file("db.py", R"py(#!/usr/bin/python3 -S
+import select, socket
+listener = socket.create_server(("", 5432))
+peers, rows, owner = [], 0, None
+while True:
+    for peer in select.select([listener] + peers, [], [])[0]:
+        if peer is listener:
+            peers.append(listener.accept()[0])
+            continue
+        try: verb = peer.recv(99).split(b" ")[0]
+        except OSError: verb = b""
+        reply = b"UPDATE 0"
+        if verb == b"SELECT": reply = b"SELECT %d" % rows
+        elif verb == b"INSERT": rows, reply = rows + 1, b"INSERT 0 1"
+        elif verb == b"UPDATE" and owner is None and rows == 1: owner, reply = peer, b"UPDATE 1"
+        elif verb != b"UPDATE" and owner is peer: owner = None
+        if verb: peer.send(reply)
+        else: peers.remove(peer)
+)py");
+  std::filesystem::permissions(database, std::filesystem::perms::owner_all);
+  const std::string worker = file("worker.py", R"py(
+import os, socket, time
+time.sleep(1 if socket.gethostname() == "client-1" else 3)
+db = socket.create_connection(("db", 5432))
+def sql(text):
+    db.send(text)
+    return db.recv(99)
+while True:
+    print('{"wants": "job"}', flush=True)
+    if sql(b"SELECT * FROM locks") == b"SELECT 0": sql(b"INSERT INTO locks VALUES (0)")
+    if sql(b"UPDATE locks SET taken = 1") == b"UPDATE 1": break
+    print('{"failed": "job"} already locked', flush=True)
+    time.sleep(2)
+print('{"holds": "job"}', flush=True)
+time.sleep(5)
+print('{"releases": "job"}', flush=True)
+sql(b"COMMIT")
+)py");
+  const nlohmann::json result = run_json({"test", "/usr/bin/python3 -S " + worker, "--service",
+                                          database, "--budget", "1h", "--runs", "1"});
+  expect_bug(result, "deadlock");
+  EXPECT_THAT(causes_of(result), Contains(HasSubstr("both found no row in locks")));
 }
 
 TEST_F(TestOfProgram, AProgramThatReportsNoHoldIsUnknownAndSaysWhatToPrint) {

@@ -1,0 +1,92 @@
+// `lockstep test` on the catalog: no correct lock is a bug, and the buggy variants are.
+#include <set>
+
+#include "backends/backend.hpp"
+#include "tests/cli/output_text.hpp"
+#include "tests/support/sample.hpp"
+
+namespace lockstep {
+namespace {
+
+/// Model-labelled from each lock's description. All other locks of the catalog count as buggy.
+const std::set<std::string_view> correct_locks{"redis-setpx",
+                                               "redis-setpx-lease",
+                                               "redis-watchdog",
+                                               "redis-watchdog-notify",
+                                               "redis-watchdog-lease",
+                                               "redis-fence-atomic",
+                                               "redis-failover",
+                                               "redis-wait",
+                                               "redis-blpop",
+                                               "redis-fair",
+                                               "redis-reentrant",
+                                               "redis-fenced",
+                                               "redis-local-first",
+                                               "sem-zset-lua",
+                                               "redlock",
+                                               "redlock-delayed-restart",
+                                               "redlock-extend",
+                                               "k8s-lease",
+                                               "dynamodb-lock",
+                                               "azure-blob-lease",
+                                               "pg-session",
+                                               "pg-session-same-conn",
+                                               "pg-xact",
+                                               "pg-for-update",
+                                               "row-ttl-dbtime",
+                                               "mysql-getlock",
+                                               "mssql-applock",
+                                               "zk-ephemeral-owned",
+                                               "zk-seq",
+                                               "zk-seq-suspend",
+                                               "zk-seq-herd",
+                                               "zk-rw",
+                                               "zk-reentrant",
+                                               "zk-leader-latch",
+                                               "zk-leader-selector",
+                                               "sem-zk-v2",
+                                               "kazoo-semaphore",
+                                               "etcd-mutex",
+                                               "etcd-election",
+                                               "etcd-mutex-guarded",
+                                               "etcd-session-done",
+                                               "sem-etcd-kth",
+                                               "k8s-lease-etcd",
+                                               "raft-lock",
+                                               "consul-lock",
+                                               "consul-api-lock",
+                                               "chubby"};
+
+/// Buggy variants that `lockstep test` reports as a risk. docs/guide/is-my-lock-safe.md says why.
+const std::set<std::string_view> missed_locks{};
+
+void expect_right_status(const std::string& lock) {
+  const bool is_bug = !correct_locks.contains(lock) && !missed_locks.contains(lock);
+  const std::uint64_t runs = is_bug ? 9000 : tests::sample_of(400, 9000);
+  const nlohmann::json result =
+      run_json({"test", lock, "--budget", "1h", "--runs", std::to_string(runs)});
+  if (is_bug) {
+    EXPECT_EQ(result.at("status"), "bug") << lock;
+  } else {
+    EXPECT_THAT(result.at("status"), testing::AnyOf("risk", "pass")) << result.dump(2);
+  }
+}
+
+constexpr std::size_t shards = 14;
+
+class TestOfCatalog : public testing::TestWithParam<std::size_t> {};
+
+/// The usual tests take one lock of each shard, and the long tests take all.
+TEST_P(TestOfCatalog, ReportsABugOnlyForABuggyVariant) {
+  const auto& locks = all_backends();
+  const std::size_t step = tests::sample_of(locks.size(), shards);
+  const std::size_t first = tests::sample_of(GetParam() * locks.size() / shards, GetParam());
+  for (std::size_t i = first; i < locks.size(); i += step) {
+    expect_right_status(std::string(locks[i].name));
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, TestOfCatalog, testing::Range<std::size_t>(0, shards));
+
+}  // namespace
+}  // namespace lockstep
