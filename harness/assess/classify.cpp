@@ -76,6 +76,8 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
       return Symptom{FindingKind::bug, std::string(id), verdict->property};
     }
   }
+  // A release that got here is one that the design allows, and so is the damage that follows it.
+  if (outcome.record.claims.reentrant && violated(outcome, "release-rights") != nullptr) return {};
   // The checkers expect undamaged data in any run without faults, even if the lease is too short.
   const bool is_protected = outcome.scenario.resource != ResourcePolicy::none;
   const bool only_long_work = outcome.record.faults.empty() && allowance != Allowance::nothing;

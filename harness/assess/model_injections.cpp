@@ -96,6 +96,10 @@ std::vector<Injection> injections_for(const Backend& backend) {
     if (code == "Rf" || code == "Fo") {
       condition.allowance = std::max(condition.allowance, if_disconnected);
     }
+    // A session may expire while its client looks for the new leader.
+    if (backend.claims.held_by_session && (code == "Rf" || code == "Rn" || code == "Fo")) {
+      condition.allowance = std::max(condition.allowance, expires);
+    }
     all.push_back({condition, fault_class.aim});
   }
   all.push_back({{"pause", "faults between commands", expires}, aim::between_commands});

@@ -65,7 +65,13 @@ class ModelPlan final : public Plan {
 
   void learn(const Trial&, const Outcome& outcome) override {
     const auto ends = std::ranges::count(outcome.record.beliefs, BeliefEnd::deadline, &Belief::end);
-    type_.has_deadline = type_.has_deadline || (ends > 0 && backend_.claims.checks_lease);
+    // A timer may end a session's hold, but it does not fire while its process is paused.
+    const bool overlaps = std::ranges::any_of(outcome.verdicts, [](const Verdict& verdict) {
+      return verdict.property == "belief-exclusion" && verdict.status == Status::violated;
+    });
+    stops_late_ = stops_late_ || (overlaps && backend_.claims.held_by_session);
+    const bool has_deadline = type_.has_deadline || (ends > 0 && backend_.claims.checks_lease);
+    type_.has_deadline = has_deadline && !stops_late_;
   }
 
   LockType type() const override { return type_; }
@@ -134,7 +140,9 @@ class ModelPlan final : public Plan {
   }
 
   /// Two faults that destroy state may exceed what a replicated service promises to survive.
+  /// Two drifts add up to more than a lock allows for.
   static bool can_combine(const Injection& a, const Injection& b) {
+    if (a.condition.id == "clock-drift" && b.condition.id == "clock-drift") return false;
     return std::ranges::none_of(std::array{a.condition, b.condition}, [](const Condition& one) {
       return one.allowance == Allowance::grant_is_lost || one.id == "state-loss";
     });
@@ -175,6 +183,7 @@ class ModelPlan final : public Plan {
   LockType type_;
   std::uint64_t seed_;
   std::uint64_t round_ = 0;
+  bool stops_late_ = false;
 };
 
 }  // namespace
