@@ -1,5 +1,7 @@
 #include "programs/workers/worker_lock.hpp"
 
+#include <algorithm>
+
 #include <memory>
 
 #include "backends/additions.hpp"
@@ -24,7 +26,8 @@ Duration liveness_bound(const Settings& settings) {
 }  // namespace
 
 void add_worker_lock() {
-  if (find_backend(worker_lock) != nullptr) return;
+  // find_backend() would close the table, to which plugins have yet to add their locks.
+  if (std::ranges::count(unlisted_backends(), worker_lock, &Backend::name) > 0) return;
   Backend lock;
   lock.name = worker_lock;
   lock.summary = "a program of this machine, with the lock library that it has";

@@ -6,6 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "checker/properties/ledger.hpp"
+#include "harness/injection/aim.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
 
@@ -42,7 +43,7 @@ TEST(PermitsInRecord, ExpireWhenARestartedClientRemovesItsStalePermit) {
   Scenario scenario = aimed_scenario(*find_backend("sem-zset-lua"), *find_fault_class("C"),
                                      ResourcePolicy::none, 1);
   scenario.clients = 1;
-  Fault crash{.kind = "crash", .targets = {"self"}, .lasts = 100ms};
+  Fault crash = aim::fault_of("crash", {"self"}, 100ms);
   crash.when.step = "granted";
   scenario.faults = {crash};
   const Outcome outcome = run(scenario);

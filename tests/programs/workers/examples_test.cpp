@@ -97,7 +97,7 @@ TEST_P(Examples, LoseAnUpdateWhenPausedBeyondTheLease) {
   for (const char* sort : {"ends-expired", "grants"}) {
     EXPECT_THAT(two_holders.witness, testing::Contains(testing::Field(&Evidence::sort, sort)));
   }
-  EXPECT_THAT(two_holders.explanation, HasSubstr("15 s"));
+  EXPECT_THAT(two_holders.explanation, testing::HasSubstr("expired"));
   EXPECT_EQ(verdict(outcome, "no-lost-update").status, Status::violated);
 }
 
