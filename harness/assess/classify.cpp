@@ -97,6 +97,10 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
 std::optional<Symptom> bug_of_program(const Outcome& outcome, const Trial& trial,
                                       const LockType& type) {
   const Allowance allowance = most_lenient(trial).allowance;
+  // The program checks the owner before it releases, so it means to spare other clients' locks.
+  if (trial.splits_check_and_act && violated(outcome, "release-rights") != nullptr) {
+    return Symptom{FindingKind::bug, "foreign-release", "release-rights"};
+  }
   const Verdict* overlap = violated(outcome, "belief-exclusion");
   if (overlap != nullptr && !overlap_is_allowed(outcome, *overlap, trial, allowance, type)) {
     return Symptom{FindingKind::bug, "two-holders", overlap->property};

@@ -211,11 +211,8 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
                                       &Belief::lock);
   if (next == record.beliefs.end()) return {};
   if (next->from - first.from < std::max(shortest_lease, retry_interval * 5 / 4)) return {};
-  // The crashed client restarts when the probe ends, so its own next hold says nothing.
-  const auto client_of = [&](const Belief& belief) {
-    return record.processes.at(static_cast<std::size_t>(belief.process));
-  };
-  if (client_of(*next) == client_of(first)) return {};
+  // A single client restarts only when the probe ends, so its next hold says nothing.
+  if (outcome.scenario.clients == 1) return {};
   return std::chrono::floor<std::chrono::milliseconds>(next->from - first.from);
 }
 

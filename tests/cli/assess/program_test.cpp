@@ -31,6 +31,7 @@ turns = 4
 
 constexpr const char* main_loop = R"(
 for _ in range(turns):
+    print('{"wants": "job"}', flush=True)
     while not acquire(): time.sleep(0.25)
     print('{"holds": "job"}', flush=True)
     time.sleep(0.5)
@@ -95,7 +96,7 @@ TEST_F(TestOfProgram, AReleaseInTwoCommandsIsABug) {
 def release():
     if call("GET", "job") == token: call("DEL", "job")
 )"),
-             "two-holders");
+             "foreign-release");
 }
 
 TEST_F(TestOfProgram, AnErrorWithoutFaultsIsABugWithItsText) {
@@ -110,7 +111,6 @@ TEST_F(TestOfProgram, AScriptThatIsNeverLoadedAgainIsABug) {
   const nlohmann::json result = test_worker(R"(
 sha = call("SCRIPT", "LOAD", 'return redis.call("set", "job", ARGV[1], "NX", "PX", 4000)')
 def acquire():
-    print('{"wants": "job"}', flush=True)
     try: return call("EVALSHA", sha, "0", token)
     except RuntimeError: return None
 )");
@@ -202,7 +202,7 @@ sql(b"COMMIT")
 TEST_F(TestOfProgram, AProgramThatReportsNoHoldIsUnknownAndSaysWhatToPrint) {
   const nlohmann::json result = test(file("worker.sh", "sleep 1\n"));
   EXPECT_EQ(result.at("status"), "unknown");
-  EXPECT_THAT(result.at("remedy").get<std::string>(), HasSubstr("\"holds\""));
+  EXPECT_THAT(result.at("remedy").get<std::string>(), HasSubstr("lines to print"));
 }
 
 }  // namespace
