@@ -82,12 +82,14 @@ class TrialMaker {
     return trial(client_crash, fault_at(hold_.working, "crash", beyond_lease_ + brief()));
   }
 
-  Trial paused_takeover(const Moment& command) const {
-    Trial made = takeover();
-    made.scenario.faults.push_back(
-        fault_at({command.client, command.at + 1ns}, "gc-pause", brief()));
-    made.reports_risks = false;
-    return made;
+  /// The pause must end while the second waiter works, and that one may try at once or much later.
+  void add_paused_takeovers(const Moment& command, std::vector<Trial>& trials) const {
+    for (const Duration length : {std::min(work_ / 2, brief() / 2), brief()}) {
+      trials.push_back(takeover());
+      trials.back().scenario.faults.push_back(
+          fault_at({command.client, command.at + 1ns}, "gc-pause", length));
+      trials.back().reports_risks = false;
+    }
   }
 
   /// All waiters find the dead holder's lock stale at about the same time. Slow links widen the
@@ -233,10 +235,8 @@ Trial takeover_probe(const Profile& profile, const LockType& type) {
 std::vector<Trial> paused_takeovers(const Profile& profile, const LockType& type,
                                     const std::vector<Moment>& commands) {
   std::vector<Trial> trials;
-  trials.reserve(commands.size());
-  for (const Moment& command : commands) {
-    trials.push_back(TrialMaker(profile, type, 0).paused_takeover(command));
-  }
+  const TrialMaker maker(profile, type, 0);
+  for (const Moment& command : commands) maker.add_paused_takeovers(command, trials);
   return trials;
 }
 
