@@ -322,7 +322,9 @@ void WorkerCluster::collect_problems(const Record& record) {
   }
   const bool nothing_happened = record.beliefs.empty() && record.resource.empty();
   problems_.errors = failures_.errors(record, now(), nothing_happened);
-  if (nothing_happened) {
+  // Clients that ask for a lock and never get it have shown something: the lock is stuck.
+  const bool is_stuck = kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter();
+  if (nothing_happened && !is_stuck) {
     problems_.distrust =
         "no worker said that it holds a lock, and none used the resource: docs/workers.md has the "
         "lines to print";
