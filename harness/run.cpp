@@ -362,7 +362,10 @@ class Run {
     if (guests_ && !guests_->undecided().empty()) {
       return unknown(claimed, "nothing can be said of this run");
     }
-    if (guests_ && outcome_.record.beliefs.empty() && outcome_.record.resource.empty()) {
+    // A lock can be stuck before its first hold, if a client crashes while it acquires it.
+    const bool is_stuck = verdict.status == Status::violated && !distrusted_;
+    if (guests_ && outcome_.record.beliefs.empty() && outcome_.record.resource.empty() &&
+        !is_stuck) {
       return not_tested(claimed, "no program reported a lock or used the resource");
     }
     // A dead server explains why nobody gets the lock, but not why two clients do.

@@ -59,7 +59,7 @@ std::string brief_demo(const Act& unfenced, const Act& fenced, const reports::Te
   const Outcome& after = fenced.timed.outcome;
   reports::TextOptions one_line = text;
   one_line.detail = reports::Detail::headline;
-  const std::string first_line = reports::tell(before, one_line);
+  std::string first_line = reports::tell(before, one_line);
   std::optional<reports::Diagnosis> diagnosis = reports::diagnose(before);
   if (!diagnosis) return first_line;
   diagnosis->fix.command.clear();  // the second run shows the fix

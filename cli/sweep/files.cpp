@@ -94,7 +94,8 @@ void diagnose_failure(reports::CampaignFailure& failure, const Outcome& outcome,
 void add_damaging_run(const FinishedSweep& sweep, reports::CampaignPage& page,
                       std::vector<OutputFile>& files) {
   const std::optional<ChosenRun> chosen = first_damaging_run(sweep.result);
-  const Scenario* scenario = chosen ? kept_scenario(sweep.result, chosen->seed) : nullptr;
+  if (!chosen) return;
+  const Scenario* scenario = kept_scenario(sweep.result, chosen->seed);
   if (scenario == nullptr) return;
   const std::string name = "failure.damage";
   reports::CampaignFailure failure{.property = chosen->property,

@@ -22,14 +22,14 @@ std::string open_because(const FinishedSweep& sweep) {
 
 void add_broken_runs(const SweepResult& result, reports::CheckSuite& suite) {
   if (result.failures > 0) suite.cases.push_back({"no bug ends a run", result.first_failure});
-  if (result.given_up > 0) {
+  if (result.first_given_up_seed) {
     suite.cases.push_back(
         {.name = "every run can be checked",
          .undecided = true,
          .remark = fmt::format("seed {}: {}", *result.first_given_up_seed, result.first_given_up),
          .is_error = true});
   }
-  if (result.diverged == 0) return;
+  if (!result.first_diverged_seed) return;
   reports::CheckCase diverged{"a run can be repeated"};
   diverged.failure = fmt::format("two runs of seed {} differ", *result.first_diverged_seed);
   diverged.detail = result.first_divergence;

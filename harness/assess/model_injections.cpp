@@ -49,6 +49,18 @@ void drift_during_hold(Scenario& scenario, const Backend& backend, Random& rando
   aim::drift_clocks_during_hold(scenario);
 }
 
+/// A service that times its leases by the wall clock keeps the crashed holder's lock for an hour.
+void server_jumps_back_as_holder_crashes(Scenario& scenario, const Backend& backend,
+                                         Random& random) {
+  Fault crash = aim::fault_of("crash", {"self"});
+  aim::at_hold(crash, random);
+  Fault jump = aim::fault_of("clock-jump", {});
+  jump.amount = -Duration(1h).count();
+  jump.when = crash.when;
+  scenario.faults.push_back(std::move(crash));
+  aim::strike(scenario, jump, aim::choose_prey(scenario, backend, random));
+}
+
 void reset_connection(Scenario& scenario, const Backend& backend, Random& random) {
   Fault reset = aim::fault_of("connection-reset", {"self"});
   aim::at_any_step(reset, backend, random);
@@ -96,6 +108,8 @@ std::vector<Injection> injections_for(const Backend& backend) {
     if (code == "Rf" || code == "Fo") {
       condition.allowance = std::max(condition.allowance, if_disconnected);
     }
+    // TCP sends lost packets again, so they are no reason to give up a connection.
+    if (code == "X" && backend.claims.held_by_connection) condition.allowance = Allowance::nothing;
     // A session may expire while its client looks for the new leader.
     if (backend.claims.held_by_session && (code == "Rf" || code == "Rn" || code == "Fo")) {
       condition.allowance = std::max(condition.allowance, expires);
@@ -106,6 +120,9 @@ std::vector<Injection> injections_for(const Backend& backend) {
   all.push_back({{"client-clock-jump", "clock jumps"}, set_clocks_apart});
   all.push_back({{"client-clock-jump", "clock jumps"}, client_jumps_back_during_hold});
   all.push_back({{"clock-drift", "clock drift"}, drift_during_hold});
+  if (backend.replicated) {
+    all.push_back({{"server-clock-jump", "clock jumps"}, server_jumps_back_as_holder_crashes});
+  }
   if (backend.leader_asks_majority) {
     all.push_back({{"clock-drift", "a leader with a slow clock", expires}, aim::slow_leader});
   }

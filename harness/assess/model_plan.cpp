@@ -42,6 +42,8 @@ class ModelPlan final : public Plan {
         seed_(options.base.seed) {
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
+    // The Redlock algorithm includes a validity time, after which the holder must have stopped.
+    type_.has_deadline = backend_.quorum > 1 && !backend_.replicated;
     // Some locks of the catalog are meant for data in their own store, or for several locks.
     const auto row = std::ranges::find(expected_verdicts(), backend_.name, &ExpectedRow::lock);
     if (row != expected_verdicts().end()) usual_ = {row->workload, row->resource};

@@ -2,6 +2,7 @@
 
 #include <mutex>
 #include <optional>
+#include <utility>
 
 #include "core/violation.hpp"
 #include "harness/plug_in.hpp"
@@ -57,9 +58,7 @@ class Round {
 
   /// After a stop, some results wait behind a trial that never ran.
   void add_remaining() {
-    for (; added_ < limit_; ++added_) {
-      if (finished_[added_]) add(added_);
-    }
+    for (; added_ < limit_; ++added_) add(added_);
   }
 
  private:
@@ -84,10 +83,10 @@ class Round {
   }
 
   void add(std::size_t index) {
-    const Finished& finished = finished_[index].value();
-    findings_.add(trials_[index], finished.result);
-    if (finished.probe) plan_.learn(trials_[index], *finished.probe);
-    finished_[index].reset();
+    const std::optional<Finished> finished = std::exchange(finished_[index], std::nullopt);
+    if (!finished) return;
+    findings_.add(trials_[index], finished->result);
+    if (const std::optional<Outcome>& probe = finished->probe) plan_.learn(trials_[index], *probe);
     if (type_.is_program && findings_.has_bug()) {
       limit_ = std::min(limit_, index + 1 + program_runs_after_bug);
     }

@@ -51,7 +51,7 @@ std::string readable_part(const std::string& message) {
     const auto begin = message.begin() + static_cast<std::ptrdiff_t>(at);
     return std::string(begin, std::find_if(begin, message.end(), is_control));
   };
-  std::string line = text_at(0);
+  const std::string line = text_at(0);
   if (line.starts_with("HTTP/")) return line.substr(line.find(' ') + 1);
   if (const std::size_t version = line.find(" HTTP/"); version != std::string::npos) {
     return line.substr(0, version);

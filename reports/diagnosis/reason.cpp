@@ -92,7 +92,7 @@ class Reasoner {
 
   /// The holds did not overlap, but an effect of the first came after the second's grant.
   std::optional<Reason> late_effect() const {
-    if (const auto copied = stale_write_reason(outcome_)) return *copied;
+    if (auto copied = stale_write_reason(outcome_)) return copied;
     if (const ServiceEvent* again = facts_.granted_again()) {
       return Reason{Assumption::renewed_or_lost, source(*again),
                     holder_ + "'s renewal re-created a lock that it had lost"};
@@ -107,7 +107,7 @@ class Reasoner {
                                 "sent a {} without checking",
                                 holder_, to_text(first_.to), sent->f)};
     }
-    if (const auto late = sent_in_time()) return *late;
+    if (auto late = sent_in_time()) return late;
     const FaultSpan* pause = blame_.suspect(facts_.pause_between(first_.from, write->at));
     return pause == nullptr ? std::nullopt : std::optional(asleep(*pause));
   }
@@ -254,7 +254,15 @@ class Reasoner {
     if (fault == nullptr && needs_network(outcome_)) {
       fault = blame_.suspect(communication_fault(record_, incident_, began));
     }
-    if (fault != nullptr) return {Assumption::holder_learns_in_time, source(*fault), unnoticed};
+    if (fault != nullptr) {
+      Reason reason{Assumption::holder_learns_in_time, source(*fault), unnoticed};
+      if (record_.claims.held_by_connection) {
+        reason.fix =
+            "Stop the work when the connection ends, and do not let the driver reconnect silently. "
+            "Write the data on the connection that holds the lock.";
+      }
+      return reason;
+    }
     if (first_.end == BeliefEnd::told) {
       return {Assumption::holder_learns_in_time, source(*ended_),
               fmt::format("{} noticed only after {} that its {} had ended", holder_,

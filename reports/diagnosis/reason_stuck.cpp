@@ -259,6 +259,13 @@ class StuckLock {
     }
     add(last.at + lasts, last.server, fmt::format("does not expire {}'s lock", holder_),
         StepFlag::overdue);
+    const auto sets_server_back = [&](const FaultSpan& fault) {
+      return fault.kind == "clock-jump" && outcome_.scenario.faults.at(fault.fault).amount < 0 &&
+             fault.targets.front().starts_with(last.server);
+    };
+    if (std::ranges::any_of(record_.faults, sets_server_back)) {
+      reason_.fix = "Measure leases on the server's monotonic clock, not on its wall clock.";
+    }
     std::size_t leaders = 0;
     for (const LedSpan& span : record_.leaders) {
       if (span.from < last.at) continue;

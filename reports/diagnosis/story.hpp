@@ -1,6 +1,7 @@
 #pragma once
 // The events behind the failure that the diagnosis explains, in order of time.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,7 +14,7 @@
 namespace lockstep::reports {
 
 /// What sort of thing a step of a story is.
-enum class StepKind {
+enum class StepKind : std::uint8_t {
   acquired,   // a client began to believe
   fault,      // something was done to a node or a link
   resumed,    // a node runs again
@@ -38,7 +39,7 @@ Source source_of(const Verdict& verdict, const Evidence& evidence);
 std::string event_kind(const Outcome& outcome, const Source& source);
 
 /// What is wrong with a step, for code that acts on it. `StoryStep::mark` is for display only.
-enum class StepFlag {
+enum class StepFlag : std::uint8_t {
   none,
   stale_write,  // the resource accepted a write from a client that had lost the lock
   // The picture sets the following flags on steps that represent a verdict.
@@ -49,7 +50,7 @@ enum class StepFlag {
 };
 
 /// The short evidence of a diagnosis keeps the most important steps.
-enum class Importance { context, useful, important, essential };
+enum class Importance : std::uint8_t { context, useful, important, essential };
 
 struct StoryStep {
   WorldTime at{};

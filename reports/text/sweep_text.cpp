@@ -251,6 +251,7 @@ class SweepText {
   }
 
   std::string cause() const {
+    if (!notes_.diagnosis) return "";
     return cause_text(*notes_.diagnosis, options_.colour) +
            labelled("", notes_.explained_run, diagnosis_indent);
   }

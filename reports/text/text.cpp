@@ -83,19 +83,21 @@ class RunText {
   }
 
   std::string brief_text() const {
+    const Diagnosis* const shown = diagnosis_ && explains() ? &*diagnosis_ : nullptr;
     const auto with = [&](const std::string& evidence, bool compact) {
-      return paragraphs(
-          {first_line(), reason(), explains() ? cause_text(*diagnosis_, colour()) : "", evidence,
-           explains() ? fix_text(diagnosis_->fix, colour()) : "", brief_checks(compact), coverage(),
-           warning_lines(doubts(), options_), reproduce_lines(options_), ending(!compact)});
+      return paragraphs({first_line(), reason(),
+                         shown != nullptr ? cause_text(*shown, colour()) : "", evidence,
+                         shown != nullptr ? fix_text(shown->fix, colour()) : "",
+                         brief_checks(compact), coverage(), warning_lines(doubts(), options_),
+                         reproduce_lines(options_), ending(!compact)});
     };
     const auto room = [&](bool compact) {
       return max_brief_lines - std::min(count_lines(with("", compact)) + 1, max_brief_lines);
     };
-    if (!explains()) return with("", room(false) == 0);
-    const std::size_t wanted = count_lines(evidence_text(diagnosis_->evidence, false));
+    if (shown == nullptr) return with("", room(false) == 0);
+    const std::size_t wanted = count_lines(evidence_text(shown->evidence, false));
     const bool compact = room(false) < std::min(wanted, min_evidence_lines);
-    return with(evidence_text(diagnosis_->evidence, colour(), room(compact)), compact);
+    return with(evidence_text(shown->evidence, colour(), room(compact)), compact);
   }
 
   std::string full_text() const {
@@ -120,11 +122,12 @@ class RunText {
   }
 
   std::string result() const {
+    std::string violation = diagnosis_ ? diagnosis_->result : "";
     switch (answer_) {
       case Answer::error: return "the run stopped because of an error in the code";
       case Answer::unknown: return why_unknown();
-      case Answer::fail: return diagnosis_->result;
-      case Answer::warn: return diagnosis_->result + std::string(warning_reason(notes_.required));
+      case Answer::fail: return violation;
+      case Answer::warn: return violation + std::string(warning_reason(notes_.required));
       case Answer::pass: break;
     }
     return by_request() ? listed(notes_.required) + " passed in this run"

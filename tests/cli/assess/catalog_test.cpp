@@ -9,6 +9,7 @@ namespace lockstep {
 namespace {
 
 /// Model-labelled from each lock's description. All other locks of the catalog count as buggy.
+/// Section 2.4 of the Chubby paper allows the check that chubby-sequencer-cached makes.
 const std::set<std::string_view> correct_locks{"redis-setpx",
                                                "redis-setpx-lease",
                                                "redis-watchdog",
@@ -55,14 +56,13 @@ const std::set<std::string_view> correct_locks{"redis-setpx",
                                                "raft-lock",
                                                "consul-lock",
                                                "consul-api-lock",
-                                               "chubby"};
+                                               "chubby",
+                                               "chubby-sequencer-cached"};
 
-/// Buggy variants that `lockstep test` may report as only a risk.
-const std::set<std::string_view> missed_locks{"redlock-app-no-check",    "redlock-no-validity",
-                                              "redlock-valid-late",      "pg-session-autoreconnect",
-                                              "etcd-wait-rev",           "etcd-wall-heap",
-                                              "etcd-renew-after-revoke", "raft-vote-volatile",
-                                              "raft-commit-old-term",    "chubby-sequencer-cached"};
+/// Buggy variants that `lockstep test` reports as only a risk. With the faults that their type
+/// tolerates, the search finds no run in which their mistake reaches a client.
+const std::set<std::string_view> missed_locks{"etcd-wait-rev", "etcd-renew-after-revoke",
+                                              "raft-vote-volatile", "raft-commit-old-term"};
 
 void expect_right_status(const std::string& lock) {
   if (missed_locks.contains(lock)) return;

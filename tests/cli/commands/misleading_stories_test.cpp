@@ -42,7 +42,9 @@ class MisleadingRun : public ScratchFolder {
     const auto event = std::ranges::find(outcome.record.service, change, &ServiceEvent::change);
     return event == outcome.record.service.end() ? ServiceEvent() : *event;
   }
-  WorldTime decisive_time() const { return story.steps.at(story.decisive.value()).at; }
+  WorldTime decisive_time() const {
+    return story.steps.at(story.decisive.value_or(story.steps.size())).at;
+  }
   static std::string at(WorldTime time) { return to_text(time) + " s"; }
   void expect_story(const std::string& name) const {
     expect_cli_golden("stories/" + name, story.headline + "\n" + story.why);
