@@ -78,6 +78,11 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
   }
   // A release that got here is one that the design allows, and so is the damage that follows it.
   if (outcome.record.claims.reentrant && violated(outcome, "release-rights") != nullptr) return {};
+  // The store cannot tell a delayed write of a reentrant lock's earlier hold from a current one.
+  if (outcome.record.claims.reentrant && allowance != Allowance::nothing &&
+      outcome.scenario.resource == ResourcePolicy::same_store) {
+    return {};
+  }
   // The checkers expect undamaged data in any run without faults, even if the lease is too short.
   const bool is_protected = outcome.scenario.resource != ResourcePolicy::none;
   const bool only_long_work = outcome.record.faults.empty() && allowance != Allowance::nothing;

@@ -110,8 +110,8 @@ std::vector<Injection> injections_for(const Backend& backend) {
     }
     // TCP sends lost packets again, so they are no reason to give up a connection.
     if (code == "X" && backend.claims.held_by_connection) condition.allowance = Allowance::nothing;
-    // A session may expire while its client looks for the new leader.
-    if (backend.claims.held_by_session && (code == "Rf" || code == "Rn" || code == "Fo")) {
+    // A session may expire while its client looks for a server that is up.
+    if (backend.claims.held_by_session && (code == "Rf" || code == "Rn")) {
       condition.allowance = std::max(condition.allowance, expires);
     }
     all.push_back({condition, fault_class.aim});

@@ -141,13 +141,19 @@ class ModelPlan final : public Plan {
     return trial;
   }
 
-  /// Two faults that destroy state may exceed what a replicated service promises to survive.
-  /// Two drifts add up to more than a lock allows for.
-  static bool can_combine(const Injection& a, const Injection& b) {
-    if (a.condition.id == "clock-drift" && b.condition.id == "clock-drift") return false;
-    return std::ranges::none_of(std::array{a.condition, b.condition}, [](const Condition& one) {
-      return one.allowance == Allowance::grant_is_lost || one.id == "state-loss";
-    });
+  bool can_combine(const Injection& a, const Injection& b) const {
+    const auto count = [&](std::string_view id) {
+      return std::ranges::count(std::array{a.condition, b.condition}, id, &Condition::id);
+    };
+    // Two drifts add up to more than a lock allows for. Some real clients allow for none, so any
+    // fault that makes their lease expire would leave an overlap of a few milliseconds.
+    const bool allows_drift = options_.base.lock_settings.contains("drift_allowance");
+    if (count("clock-drift") > (allows_drift ? 1 : 0)) return false;
+    // A late reply needs a client without timeouts, which would wait forever for a dead server.
+    if (count("late-reply") > 0 && count("server-restart") + count("failover") > 0) return false;
+    // Two faults that destroy state may exceed what a replicated service promises to survive.
+    return count("state-loss") == 0 &&
+           std::max(a.condition.allowance, b.condition.allowance) < Allowance::grant_is_lost;
   }
 
   Trial make(const std::vector<Injection>& injections, RunShape shape) {
@@ -162,6 +168,8 @@ class ModelPlan final : public Plan {
     Allowance& allowance = trial.conditions.front().allowance;
     if (injections.size() > 1) allowance = std::max(allowance, Allowance::lease_expires);
     if (restarts_without_state(trial)) allowance = Allowance::grant_is_lost;
+    if (fails_over_without_listener(trial))
+      allowance = std::max(allowance, Allowance::lease_expires);
     const Duration work = trial.scenario.workload_settings.duration("work_max");
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
       trial.conditions.push_back(long_work_);
@@ -175,6 +183,13 @@ class ModelPlan final : public Plan {
     if (std::ranges::count(trial.conditions, "server-restart", &Condition::id) == 0) return false;
     if (!settings.contains("persistence") || !settings.contains("appendfsync")) return false;
     return settings.text("persistence") != "aof" || settings.text("appendfsync") != "always";
+  }
+
+  /// An election may outlast a session. Curator reports that only to an application that listens.
+  static bool fails_over_without_listener(const Trial& trial) {
+    const Settings& settings = trial.scenario.lock_settings;
+    if (std::ranges::count(trial.conditions, "failover", &Condition::id) == 0) return false;
+    return settings.contains("listens") && !settings.flag("listens");
   }
 
   const DrawOptions options_;
