@@ -31,6 +31,16 @@ ExitCode exit_code_of(reports::TestStatus status) {
   return status == reports::TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
 }
 
+/// The first finding names the result, so it must be one that damages data if there is any.
+void put_worst_first(FinishedTest& finished) {
+  std::vector<reports::TestFinding>& findings = finished.report.findings;
+  const auto worst = std::ranges::max_element(
+      findings, {}, [](const reports::TestFinding& one) { return one.diagnosis.severity; });
+  const auto run = finished.runs.begin() + (worst - findings.begin());
+  std::rotate(findings.begin(), worst, worst + 1);
+  std::rotate(finished.runs.begin(), run, run + 1);
+}
+
 class TestRun {
  public:
   TestRun(const TestJob& job, Terminal& terminal)
@@ -54,6 +64,7 @@ class TestRun {
     if (!list.empty() && progress_.due()) progress_.show("shrinking and explaining the findings");
     pool_.for_each(list.size(),
                    [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
+    if (findings.has_bug()) put_worst_first(finished);
     report.first_bug = first_bug_;
     report.wall = Clock::now() - begin_;
     finished.code = interrupt_.flag() ? ExitCode::interrupted : exit_code_of(status_of(report));

@@ -27,7 +27,8 @@ class TestText {
     }
     const TestFinding& main = report_.findings.front();
     const std::string answer = first_line() + cause_and_fix(main);
-    const std::string rest = paragraphs({finding_lists(1) + coverage(is_full()), ending()});
+    const std::string rest = paragraphs(
+        {finding_lists(is_full() ? report_.findings.size() : 1) + coverage(is_full()), ending()});
     const std::size_t used = count_lines(answer + rest) + 2;
     const std::size_t room = std::max(max_brief_lines, used + min_evidence_lines) - used;
     std::vector<std::string> blocks{answer, evidence_text(main.diagnosis.evidence, options_.colour,

@@ -9,6 +9,7 @@
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/story_of_holds.hpp"
+#include "reports/diagnosis/timeline_lanes.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports/wording/sentences.hpp"
 
@@ -43,7 +44,10 @@ std::string result_text(const Outcome& outcome, const Failure& failure) {
     const bool is_intact = updates != outcome.verdicts.end() && updates->status == Status::holds;
     return violation_text(failure.property, Tense::past) + (is_intact ? "; no updates lost" : "");
   }
-  const std::uint64_t lost = damage == "no-lost-update" ? count_lost_updates(outcome.record) : 0;
+  std::uint64_t lost = damage == "no-lost-update" ? count_lost_updates(outcome.record) : 0;
+  // A later write may bring back what a stale one overwrote. The evidence then has a larger number.
+  const auto loses_more = [&](const ResourceEvent& write) { return updates_lost_by(write) > lost; };
+  if (std::ranges::any_of(outcome.record.resource, loses_more)) lost = 0;
   std::string text =
       lost > 0 ? counted(lost, "update") + " lost" : violation_text(damage, Tense::past);
   if (worst_harm({failure.property}).empty()) {
@@ -133,6 +137,10 @@ Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason
     fix.text = is_remedy_in_use(outcome.record, *reason.assumption)
                    ? fencing_fix
                    : remedy_for(*reason.assumption);
+  }
+  if (is_semaphore(outcome) && fix.text == remedy_for(Assumption::found_and_taken_at_once)) {
+    fix.text =
+        "Decide who gets a permit in one atomic script, with the server's own clock and counter.";
   }
   if (fix.text == fencing_fix) fix = missing_fencing(outcome);
   std::optional<Fix> verified = verified_fix(outcome, failure);

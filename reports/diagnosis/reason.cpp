@@ -208,6 +208,11 @@ class Reasoner {
       return {Assumption::own_commands_spare_it, source(gone),
               client + "'s acquire call deleted the lock and still reported success"};
     }
+    if (gone.by >= 0 && gone.by != belief.process && is_displaced_by_rank(outcome_, gone)) {
+      return {Assumption::found_and_taken_at_once, source(gone),
+              fmt::format("{} joined the queue with an old rank and displaced {}",
+                          client_name(record_, gone.by), client)};
+    }
     return {Assumption::told_while_it_lives, source(gone),
             fmt::format("{} accepted a success reply that arrived {} after its {} had ended",
                         client, format_rounded(belief.from - gone.at), lease_text())};
@@ -244,7 +249,7 @@ class Reasoner {
       return {Assumption::holder_learns_in_time, source(*death), unnoticed, "Renewal stopped",
               "Stop the work when the renewal thread fails or exits."};
     }
-    const FaultSpan* pause = blame_.suspect(facts_.pause_at(ended_->at));
+    const FaultSpan* pause = suspected_pause_at(ended_->at);
     const auto clock = wrong_clock(began);
     // A belief that its own deadline ended would have lasted as long in a client that was awake.
     const bool by_clock = first_.end == BeliefEnd::deadline && clock.has_value();
@@ -289,6 +294,16 @@ class Reasoner {
             awaited.empty() ? fmt::format("{} worked for longer than its {}", holder_, lease_text())
                             : fmt::format("{} waited for {} until its {} on {} expired", holder_,
                                           awaited, lease_text(), first_.lock)};
+  }
+
+  /// Pauses may overlap, and the last one may be cleared although an earlier one is needed.
+  const FaultSpan* suspected_pause_at(WorldTime at) const {
+    if (const FaultSpan* last = blame_.suspect(facts_.pause_at(at))) return last;
+    const auto needed = std::ranges::find_if(record_.faults, [&](const FaultSpan& fault) {
+      return fault.kind == "gc-pause" && fault.from <= at && fault.to >= at &&
+             std::ranges::count(fault.targets, holder_) > 0 && blame_.is_needed(fault);
+    });
+    return needed == record_.faults.end() ? nullptr : &*needed;
   }
 
   /// A server had told the holder that it has longer.

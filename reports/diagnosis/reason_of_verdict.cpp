@@ -158,6 +158,22 @@ std::optional<Reason> wrong_change(const Record& record, BreachKind kind,
   }
 }
 
+/// The service granted a lock again under the owner value of a hold whose lease had expired.
+std::optional<Reason> recreated_lock(const Record& record, WorldTime before) {
+  for (const Belief& hold : record.beliefs) {
+    bool has_expired = false;
+    for (const ServiceEvent& event : record.service) {
+      if (event.owner != hold.owner || event.at < hold.from || event.at > before) continue;
+      has_expired = has_expired || event.change == GrantChange::expired;
+      if (!has_expired || event.change != GrantChange::granted) continue;
+      return Reason{
+          Assumption::renewed_or_lost, source_of(record.service, event),
+          client_name(record, hold.process) + "'s renewal re-created a lock that it had lost"};
+    }
+  }
+  return std::nullopt;
+}
+
 Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const std::string& property = verdict.property;
@@ -184,6 +200,7 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
     if (auto mismatch = lock_mismatch(record)) return *mismatch;
   }
   if (failed_at_release(record, verdict)) {
+    if (auto recreated = recreated_lock(record, verdict.at.value_or(never))) return *recreated;
     return {Assumption::holder_learns_in_time,
             {},
             "a release reported success although the client had already lost the lock",

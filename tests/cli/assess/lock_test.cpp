@@ -147,5 +147,17 @@ TEST_F(TestCommand, CiRefusesFieldsOfTheOtherMode) {
   }
 }
 
+TEST(TestOfLockCauses, TheFirstFindingNamesTheFlawOfTheVariant) {
+  for (const auto& [lock, cause] : {std::pair("redlock-setnx-extend", "re-created a lock"),
+                                    std::pair("sem-zset-fair-2trip", "old rank"),
+                                    std::pair("sem-permit-expirable", "clock jumped"),
+                                    std::pair("etcd-wall-heap", "clock jumped")}) {
+    const nlohmann::json result = run_json({"test", lock, "--budget", "1h"});
+    EXPECT_THAT(result.at("findings").at(0).at("cause").get<std::string>(),
+                testing::HasSubstr(cause))
+        << lock;
+  }
+}
+
 }  // namespace
 }  // namespace lockstep
