@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <string>
 
@@ -70,7 +71,10 @@ def in_threads(work, *arguments):
   static std::string own_file() {
     std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();
     std::replace(name.begin(), name.end(), '/', '-');
-    return testing::TempDir() + name;
+    // Python lists the script's directory, so the files of other tests would change its run.
+    const std::string directory = testing::TempDir() + name + ".d";
+    std::filesystem::create_directories(directory);
+    return directory + "/script";
   }
   Outcome run_program(const std::string& command) {
     scenario.lock_settings.put("command", command);
