@@ -88,7 +88,7 @@ lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplu
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 
-lockstep_library(programs EXCEPT arch workers DEPENDS lockstep::core lockstep::sim)
+lockstep_library(programs EXCEPT arch deployment workers DEPENDS lockstep::core lockstep::sim)
 if(EXISTS ${PROJECT_SOURCE_DIR}/programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   target_sources(lockstep_programs PRIVATE programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   include(LockstepVdso)
@@ -97,9 +97,12 @@ else()
 endif()
 lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
+lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
+lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus)
+lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml)
 
 lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
-  lockstep::reports lockstep::workers)
+  lockstep::reports lockstep::deployment)
 lockstep_uses_headers(lockstep_cli CLI11::CLI11)
 lockstep_embed(lockstep_cli cli_embedded lockstep::scenarios data/scenarios/*.toml)
 lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)

@@ -102,6 +102,8 @@ struct Backend {
   std::unique_ptr<Guests> (*guests)() = nullptr;
   /// The libraries whose lock this is. Empty: a document's, or nobody's.
   std::vector<Retold> retells{};
+  /// The names of the client nodes. If it is null, they are "client-1" and so on.
+  std::vector<std::string> (*client_names)(const Scenario& scenario) = nullptr;
 };
 
 // The table of contents: one line per lock, in the order in which `lockstep list` shows them.

@@ -52,7 +52,9 @@ struct Property {
   X(writer_starvation)         \
   X(leader_per_term)           \
   X(deposed_leader)            \
-  X(permits)
+  X(permits)                   \
+  X(invariants)                \
+  X(replicas_recover)
 
 namespace properties {
 #define LOCKSTEP_DECLARE(name) Property name();

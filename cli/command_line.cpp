@@ -129,6 +129,7 @@ class Grammar {
   }
   void add_test() {
     CLI::App& sub = add("test", "Find out whether a lock is safe, and what to change", test_);
+    test_.scenario.lock = "lockstep.toml";
     add_scenario(sub, test_.scenario, Drawn::nothing);
     sub.add_option("--budget", test_.budget, "Real time to spend [default: 60s]")->take_last();
     sub.add_option("-n,--runs", test_.runs,

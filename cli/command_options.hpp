@@ -92,18 +92,17 @@ inline void add_details(CLI::App& sub, bool& verbose) {
 inline void add_service(CLI::App& sub, ScenarioRequest& scenario) {
   const auto read = [&sub, &scenario](const CLI::results_t& services) {
     const auto sets_it = [](const std::string& setting) { return setting.starts_with("service="); };
-    if (services.size() > 1 || std::ranges::any_of(sub.get_option("--set")->results(), sets_it)) {
+    if (std::ranges::any_of(sub.get_option("--set")->results(), sets_it)) {
       throw CLI::ValidationError(
-          "--service is given more than once, but a run has only one service: to use several "
-          "servers, pass a script that starts all of them");
+          "--service is given together with --set service: give each server with --service");
     }
-    scenario.service = services.front();
+    scenario.services = services;
     return true;
   };
   sub.add_option(
          "--service", read,
          "what a program of yours talks to: redis, redis:5 or none, which are simulated, or "
-         "the command of a real server")
+         "a real server, by its name (postgres) or its command; repeat it for more")
       ->type_name("TEXT")
       ->take_all();
 }
@@ -152,8 +151,8 @@ inline void add_scenario(CLI::App& sub, ScenarioRequest& scenario, Drawn drawn =
   sub.add_option(
          "LOCK", scenario.lock,
          "a lock or a saved scenario (lockstep list), a scenario file, or a program of yours: "
-         "./worker.py")
-      ->required();
+         "./worker.py, or lockstep.toml")
+      ->required(drawn != Drawn::nothing || sub.get_name() != "test");
   add_circumstances(sub, scenario, drawn);
 }
 

@@ -10,7 +10,7 @@
 #include "cli/input/plug_in.hpp"
 #include "cli/support/out_of_memory.hpp"
 #include "cli/support/workflow_filter.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 
 // Shared libraries allocate before main starts, and .preinit_array runs before they do.
 [[gnu::used, gnu::section(".preinit_array")]] static void (*const before_all_libraries)() =
@@ -18,7 +18,7 @@
 
 int main(int argc, char** argv) {
   lockstep::start_memory_watchdog();
-  lockstep::add_worker_lock();
+  lockstep::deployment::add_deployment_lock();
   std::ios::sync_with_stdio(false);
   const std::vector<std::string> args(argv + (argc > 0 ? 1 : 0), argv + argc);
   lockstep::WorkflowFilter out_filter(std::cout.rdbuf());

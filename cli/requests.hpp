@@ -17,7 +17,7 @@ struct ScenarioRequest {
   std::string instead{};  // the name of a lock to put in place of the file's; empty: keep that
   std::optional<std::string> workload;
   std::optional<std::string> resource;
-  std::optional<std::string> service;  // of a program
+  std::vector<std::string> services;  // of a program
   std::vector<std::string> faults;
   std::optional<std::string> clients;
   std::optional<std::string> duration;

@@ -71,6 +71,9 @@ class Guests {
   /// Whether a client has been waiting for a lock that nobody has acquired since the faults ended.
   /// The run then continues, although other locks are acquired.
   virtual bool has_unserved_waiter() const { return false; }
+  /// Called when the faults have ended. Returns true if it has run the rest of the simulation
+  /// itself, in which clients had `liveness_bound` to make progress.
+  virtual bool run_after_faults(Duration /*liveness_bound*/) { return false; }
   /// Called for each message that one node sends to another on a connection.
   virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
 };

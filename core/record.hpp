@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/application_log.hpp"
 #include "core/claims.hpp"
 #include "core/history.hpp"
 #include "core/note.hpp"
@@ -163,6 +164,7 @@ struct Record {
   /// The setting that Backend::lease names: a lease, or a session or connection timeout, depending
   /// on `claims`. Zero if it is unknown.
   Duration grant_timeout{};
+  ApplicationLog application{};  // empty unless the run is of a deployment
 };
 
 }  // namespace lockstep

@@ -38,7 +38,8 @@ void round(Fault& fault) {
 
 /// A pause, crash or partition that waits for a client to reach a step of the protocol hits
 /// windows of milliseconds that a random instant misses.
-void maybe_aim(Fault& fault, const Backend& backend, Random& random) {
+void maybe_aim(Fault& fault, const Backend& backend, const std::vector<std::string>& clients,
+               Random& random) {
   if (random.below(2) == 0) return;
   std::vector<std::string_view> steps = {"granted", "read", "checked", "wrote", "releasing"};
   if (backend.guests != nullptr) std::erase(steps, "checked");  // no program says that it does
@@ -47,7 +48,7 @@ void maybe_aim(Fault& fault, const Backend& backend, Random& random) {
   fault.when.step = std::string(random.pick(steps));
   fault.when.at = WorldTime{};
   fault.when.occurrence = static_cast<std::uint32_t>(random.between(1, 5));
-  const bool client = fault.targets.front().starts_with("client-");
+  const bool client = std::ranges::count(clients, fault.targets.front()) > 0;
   constexpr std::string_view of_one_client[] = {"gc-pause", "crash", "sigterm", "connection-reset"};
   if (client && std::ranges::count(of_one_client, fault.kind) > 0) fault.targets = {"self"};
 }
@@ -142,7 +143,7 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
       if (std::ranges::count(scenario.faults, fault.kind, &Fault::kind) > 0) continue;
       maybe_aim_at_the_lock(fault, *kind, backend, own);
     } else if (options.aim && fault.kind != "release-race") {  // It chooses its own step.
-      maybe_aim(fault, backend, own);
+      maybe_aim(fault, backend, cluster.clients, own);
     }
     scenario.faults.push_back(std::move(fault));
   }

@@ -63,8 +63,9 @@ std::string known_nodes(const std::string& typed, const NodeNames& names,
   if (typed == "self") return ": self is the client that reached the fault's `step`";
   const std::string near = did_you_mean(typed, nodes);
   if (!near.empty()) return near;
-  return fmt::format("; the nodes are client-1 to {}, {}, {}", names.clients.back(),
-                     fmt::join(names.servers, ", "), fmt::join(names.resources, ", "));
+  return fmt::format("; the nodes are {} to {}, {}, {}", names.clients.front(),
+                     names.clients.back(), fmt::join(names.servers, ", "),
+                     fmt::join(names.resources, ", "));
 }
 
 void check_amount(std::vector<Problem>& out, const std::string& where, const FaultKind& kind,
@@ -100,6 +101,7 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
 std::string service_of(const Scenario& scenario) {
   if (find_backend(scenario.lock)->guests == nullptr) return {};
   const Settings& settings = scenario.lock_settings;
+  if (settings.contains("definition")) return "the real servers of the deployment";
   const auto entry = std::ranges::find(settings.entries(), "service", &Settings::Entry::name);
   return entry == settings.entries().end() ? "redis" : to_text(entry->value);
 }

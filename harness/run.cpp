@@ -66,6 +66,7 @@ class Run {
   void set_up() {
     world_.set_observer(&recorder_);
     const NodeNames names = node_names(scenario_);
+    clients_ = std::ssize(names.clients);
     // Nodes are numbered in the order of their creation: servers know each other from the start.
     for (std::size_t i = 0; i < names.servers.size(); ++i) {
       servers_.push_back(NodeId{static_cast<std::uint32_t>(i)});
@@ -204,7 +205,7 @@ class Run {
       again = co_await guests_->play(env, process);
     }
     ++clients_done_;
-    if (clients_done_ == scenario_.clients || !guests_->undecided().empty()) world_.stop();
+    if (clients_done_ == clients_ || !guests_->undecided().empty()) world_.stop();
   }
 
   Task<void> client_main(Env& env, std::size_t number) {
@@ -240,12 +241,14 @@ class Run {
     const WorldTime heal = WorldTime{} + scenario_.duration;
     const WorldTime horizon = std::min(heal, options_.horizon.value_or(heal));
     world_.run_until(horizon);
-    if (horizon < heal && clients_done_ < scenario_.clients) throw sim::GaveUp(world_.events());
+    if (horizon < heal && clients_done_ < clients_) throw sim::GaveUp(world_.events());
     nemesis_->heal();
     for (const NodeId server : servers_) world_.node(server).start();
     outcome_.record.healed_at = world_.now();
-    if (clients_done_ == scenario_.clients) return;
     if (guests_ && !guests_->undecided().empty()) return;
+    if (guests_ && guests_->run_after_faults(backend_.liveness_bound(scenario_.lock_settings)))
+      return;
+    if (clients_done_ == clients_) return;
     const std::int64_t wanted = locks_at_once(workload_, scenario_.workload_settings);
     recorder_.on_acquired([this, wanted](std::int64_t held) {
       if (held >= wanted && acquire_began_after_heal()) world_.stop();
@@ -365,7 +368,7 @@ class Run {
     // A lock can be stuck before its first hold, if a client crashes while it acquires it.
     const bool is_stuck = verdict.status == Status::violated && !distrusted_;
     if (guests_ && outcome_.record.beliefs.empty() && outcome_.record.resource.empty() &&
-        !is_stuck) {
+        outcome_.record.application.invariants.empty() && !is_stuck) {
       return not_tested(claimed, "no program reported a lock or used the resource");
     }
     // A dead server explains why nobody gets the lock, but not why two clients do.
@@ -396,6 +399,7 @@ class Run {
   const Backend& backend_;
   const Workload& workload_;
   Outcome outcome_;
+  std::int64_t clients_ = 0;
   std::int64_t clients_done_ = 0;
   Duration bound_{};
   Duration wall_start_ = default_wall_start;
@@ -428,6 +432,10 @@ NodeNames node_names(const Scenario& scenario) {
   const Backend& backend = *find_backend(scenario.lock);
   names.servers = server_names(backend, scenario.lock_settings);
   if (find_workload(scenario.workload)->uses_resource) names.resources.push_back("resource");
+  if (backend.client_names != nullptr) {
+    names.clients = backend.client_names(scenario);
+    return names;
+  }
   for (std::int64_t i = 1; i <= scenario.clients; ++i) {
     names.clients.push_back("client-" + std::to_string(i));
   }

@@ -23,8 +23,8 @@ constexpr const char* disk_marker = "real-programs";
 std::string reuse_key_of(const Env& env, const Run& run, const Program& program,
                          const std::string& exec_args) {
   std::string all =
-      fmt::format("{}\n{}\n{}\n{}\n{}", exec_args, env.name(), nanos(env.steady_now()),
-                  nanos(env.wall_now()), hosts_file(run.hosts()));
+      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", exec_args, program.data, env.name(),
+                  nanos(env.steady_now()), nanos(env.wall_now()), hosts_file(run.hosts()));
   for (const std::string& word : program.argv) {
     struct stat file{};
     if (::stat(word.c_str(), &file) != 0) continue;
@@ -45,8 +45,8 @@ Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
   if (!exec_args) return fail(exec_args.error());
   // A syscall log must include the startup, so such a run does not use a snapshot.
   const std::string reuse_key = run.on_call ? "" : reuse_key_of(env, run, program, *exec_args);
-  const Result<Machine*> machine =
-      run.machines().boot(env.id(), run.limits, reuse_key, env.wall_now().time_since_epoch());
+  const Result<Machine*> machine = run.machines().boot(env.id(), run.limits, reuse_key,
+                                                       env.wall_now().time_since_epoch(), program);
   if (!machine) return fail(machine.error());
   (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
   Supervisor& supervisor = *(*machine)->supervisor;
@@ -86,6 +86,12 @@ Machines& Run::machines() {
 Activity Run::activity_of(NodeId node) const {
   const Machine* const machine = machines_ ? machines_->find(node) : nullptr;
   return machine && machine->kernel ? machine->kernel->activity() : Activity();
+}
+
+std::string Run::data_of(NodeId node) const {
+  const Machine* const machine = machines_ ? machines_->find(node) : nullptr;
+  if (!machine || !machine->supervisor || !machine->supervisor->why_no_disk().empty()) return {};
+  return fmt::format("/proc/{}/root{}", machine->supervisor->pid(), data_dir);
 }
 
 Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program) {

@@ -31,7 +31,13 @@ struct Program {
   std::vector<std::string> argv;         // The first word is a path, or a name to find in PATH.
   std::vector<std::string> environment;  // "NAME=value"; nothing else is inherited
   std::string working_directory;         // If empty, Lockstep's own is used.
+  /// A directory of the host that the node sees as `data_dir`. Only its first program decides.
+  std::string data{};
+  bool is_unprivileged = false;  // Run it as `unprivileged_id` if Lockstep runs as root.
 };
+
+constexpr const char* data_dir = "/var/tmp/lockstep-data";
+constexpr unsigned unprivileged_id = 65534;  // the user and group nobody
 
 /// How a program ended: with an exit code, or by a signal.
 struct ExitStatus {
@@ -59,6 +65,20 @@ class Codec {
   virtual void set_sender(std::uint64_t /*thread*/) {}
   /// Whether the peer closes the connection after the last result of `bytes_of`.
   virtual bool is_over() const { return false; }
+};
+
+/// Sees the bytes of one connection, on the side that opened it. It is destroyed with the socket.
+class Tap {
+ public:
+  virtual ~Tap() = default;
+  virtual void sent(std::string_view bytes) = 0;
+  virtual void received(std::string_view bytes) = 0;
+};
+
+/// Connections to this port of localhost reach `node`, unless a local program listens on it.
+struct Forward {
+  std::uint16_t port = 0;
+  NodeId node{};
 };
 
 /// A node that programs can reach, by its name or by the IP address that it is given.
@@ -121,6 +141,10 @@ class Run {
   /// Formats the bytes that programs send, for the World's trace. If unset, they appear unchanged.
   std::function<std::string(std::string_view)> describe_bytes;
 
+  /// Called when a program connects to another node. It may return null.
+  std::function<std::unique_ptr<Tap>(Env& client, NodeId to)> tap;
+  std::vector<Forward> forwards;
+
   /// Called with a description of each syscall that Lockstep answers. If LOCKSTEP_SYSCALL_LOG names
   /// a directory, it writes a file there for each run, to compare when runs of one seed differ.
   std::function<void(Env& env, const std::string& call)> on_call;
@@ -138,6 +162,9 @@ class Run {
 
   /// All zeros if no program runs on the node.
   Activity activity_of(NodeId node) const;
+
+  /// A path under which Lockstep can read the node's `data_dir`; empty if it has no private disk.
+  std::string data_of(NodeId node) const;
 
   /// The host's files that the programs have used.
   HostFiles& host_files() { return host_files_; }
@@ -158,6 +185,11 @@ class Run {
 /// the run becomes inconclusive. Destroying the coroutine, as a crash does, kills all the
 /// processes.
 Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program);
+
+/// Lets simulated code talk to a real program on a connection. No bytes mean the end of the stream.
+Frame frame_of_bytes(const Run& run, std::string bytes);
+/// Null if the frame is not from a real program.
+const std::string* bytes_in(const Frame& frame);
 
 /// How to grant the permissions that real programs need. Without capabilities, Docker's default
 /// profile refuses pidfd_getfd, namespaces and personality, and its AppArmor profile refuses mount:

@@ -77,7 +77,8 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
                              .not_tested = std::move(missed),
                              .seed = job.options.base.seed,
                              .runs = findings.runs,
-                             .was_cut_short = findings.was_stopped};
+                             .was_cut_short = findings.was_stopped,
+                             .inferred = plan.inferred()};
   if (type.lease_is_known) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
   if (!findings.excused_error.empty()) {

@@ -7,6 +7,7 @@
 #include "backends/backend.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/finding.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
@@ -16,6 +17,7 @@ constexpr std::string_view all_risks = "risks";
 constexpr Duration default_budget = 60s;
 /// A run cannot be interrupted, so a program that spins must not take much of the budget.
 constexpr std::uint64_t max_program_events = 1'000'000;
+constexpr std::uint64_t max_deployment_events = 5'000'000;
 
 Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   std::vector<std::string> known{std::string(all_risks)};
@@ -50,6 +52,8 @@ Checked<TestJob> test_job_of(const TestRequest& request) {
   Bounds bounds = bounds_of(request.scenario);
   if (options->base.lock == worker_lock) {
     if (bounds.events == 0) bounds.events = max_program_events;
+  } else if (options->base.lock == deployment::deployment_lock) {
+    if (bounds.events == 0) bounds.events = max_deployment_events;
   } else if (find_backend(request.scenario.lock) == nullptr) {
     keep_setup_of_scenario(*options);
   }

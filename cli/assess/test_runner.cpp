@@ -14,6 +14,7 @@
 #include "core/sorting.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/search/default_faults.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -31,6 +32,13 @@ ExitCode exit_code_of(reports::TestStatus status) {
   return status == reports::TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
 }
 
+std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
+  if (options.base.lock == deployment::deployment_lock)
+    return assess::plan_for_application(options);
+  return supports_default_faults(options.base) ? assess::plan_for_model(options)
+                                               : assess::plan_for_program(options);
+}
+
 /// The first finding names the result, so it must be one that damages data if there is any.
 void put_worst_first(FinishedTest& finished) {
   std::vector<reports::TestFinding>& findings = finished.report.findings;
@@ -45,8 +53,7 @@ class TestRun {
  public:
   TestRun(const TestJob& job, Terminal& terminal)
       : job_(job),
-        plan_(supports_default_faults(job.options.base) ? assess::plan_for_model(job.options)
-                                                        : assess::plan_for_program(job.options)),
+        plan_(plan_for(job.options)),
         progress_(terminal, {}),
         pool_(static_cast<unsigned>(job.request.workers)) {}
 

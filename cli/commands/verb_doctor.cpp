@@ -13,6 +13,7 @@
 #include "cli/verbs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/service_kinds.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep {
@@ -71,6 +72,14 @@ Capability real_redis() {
                          : "for ./dev test --real: " + server};
 }
 
+Capability named_service(const deployment::ServiceKind& kind) {
+  const std::string missing = deployment::missing_program(kind);
+  return {"service " + kind.names.front(), missing.empty(),
+          missing.empty()
+              ? deployment::find_service_program(kind, kind.programs.front())
+              : fmt::format("{} is missing: apt-get install {}", missing, kind.packages)};
+}
+
 Capability real_programs() {
   const Result<void> possible = programs::check_host_support();
   const std::string missing = programs::missing_host_feature();
@@ -96,6 +105,8 @@ std::vector<Capability> capabilities(const Terminal& terminal) {
   all.push_back(output_folders());
   all.push_back(real_programs());
   all.push_back(real_redis());
+  for (const deployment::ServiceKind& kind : deployment::service_kinds())
+    all.push_back(named_service(kind));
   all.push_back({"colours", terminal.colours_on_out(),
                  terminal.out_is_terminal
                      ? (terminal.no_colour_wanted ? "off: NO_COLOR is set" : "a terminal")

@@ -13,7 +13,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/workers/command.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/text/diagnosis_text.hpp"
 
 namespace lockstep {
@@ -93,7 +93,7 @@ void tell_text(const SavedOutcome& saved, const Outcome& now,
       << "  Either the scenario or the program has changed since, or the run depends on\n"
          "  something that is not in the scenario: `lockstep doctor` tells which build this "
          "is.\n";
-  if (now.scenario.lock != worker_lock) return;
+  if (!reports::uses_real_programs(now.scenario)) return;
   terminal.out << fmt::format(
       "  A worker's run depends on the files that it reads, too, and on these variables:\n"
       "  {}. `env NAME=VALUE` in front of its command fixes one.\n",

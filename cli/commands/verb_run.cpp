@@ -10,7 +10,7 @@
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "core/violation.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 #include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
@@ -83,7 +83,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const Scenario scenario = draw(*options, options->base.seed);
   const bool keep = !request.output.empty();
   // Tracing costs little beside real programs, and much less than running them again for it.
-  const bool traces = keep || !exports->empty() || scenario.lock == worker_lock;
+  const bool traces = keep || !exports->empty() || reports::uses_real_programs(scenario);
   TimedOutcome timed = timed_run(scenario, traces, bounds_of(request.scenario));
   Terminal& terminal = context.terminal;
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);

@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "backends/backend.hpp"
+#include "cli/input/deployment_source.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
@@ -17,6 +18,7 @@
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/service.hpp"
 #include "programs/workers/start_date.hpp"
@@ -111,9 +113,21 @@ tl::unexpected<Complaint> unknown_lock(std::string what, const std::string& type
 }
 
 /// The scenario that the flags then change.
-Checked<Scenario> starting_point(const std::string& word) {
+Checked<Scenario> starting_point(const std::string& word,
+                                 const std::vector<std::string>& services) {
   std::error_code absent;
+  if (find_backend(word) == nullptr && names_deployment(word))
+    return scenario_of_deployment(word, services);
+  if (word.ends_with(".yml") || word.ends_with(".yaml")) {
+    return complain({ExitCode::bad_file,
+                     "Lockstep runs programs of this machine, and no container images",
+                     word,
+                     {},
+                     "draft a lockstep.toml from this file with: lockstep new app"});
+  }
   if (find_backend(word) == nullptr && workers::names_program(word)) {
+    if (needs_deployment(services))
+      return deployment_of_program(workers::command_for(word), services);
     return scenario_of_program(workers::command_for(word));
   }
   if (looks_like_file(word) || (find_backend(word) == nullptr && fs::is_regular_file(word, absent)))
@@ -146,7 +160,7 @@ Checked<void> set(Scenario& scenario, const std::string& setting) {
   for (const auto& [parameters, settings] :
        {std::pair(backend->parameters, &scenario.lock_settings),
         std::pair(workload->parameters, &scenario.workload_settings)}) {
-    if (scenario.lock == worker_lock && settings == &scenario.workload_settings) continue;
+    if (backend->guests != nullptr && settings == &scenario.workload_settings) continue;
     for (const Parameter& parameter : parameters) {
       known.emplace_back(parameter.name);
       if (parameter.name != name) continue;
@@ -221,20 +235,30 @@ Checked<void> apply_numbers(Scenario& scenario, const ScenarioRequest& request) 
 }
 
 Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) {
-  if (!request.service) return {};
-  const std::string where = "--service " + *request.service;
+  if (request.services.empty()) return {};
+  const std::string& text = request.services.back();
+  const std::string where = "--service " + text;
+  if (scenario.lock == deployment::deployment_lock) {
+    scenario.lock_settings.put("services", fmt::format("{}", fmt::join(request.services, "\n")));
+    return {};
+  }
+  if (scenario.lock == worker_lock && request.services.size() > 1) {
+    return wrong_usage("a saved program has only one service", where, "name the program itself");
+  }
   if (scenario.lock != worker_lock) {
     return wrong_usage(fmt::format("{} brings its own service", scenario.lock), where,
                        "--service is for a program of yours: lockstep run ./worker.py");
   }
-  const Result<workers::Service> service = workers::parse_service(*request.service);
+  const Result<workers::Service> service = workers::parse_service(text);
   if (!service) return wrong_usage(service.error().text, where);
-  scenario.lock_settings.put("service", *request.service);
+  scenario.lock_settings.put("service", text);
   return {};
 }
 
 Checked<void> apply_start_date(Scenario& scenario) {
-  if (scenario.lock != worker_lock || !scenario.lock_settings.contains("start_date")) return {};
+  if (find_backend(scenario.lock)->guests == nullptr ||
+      !scenario.lock_settings.contains("start_date"))
+    return {};
   const std::string date = workers::resolve_start_date(scenario.lock_settings.text("start_date"));
   const Result<Duration> parsed = workers::parse_start_date(date);
   if (!parsed) return wrong_usage(parsed.error().text, "start_date");
@@ -333,11 +357,12 @@ Checked<Duration> length_of_time(const std::string& flag, const std::string& tex
 }
 
 Checked<DrawOptions> drawing(const ScenarioRequest& request) {
-  Checked<Scenario> scenario = starting_point(request.lock);
+  Checked<Scenario> scenario = starting_point(request.lock, request.services);
   if (!scenario) return complain(scenario.error());
   Checked<void> ok;
   if (!request.instead.empty()) ok = replace_lock(*scenario, request.instead);
   if (ok) ok = apply(*scenario, request);
+  if (ok) ok = locate_deployment(*scenario, request.lock);
   if (ok) ok = check_faults(request.faults);
   if (!ok) return complain(ok.error());
   fill_defaults(*scenario);
@@ -415,7 +440,7 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
   };
   flag("--workload", request.workload);
   flag("--resource", request.resource);
-  flag("--service", request.service);
+  for (const std::string& service : request.services) flag("--service", service);
   if (!request.faults.empty()) flag("--faults", fmt::format("{}", fmt::join(request.faults, ",")));
   flag("--fault-every", request.fault_every);
   flag("--clients", request.clients);
@@ -438,6 +463,8 @@ Checked<Scenario> checked_scenario(const std::string& path, std::string_view con
                                    const ScenarioFile& file) {
   FileResult<Scenario> scenario = resolved(file);
   if (!scenario) return bad_file(path, content, scenario.error());
+  if (const Checked<void> there = locate_deployment(*scenario, path); !there)
+    return complain(there.error());
   for (const Problem& problem : problems_of(*scenario)) {
     return bad_file(path, content, FileError{file.place_of(problem.where), problem.what});
   }

@@ -9,8 +9,8 @@ namespace {
 
 /// The violations that reach the data, worst first.
 constexpr std::string_view damage_properties[] = {
-    "no-lost-update", "money-conserved", "no-overselling", "job-once",
-    "no-torn-read",   "deposed-leader",  "fenced-safety",  "effect-exclusion"};
+    "invariants",   "no-lost-update", "money-conserved", "no-overselling",  "job-once",
+    "no-torn-read", "deposed-leader", "fenced-safety",   "effect-exclusion"};
 
 struct BugName {
   std::string_view property;
@@ -99,19 +99,37 @@ std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
   return {};
 }
 
+/// An application's statements show how each grant ended, so nothing has to be guessed from times.
+Allowance allowance_of_program(const Outcome& outcome, const Trial& trial) {
+  const Allowance planned = most_lenient(trial).allowance;
+  for (const GrantLoss loss :
+       {GrantLoss::expired, GrantLoss::server_restarted, GrantLoss::disconnected}) {
+    if (lost_a_grant(outcome, loss)) return Allowance::grant_is_lost;
+  }
+  return planned;
+}
+
 std::optional<Symptom> bug_of_program(const Outcome& outcome, const Trial& trial,
                                       const LockType& type) {
-  const Allowance allowance = most_lenient(trial).allowance;
+  const Allowance allowance = allowance_of_program(outcome, trial);
   // The program checks the owner before it releases, so it means to spare other clients' locks.
   if (trial.splits_check_and_act && violated(outcome, "release-rights") != nullptr) {
     return Symptom{FindingKind::bug, "foreign-release", "release-rights"};
   }
   const Verdict* overlap = violated(outcome, "belief-exclusion");
-  if (overlap != nullptr && !overlap_is_allowed(outcome, *overlap, trial, allowance, type)) {
+  if (overlap != nullptr && trial.splits_check_and_act &&
+      lost_a_grant(outcome, GrantLoss::deleted)) {
+    return Symptom{FindingKind::bug, "foreign-release", overlap->property};
+  }
+  if (overlap != nullptr && !lost_a_grant(outcome, GrantLoss::expired) &&
+      !overlap_is_allowed(outcome, *overlap, trial, allowance, type)) {
     return Symptom{FindingKind::bug, "two-holders", overlap->property};
   }
   if (violated(outcome, "deadlock-freedom") != nullptr) {
     return Symptom{FindingKind::bug, "deadlock", "deadlock-freedom"};
+  }
+  if (violated(outcome, "replicas-recover") != nullptr) {
+    return Symptom{FindingKind::bug, "no-recovery", "replicas-recover"};
   }
   if (program_crashed(outcome, trial, allowance, type)) {
     return Symptom{FindingKind::bug, "program-error", std::string(program_error_property)};
@@ -133,11 +151,16 @@ std::optional<Symptom> limit_of_design(const Outcome& outcome, const Trial& tria
   if (overlap == nullptr && damage == nullptr) return {};
   const bool by_late_release = overlap != nullptr && outcome.record.claims.includes_clients &&
                                holders_were_unaffected(outcome, *overlap);
-  const std::string id(by_late_release ? "late-release" : most_lenient(trial).id);
+  std::string id(by_late_release ? "late-release" : most_lenient(trial).id);
+  if (most_lenient(trial).allowance == Allowance::nothing &&
+      lost_a_grant(outcome, GrantLoss::expired)) {
+    id = "long-work";
+  }
   if (damage != nullptr) return Symptom{FindingKind::risk, id, damage->property};
   // Without a check at the resource, only luck kept the two holders from damaging data.
   const bool is_protected =
-      outcome.scenario.resource != ResourcePolicy::none && !outcome.record.resource.empty();
+      (outcome.scenario.resource != ResourcePolicy::none && !outcome.record.resource.empty()) ||
+      (id != "long-work" && !outcome.record.application.invariants.empty());
   return Symptom{is_protected ? FindingKind::note : FindingKind::risk, id, overlap->property};
 }
 

@@ -43,10 +43,19 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
                      .obstacle = outcome.gave_up,
                      .divergence = outcome.diverged,
                      .events = outcome.stats.events};
+  const ApplicationLog& application = outcome.record.application;
+  // An application without locks competes for its data.
+  result.is_contended |= outcome.stats.holds == 0 && !application.invariants.empty();
   // A plugin's run has no record, but its statistics count the faults.
   const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
                             outcome.stats.faults_in_hold > 0;
   result.is_conclusive = was_injected && outcome.gave_up.empty() && tested_safety(outcome.verdicts);
+  const auto open =
+      std::ranges::find(application.invariants, Status::unknown, &InvariantResult::status);
+  if (open != application.invariants.end() && outcome.gave_up.empty()) {
+    result.is_conclusive = false;
+    result.obstacle = "the invariant \"" + open->name + "\" could not be checked: " + open->values;
+  }
   const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::server);
   if (error != outcome.program_errors.end()) result.program_error = error->text;
   return result;

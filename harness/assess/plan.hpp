@@ -26,6 +26,8 @@ class Plan {
   virtual std::vector<Condition> conditions() const = 0;
   /// What this plan never tries, as noun phrases.
   virtual std::vector<std::string> left_out() const = 0;
+  /// The locks that were inferred from an application's statements.
+  virtual std::vector<std::string> inferred() const { return {}; }
 };
 
 /// For a built-in lock or a plugin with a lease setting. Runs are cheap, so there are thousands,
@@ -35,5 +37,8 @@ std::unique_ptr<Plan> plan_for_model(const DrawOptions& options);
 /// For a real program, or a plugin without a lease setting. It watches a run without faults, and
 /// then injects faults at the instants of that run's commands.
 std::unique_ptr<Plan> plan_for_program(const DrawOptions& options);
+
+/// For a deployment. It works like the plan for a program, but learns from the statements.
+std::unique_ptr<Plan> plan_for_application(const DrawOptions& options);
 
 }  // namespace lockstep::assess

@@ -15,15 +15,17 @@ const std::string& client_of(const Record& record, std::int64_t process) {
   return record.processes.at(static_cast<std::size_t>(process));
 }
 
-bool affects(const FaultSpan& fault, const std::string& client) {
-  const auto is_client = [](const std::string& node) { return node.starts_with("client-"); };
+bool affects(const FaultSpan& fault, const Record& record, const std::string& client) {
+  const auto is_client = [&](const std::string& node) {
+    return std::ranges::count(record.processes, node) > 0;
+  };
   return std::ranges::count(fault.targets, client) > 0 ||
          std::ranges::none_of(fault.targets, is_client);
 }
 
 bool affects_a_holder(const FaultSpan& fault, const Record& record, const Breach& breach) {
   return std::ranges::any_of(std::array{breach.first, breach.second}, [&](const auto& belief) {
-    return !belief || affects(fault, client_of(record, record.beliefs.at(*belief).process));
+    return !belief || affects(fault, record, client_of(record, record.beliefs.at(*belief).process));
   });
 }
 
@@ -90,6 +92,12 @@ bool overlap_is_allowed(const Outcome& outcome, const Verdict& overlap, const Tr
     }
     const bool delays_holder = allowance == Allowance::lease_expires || fault.kind == "gc-pause";
     return delays_holder && (is_long || hold_was_long);
+  });
+}
+
+bool lost_a_grant(const Outcome& outcome, GrantLoss loss) {
+  return std::ranges::any_of(outcome.record.application.holds, [loss](const InferredHold& hold) {
+    return hold.loss == loss && hold.release;
   });
 }
 

@@ -18,4 +18,7 @@ bool holders_were_unaffected(const Outcome& outcome, const Verdict& overlap);
 bool program_crashed(const Outcome& outcome, const Trial& trial, Allowance allowance,
                      const LockType& type);
 
+/// Whether a replica of a deployment went on working after its grant had ended in that way.
+bool lost_a_grant(const Outcome& outcome, GrantLoss loss);
+
 }  // namespace lockstep::assess

@@ -35,6 +35,7 @@ HostFiles::HostFiles() {
 }
 
 void HostFiles::on_opened(const Location& file) {
+  if (keeps_opened) opened_.insert(file.path);
   const statx_timestamp modified = file.status.stx_mtime;
   const auto time =
       std::chrono::seconds(modified.tv_sec) + std::chrono::nanoseconds(modified.tv_nsec);

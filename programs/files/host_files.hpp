@@ -20,12 +20,17 @@ class HostFiles {
   /// run programs.
   const std::set<std::string>& changed() const { return changed_; }
 
+  /// All files of the host that programs have opened, if `keeps_opened` was set.
+  const std::set<std::string>& opened() const { return opened_; }
+  bool keeps_opened = false;
+
   /// A sentence that names an executable that reads randomness or time directly from the CPU,
   /// which no syscall reveals; empty if none is found. It reads all executables, so it is slow.
   std::string find_use_of_cpu_randomness() const;
 
  private:
   std::set<std::string> changed_;
+  std::set<std::string> opened_;
   std::set<std::string> executables_;
 };
 

@@ -69,6 +69,15 @@ void watch_socket(const Descriptor& wires, Socket& socket, std::uint32_t events)
 
 }  // namespace
 
+Frame frame_of_bytes(const Run& run, std::string bytes) {
+  return make_frame(Bytes{run, std::move(bytes)});
+}
+
+const std::string* bytes_in(const Frame& frame) {
+  const Bytes* const content = content_of<Bytes>(frame);
+  return content == nullptr ? nullptr : &content->bytes;
+}
+
 Network::Network(Kernel& kernel)
     : kernel_(kernel), wires_(::epoll_create1(EPOLL_CLOEXEC)), next_port_(first_ephemeral_port) {}
 
@@ -238,9 +247,18 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     while (::send(own.number(), filler, sizeof filler, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
     }
   }
-  socket.task = dial(socket, to_itself ? kernel_.env().id() : host->node);
+  const NodeId target = to_itself ? node_behind_localhost(peer) : host->node;
+  if (kernel_.shared_run().tap) socket.tap = kernel_.shared_run().tap(kernel_.env(), target);
+  socket.task = dial(socket, target);
   socket.task.frame().resume();
   return EINPROGRESS;
+}
+
+NodeId Network::node_behind_localhost(const Address& to) const {
+  const std::vector<Forward>& forwards = kernel_.shared_run().forwards;
+  const auto forward = std::ranges::find(forwards, to.port, &Forward::port);
+  const bool is_local = forward == forwards.end() || listener_for({to, {}}) != nullptr;
+  return is_local ? kernel_.env().id() : forward->node;
 }
 
 Task<void> Network::dial(Socket& socket, NodeId to) {
@@ -279,6 +297,7 @@ void Network::break_connection(Socket& socket, int error) {
   socket.error = error;
   ::epoll_ctl(wires_.number(), EPOLL_CTL_DEL, socket.wire.number(), nullptr);
   socket.wire.close();
+  socket.tap.reset();
   has_finished_sockets_ = true;
   kernel_.wake_ready_threads();
 }
@@ -292,6 +311,7 @@ Task<void> Network::pump(Socket& socket) {
     const Bytes* const plain = content_of<Bytes>(*frame);
     if (!plain && !socket.codec) continue;  // not for a real program
     const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
+    if (socket.tap) socket.tap->received(bytes);
     if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
     for (std::size_t sent = 0; sent < bytes.size();) {
       const ssize_t some = ::send(wire, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
@@ -365,6 +385,7 @@ void Network::send_datagrams(Socket& socket) {
 
 void Network::send_written(Socket& socket, bool ended) {
   if (!socket.connection) return;
+  if (socket.tap && !socket.codec) socket.tap->sent(socket.written);
   bool is_refused = false;
   if (socket.codec) {
     while (Frame frame = socket.codec->take(socket.written)) {

@@ -55,6 +55,7 @@ class Network {
     Address own;
     Address peer;
   };
+  NodeId node_behind_localhost(const Address& to) const;
   Endpoints endpoints_of(NodeId from, Ports ports) const;
   Socket* listener_for(const Endpoints& ends) const;
   bool is_address_in_use(const Socket& socket) const;

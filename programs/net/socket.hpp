@@ -51,6 +51,7 @@ struct Socket {
   std::deque<Address> senders;  // one for each datagram in the program's buffer
   std::string written;          // an incomplete message for the codec
   std::unique_ptr<Codec> codec;
+  std::unique_ptr<Tap> tap;
   ConnectionPtr connection;
   Task<void> task{nullptr};  // reads `connection`, so it must be destroyed first
 };

@@ -81,6 +81,12 @@ char* split_strings(char* text, char** list, std::uint32_t count) {
   return text;
 }
 
+/// The C library's wrappers would wait for Lockstep's other threads, which were not forked.
+bool become_user(std::uint32_t id) {
+  return ::syscall(SYS_setgroups, 0, nullptr) == 0 && ::syscall(SYS_setresgid, id, id, id) == 0 &&
+         ::syscall(SYS_setresuid, id, id, id) == 0;
+}
+
 [[noreturn]] void exec_program(const SupervisorConfig& config, int exec_args, int output,
                                int errors) {
   reset_signals();
@@ -113,6 +119,7 @@ char* split_strings(char* text, char** list, std::uint32_t count) {
   const rlimit cores{0, 0};
   ::setrlimit(RLIMIT_CORE, &cores);
   if (!drop_capabilities()) exit_with_failure(channel, "capset, to drop capabilities");
+  if (head.user != 0 && !become_user(head.user)) exit_with_failure(channel, "setresuid");
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) exit_with_failure(channel, "no_new_privs");
   const long listener = ::syscall(
       SYS_seccomp, SECCOMP_SET_MODE_FILTER,

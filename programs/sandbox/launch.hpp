@@ -46,6 +46,7 @@ constexpr int fork_server_pid = 32'000;  // pid_max is at least 32,768.
 struct ExecArgsHeader {
   std::uint32_t argument_count = 0;
   std::uint32_t variable_count = 0;
+  std::uint32_t user = 0;  // the user and group to change to; 0 for no change
 };
 
 /// A message to Lockstep. A new process sends `listener`, with its seccomp listener attached, or

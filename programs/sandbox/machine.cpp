@@ -84,14 +84,14 @@ Machines::~Machines() {
 }
 
 Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& reuse_key,
-                                Duration wall_clock) {
+                                Duration wall_clock, const Program& first) {
   Machine& machine = all_[index_of(node)];
   if (machine.supervisor) return &machine;
   machine.reuse_key = reuse_key + std::to_string(limits.disk);
   machine.supervisor = std::exchange(pool_.supervisors[machine.reuse_key], nullptr);
   if (!machine.supervisor) {
     Result<std::unique_ptr<Supervisor>> supervisor =
-        Supervisor::boot(limits.disk, pool_.shared->path());
+        Supervisor::boot(limits.disk, pool_.shared->path(), first);
     if (!supervisor) return fail(supervisor.error());
     machine.supervisor = std::move(*supervisor);
   }

@@ -63,7 +63,7 @@ class Machines {
   /// Returns the node's machine, and boots it if necessary. A machine from the last run is reused
   /// if it has the same `reuse_key`, which must cover everything that a starting program can see.
   Result<Machine*> boot(NodeId node, const Limits& limits, const std::string& reuse_key,
-                        Duration wall_clock = {});
+                        Duration wall_clock = {}, const Program& first = {});
   /// Null if no program has run on the node.
   const Machine* find(NodeId node) const;
   /// Gives the node a new machine with an empty disk at its next boot.

@@ -16,6 +16,7 @@
 #include <set>
 
 #include "programs/descriptor.hpp"
+#include "programs/program.hpp"
 #include "programs/sandbox/confinement.hpp"
 
 namespace lockstep::programs {
@@ -93,6 +94,14 @@ class Plan {
     const std::string staged = new_staging_path();
     if (!rebuild(directory, staged)) overlay(Kind::overlay, directory, staged);
     covers_.push_back({Kind::cover, directory, staged});
+  }
+
+  /// Call it last, because the mount point is made in the private /var/tmp.
+  void add_data(const std::string& data) {
+    const std::string staged = new_staging_path();
+    overlay(Kind::overlay, data, staged);
+    covers_.push_back({Kind::directory, "", data_dir});
+    covers_.push_back({Kind::cover, data_dir, staged});
   }
 
   std::vector<MountStep> take() {
@@ -193,7 +202,8 @@ void bind_read_only(const MountStep& step) {
 }  // namespace
 
 /// A directory inside another one can need its own overlay, because a parent belongs to root.
-std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory) {
+std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
+                                           const std::string& data) {
   std::vector<std::string> wanted{working_directory, "/tmp",  "/var", "/var/tmp", "/run",
                                   "/run/lock",       "/home", "/root"};
   if (const char* const home = std::getenv("HOME")) wanted.emplace_back(home);
@@ -210,6 +220,7 @@ std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory)
   }
   Plan plan;
   for (const std::string& directory : directories) plan.add(directory);
+  if (!data.empty()) plan.add_data(data);
   return plan.take();
 }
 

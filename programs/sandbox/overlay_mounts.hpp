@@ -38,8 +38,9 @@ struct MountStep {
 };
 
 /// Plans the mounts for programs with that working directory. The `cover` steps come last, outer
-/// directories first.
-std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory);
+/// directories first. After them, the host's directory `data` is mounted as `data_dir`, if given.
+std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
+                                           const std::string& data = {});
 
 /// Executes one step without allocating. Returns false, with errno set, if the directory could not
 /// be made private.

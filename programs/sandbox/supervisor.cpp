@@ -78,7 +78,8 @@ void raise_descriptor_limit() {
   ::setrlimit(RLIMIT_NOFILE, &files);
 }
 
-std::string current_directory() {
+std::string working_directory_of(const Program& program) {
+  if (!program.working_directory.empty()) return program.working_directory;
   char path[4096] = "/";
   return ::getcwd(path, sizeof path) ? path : "/";
 }
@@ -89,13 +90,14 @@ Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
   if (!path) return fail(path.error());
   const ExecArgsHeader head{static_cast<std::uint32_t>(program.argv.size()),
-                            static_cast<std::uint32_t>(program.environment.size())};
+                            static_cast<std::uint32_t>(program.environment.size()),
+                            program.is_unprivileged && ::getuid() == 0 ? unprivileged_id : 0};
   std::string text(reinterpret_cast<const char*>(&head), sizeof head);
   const auto add = [&text](const std::string& word) {
     text += word.c_str() + std::string(1, '\0');
   };
   add(*path);
-  add(program.working_directory.empty() ? current_directory() : program.working_directory);
+  add(working_directory_of(program));
   for (const std::string& word : program.argv) add(word);
   for (const std::string& word : program.environment) add(word);
   return text;
@@ -114,11 +116,13 @@ void wait_until_descriptors_are_closed(int channel, int pidfd) {
 
 }  // namespace
 
-Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared) {
+Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std::string& shared,
+                                                     const Program& first) {
   if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
   raise_descriptor_limit();
   std::vector<sock_filter> filter = make_seccomp_filter();
-  const std::vector<MountStep> mounts = plan_overlay_mounts(current_directory());
+  const std::vector<MountStep> mounts =
+      plan_overlay_mounts(working_directory_of(first), first.data);
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_with_errno("a socket");

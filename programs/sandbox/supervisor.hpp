@@ -20,8 +20,9 @@ Result<std::string> serialize_exec_args(const Program& program);
 class Supervisor {
  public:
   /// Starts a supervisor with an empty disk of `disk` bytes. `shared` is the host directory that
-  /// all nodes share.
-  static Result<std::unique_ptr<Supervisor>> boot(std::size_t disk, const std::string& shared);
+  /// all nodes share. The directories of the `first` program become private too.
+  static Result<std::unique_ptr<Supervisor>> boot(std::size_t disk, const std::string& shared,
+                                                  const Program& first = {});
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
   /// Kills all the node's processes, and waits until they are gone.

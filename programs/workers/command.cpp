@@ -91,12 +91,13 @@ std::vector<std::string> inherited_variables() {
   return set;
 }
 
-programs::Program program_of(std::string_view command) {
+programs::Program program_of(std::string_view command, const std::string& directory) {
   programs::Program program;
+  program.working_directory = directory;
   program.argv = split_command(command);
   program.environment = environment();
   if (program.argv.empty()) return program;
-  const std::string file = program.argv.front();
+  const std::string file = fs::path(directory) / program.argv.front();
   const Interpreter* interpreter = interpreter_of(file);
   if (interpreter != nullptr && is_file(file) && ::access(file.c_str(), X_OK) != 0) {
     program.argv.insert(program.argv.begin(), interpreter->words.begin(), interpreter->words.end());

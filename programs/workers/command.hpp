@@ -19,8 +19,8 @@ std::vector<std::string> split_command(std::string_view command);
 std::vector<std::string> inherited_variables();
 
 /// The program for a command. A script that is not executable is run by the interpreter for its
-/// file extension.
-programs::Program program_of(std::string_view command);
+/// file extension. An empty `directory` is the current one.
+programs::Program program_of(std::string_view command, const std::string& directory = {});
 
 /// Whether an argument of Lockstep names a program rather than a scenario. It does if it is a
 /// command with arguments, an ELF file, or a script with "#!" or a known extension.

@@ -71,9 +71,6 @@ void WorkerCluster::arrive(Host host) {
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
   };
-  Result<Service> service = parse_service(host_->scenario.lock_settings.text("service"));
-  if (!service) return programs_.give_up(service.error().text);
-  service_ = std::move(*service);
   introduce_services();
   for (const Place& place : host_->resources) {
     programs_.add_host({place.name, place.node, [this](Env& client) {
@@ -85,6 +82,9 @@ void WorkerCluster::arrive(Host host) {
 }
 
 void WorkerCluster::introduce_services() {
+  Result<Service> service = parse_service(host_->scenario.lock_settings.text("service"));
+  if (!service) return programs_.give_up(service.error().text);
+  service_ = std::move(*service);
   const auto introduce = [this](const std::string& name, NodeId node) {
     programs::Host known{name, node};
     if (service_.command.empty()) {
@@ -113,13 +113,13 @@ void WorkerCluster::watch_shared_files() {
 }
 
 Task<void> WorkerCluster::serve(Env& server, std::size_t) {
-  world_ = &static_cast<sim::Node&>(server).world();
-  if (service_.command.empty()) {
-    co_await serve_simulated_redis(server);
-    co_return;
-  }
+  attach(server);
+  if (service_.command.empty()) return serve_simulated_redis(server);
+  return run_server(server, program_of(service_.command));
+}
+
+Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
-  programs::Program program = program_of(service_.command);
   const auto ended = co_await programs::run_program(server, programs_, std::move(program));
   if (!ended) {
     world_->stop();
@@ -135,8 +135,16 @@ Task<void> WorkerCluster::serve(Env& server, std::size_t) {
   }
 }
 
+programs::Program WorkerCluster::program_for(const Env&) const {
+  return program_of(host_->scenario.lock_settings.text("command"));
+}
+
+void WorkerCluster::note_activity(NodeId client) {
+  if (WorkerSession* session = session_of(client)) session->mark_active();
+}
+
 Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
-  world_ = &static_cast<sim::Node&>(env).world();
+  attach(env);
   watch_shared_files();
   Client& client = clients_.at(env.id());
   client.session = std::make_unique<WorkerSession>(env, process, *host_);
@@ -144,7 +152,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   client.finished = false;
   tails_.erase(env.id());
   failures_.started(env.name(), now());
-  programs::Program program = program_of(host_->scenario.lock_settings.text("command"));
+  programs::Program program = program_for(env);
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));
@@ -183,8 +191,9 @@ void WorkerCluster::handle_line(const programs::Line& line) {
   const OutputLine output{line.text, line.is_error, now(),
                           last_change_of_state(host_->record, line.env.name())};
   const bool has_session = session_of(node) != nullptr;
-  const std::vector<ProtocolMessage> messages =
+  std::vector<ProtocolMessage> messages =
       has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
+  if (has_session && messages.empty()) messages = translate(line);
   trace(line, !messages.empty());
   for (const ProtocolMessage& message : messages) apply(clients_.at(node), message, line.pid);
   if (!messages.empty()) return;
@@ -289,6 +298,7 @@ void WorkerCluster::leave(Record& record) {
   }
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
+  complete_record(record);
   collect_problems(record);
   problems_.cpu_time_as_pauses =
       cpu_times_.equivalent_pauses(record, host_->scenario.lock_settings.duration("lease"));
@@ -320,14 +330,19 @@ void WorkerCluster::collect_problems(const Record& record) {
       failures_.made_progress(client.seen.name, now());
     }
   }
-  const bool nothing_happened = record.beliefs.empty() && record.resource.empty();
+  const ApplicationLog& application = record.application;
+  const bool nothing_happened =
+      record.beliefs.empty() && record.resource.empty() && application.invariants.empty();
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
   const bool is_stuck = kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter();
   if (nothing_happened && !is_stuck) {
-    problems_.distrust =
-        "no worker said that it holds a lock, and none used the resource: docs/workers.md has the "
-        "lines to print";
+    problems_.distrust = application.is_deployment
+                             ? "no lock was seen and no invariant is stated: add an [[invariant]], "
+                               "or log patterns under [holds]"
+                             : "no worker said that it holds a lock, and none used the resource: "
+                               "docs/workers.md has the "
+                               "lines to print";
   }
   for (ProgramError& error : problems_.errors) {
     error.fatal = error.fatal && programs_.undecided().empty();
@@ -336,7 +351,8 @@ void WorkerCluster::collect_problems(const Record& record) {
     problems_.distrust = (loops ? "a program failed at every restart: " : "") + describe(error);
   }
   warn_about_output();
-  if (!nothing_happened && problems_.distrust.empty()) warn_about_waiting(record);
+  if (!nothing_happened && problems_.distrust.empty() && application.inferred.empty())
+    warn_about_waiting(record);
 }
 
 /// These clients may be starved or deadlocked, but the run cannot show it.

@@ -21,7 +21,7 @@
 
 namespace lockstep::workers {
 
-class WorkerCluster final : public Guests {
+class WorkerCluster : public Guests {
  public:
   void arrive(Host host) override;
   Task<void> serve(Env& server, std::size_t number) override;
@@ -34,6 +34,29 @@ class WorkerCluster final : public Guests {
   bool has_unserved_waiter() const override;
   void on_send(NodeId from, NodeId to) override;
 
+ protected:
+  // What a deployment does differently.
+  virtual void introduce_services();
+  virtual programs::Program program_for(const Env& client) const;
+  /// The messages in a line that has none of the protocol.
+  virtual std::vector<ProtocolMessage> translate(const programs::Line&) { return {}; }
+  virtual void handle_line(const programs::Line& line);
+  virtual void note_failure(const Env& env, const programs::ExitStatus& ending);
+  /// Adds what was observed besides the protocol lines, before the run's problems are collected.
+  virtual void complete_record(Record&) {}
+
+  /// Runs the program of a server until it ends.
+  Task<void> run_server(Env& server, programs::Program program);
+  /// Counts as progress of the client's process, as a protocol line does.
+  void note_activity(NodeId client);
+  std::string last_output_of(NodeId node) { return tails_[node].error_message(); }
+  bool has_protocol_holds() const { return kinds_seen_.contains(ProtocolMessage::Kind::holds); }
+  void attach(Env& env) { world_ = &static_cast<sim::Node&>(env).world(); }
+  sim::World& world() const { return *world_; }
+  WorldTime now() const;
+  const Host& host() const { return *host_; }
+  programs::Run& programs() { return programs_; }
+
  private:
   struct Client {
     UnfinishedClient seen;
@@ -43,13 +66,9 @@ class WorkerCluster final : public Guests {
     bool finished = false;
   };
 
-  void handle_line(const programs::Line& line);
   void apply(Client& client, const ProtocolMessage& message, int pid);
-  void introduce_services();
   void watch_shared_files();
-  void note_failure(const Env& env, const programs::ExitStatus& ending);
   WorkerSession* session_of(NodeId client) const;
-  WorldTime now() const;
   std::vector<UnfinishedClient> unfinished_clients() const;
   LockKeys lock_keys() const;
   std::vector<SuspectedWait> suspected_waits(const LockKeys& keys, WorldTime recently) const;

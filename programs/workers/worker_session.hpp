@@ -35,6 +35,7 @@ class WorkerSession {
   std::int64_t process() const { return process_; }
   /// Whether it has sent a protocol message or used the resource.
   bool was_active() const { return active_; }
+  void mark_active() { active_ = true; }
   /// The holds that it has not ended, oldest first.
   std::vector<OpenHold> open_holds() const;
   struct Want {

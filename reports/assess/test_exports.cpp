@@ -54,7 +54,7 @@ std::string test_json(const TestReport& report) {
   for (const TestFinding& finding : report.findings) write_finding(json, finding);
   json.end().field("unknown", report.unknown).field("remedy", report.remedy);
   json.field("tested", report.tested).field("not_tested", report.not_tested);
-  json.field("warnings", report.warnings).key("lease_ms");
+  json.field("inferred", report.inferred).field("warnings", report.warnings).key("lease_ms");
   report.lease ? json.value(*report.lease / 1ms) : json.null();
   json.field("first_seed", report.seed).field("runs", report.runs);
   json.field("cut_short", report.was_cut_short).key("first_bug_ms");

@@ -43,6 +43,7 @@ struct TestReport {
   bool was_cut_short = false;           // the budget or an interrupt ended the search
   std::optional<Duration> first_bug{};  // the real time until a run showed a bug
   Duration wall{};
+  std::vector<std::string> inferred{};  // the locks that an application was seen to use
 };
 
 /// An accepted risk does not count.

@@ -114,7 +114,8 @@ class TestText {
   }
 
   std::string coverage(bool with_tested) const {
-    std::string text = with_tested ? field("Tested", report_.tested) : "";
+    std::string text = field("Inferred", report_.inferred);
+    if (with_tested) text += field("Tested", report_.tested);
     // The search stops at a bug, so the list would be long and of no use yet.
     if (status_ != TestStatus::bug || is_full()) text += field("Not tested", report_.not_tested);
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});

@@ -179,7 +179,7 @@ std::vector<Call> calls_in(const Outcome& outcome) {
                        .reply = message.substr(std::min(equals + 3, message.size()))});
     }
     const bool is_message = entry.kind == TraceKind::send || entry.kind == TraceKind::receive;
-    if (!is_message || node == "resource" || is_client(node)) continue;
+    if (!is_message || node == "resource" || node == "load" || is_client(node)) continue;
     if (is_one_of(message, {"SYN", "SYN-ACK", "FIN", "RST"})) continue;
     const std::pair link(entry.node, entry.peer);
     if (entry.kind == TraceKind::receive && is_client(trace.nodes[entry.peer])) {

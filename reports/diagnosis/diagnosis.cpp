@@ -38,6 +38,7 @@ std::uint64_t count_lost_updates(const Record& record) {
 
 /// States both facts that matter: whether data was damaged, and what else was violated.
 std::string result_text(const Outcome& outcome, const Failure& failure) {
+  if (failure.property == "invariants") return failure.verdict->explanation;
   const std::string damage = worst_harm(violated_by(outcome));
   if (damage.empty()) {
     const auto updates = std::ranges::find(outcome.verdicts, "no-lost-update", &Verdict::property);

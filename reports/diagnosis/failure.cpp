@@ -21,6 +21,9 @@ bool is_noticed_later(const Record& record, const Verdict& verdict) {
 }
 
 std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& verdict) {
+  // These are checked at the end of a run, so the holds at that time say nothing about them.
+  if (verdict.property == "invariants" || verdict.property == "replicas-recover")
+    return std::nullopt;
   auto incident = find_incident(outcome.record, verdict);
   if (incident || !is_noticed_later(outcome.record, verdict)) return incident;
   for (const Verdict& other : outcome.verdicts) {

@@ -187,7 +187,7 @@ Duration session_of(const Outcome& outcome) {
 }
 
 bool uses_real_programs(const Scenario& scenario) {
-  return scenario.lock == "program";
+  return scenario.lock == "program" || scenario.lock == "deployment";
 }
 
 Duration lease_of(const Outcome& outcome) {

@@ -46,6 +46,8 @@ constexpr PropertyWords property_words[] = {
      "clients kept retrying without progress"},
     {"bounded-wait", "the lock is granted out of order", "the lock was granted out of order"},
     {"no-starved-writer", "readers keep a writer waiting", "readers kept a writer waiting"},
+    {"invariants", "an invariant fails", "an invariant failed"},
+    {"replicas-recover", "a replica does not recover", "a replica did not recover"},
     {"program-error", "the program exits with an error", "the program exited with an error"},
 };
 

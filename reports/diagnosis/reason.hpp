@@ -20,6 +20,8 @@ std::optional<Reason> stale_write_reason(const Outcome& outcome);
 /// Improves `recorded`, the reason that the record gives, from the commands, file operations and
 /// output of real programs.
 Reason program_reason(const Outcome& outcome, const Failure& failure, Reason recorded);
+/// Why a deployment failed, from its statements; nothing if they do not show it.
+std::optional<Reason> application_reason(const Outcome& outcome, const Failure& failure);
 
 // Reasons that several of these functions can find.
 

@@ -230,6 +230,7 @@ Source decisive_evidence(const Record& record, const Verdict& verdict) {
 }  // namespace
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
+  if (auto of_application = application_reason(outcome, failure)) return *of_application;
   Reason reason;
   if (failure.incident) {
     reason = overlap_reason(outcome, *failure.incident, Blame(outcome, failure));

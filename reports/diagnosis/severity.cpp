@@ -8,8 +8,8 @@ namespace {
 // The properties whose violation means damaged data, worst first. fenced-safety is not among them,
 // because rejecting the current holder damages nothing.
 constexpr std::string_view data_damage_properties[] = {
-    "no-lost-update",    "money-conserved", "no-overselling",  "job-once",
-    "permits-conserved", "no-torn-read",    "effect-exclusion"};
+    "invariants", "no-lost-update",    "money-conserved", "no-overselling",
+    "job-once",   "permits-conserved", "no-torn-read",    "effect-exclusion"};
 
 }  // namespace
 
@@ -35,7 +35,8 @@ Severity severity_of(const std::vector<std::string>& violated) {
   const auto any = [&](auto matters) { return std::ranges::any_of(violated, matters); };
   if (!worst_harm(violated).empty()) return Severity::harm;
   const bool stuck = any([](const std::string& property) {
-    return blocks_progress(property) || property == "no-starved-writer";
+    return blocks_progress(property) || property == "no-starved-writer" ||
+           property == "replicas-recover";
   });
   return stuck ? Severity::stuck : Severity::warning;
 }

@@ -180,9 +180,22 @@ class RunText {
     return all_checks(rows_, colour());
   }
 
+  std::string application() const {
+    const ApplicationLog& log = outcome_.record.application;
+    std::string out = field("Inferred", listed(log.inferred));
+    if (log.requests.empty()) return out;
+    const auto count = [&](RequestResult result) {
+      return std::ranges::count(log.requests, result, &LoadRequest::result);
+    };
+    return out +
+           field("Requests",
+                 fmt::format("{} succeeded, {} failed, {} unknown", count(RequestResult::succeeded),
+                             count(RequestResult::failed), count(RequestResult::unknown)));
+  }
+
   /// What a run without a failure did and did not test.
   std::string coverage() const {
-    std::string out;
+    std::string out = application();
     for (const CheckRow& row : rows_) {
       if (!by_request() || !row.decides || row.result != CheckResult::not_tested) continue;
       out += field("Required", row.property + " was " + row.text);
@@ -200,8 +213,10 @@ class RunText {
 
   std::string settings() const {
     const Scenario& scenario = outcome_.scenario;
-    const std::string values = brief(scenario.lock_settings);
-    return field("Lock", scenario.lock + (values.empty() ? "" : " ") + values) +
+    const std::string values = outcome_.record.application.is_deployment
+                                   ? subject_of(scenario)
+                                   : brief(scenario.lock_settings);
+    return application() + field("Lock", scenario.lock + (values.empty() ? "" : " ") + values) +
            field("Workload", fmt::format("{}, {}", scenario.workload, clients_text(scenario))) +
            field("Resource",
                  fmt::format("{} ({}): {}", alias_of(scenario.resource), name_of(scenario.resource),
@@ -276,6 +291,7 @@ std::string tell_story(const Outcome& outcome) {
 
 std::string subject_of(const Scenario& scenario) {
   const Settings& settings = scenario.lock_settings;
+  if (settings.contains("definition")) return settings.text("name");
   return settings.contains("command") ? settings.text("command") : scenario.lock;
 }
 

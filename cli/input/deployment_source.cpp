@@ -1,0 +1,108 @@
+#include "cli/input/deployment_source.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "formats/history/detect.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/decoding.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/service_kinds.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+using deployment::default_deployment_file;
+
+fs::path file_named_by(const std::string& path) {
+  std::error_code absent;
+  return fs::is_directory(path, absent) ? fs::path(path) / default_deployment_file : fs::path(path);
+}
+
+FileResult<std::string> read_text(const fs::path& file) {
+  return read_file(file).map(
+      [](const std::string& bytes) { return decode_text(bytes).value_or(bytes); });
+}
+
+Checked<Scenario> checked_deployment(const deployment::DeploymentSource& source,
+                                     const std::string& name) {
+  const auto loaded = deployment::load_deployment(source);
+  if (!loaded) return bad_file(name, source.text, loaded.error());
+  return deployment::scenario_of(**loaded, source, name);
+}
+
+std::string nearest_deployment_directory(const fs::path& start) {
+  std::error_code absent;
+  for (fs::path at = fs::weakly_canonical(fs::absolute(start), absent); at.has_relative_path();
+       at = at.parent_path()) {
+    if (fs::is_regular_file(at / default_deployment_file, absent)) return at;
+  }
+  return {};
+}
+
+}  // namespace
+
+bool names_deployment(const std::string& path) {
+  const fs::path file = file_named_by(path);
+  if (file.extension() != ".toml") return false;
+  const FileResult<std::string> text = read_text(file);
+  return text ? deployment::is_deployment_file(*text) : path == default_deployment_file;
+}
+
+Checked<Scenario> scenario_of_deployment(const std::string& path,
+                                         const std::vector<std::string>& services) {
+  const fs::path file = file_named_by(path);
+  std::error_code absent;
+  if (!fs::exists(file, absent)) {
+    return wrong_usage("nothing to test was named, and there is no lockstep.toml here", {},
+                       "name a lock or a program, or draft the file with: lockstep new app");
+  }
+  const FileResult<std::string> text = read_text(file);
+  if (!text) return bad_file(file, {}, text.error());
+  const fs::path directory = fs::canonical(fs::absolute(file).parent_path(), absent);
+  return checked_deployment({*text, directory, fmt::format("{}", fmt::join(services, "\n"))}, file);
+}
+
+bool needs_deployment(const std::vector<std::string>& services) {
+  if (services.size() != 1) return services.size() > 1;
+  // Alone, "redis" is the simulated one, and "etcd" is a command.
+  const std::string& name = services.front();
+  return name != "redis" && name != "etcd" && deployment::find_service_kind(name) != nullptr;
+}
+
+Checked<Scenario> deployment_of_program(const std::string& command,
+                                        const std::vector<std::string>& services) {
+  JsonWriter quoted;  // A JSON string is a TOML string.
+  quoted.value(command);
+  const std::string text = fmt::format(
+      "duration = \"60s\"\n[nodes.client]\nreplicas = 3\ncommand = {}\n", quoted.text());
+  return checked_deployment(
+      {text, fs::current_path(), fmt::format("{}", fmt::join(services, "\n"))}, command);
+}
+
+Checked<void> locate_deployment(Scenario& scenario, const std::string& scenario_path) {
+  if (scenario.lock != deployment::deployment_lock) return {};
+  deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
+  std::error_code absent;
+  if (!fs::is_directory(source.directory, absent)) {
+    std::string found = nearest_deployment_directory(scenario_path);
+    if (found.empty()) found = nearest_deployment_directory(".");
+    if (found.empty()) {
+      return complain({ExitCode::bad_file,
+                       "the application's directory does not exist here",
+                       source.directory,
+                       {},
+                       "run this in the directory that has its lockstep.toml"});
+    }
+    source.directory = found;
+  }
+  source.directory = fs::canonical(source.directory, absent);
+  scenario.lock_settings.put("directory", source.directory);
+  const auto loaded = deployment::load_deployment(source);
+  if (!loaded) return bad_file(scenario_path + " (its definition)", source.text, loaded.error());
+  return {};
+}
+
+}  // namespace lockstep

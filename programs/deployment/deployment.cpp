@@ -1,0 +1,214 @@
+// Reads lockstep.toml. The groups of nodes are read in read_groups.cpp.
+#include "programs/deployment/deployment.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <mutex>
+
+#include "core/suggest.hpp"
+#include "formats/syntax/toml_depth.hpp"
+#include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/read_groups.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/text.hpp"
+#include "programs/workers/start_date.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+constexpr std::size_t largest_deployment = 1 << 20;
+constexpr std::int64_t most_senders = 64;
+constexpr std::int64_t most_requests = 100'000;
+
+void read_request(const Fields& fields, const std::string& method, const NodeGroup& target,
+                  Load& load) {
+  load.method = in_upper_case(method);
+  load.path = fields.text(method);
+  load.body = fields.text("body");
+  load.headers = fields.variables("headers");
+  if (!load.path.starts_with('/') || load.path.find_first_of(" \r\n") != std::string::npos) {
+    refuse(fields.place(method), "a path starts with / and has no spaces",
+           "Lockstep chooses the host and the port");
+  }
+  for (const auto& [name, value] : load.headers) {
+    if ((name + value).find_first_of("\r\n") == std::string::npos) continue;
+    refuse(fields.place("headers"), "a header cannot contain a line break");
+  }
+  if (target.ready.port == 0) {
+    refuse(fields.place(method), fmt::format("the port of {} is not known", target.name),
+           "add it to that group, such as ready = { port = 8000 }");
+  }
+}
+
+Load read_load(const toml::node& node, const Deployment& deployment) {
+  const Fields fields(node, "[[load]]",
+                      {"get", "post", "put", "patch", "delete", "command", "body", "headers", "to",
+                       "concurrency", "requests", "interval", "timeout"});
+  const auto listening = std::ranges::find_if(
+      deployment.programs, [](const NodeGroup& group) { return group.ready.port != 0; });
+  Load load;
+  load.group = fields.text(
+      "to", listening == deployment.programs.end() ? deployment.programs[0].name : listening->name);
+  const auto target = std::ranges::find(deployment.programs, load.group, &NodeGroup::name);
+  if (target == deployment.programs.end()) {
+    refuse(fields.place("to"), fmt::format("there is no program \"{}\"", load.group),
+           suggest(load.group, names_in(deployment.programs)));
+  }
+  const std::string method = fields.one_of({"get", "post", "put", "patch", "delete", "command"});
+  load.command = fields.text("command");
+  if (method != "command") read_request(fields, method, *target, load);
+  load.concurrency =
+      fields.number("concurrency", 1, most_senders,
+                    method == "command" ? 1 : std::min(target->replicas + 1, most_senders));
+  load.requests = fields.number("requests", 1, most_requests, 0);
+  load.interval = fields.duration("interval").value_or(load.interval);
+  load.timeout = fields.duration("timeout").value_or(load.timeout);
+  return load;
+}
+
+Probe read_probe(const Fields& fields, const Deployment& deployment) {
+  const std::string key = fields.one_of({"sql", "redis", "command"});
+  Probe probe{Probe::Kind::command, fields.text(key), fields.text("service")};
+  if (stripped(probe.text).empty()) refuse(fields.place(key), key + " is empty");
+  if (key == "command") return probe;
+  probe.kind = key == "sql" ? Probe::Kind::sql : Probe::Kind::redis;
+  std::vector<std::string> fitting;
+  for (const NodeGroup& service : deployment.services) {
+    if (service.kind == nullptr || service.kind->query.empty()) continue;
+    if ((service.kind->protocol == "redis") == (key == "redis")) fitting.push_back(service.name);
+  }
+  if (fitting.empty()) {
+    refuse(fields.place(key), fmt::format("no service takes {} queries", key),
+           "add one to [services]");
+  }
+  if (probe.service.empty() && fitting.size() == 1) probe.service = fitting.front();
+  if (std::ranges::count(fitting, probe.service) == 0) {
+    refuse(fields.place("service"), "the key service must name the service that gets this query",
+           suggest(probe.service, fitting));
+  }
+  return probe;
+}
+
+Probe read_operand(const toml::node& node, const std::string& key, const Deployment& deployment) {
+  if (const auto constant = scalar_text(node)) return {Probe::Kind::constant, *constant};
+  return read_probe(Fields(node, key, {"sql", "redis", "command", "service"}), deployment);
+}
+
+void read_each(const Fields& fields, const Deployment& deployment, Invariant& invariant) {
+  const std::vector<std::string> known{"at most once", "at least once", "exactly once"};
+  const std::string each = fields.text("each");
+  if (std::ranges::count(known, each) == 0) {
+    refuse(fields.place("each"), fmt::format("each cannot be \"{}\"", each), suggest(each, known));
+  }
+  invariant.at_most_once = each != "at least once";
+  invariant.at_least_once = each != "at most once";
+  if (const toml::node* items = fields.find("of")) {
+    invariant.expected =
+        read_probe(Fields(*items, "of", {"sql", "redis", "command", "service"}), deployment);
+  } else if (invariant.at_least_once && deployment.loads.empty()) {
+    refuse(fields.place("each"), "nothing says which items are expected",
+           R"(list them with a query, such as of = { sql = "SELECT id FROM jobs" })");
+  }
+  if (!invariant.comparisons.empty()) {
+    refuse(fields.place("each"), "an invariant has either each or a comparison",
+           "write two invariants");
+  }
+}
+
+Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
+  const Fields fields(node, "[[invariant]]",
+                      {"name", "sql", "redis", "command", "service", "equals", "at_least",
+                       "at_most", "each", "of", "every"});
+  Invariant invariant{.name = fields.text("name"), .probe = read_probe(fields, deployment)};
+  if (invariant.name.empty()) invariant.name = invariant.probe.text;
+  using Kind = Comparison::Kind;
+  for (const auto& [key, kind] :
+       {std::pair("equals", Kind::equals), std::pair("at_least", Kind::at_least),
+        std::pair("at_most", Kind::at_most)}) {
+    const toml::node* const other = fields.find(key);
+    if (other != nullptr)
+      invariant.comparisons.push_back({kind, read_operand(*other, key, deployment)});
+  }
+  if (fields.has("each") || fields.has("of")) read_each(fields, deployment, invariant);
+  invariant.every = fields.duration("every", 100ms).value_or(0s);
+  return invariant;
+}
+
+void read_holds(const toml::node& node, Deployment& deployment) {
+  const Fields fields(node, "[holds]", {"lines", "infer"});
+  deployment.infers_holds = fields.flag("infer", !fields.has("lines"));
+  auto patterns = parse_line_patterns(fields.texts("lines"));
+  if (!patterns) refuse(fields.place("lines"), patterns.error());
+  deployment.hold_patterns = std::move(*patterns);
+}
+
+Deployment read_deployment(const toml::table& table, const DeploymentSource& source) {
+  const Fields file(table, "the file",
+                    {"schema_version", "services", "app", "nodes", "load", "invariant", "holds",
+                     "duration", "settle", "start_date"});
+  file.number("schema_version", 1, 1, 1);
+  Deployment deployment{.directory = source.directory};
+  read_groups(file, source, deployment);
+  complete_access(deployment);
+  for (const toml::node* load : file.tables("load")) {
+    deployment.loads.push_back(read_load(*load, deployment));
+  }
+  for (const toml::node* invariant : file.tables("invariant")) {
+    deployment.invariants.push_back(read_invariant(*invariant, deployment));
+  }
+  if (const toml::node* holds = file.find("holds")) read_holds(*holds, deployment);
+  deployment.duration = file.duration("duration");
+  deployment.settle = file.duration("settle", 0s).value_or(deployment.settle);
+  deployment.start_date = file.text("start_date");
+  if (!deployment.start_date.empty() && deployment.start_date != "now") {
+    const Result<Duration> date = workers::parse_start_date(deployment.start_date);
+    if (!date) refuse(file.place("start_date"), date.error().text);
+  }
+  return deployment;
+}
+
+FileResult<toml::table> parse_table(std::string_view text) {
+  if (text.size() > largest_deployment) return misread(whole_file, "the file is larger than 1 MiB");
+  if (const FileResult<void> depth = check_toml_key_depth(text); !depth) {
+    return misread(depth.error());
+  }
+  toml::parse_result parsed = toml::parse(text);
+  if (parsed) return std::move(parsed).table();
+  const toml::parse_error& error = parsed.error();
+  return misread({error.source().begin.line, error.source().begin.column},
+                 "this is not valid TOML: " + std::string(error.description()));
+}
+
+}  // namespace
+
+const NodeGroup* Deployment::find(std::string_view name) const {
+  for (const auto* groups : {&services, &programs}) {
+    const auto found = std::ranges::find(*groups, name, &NodeGroup::name);
+    if (found != groups->end()) return &*found;
+  }
+  return nullptr;
+}
+
+bool is_deployment_file(std::string_view text) {
+  const FileResult<toml::table> table = parse_table(text);
+  if (!table) return has_part(text, "[app]") || has_part(text, "[services]");
+  return !table->contains("lock") &&
+         (table->contains("app") || table->contains("services") || table->contains("nodes"));
+}
+
+FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source) {
+  static std::mutex mutex;
+  static std::map<DeploymentSource, std::shared_ptr<const Deployment>> loaded;
+  const std::lock_guard lock(mutex);
+  if (const auto known = loaded.find(source); known != loaded.end()) return known->second;
+  const FileResult<toml::table> table = parse_table(source.text);
+  if (!table) return misread(table.error());
+  try {
+    return loaded[source] = std::make_shared<const Deployment>(read_deployment(*table, source));
+  } catch (const BadValue& bad) {
+    return misread(bad.error);
+  }
+}
+
+}  // namespace lockstep::deployment

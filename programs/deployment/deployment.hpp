@@ -1,0 +1,129 @@
+#pragma once
+// An application with its services, load and invariants, as lockstep.toml describes it.
+// docs/applications.md documents the file.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/settings.hpp"
+#include "formats/logs/line_pattern.hpp"
+#include "formats/text/file_error.hpp"
+
+namespace lockstep::deployment {
+
+struct ServiceKind;
+
+using Variables = std::vector<std::pair<std::string, std::string>>;
+
+/// A node is ready when all that is given here has happened.
+struct Readiness {
+  std::uint16_t port = 0;
+  std::string says{};
+};
+
+/// What the clients of a service need to know. Empty values are taken from the application's URLs,
+/// and then from the kind of the service.
+struct Access {
+  std::uint16_t port = 0;
+  std::string user{};
+  std::string password{};
+  std::string database{};
+  std::vector<std::string> aliases{};  // further host names
+  std::string certificate{};           // the path of a PEM file; empty without TLS
+  std::string key{};
+};
+
+/// Nodes that run the same program: NAME-1, NAME-2 and so on. NAME is an alias of the first.
+struct NodeGroup {
+  std::string name;
+  Place place{};
+  const ServiceKind* kind = nullptr;  // null if `command` says what to run
+  std::string command{};
+  std::vector<std::string> arguments{};  // for the server of a kind
+  std::int64_t replicas = 1;
+  std::string directory{};  // absolute
+  Variables environment{};
+  Readiness ready{};
+  std::vector<std::string> depends_on{};
+  std::vector<std::string> init_files{};  // SQL for a service
+  std::vector<std::string> prepare{};     // commands that run once against the services
+  Access access{};
+
+  std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
+};
+
+struct Load {
+  std::string method{};  // empty for a command
+  std::string path{};
+  std::string body{};
+  Variables headers{};
+  std::string command{};
+  std::string group{};
+  std::int64_t concurrency = 1;
+  std::int64_t requests = 0;  // 0: until the run ends
+  Duration interval = 100ms;  // the mean time between two requests of one sender
+  Duration timeout = 30s;
+};
+
+/// A way to get values: a query, a command, or a constant.
+struct Probe {
+  enum class Kind : std::uint8_t { constant, sql, redis, command };
+  Kind kind = Kind::constant;
+  std::string text{};
+  std::string service{};
+};
+
+struct Comparison {
+  enum class Kind : std::uint8_t { equals, at_least, at_most };
+  Kind kind = Kind::equals;
+  Probe other{};
+};
+
+struct Invariant {
+  std::string name;
+  Probe probe{};
+  std::vector<Comparison> comparisons{};
+  bool at_most_once = false;
+  bool at_least_once = false;
+  std::optional<Probe> expected{};  // the items; without it, the numbers of succeeded requests
+  Duration every{};                 // also check it during the run; zero: only at the end
+};
+
+struct Deployment {
+  std::string directory;  // absolute
+  std::vector<NodeGroup> services{};
+  std::vector<NodeGroup> programs{};  // not empty; --clients sets the replicas of the first
+  std::vector<Load> loads{};
+  std::vector<Invariant> invariants{};
+  std::vector<LinePattern> hold_patterns{};
+  bool infers_holds = true;
+  std::optional<Duration> duration{};
+  Duration settle = 15s;
+  std::string start_date{};
+
+  /// Null if there is no such service or program.
+  const NodeGroup* find(std::string_view name) const;
+};
+
+/// Everything that decides a Deployment, apart from the files that it names.
+struct DeploymentSource {
+  std::string text;
+  std::string directory;
+  std::string services{};     // those of --service, one on each line
+  std::string environment{};  // "NAME=value OTHER=value", which overrides the file
+
+  auto operator<=>(const DeploymentSource&) const = default;
+};
+
+/// Whether a TOML text is meant as a deployment rather than as a scenario.
+bool is_deployment_file(std::string_view text);
+
+/// Parses and checks the text, and reads the files that it names. Results are cached.
+FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source);
+
+}  // namespace lockstep::deployment

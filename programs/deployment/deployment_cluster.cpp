@@ -1,0 +1,263 @@
+#include "programs/deployment/deployment_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/inferred_holds.hpp"
+#include "programs/deployment/launch.hpp"
+#include "programs/deployment/prepared_data.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// Real replicas never start at the same instant, and some races need them not to.
+constexpr Duration longest_start_offset = 1s;
+constexpr int failures_of_a_broken_start = 2;
+constexpr Duration longest_check = 10min;
+
+}  // namespace
+
+DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run)
+    : deployment(loaded),
+      nodes(loaded),
+      tools(run),
+      load(loaded, nodes, run, tools),
+      checker(loaded, tools, load.requests()) {}
+
+void DeploymentCluster::introduce_services() {
+  const auto loaded = load_deployment(source_of(host().scenario.lock_settings));
+  if (!loaded) return programs().give_up(loaded.error().text);
+  const Result<std::string> data = prepared_data(**loaded, start_date().value_or(0s));
+  if (!data) return programs().give_up(data.error().text);
+  data_ = *data;
+  parts_ = std::make_unique<Parts>(**loaded, programs());
+  for (const auto* places : {&host().servers, &host().clients}) {
+    for (const Place& place : *places) parts_->nodes.add(place.name, place.node, programs());
+  }
+  for (const Invariant& invariant : parts_->deployment.invariants) {
+    invariants_.push_back(
+        {.name = invariant.name, .values = "the run ended before it was checked"});
+  }
+  watch_wire();
+}
+
+void DeploymentCluster::watch_wire() {
+  programs().describe_bytes = describe_message;
+  programs().tap = [this](Env& client, NodeId to) -> std::unique_ptr<programs::Tap> {
+    const Nodes::Member* const from = parts_->nodes.find(client.id());
+    const Nodes::Member* const server = parts_->nodes.find(to);
+    if (from == nullptr || from->is_service || server == nullptr ||
+        server->group->kind == nullptr) {
+      return nullptr;
+    }
+    return wire_.tap(client, server->name, server->group->kind->protocol);
+  };
+  wire_.on_step = [this](Env& client, std::string_view step) {
+    active_.insert(client.id());
+    note_activity(client.id());
+    const bool is_about_lock = step == "acquiring" || step == "granted" || step == "releasing";
+    if (is_about_lock && (has_protocol_holds() || !parts_->deployment.infers_holds)) return;
+    host().reached(client, step);
+  };
+}
+
+void DeploymentCluster::give_up(const std::string& why) {
+  programs().give_up(why);
+  world().stop();
+}
+
+/// Returns false if the run cannot go on.
+Task<bool> DeploymentCluster::wait_for_turn(Env& env) {
+  attach(env);
+  co_await env.sleep_for(1us);  // Now all nodes exist.
+  if (!parts_) {
+    world().stop();
+    co_return false;
+  }
+  if (!std::exchange(has_own_nodes_, true)) world().call_at(now(), [this] { start_own_nodes(); });
+  if (launched_.contains(env.id())) co_return true;
+  while (!parts_->nodes.may_start(world().node(env.id()))) co_await env.sleep_for(10ms);
+  if (!parts_->nodes.find(env.id())->is_service) {
+    co_await env.sleep_for(env.random().scale_between(1ms, longest_start_offset));
+  }
+  launched_.insert(env.id());
+  co_return true;
+}
+
+void DeploymentCluster::start_own_nodes() {
+  parts_->load.start(world(), start_date().value_or(0s));
+  for (std::size_t i = 0; i < invariants_.size(); ++i) {
+    if (parts_->deployment.invariants[i].every == 0s) continue;
+    world().add(
+        fmt::format("monitor-{}", i + 1), [this, i](Env& env) { return check_during_run(env, i); },
+        start_date().value_or(0s));
+  }
+}
+
+Task<void> DeploymentCluster::serve(Env& server, std::size_t) {
+  const bool may_start = co_await wait_for_turn(server);
+  if (!may_start) co_return;
+  programs::Program program = server_program(*parts_->nodes.find(server.id())->group, server.name(),
+                                             data_ + "/" + server.name());
+  co_await run_server(server, std::move(program));
+}
+
+Task<bool> DeploymentCluster::play(Env& client, std::int64_t process) {
+  const bool may_start = co_await wait_for_turn(client);
+  if (!may_start) co_return false;
+  const bool restarts = co_await WorkerCluster::play(client, process);
+  co_return restarts&& undecided().empty();
+}
+
+programs::Program DeploymentCluster::program_for(const Env& client) const {
+  const NodeGroup& group = *parts_->nodes.find(client.id())->group;
+  return program_in(group, group.command);
+}
+
+void DeploymentCluster::handle_line(const programs::Line& line) {
+  parts_->nodes.on_line(line);
+  parts_->tools.on_line(line);
+  WorkerCluster::handle_line(line);
+}
+
+std::vector<workers::ProtocolMessage> DeploymentCluster::translate(const programs::Line& line) {
+  using Kind = workers::ProtocolMessage::Kind;
+  for (const LinePattern& pattern : parts_->deployment.hold_patterns) {
+    const auto parsed = pattern.read({line.text, {}});
+    if (!parsed) continue;
+    const LockEvent& event = parsed->event;
+    const Kind kind = event.act == LockAct::requested  ? Kind::wants
+                      : event.act == LockAct::acquired ? Kind::holds
+                      : event.act == LockAct::refused  ? Kind::failed
+                                                       : Kind::releases;
+    return {{kind, event.key.empty() ? "lock" : event.key, event.who, event.token}};
+  }
+  return {};
+}
+
+/// A program that fails again before anything has happened would only fill the run with restarts.
+void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus& ending) {
+  const Nodes::Member& member = *parts_->nodes.find(env.id());
+  const bool has_worked =
+      member.is_service ? member.was_ready : active_.contains(env.id()) || has_protocol_holds();
+  const bool is_hopeless =
+      !has_worked && host().record.faults.empty() &&
+      (member.is_service || ++failed_starts_[env.id()] == failures_of_a_broken_start);
+  if (!is_hopeless) return WorkerCluster::note_failure(env, ending);
+  const std::string output = last_output_of(env.id());
+  give_up(fmt::format("{} cannot start: it {}{}", member.group->name, ending.describe(),
+                      output.empty() ? "" : ": " + output));
+}
+
+void DeploymentCluster::give_up_if_not_started() {
+  for (const auto& [id, member] : parts_->nodes.all()) {
+    if (parts_->nodes.has_started(world().node(id))) continue;
+    const Readiness& ready = member.group->ready;
+    const std::string output = last_output_of(id);
+    return give_up(fmt::format("{} never became ready: it did not {}{}", member.name,
+                               world().node(id).listens_on(ready.port)
+                                   ? "print \"" + ready.says + '"'
+                                   : fmt::format("listen on port {}", ready.port),
+                               output.empty() ? "" : ". Its last output was: " + output));
+  }
+}
+
+/// Returns false if the run has become inconclusive.
+bool DeploymentCluster::run_while(const std::function<bool()>& condition, Duration longest) {
+  const WorldTime limit = now() + longest;
+  while (now() < limit && undecided().empty() && condition()) {
+    world().run_until(std::min(limit, now() + 50ms));
+  }
+  return undecided().empty();
+}
+
+bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
+  const auto is_starting = [this] {
+    return !std::ranges::all_of(parts_->nodes.all(), [this](const auto& member) {
+      return parts_->nodes.has_started(world().node(member.first));
+    });
+  };
+  const WorldTime healed = now();
+  if (!parts_ || !run_while(is_starting, longest_start - (healed - WorldTime{}))) return true;
+  give_up_if_not_started();
+  LoadGenerator& load = parts_->load;
+  if (!host().record.faults.empty()) load.expect_recovery();
+  const auto is_recovering = [&] {
+    const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
+    return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
+           (!has_protocol_holds() && !wire_.stuck_attempts(healed, now()).empty());
+  };
+  if (!run_while(is_recovering, liveness_bound + 1ms)) return true;
+  recovery_ = load.recovery();
+  load.stop();
+  Duration timeout{};
+  for (const Load& one : parts_->deployment.loads)
+    timeout = std::max(timeout, one.timeout + 2 * one.interval);
+  if (!run_while([&] { return !load.is_finished(); }, timeout)) return true;
+  load.abandon();
+  if (invariants_.empty()) return true;
+  is_checking_ = true;
+  world().add("check", [this](Env& env) { return check_at_end(env); }, start_date().value_or(0s));
+  run_while([this] { return is_checking_; }, parts_->deployment.settle + longest_check);
+  return true;
+}
+
+Task<void> DeploymentCluster::check_during_run(Env& env, std::size_t number) {
+  const Invariant& invariant = parts_->deployment.invariants[number];
+  while (invariants_[number].status != Status::violated) {
+    co_await env.sleep_for(invariant.every);
+    if (is_checking_) break;
+    if (active_.empty() && !parts_->load.has_begun()) continue;
+    InvariantResult result = co_await parts_->checker.check(env, invariant);
+    if (result.status == Status::violated) invariants_[number] = std::move(result);
+  }
+}
+
+/// Work that is still queued or under way gets the time `settle` to finish. A duplicate is final.
+Task<void> DeploymentCluster::check_at_end(Env& env) {
+  const SteadyTime last_try = env.steady_now() + parts_->deployment.settle;
+  for (std::size_t i = 0; i < invariants_.size(); ++i) {
+    if (invariants_[i].status == Status::violated) continue;
+    for (Duration wait = 500ms;; wait *= 4) {
+      const bool is_last = env.steady_now() >= last_try;
+      invariants_[i] = co_await parts_->checker.check(env, parts_->deployment.invariants[i]);
+      if (is_last || invariants_[i].status == Status::holds || !invariants_[i].duplicate.empty())
+        break;
+      co_await env.sleep_until(std::min(last_try, env.steady_now() + wait));
+    }
+  }
+  is_checking_ = false;
+}
+
+void DeploymentCluster::complete_record(Record& record) {
+  ApplicationLog& log = record.application;
+  log.is_deployment = true;
+  if (!parts_) return;
+  log.statements = wire_.statements();
+  log.requests = parts_->load.requests();
+  log.invariants = invariants_;
+  log.recovery = recovery_;
+  if (!record.beliefs.empty() || parts_->deployment.infers_holds) infer_holds(wire_, now(), record);
+}
+
+Guests::Problems DeploymentCluster::problems() const {
+  Problems problems = WorkerCluster::problems();
+  if (!parts_) return problems;
+  const std::vector<LoadRequest>& requests = parts_->load.requests();
+  const bool none_succeeded =
+      !requests.empty() &&
+      std::ranges::count(requests, RequestResult::succeeded, &LoadRequest::result) == 0;
+  if (none_succeeded) {
+    const LoadRequest& first = requests.front();
+    problems.distrust =
+        fmt::format("no request of the load succeeded: {} got \"{}\"", first.text, first.reply);
+  }
+  if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
+    problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
+  }
+  return problems;
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,62 @@
+#pragma once
+// The real programs of one run of a deployment: its services, its replicas, its load and its
+// checks.
+
+#include <memory>
+#include <optional>
+
+#include "programs/deployment/invariant_checker.hpp"
+#include "programs/deployment/load_generator.hpp"
+#include "programs/deployment/wire_log.hpp"
+#include "programs/workers/worker_cluster.hpp"
+
+namespace lockstep::deployment {
+
+class DeploymentCluster final : public workers::WorkerCluster {
+ public:
+  Task<void> serve(Env& server, std::size_t number) override;
+  Task<bool> play(Env& client, std::int64_t process) override;
+  bool run_after_faults(Duration liveness_bound) override;
+  Problems problems() const override;
+
+ private:
+  /// What exists only if the deployment could be loaded.
+  struct Parts {
+    Parts(const Deployment& deployment, programs::Run& run);
+
+    const Deployment& deployment;
+    Nodes nodes;
+    ToolRunner tools;
+    LoadGenerator load;
+    InvariantChecker checker;
+  };
+
+  void introduce_services() override;
+  programs::Program program_for(const Env& client) const override;
+  std::vector<workers::ProtocolMessage> translate(const programs::Line& line) override;
+  void handle_line(const programs::Line& line) override;
+  void note_failure(const Env& env, const programs::ExitStatus& ending) override;
+  void complete_record(Record& record) override;
+
+  void watch_wire();
+  Task<bool> wait_for_turn(Env& env);
+  void start_own_nodes();
+  void give_up(const std::string& why);
+  void give_up_if_not_started();
+  bool run_while(const std::function<bool()>& condition, Duration longest);
+  Task<void> check_during_run(Env& env, std::size_t number);
+  Task<void> check_at_end(Env& env);
+
+  std::unique_ptr<Parts> parts_;
+  std::string data_;
+  WireLog wire_;
+  std::set<NodeId> launched_;
+  std::set<NodeId> active_;  // have had a reply from a service, or printed a hold
+  std::map<NodeId, int> failed_starts_;
+  std::vector<InvariantResult> invariants_;
+  Recovery recovery_;
+  bool has_own_nodes_ = false;
+  bool is_checking_ = false;
+};
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,95 @@
+#include "programs/deployment/deployment_lock.hpp"
+
+#include <fmt/chrono.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "backends/additions.hpp"
+#include "programs/deployment/deployment_cluster.hpp"
+#include "programs/workers/start_date.hpp"
+#include "programs/workers/worker_lock.hpp"
+#include "workloads/additions.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+constexpr Duration default_duration = 10s;
+
+std::vector<std::string> service_nodes(const Settings& settings) {
+  const auto loaded = load_deployment(source_of(settings));
+  return loaded ? node_names_of((*loaded)->services) : std::vector<std::string>();
+}
+
+std::vector<std::string> program_nodes(const Scenario& scenario) {
+  const auto loaded = load_deployment(source_of(scenario.lock_settings));
+  return loaded ? node_names_of((*loaded)->programs, scenario.clients)
+                : std::vector<std::string>{"app-1"};
+}
+
+/// A certificate is not valid before it was made, so runs start just after its file was written.
+std::string start_date_of(const Deployment& deployment) {
+  if (!deployment.start_date.empty()) return deployment.start_date;
+  std::time_t newest = 0;
+  for (const NodeGroup& service : deployment.services) {
+    struct stat status{};
+    if (::stat(service.access.certificate.c_str(), &status) == 0)
+      newest = std::max(newest, status.st_mtime);
+  }
+  if (newest == 0) return workers::default_start_date;
+  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(newest + 60));
+}
+
+}  // namespace
+
+DeploymentSource source_of(const Settings& settings) {
+  const auto text = [&](std::string_view name) {
+    return settings.contains(name) ? settings.text(name) : "";
+  };
+  return {text("definition"), text("directory"), text("services"), text("env")};
+}
+
+Scenario scenario_of(const Deployment& deployment, const DeploymentSource& source,
+                     const std::string& name) {
+  Scenario scenario;
+  scenario.lock = scenario.workload = deployment_lock;
+  scenario.clients = deployment.programs.front().replicas;
+  scenario.duration = deployment.duration.value_or(default_duration);
+  scenario.lock_settings.put("name", name);
+  scenario.lock_settings.put("definition", source.text);
+  scenario.lock_settings.put("directory", source.directory);
+  scenario.lock_settings.put("services", source.services);
+  scenario.lock_settings.put("start_date", start_date_of(deployment));
+  return scenario;
+}
+
+void add_deployment_lock() {
+  add_worker_lock();
+  if (std::ranges::count(unlisted_backends(), deployment_lock, &Backend::name) > 0) return;
+  Backend lock = *std::ranges::find(unlisted_backends(), worker_lock, &Backend::name);
+  lock.name = deployment_lock;
+  lock.summary = "an application with its services, as lockstep.toml describes it";
+  lock.source = "docs/applications.md";
+  std::erase_if(lock.parameters, [](const Parameter& one) {
+    return one.name == "command" || one.name == "service";
+  });
+  lock.parameters.insert(
+      lock.parameters.end(),
+      {{"name", std::string(default_deployment_file), "what reports call the deployment"},
+       {"definition", std::string(), "the text of its lockstep.toml"},
+       {"directory", std::string(), "the directory that its paths are relative to"},
+       {"services", std::string(), "the services of --service, one on each line"},
+       {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"}});
+  lock.steps = {"committing"};
+  lock.server_names = service_nodes;
+  lock.client_names = program_nodes;
+  lock.interpret = nullptr;
+  lock.guests = []() -> std::unique_ptr<Guests> { return std::make_unique<DeploymentCluster>(); };
+  unlisted_backends().push_back(std::move(lock));
+
+  Workload work = *std::ranges::find(unlisted_workloads(), worker_lock, &Workload::name);
+  work.name = deployment_lock;
+  unlisted_workloads().push_back(std::move(work));
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,25 @@
+#pragma once
+// The lock and workload "deployment", whose settings contain the text of a lockstep.toml. So a
+// saved scenario replays although the file has changed since.
+
+#include <string_view>
+
+#include "core/scenario.hpp"
+#include "programs/deployment/deployment.hpp"
+
+namespace lockstep::deployment {
+
+constexpr std::string_view deployment_lock = "deployment";
+constexpr const char* default_deployment_file = "lockstep.toml";
+
+/// Registers them. Call it before any scenario is read.
+void add_deployment_lock();
+
+/// Settings that are missing count as empty.
+DeploymentSource source_of(const Settings& settings);
+
+/// A scenario without faults. `name` is what reports call it.
+Scenario scenario_of(const Deployment& deployment, const DeploymentSource& source,
+                     const std::string& name);
+
+}  // namespace lockstep::deployment

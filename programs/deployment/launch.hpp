@@ -1,0 +1,30 @@
+#pragma once
+// The programs that a deployment runs: its commands, its servers, and their clients.
+
+#include <string>
+
+#include "programs/deployment/deployment.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "programs/program.hpp"
+
+namespace lockstep::deployment {
+
+/// A command with the directory and the variables of the group. It runs in a shell if it needs one.
+programs::Program program_in(const NodeGroup& group, const std::string& command);
+
+/// A command of the service's kind, on the service's own node. `data` is the host's directory that
+/// its files start from.
+programs::Program service_program(const NodeGroup& service, const std::string& node,
+                                  const Words& words, const std::string& data);
+/// The server itself.
+programs::Program server_program(const NodeGroup& service, const std::string& node,
+                                 const std::string& data);
+
+/// A command of the service's kind that connects to `node`. `values` fill further placeholders.
+programs::Program tool_program(const NodeGroup& service, const std::string& node,
+                               const Words& words, const Variables& values = {});
+/// The kind's client, followed by `words`.
+programs::Program client_program(const NodeGroup& service, const std::string& node,
+                                 const Words& words, const Variables& values);
+
+}  // namespace lockstep::deployment

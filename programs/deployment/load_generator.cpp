@@ -1,0 +1,135 @@
+#include "programs/deployment/load_generator.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "programs/deployment/http_client.hpp"
+#include "programs/deployment/launch.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// Fewer failures may be requests that waited too long for a busy lock.
+constexpr std::int64_t failures_of_a_broken_replica = 3;
+/// The exit code with which a command says that it certainly had no effect (EX_TEMPFAIL).
+constexpr int exit_code_of_failure = 75;
+
+}  // namespace
+
+void LoadGenerator::start(sim::World& world, Duration start_date) {
+  world_ = &world;
+  const auto add_node = [&](const std::string& name, sim::Node::Main main) {
+    own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
+    return own_nodes_.back();
+  };
+  NodeId http_node = no_node;
+  for (std::size_t number = 0; number < deployment_.loads.size(); ++number) {
+    const Load& load = deployment_.loads[number];
+    for (std::int64_t sender = 0; sender < load.concurrency; ++sender) {
+      ++senders_;
+      // A node runs one real program at a time, but any number of simulated requests.
+      if (load.command.empty() && http_node != no_node) {
+        world.node(http_node).spawn(run_sender(world.node(http_node), number));
+        continue;
+      }
+      const std::string name = load.command.empty() ? "load" : fmt::format("load-{}", senders_);
+      const NodeId id =
+          add_node(name, [this, number](Env& env) { return run_sender(env, number); });
+      if (load.command.empty()) http_node = id;
+      if (!load.command.empty()) run_.add_host({name, id});
+    }
+  }
+}
+
+bool LoadGenerator::have_programs_started() {
+  return std::ranges::all_of(nodes_.all(), [this](const auto& member) {
+    return nodes_.has_started(world_->node(member.first));
+  });
+}
+
+Task<void> LoadGenerator::run_sender(Env& env, std::size_t number) {
+  const Load& load = deployment_.loads[number];
+  do {
+    co_await env.sleep_for(20ms);
+  } while (!is_stopped_ && !have_programs_started());
+  has_begun_ = true;
+  for (;;) {
+    co_await env.sleep_for(env.random().between(Duration(), 2 * load.interval));
+    if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
+    ++counts_[number];
+    const NodeId replica = next_replica(load);
+    Task<void> request =
+        load.command.empty() ? send_request(env, load, replica) : run_command(env, load, replica);
+    co_await std::move(request);
+  }
+  if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+/// As a load balancer does, it skips replicas that are down, and cannot know which are paused.
+NodeId LoadGenerator::next_replica(const Load& load) {
+  const std::vector<NodeId> replicas = nodes_.of_group(load.group);
+  const std::uint16_t port = deployment_.find(load.group)->ready.port;
+  for (std::size_t tries = 1;; ++tries) {
+    const NodeId replica = replicas[turn_++ % replicas.size()];
+    if (world_->node(replica).listens_on(port) || tries == replicas.size()) return replica;
+  }
+}
+
+Task<void> LoadGenerator::send_request(Env& env, const Load& load, NodeId replica) {
+  const std::size_t index = requests_.size();
+  const Variables values{{"n", std::to_string(index + 1)}};
+  requests_.push_back({world_->now(), world_->node(replica).name(),
+                       load.method + " " + fill_in(load.path, values)});
+  const std::uint16_t port = deployment_.find(load.group)->ready.port;
+  HttpCall call{replica, port, http_request_of(load, values, port), load.timeout};
+  const HttpAnswer answer = co_await send_http(env, run_, std::move(call));
+  requests_[index].result = answer.result;
+  requests_[index].reply = answer.text;
+  if (answer.was_served) have_served_.insert(replica);
+  const auto waiting = unrecovered_.find(replica);
+  if (waiting == unrecovered_.end() || requests_[index].sent < healed_) co_return;
+  ++waiting->second.failures;
+  waiting->second.symptom =
+      fmt::format("its last reply to {} was \"{}\"", requests_[index].text, answer.text);
+  if (answer.was_served) unrecovered_.erase(waiting);
+}
+
+Task<void> LoadGenerator::run_command(Env& env, const Load& load, NodeId replica) {
+  const std::size_t index = requests_.size();
+  const NodeGroup& group = *deployment_.find(load.group);
+  const std::string command = fill_in(load.command, {{"n", std::to_string(index + 1)},
+                                                     {"host", world_->node(replica).name()},
+                                                     {"port", std::to_string(group.ready.port)}});
+  requests_.push_back({.sent = world_->now(), .text = command, .reply = "it did not end"});
+  programs::Program program = program_in(group, command);
+  const Result<ToolResult> result = co_await tools_.run(env, std::move(program));
+  if (!result) co_return;
+  requests_[index].reply = result->describe();
+  if (result->succeeded()) requests_[index].result = RequestResult::succeeded;
+  if (result->ending.status == exit_code_of_failure)
+    requests_[index].result = RequestResult::failed;
+}
+
+void LoadGenerator::expect_recovery() {
+  if (is_finished()) return;
+  healed_ = world_->now();
+  for (const NodeId replica : have_served_) unrecovered_[replica] = {};
+}
+
+void LoadGenerator::abandon() {
+  for (const NodeId node : own_nodes_) world_->node(node).kill();
+}
+
+Recovery LoadGenerator::recovery() const {
+  if (healed_ == never || have_served_.empty()) return {};
+  for (const auto& [replica, state] : unrecovered_) {
+    const bool is_down = !world_->node(replica).listens_on(nodes_.find(replica)->group->ready.port);
+    if (is_finished() || (!is_down && state.failures < failures_of_a_broken_replica)) continue;
+    return {true, world_->node(replica).name(), state.symptom};
+  }
+  return {.tested = unrecovered_.empty()};
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,68 @@
+#pragma once
+// Sends the load of a deployment from nodes of its own, which no fault targets.
+
+#include <map>
+#include <vector>
+
+#include "core/application_log.hpp"
+#include "programs/deployment/nodes.hpp"
+#include "programs/deployment/tool_runner.hpp"
+
+namespace lockstep::deployment {
+
+class LoadGenerator {
+ public:
+  LoadGenerator(const Deployment& deployment, Nodes& nodes, programs::Run& run, ToolRunner& tools)
+      : deployment_(deployment),
+        nodes_(nodes),
+        run_(run),
+        tools_(tools),
+        counts_(deployment.loads.size()) {}
+
+  /// Adds the senders. They begin when all programs have started.
+  void start(sim::World& world, Duration start_date);
+  /// From now on, each replica that has served requests must serve one more.
+  void expect_recovery();
+  bool awaits_recovery() const { return !is_finished() && !unrecovered_.empty(); }
+  /// Lets the open requests finish, and begins no new ones.
+  void stop() { is_stopped_ = true; }
+  /// Ends the commands that are still running. Their results stay unknown.
+  void abandon();
+
+  /// Whether there was a load, and it has made all its requests.
+  bool is_finished() const { return has_begun_ && senders_ == 0; }
+  bool has_begun() const { return has_begun_; }
+  const std::vector<LoadRequest>& requests() const { return requests_; }
+  /// Call it when the time for the recovery is over.
+  Recovery recovery() const;
+
+ private:
+  struct Unrecovered {
+    std::int64_t failures = 0;
+    std::string symptom = "it no longer accepts connections";
+  };
+
+  Task<void> run_sender(Env& env, std::size_t number);
+  Task<void> send_request(Env& env, const Load& load, NodeId replica);
+  Task<void> run_command(Env& env, const Load& load, NodeId replica);
+  NodeId next_replica(const Load& load);
+  bool have_programs_started();
+
+  const Deployment& deployment_;
+  Nodes& nodes_;
+  programs::Run& run_;
+  ToolRunner& tools_;
+  sim::World* world_ = nullptr;
+  std::vector<NodeId> own_nodes_;
+  std::vector<std::int64_t> counts_;  // of each load's requests
+  std::vector<LoadRequest> requests_;
+  std::set<NodeId> have_served_;
+  std::map<NodeId, Unrecovered> unrecovered_;
+  WorldTime healed_ = WorldTime::max();
+  std::size_t turn_ = 0;
+  std::int64_t senders_ = 0;
+  bool has_begun_ = false;
+  bool is_stopped_ = false;
+};
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,69 @@
+#include "programs/deployment/nodes.hpp"
+
+#include <algorithm>
+
+#include "programs/deployment/text.hpp"
+
+namespace lockstep::deployment {
+
+std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
+                                       std::int64_t first_replicas) {
+  std::vector<std::string> names;
+  for (const NodeGroup& group : groups) {
+    const std::int64_t count =
+        names.empty() && first_replicas > 0 ? first_replicas : group.replicas;
+    for (std::int64_t number = 1; number <= count; ++number)
+      names.push_back(group.node_name(number));
+  }
+  return names;
+}
+
+void Nodes::add(const std::string& name, NodeId id, programs::Run& run) {
+  const NodeGroup& group = *deployment_.find(name.substr(0, name.rfind('-')));
+  const bool is_service =
+      std::ranges::count(deployment_.services, group.name, &NodeGroup::name) > 0;
+  members_[id] = {name, &group, is_service};
+  if (is_service) run.add_host({name, id});
+  if (name != group.node_name(1)) return;
+  run.add_host({group.name, id});
+  for (const std::string& alias : group.access.aliases) run.add_host({alias, id});
+  if (group.access.port != 0) run.forwards.push_back({group.access.port, id});
+}
+
+const Nodes::Member* Nodes::find(NodeId id) const {
+  const auto found = members_.find(id);
+  return found == members_.end() ? nullptr : &found->second;
+}
+
+std::vector<NodeId> Nodes::of_group(const std::string& group) const {
+  std::vector<NodeId> ids;
+  for (const auto& [id, member] : members_) {
+    if (member.group->name == group) ids.push_back(id);
+  }
+  return ids;
+}
+
+void Nodes::on_line(const programs::Line& line) {
+  const auto found = members_.find(line.env.id());
+  if (found == members_.end()) return;
+  Member& member = found->second;
+  member.has_said_ready |= has_part(line.text, member.group->ready.says);
+}
+
+bool Nodes::has_started(sim::Node& node) {
+  Member& member = members_.at(node.id());
+  const Readiness& ready = member.group->ready;
+  member.was_ready |= (ready.says.empty() || member.has_said_ready) && node.listens_on(ready.port);
+  return member.was_ready;
+}
+
+bool Nodes::may_start(sim::Node& node) {
+  const Member& own = members_.at(node.id());
+  return std::ranges::all_of(members_, [&](const auto& other) {
+    const bool is_needed = (other.second.is_service && !own.is_service) ||
+                           std::ranges::count(own.group->depends_on, other.second.group->name) > 0;
+    return !is_needed || has_started(node.world().node(other.first));
+  });
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,51 @@
+#pragma once
+// The nodes of a deployment in one simulation: their names and addresses, and which are ready.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "programs/deployment/deployment.hpp"
+#include "programs/program.hpp"
+#include "sim/world.hpp"
+
+namespace lockstep::deployment {
+
+/// How long a program may take to become ready, in simulated time.
+constexpr Duration longest_start = 120s;
+
+/// The names of the groups' nodes. If `first_replicas` is not zero, it replaces that of the first.
+std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
+                                       std::int64_t first_replicas = 0);
+
+class Nodes {
+ public:
+  struct Member {
+    std::string name;
+    const NodeGroup* group = nullptr;
+    bool is_service = false;
+    bool has_said_ready = false;
+    bool was_ready = false;  // at any time
+  };
+
+  explicit Nodes(const Deployment& deployment) : deployment_(deployment) {}
+
+  /// Makes the node known to programs, by its own name and by those of its group.
+  void add(const std::string& name, NodeId id, programs::Run& run);
+  /// Null for a node that belongs to no group.
+  const Member* find(NodeId id) const;
+  std::vector<NodeId> of_group(const std::string& group) const;
+  const std::map<NodeId, Member>& all() const { return members_; }
+
+  void on_line(const programs::Line& line);
+  /// Whether the node has been ready at some time.
+  bool has_started(sim::Node& node);
+  /// Whether all that the node depends on has started. A program depends on every service.
+  bool may_start(sim::Node& node);
+
+ private:
+  const Deployment& deployment_;
+  std::map<NodeId, Member> members_;
+};
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,187 @@
+#include "programs/deployment/preparation.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "programs/deployment/launch.hpp"
+#include "programs/deployment/nodes.hpp"
+#include "programs/deployment/tool_runner.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Duration longest_preparation = 30min;  // simulated
+
+struct PreparationStep {
+  std::string title;
+  programs::Program program;
+};
+
+/// What runs against the started services, in order.
+std::vector<PreparationStep> steps_of(const Deployment& deployment) {
+  std::vector<PreparationStep> steps;
+  for (const NodeGroup& service : deployment.services) {
+    if (service.kind == nullptr) continue;
+    const ServiceKind& kind = *service.kind;
+    for (const std::string& node : node_names_of({service})) {
+      if (service.access.database != kind.database && !kind.create_database.empty()) {
+        steps.push_back({"creating the database " + service.access.database,
+                         tool_program(service, node, kind.create_database)});
+      }
+      for (const std::string& file : service.init_files) {
+        steps.push_back({fs::path(file).filename(),
+                         client_program(service, node, kind.init, {{"file", file}})});
+      }
+    }
+  }
+  for (const NodeGroup& program : deployment.programs) {
+    for (const std::string& command : program.prepare) {
+      steps.push_back({command, program_in(program, command)});
+    }
+  }
+  return steps;
+}
+
+class Preparation {
+ public:
+  Preparation(const Deployment& deployment, std::string from)
+      : deployment_(deployment), from_(std::move(from)), nodes_(deployment), world_({}) {
+    run_.start_mode = programs::StartMode::fresh;
+    run_.host_files().keeps_opened = true;
+    run_.on_line = [this](const programs::Line& line) {
+      tools_.on_line(line);
+      if (serving_.contains(line.env.id())) nodes_.on_line(line);
+    };
+  }
+
+  Result<std::set<std::string>> run(Duration start_date, const std::string& to) {
+    for (const std::string& name : node_names_of(deployment_.services)) {
+      const auto main = [this](Env& env) { return serve(env); };
+      nodes_.add(name, world_.add(name, main, start_date).id(), run_);
+    }
+    const auto main = [this](Env& env) { return run_steps(env); };
+    run_.add_host({"prepare", world_.add("prepare", main, start_date).id()});
+    world_.run_until(WorldTime{} + longest_preparation);
+    if (!is_done_ && error_.empty()) error_ = "it did not end within 30 simulated minutes";
+    if (error_.empty()) stop_servers();
+    if (!run_.undecided().empty()) error_ = run_.undecided();
+    if (!error_.empty()) return fail(ErrorCode::invalid, "the preparation failed: " + error_);
+    for (const auto& [id, member] : nodes_.all()) {
+      if (member.group->kind != nullptr) copy_for_server(run_.data_of(id), to + "/" + member.name);
+    }
+    return run_.host_files().opened();
+  }
+
+ private:
+  void give_up(std::string why) {
+    if (error_.empty()) error_ = std::move(why);
+    world_.stop();
+  }
+
+  Task<bool> run_step(Env& env, PreparationStep step) {
+    const Result<ToolResult> result = co_await tools_.run(env, std::move(step.program));
+    if (result && !result->succeeded()) give_up(step.title + " " + result->describe());
+    co_return result && result->succeeded();
+  }
+
+  Task<void> serve(Env& env) {
+    co_await env.sleep_for(1us);
+    const NodeGroup& service = *nodes_.find(env.id())->group;
+    const std::string data = from_ + "/" + env.name();
+    for (std::size_t i = 0; service.kind != nullptr && i < service.kind->prepare.size(); ++i) {
+      const Words& words = service.kind->prepare[i];
+      PreparationStep step{words.front(), service_program(service, env.name(), words, data)};
+      const bool succeeded = co_await run_step(env, std::move(step));
+      if (!succeeded) co_return;
+    }
+    while (!nodes_.may_start(world_.node(env.id()))) co_await env.sleep_for(10ms);
+    serving_.insert(env.id());
+    programs::Program server = server_program(service, env.name(), data);
+    const Result<ToolResult> result = co_await tools_.run(env, std::move(server));
+    serving_.erase(env.id());
+    if (result && !is_done_) give_up(env.name() + " " + result->describe());
+  }
+
+  Task<void> run_steps(Env& env) {
+    for (const auto& [id, member] : nodes_.all()) {
+      while (!nodes_.has_started(world_.node(id))) {
+        if (world_.now() > WorldTime{} + longest_start)
+          co_return give_up(member.name + " did not become ready");
+        co_await env.sleep_for(10ms);
+      }
+    }
+    for (PreparationStep& step : steps_of(deployment_)) {
+      const bool succeeded = co_await run_step(env, std::move(step));
+      if (!succeeded) co_return;
+    }
+    is_done_ = true;
+    world_.stop();
+  }
+
+  /// A server that shuts down cleanly needs no recovery at the start of each run.
+  void stop_servers() {
+    for (const NodeId id : serving_) world_.node(id).send_sigterm([] {});
+    const WorldTime limit = world_.now() + 60s;
+    while (!serving_.empty() && world_.now() < limit && run_.undecided().empty()) {
+      world_.run_until(world_.now() + 100ms);
+    }
+    for (const auto& [id, member] : nodes_.all()) {
+      if (!run_.data_of(id).empty()) continue;
+      error_ = "this machine gives programs no private disk: see lockstep doctor";
+    }
+  }
+
+  const Deployment& deployment_;
+  std::string from_;
+  programs::Run run_;
+  ToolRunner tools_{run_};
+  Nodes nodes_;
+  std::set<NodeId> serving_;
+  std::string error_;
+  bool is_done_ = false;
+  sim::World world_;  // last, because its nodes use the other members
+};
+
+void hand_to_server(const fs::path& path) {
+  if (::getuid() == 0)
+    (void)!::lchown(path.c_str(), programs::unprivileged_id, programs::unprivileged_id);
+  constexpr timespec fixed{1'600'000'000, 0};  // The time of the copy must not reach a run.
+  const timespec times[2] = {fixed, fixed};
+  ::utimensat(AT_FDCWD, path.c_str(), times, AT_SYMLINK_NOFOLLOW);
+}
+
+}  // namespace
+
+bool needs_preparation(const Deployment& deployment) {
+  return !steps_of(deployment).empty() ||
+         std::ranges::any_of(deployment.services, [](const NodeGroup& service) {
+           return service.kind != nullptr && !service.kind->prepare.empty();
+         });
+}
+
+void copy_for_server(const std::string& from, const std::string& to) {
+  fs::create_directory(to, from);
+  for (const fs::directory_entry& entry : fs::directory_iterator(from)) {
+    const fs::path copy = to / entry.path().filename();
+    const fs::file_type type = entry.symlink_status().type();
+    if (type == fs::file_type::directory) copy_for_server(entry.path(), copy);
+    if (type == fs::file_type::regular) fs::copy_file(entry.path(), copy);
+    if (type == fs::file_type::symlink) fs::copy_symlink(entry.path(), copy);
+    hand_to_server(copy);
+  }
+  hand_to_server(to);
+}
+
+Result<std::set<std::string>> prepare_services(const Deployment& deployment, Duration start_date,
+                                               const std::string& from, const std::string& to) {
+  return Preparation(deployment, from).run(start_date, to);
+}
+
+}  // namespace lockstep::deployment

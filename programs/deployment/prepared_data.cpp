@@ -1,0 +1,187 @@
+#include "programs/deployment/prepared_data.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <mutex>
+#include <sstream>
+
+#include "core/digest.hpp"
+#include "programs/deployment/launch.hpp"
+#include "programs/deployment/nodes.hpp"
+#include "programs/deployment/preparation.hpp"
+#include "programs/descriptor.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Change it when the same inputs lead to other data.
+constexpr std::uint64_t cache_version = 1;
+
+fs::path cache_directory() {
+  std::vector<fs::path> candidates;
+  for (const auto& [variable, below] :
+       {std::pair("LOCKSTEP_CACHE", "."), std::pair("XDG_CACHE_HOME", "lockstep"),
+        std::pair("HOME", ".cache/lockstep")}) {
+    const char* const value = std::getenv(variable);
+    if (value != nullptr && *value != '\0') candidates.push_back(fs::absolute(value) / below);
+  }
+  candidates.push_back(fs::temp_directory_path() / fmt::format("lockstep-cache-{}", ::getuid()));
+  for (const fs::path& candidate : candidates) {
+    std::error_code error;
+    fs::create_directories(candidate, error);
+    struct stat status{};
+    const bool is_own = ::stat(candidate.c_str(), &status) == 0 && status.st_uid == ::getuid();
+    const fs::path directory = candidate / "prepared";
+    if (!is_own || (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST)) continue;
+    if (::access(directory.c_str(), W_OK) == 0) return fs::canonical(directory);
+  }
+  throw fs::filesystem_error("set LOCKSTEP_CACHE to a directory of your own",
+                             std::make_error_code(std::errc::permission_denied));
+}
+
+/// A directory counts by its names, so that a new migration is noticed.
+void fold_content(Digest& digest, const fs::path& path) {
+  std::error_code absent;
+  if (fs::is_directory(path, absent)) {
+    std::set<std::string> names;
+    for (const auto& entry : fs::directory_iterator(path, absent))
+      names.insert(entry.path().filename());
+    names.erase("__pycache__");
+    for (const std::string& name : names) digest.fold(name);
+    return;
+  }
+  std::ostringstream content;
+  content << std::ifstream(path, std::ios::binary).rdbuf();
+  digest.fold(content.view());
+}
+
+void fold_program(Digest& digest, const programs::Program& program) {
+  for (const std::string& word : program.argv) digest.fold(word);
+  for (const std::string& variable : program.environment) digest.fold(variable);
+  struct stat status{};
+  if (!program.argv.front().starts_with('/') || ::stat(program.argv.front().c_str(), &status) != 0)
+    return;
+  digest.fold(static_cast<std::uint64_t>(status.st_size));
+  digest.fold(static_cast<std::uint64_t>(status.st_mtime));
+}
+
+std::string key_of(const Deployment& deployment, Duration start_date) {
+  Digest digest;
+  digest.fold(cache_version);
+  digest.fold(std::uint64_t{::getuid()});
+  if (needs_preparation(deployment)) digest.fold(static_cast<std::uint64_t>(start_date.count()));
+  for (const NodeGroup& service : deployment.services) {
+    digest.fold(service.node_name(service.replicas));
+    digest.fold(service.access.user + "/" + service.access.database);
+    fold_program(digest, server_program(service, service.name, ""));
+    if (service.kind == nullptr) continue;
+    for (const Words& words : service.kind->prepare) {
+      fold_program(digest, service_program(service, service.name, words, ""));
+    }
+    for (const std::string& file : service.init_files) fold_content(digest, file);
+    fold_content(digest, service.access.certificate);
+    fold_content(digest, service.access.key);
+  }
+  for (const NodeGroup& program : deployment.programs) {
+    for (const std::string& command : program.prepare)
+      fold_program(digest, program_in(program, command));
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+/// `inputs` has a path on each line, relative to the application's directory.
+std::string hash_of_inputs(const std::string& inputs, const fs::path& directory) {
+  Digest digest;
+  std::istringstream lines(inputs);
+  for (std::string path; std::getline(lines, path);) {
+    digest.fold(path);
+    fold_content(digest, directory / path);
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+std::string inputs_among(const std::set<std::string>& opened, const fs::path& directory) {
+  std::set<std::string> inputs;
+  for (const std::string& file : opened) {
+    const fs::path path = fs::path(file).lexically_normal().lexically_relative(directory);
+    if (path.empty() || *path.begin() == "..") continue;
+    inputs.insert(path);
+    if (path.has_parent_path()) inputs.insert(path.parent_path());
+  }
+  return fmt::format("{}", fmt::join(inputs, "\n"));
+}
+
+void make_initial_data(const Deployment& deployment, const fs::path& scratch, const fs::path& to) {
+  fs::create_directories(to);
+  for (const NodeGroup& service : deployment.services) {
+    const fs::path files = scratch / ("files-" + service.name);
+    fs::create_directory(files);
+    if (!service.access.certificate.empty()) {
+      fs::copy_file(service.access.certificate, files / "cert.pem");
+      fs::copy_file(service.access.key, files / "key.pem");
+      fs::permissions(files / "key.pem", fs::perms::owner_read);
+    }
+    for (const std::string& node : node_names_of({service})) copy_for_server(files, to / node);
+  }
+}
+
+/// The directory of a key has the list of inputs, and the data under the hash of their content.
+/// Older data stays, because a running Lockstep may have mounted it.
+Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date) {
+  const fs::path entry = cache_directory() / key_of(deployment, start_date);
+  fs::create_directories(entry);
+  const programs::Descriptor lock(::open(entry.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  ::flock(lock.number(), LOCK_EX);
+  std::ostringstream known;
+  known << std::ifstream(entry / "inputs").rdbuf();
+  fs::path data = entry / hash_of_inputs(known.str(), deployment.directory);
+  if (fs::exists(entry / "inputs") && fs::exists(data)) return data.string();
+
+  const fs::path scratch = entry / "scratch";
+  fs::remove_all(scratch);
+  fs::path result = scratch / "initial";
+  make_initial_data(deployment, scratch, result);
+  std::string inputs;
+  if (needs_preparation(deployment)) {
+    fs::create_directory(scratch / "prepared");
+    const auto opened = prepare_services(deployment, start_date, result, scratch / "prepared");
+    if (!opened) return fail(opened.error());
+    inputs = inputs_among(*opened, deployment.directory);
+    result = scratch / "prepared";
+  }
+  data = entry / hash_of_inputs(inputs, deployment.directory);
+  ::syncfs(lock.number());
+  if (!fs::exists(data)) fs::rename(result, data);
+  std::ofstream(scratch / "inputs") << inputs;
+  fs::rename(scratch / "inputs", entry / "inputs");
+  fs::remove_all(scratch);
+  return data.string();
+}
+
+}  // namespace
+
+Result<std::string> prepared_data(const Deployment& deployment, Duration start_date) {
+  static std::mutex mutex;
+  static std::map<std::pair<const Deployment*, Duration>, Result<std::string>> results;
+  const std::lock_guard lock(mutex);
+  const auto [result, is_new] = results.try_emplace({&deployment, start_date});
+  try {
+    if (is_new) result->second = find_or_prepare(deployment, start_date);
+  } catch (const fs::filesystem_error& error) {
+    result->second = fail(ErrorCode::invalid,
+                          fmt::format("the services' data cannot be cached: {}", error.what()));
+  }
+  return result->second;
+}
+
+}  // namespace lockstep::deployment

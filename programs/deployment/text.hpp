@@ -1,0 +1,55 @@
+#pragma once
+// Small operations on text that the files of this directory share.
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "programs/deployment/deployment.hpp"
+
+namespace lockstep::deployment {
+
+inline std::string in_upper_case(std::string_view text) {
+  std::string upper(text);
+  for (char& c : upper) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return upper;
+}
+
+inline std::string_view stripped(std::string_view text, std::string_view characters = " \t\r\n") {
+  text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+  return text.substr(0, text.find_last_not_of(characters) + 1);
+}
+
+inline bool has_part(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+inline bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, word) != words.end();
+}
+
+template <class Number>
+std::optional<Number> number_in(std::string_view text) {
+  Number number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+/// Replaces each {name} in one pass, so that a value is never taken for a placeholder.
+inline std::string fill_in(std::string_view text, const Variables& values) {
+  std::string filled;
+  while (!text.empty()) {
+    const auto value = std::ranges::find_if(values, [text](const auto& one) {
+      return text.starts_with('{') && text.substr(1).starts_with(one.first + "}");
+    });
+    filled += value == values.end() ? text.substr(0, 1) : value->second;
+    text.remove_prefix(value == values.end() ? 1 : value->first.size() + 2);
+  }
+  return filled;
+}
+
+}  // namespace lockstep::deployment

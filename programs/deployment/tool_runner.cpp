@@ -1,0 +1,31 @@
+#include "programs/deployment/tool_runner.hpp"
+
+#include "sim/world.hpp"
+
+namespace lockstep::deployment {
+
+std::string ToolResult::describe() const {
+  return ending.describe() + (last_words.empty() ? "" : ": " + last_words);
+}
+
+Task<Result<ToolResult>> ToolRunner::run(Env& env, programs::Program program) {
+  outputs_[env.id()] = {};
+  const auto ended = co_await programs::run_program(env, run_, std::move(program));
+  Output output = std::move(outputs_.extract(env.id()).mapped());
+  if (!ended) {
+    static_cast<sim::Node&>(env).world().stop();
+    co_return fail(ended.error());
+  }
+  ToolResult result{*ended, std::move(output.lines), output.tail.error_message()};
+  co_return result;
+}
+
+void ToolRunner::on_line(const programs::Line& line) {
+  const auto found = outputs_.find(line.env.id());
+  if (found == outputs_.end()) return;
+  if (!line.is_error) found->second.lines.push_back(line.text);
+  found->second.tail.add(
+      {line.text, line.is_error, static_cast<sim::Node&>(line.env).world().now()});
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,42 @@
+#pragma once
+// Runs short programs, such as a query or a migration, and collects what they print.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "programs/program.hpp"
+#include "programs/workers/output_tail.hpp"
+
+namespace lockstep::deployment {
+
+struct ToolResult {
+  programs::ExitStatus ending{};
+  std::vector<std::string> lines{};  // of its standard output
+  std::string last_words{};          // the lines that best say why it failed
+
+  bool succeeded() const { return ending.status == 0 && ending.signal == 0; }
+  /// "ended with 1: no such table".
+  std::string describe() const;
+};
+
+class ToolRunner {
+ public:
+  explicit ToolRunner(programs::Run& run) : run_(run) {}
+
+  /// Fails if the run has become inconclusive. A node runs one tool at a time.
+  Task<Result<ToolResult>> run(Env& env, programs::Program program);
+  /// Must be called for each line of the run.
+  void on_line(const programs::Line& line);
+
+ private:
+  struct Output {
+    std::vector<std::string> lines;
+    workers::OutputTail tail;
+  };
+
+  programs::Run& run_;
+  std::map<NodeId, Output> outputs_;
+};
+
+}  // namespace lockstep::deployment
