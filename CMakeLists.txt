@@ -62,6 +62,7 @@ find_package(simdjson REQUIRED)
 find_library(UCHARDET_LIBRARY uchardet REQUIRED)
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 find_package(CLI11 REQUIRED)
+find_package(yaml-cpp REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
 
 lockstep_library(sim DEPENDS lockstep::core)
@@ -107,9 +108,11 @@ lockstep_uses_headers(lockstep_cli CLI11::CLI11)
 lockstep_embed(lockstep_cli cli_embedded lockstep::scenarios data/scenarios/*.toml)
 lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)
 lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
+lockstep_embed(lockstep_cli example_files lockstep::example examples/ticket_shop/*.py
+  examples/ticket_shop/*.patch examples/ticket_shop/*.sql examples/ticket_shop/*.toml)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepPublic)
-target_link_libraries(lockstep_cli PRIVATE lockstep_public)
+target_link_libraries(lockstep_cli PRIVATE lockstep_public ${YAML_CPP_LIBRARIES})
 add_dependencies(lockstep_cli lockstep_version)
 
 # `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.

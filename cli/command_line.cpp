@@ -399,8 +399,10 @@ class Grammar {
 
   void add_new() {
     CLI::App& sub = add("new", "write a small project with a lock of your own", new_);
-    sub.add_option("WHAT", new_.what, "lock, program, workload, fault or model")->required();
-    sub.add_option("NAME", new_.name, "its name, such as my-lock")->required();
+    sub.add_option("WHAT", new_.what,
+                   "app (drafts lockstep.toml), example, lock, program, workload, fault or model")
+        ->required();
+    sub.add_option("NAME", new_.name, "its name, such as my-lock; for app, its directory");
     sub.add_option("--on", new_.on,
                    "what the lock stands on: redis, zookeeper, etcd, sql, raft or own-server");
     add_output(sub, new_.output, "the folder; without it, one of that name");

@@ -12,10 +12,10 @@
 
 namespace lockstep {
 
-enum class StatementKind : std::uint8_t { other, read, write, commit, lock };
+enum class WireStatementKind : std::uint8_t { other, read, write, commit, lock };
 
 /// An SQL statement or a Redis command, as its client saw it.
-struct Statement {
+struct WireStatement {
   WorldTime sent{};
   WorldTime answered = WorldTime::max();
   /// When other clients could see a write: at its reply, or at the reply to its commit.
@@ -23,7 +23,7 @@ struct Statement {
   std::string client{};
   std::string server{};
   std::uint64_t connection = 0;  // unique in the run
-  StatementKind kind = StatementKind::other;
+  WireStatementKind kind = WireStatementKind::other;
   std::string object{};  // the table, key or lock
   std::string text{};
   std::string reply{};
@@ -64,7 +64,7 @@ struct InvariantResult {
 };
 
 /// Whether each replica served a request again after the faults had ended.
-struct Recovery {
+struct ReplicaRecovery {
   bool tested = false;
   std::string broken_replica{};  // empty if all recovered
   std::string symptom{};
@@ -72,13 +72,13 @@ struct Recovery {
 
 struct ApplicationLog {
   bool is_deployment = false;
-  std::vector<Statement> statements{};  // in the order in which they were sent
+  std::vector<WireStatement> statements{};  // in the order in which they were sent
   /// One for each of Record::beliefs if the statements show their grants, and else none.
   std::vector<InferredHold> holds{};
   std::vector<std::string> inferred{};  // one phrase for each kind of lock that was inferred
   std::vector<LoadRequest> requests{};  // Request number n has the index n - 1.
   std::vector<InvariantResult> invariants{};
-  Recovery recovery{};
+  ReplicaRecovery recovery{};
 };
 
 }  // namespace lockstep

@@ -72,10 +72,11 @@ lockstep_test(formats DEPENDS lockstep::formats ZLIB::ZLIB)
 lockstep_test(reports DEPENDS lockstep::reports)
 lockstep_test(harness EXCEPT campaign DEPENDS lockstep::harness)
 lockstep_test(campaign IN harness/campaign DEPENDS lockstep::campaign)
-lockstep_test(programs EXCEPT workers DEPENDS lockstep::programs lockstep::backends
+lockstep_test(programs EXCEPT deployment workers DEPENDS lockstep::programs lockstep::backends
   RUNS lockstep_witness)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::workers lockstep::harness
   RUNS lockstep_witness)
+lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli)
 lockstep_test(cli EXCEPT libraries DEPENDS lockstep::cli)
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::formats)  # It replays the fuzzers' corpus.

@@ -39,7 +39,7 @@ Verdict judge_invariants(const Case& judged) {
 }
 
 Verdict judge_recovery(const Case& judged) {
-  const Recovery& recovery = judged.record.application.recovery;
+  const ReplicaRecovery& recovery = judged.record.application.recovery;
   if (!recovery.tested) return not_tested(true, "no HTTP request was answered after a fault");
   if (recovery.broken_replica.empty())
     return holds(true, "each replica served a request after the faults");

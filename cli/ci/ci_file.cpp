@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
 #include <set>
 
 #include "checker/property.hpp"
+#include "cli/input/deployment_source.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/requests.hpp"
 #include "formats/history/detect.hpp"
@@ -72,7 +74,8 @@ const PlacedJson& blamed(const PlacedJson& table, const std::string& where) {
   return or_table("lock");
 }
 
-FileResult<ScenarioRequest> request_in(const PlacedJson& table) {
+FileResult<ScenarioRequest> request_in(const PlacedJson& table,
+                                       const std::filesystem::path& directory) {
   ScenarioRequest request;
   const auto take = [&](const char* name, std::optional<std::string>& into) {
     const PlacedJson* field = table.find(name);
@@ -94,7 +97,7 @@ FileResult<ScenarioRequest> request_in(const PlacedJson& table) {
     return wrong(table, "a check names its lock", "such as \"lock\": \"redlock\"");
   const auto name = text_in(*lock, "lock");
   if (!name) return misread(name.error());
-  request.lock = *name;
+  request.lock = names_deployment(directory / *name) ? (directory / *name).string() : *name;
   if (const PlacedJson* faults = table.find("faults")) {
     const auto names = texts_in(*faults, "faults");
     if (!names) return misread(names.error());
@@ -131,14 +134,15 @@ FileResult<void> read_expectation(const PlacedJson& table, CiCheck& check) {
   return {};
 }
 
-FileResult<TestJob> read_test(const PlacedJson& table, std::optional<std::uint64_t> runs) {
+FileResult<TestJob> read_test(const PlacedJson& table, const std::filesystem::path& directory,
+                              std::optional<std::uint64_t> runs) {
   for (const char* name : {"faults", "fault_every", "strategy", "expect", "properties"}) {
     if (const PlacedJson* field = table.find(name)) {
       return wrong(*field, fmt::format("a check with the mode \"test\" cannot have \"{}\"", name),
                    "remove this field; the test chooses its own faults");
     }
   }
-  const auto scenario = request_in(table);
+  const auto scenario = request_in(table, directory);
   if (!scenario) return misread(scenario.error());
   TestRequest request{.scenario = *scenario, .runs = runs};
   const PlacedJson* accept = table.find("accept");
@@ -154,7 +158,7 @@ FileResult<TestJob> read_test(const PlacedJson& table, std::optional<std::uint64
   return wrong(is_about_accept ? *accept : blamed(table, error.where), error.what, error.advice);
 }
 
-FileResult<CiCheck> read_check(const PlacedJson& table) {
+FileResult<CiCheck> read_check(const PlacedJson& table, const std::filesystem::path& directory) {
   if (table.kind != Kind::table) return wrong(table, "a check is an object");
   const auto known = known_fields(
       table, {"name", "lock", "settings", "workload", "resource", "clients", "duration", "faults",
@@ -177,7 +181,7 @@ FileResult<CiCheck> read_check(const PlacedJson& table) {
   }
   const PlacedJson* mode = table.find("mode");
   if (mode != nullptr && mode->text == "test") {
-    FileResult<TestJob> job = read_test(table, check.runs);
+    FileResult<TestJob> job = read_test(table, directory, check.runs);
     if (!job) return misread(job.error());
     check.options = job->options;
     check.test = std::move(*job);
@@ -198,7 +202,7 @@ FileResult<CiCheck> read_check(const PlacedJson& table) {
     }
     check.strategy = strategy->text;
   }
-  const auto request = request_in(table);
+  const auto request = request_in(table, directory);
   if (!request) return misread(request.error());
   Checked<DrawOptions> options = drawing(*request);
   if (!options) {
@@ -210,7 +214,7 @@ FileResult<CiCheck> read_check(const PlacedJson& table) {
   return check;
 }
 
-FileResult<CiFile> read_ci_file(std::string_view content) {
+FileResult<CiFile> read_ci_file(std::string_view content, const std::filesystem::path& directory) {
   const auto root = read_placed_json(content);
   if (!root) return misread(root.error());
   if (root->kind != Kind::table) return wrong(*root, "this is an object with a list of checks");
@@ -240,7 +244,7 @@ FileResult<CiFile> read_ci_file(std::string_view content) {
   }
   std::set<std::string> names;
   for (const PlacedJson& item : checks->items) {
-    FileResult<CiCheck> check = read_check(item);
+    FileResult<CiCheck> check = read_check(item, directory);
     if (!check) return misread(check.error());
     if (!names.insert(check->name).second) {
       return wrong(*item.find("name"), "another check has this name");
@@ -255,7 +259,7 @@ FileResult<CiFile> read_ci_file(std::string_view content) {
 Checked<CiFile> load_ci_file(const std::string& path) {
   const FileResult<std::string> content = read_file(path);
   if (!content) return bad_file(path, {}, content.error());
-  FileResult<CiFile> file = read_ci_file(*content);
+  FileResult<CiFile> file = read_ci_file(*content, std::filesystem::path(path).parent_path());
   if (!file) return bad_file(path, *content, file.error());
   return std::move(*file);
 }

@@ -195,9 +195,11 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
     return Sources{templates::model_cpp, templates::model_test_cpp, {}, templates::model_readme_md};
   }
   if (what != "lock") {
-    const std::string near = did_you_mean(what, {"lock", "program", "workload", "fault", "model"});
-    return wrong_usage(fmt::format("there is no new \"{}\"", what), {},
-                       near.empty() ? "it is one of lock, program, workload, fault, model" : near);
+    const std::string near =
+        did_you_mean(what, {"app", "example", "lock", "program", "workload", "fault", "model"});
+    return wrong_usage(
+        fmt::format("there is no new \"{}\"", what), {},
+        near.empty() ? "it is one of app, example, lock, program, workload, fault, model" : near);
   }
   const Ground* ground = find_ground(on);
   if (ground == nullptr) {

@@ -4,10 +4,13 @@
 #include <filesystem>
 #include <system_error>
 
+#include "cli/output/file.hpp"
 #include "cli/output/staging.hpp"
+#include "cli/scaffold/app_draft.hpp"
 #include "cli/scaffold/install_location.hpp"
 #include "cli/scaffold/new_project.hpp"
 #include "cli/verbs.hpp"
+#include "example_files.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/wording/plain.hpp"
@@ -60,6 +63,13 @@ void tell_of_program(const std::string& folder, const std::string& file, Termina
 
 void tell(const NewRequest& request, const std::string& folder,
           const std::vector<OutputFile>& files, Terminal& terminal) {
+  if (request.what == "example") {
+    terminal.out << fmt::format("{}: a ticket shop with a bug, and its lockstep.toml\n",
+                                reports::printable(folder));
+    if (!terminal.quiet)
+      terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
+    return;
+  }
   if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
   terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
                               files.front().name);
@@ -79,11 +89,63 @@ void tell(const NewRequest& request, const std::string& folder,
   }
 }
 
+Checked<std::vector<OutputFile>> example_application() {
+  std::vector<OutputFile> files;
+  for (const auto& [name, text] : example::files)
+    files.push_back({std::string(name), std::string(text)});
+  return files;
+}
+
+void print_json(const std::string& folder, const std::vector<OutputFile>& files,
+                Terminal& terminal) {
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "new").field("folder", folder);
+  json.key("files").array();
+  for (const OutputFile& file : files) json.value(file.name);
+  json.end().end();
+  terminal.out << json.text() << "\n";
+}
+
+Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& context) {
+  const std::string folder = !request.output.empty() ? std::string(request.output)
+                             : request.name.empty()  ? "."
+                                                     : request.name;
+  const std::string path = (fs::path(folder) / "lockstep.toml").lexically_normal();
+  std::error_code absent;
+  if (!fs::is_directory(folder, absent))
+    return complain({ExitCode::bad_file, "this is not a directory", folder});
+  if (fs::exists(fs::symlink_status(path, absent))) {
+    return complain({ExitCode::bad_file,
+                     "this file exists already",
+                     path,
+                     {},
+                     "edit it, or remove it to get a new draft"});
+  }
+  const Checked<AppDraft> draft = draft_app(folder);
+  if (!draft) return complain(draft.error());
+  const std::string text = text_of_draft(*draft);
+  if (const Checked<void> written = write_whole_file(path, text); !written)
+    return complain(written.error());
+  if (context.json) {
+    print_json(folder, {{"lockstep.toml", text}}, context.terminal);
+    return ExitCode::met;
+  }
+  context.terminal.out << fmt::format(
+      "Wrote {}. Check the lines marked GUESS, and then run: lockstep test{}\n",
+      reports::printable(path), folder == "." ? "" : " " + shell_path(path));
+  if (!context.terminal.quiet) context.terminal.out << "\n" << text;
+  return ExitCode::met;
+}
+
 }  // namespace
 
 Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
+  if (request.what == "app") return write_app(request, context);
+  if (request.name.empty())
+    return wrong_usage("NAME is required", {}, "such as: lockstep new lock my-lock");
   const Checked<std::vector<OutputFile>> files =
-      new_project(request.what, request.name, request.on);
+      request.what == "example" ? example_application()
+                                : new_project(request.what, request.name, request.on);
   if (!files) return complain(files.error());
   const std::string folder = request.output.empty() ? request.name : request.output;
   if (const Checked<void> written = write_project(folder, *files); !written) {
@@ -93,12 +155,7 @@ Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
     tell(request, folder, *files, context.terminal);
     return ExitCode::met;
   }
-  JsonWriter json;
-  json.object().field("schema_version", 1).field("verb", "new").field("folder", folder);
-  json.key("files").array();
-  for (const OutputFile& file : *files) json.value(file.name);
-  json.end().end();
-  context.terminal.out << json.text() << "\n";
+  print_json(folder, *files, context.terminal);
   return ExitCode::met;
 }
 

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "core/sorting.hpp"
 #include "harness/assess/plan.hpp"
+#include "harness/assess/program_rules.hpp"
 #include "harness/assess/program_trials.hpp"
 
 namespace lockstep::assess {
@@ -20,7 +22,7 @@ constexpr Duration time_after_hold = 1s;
 /// The work under a key that is never released is taken to be this short.
 constexpr Duration work_under_marker = 100ms;
 
-bool is_during(const Statement& statement, const Hold& hold, Duration longer = {}) {
+bool is_during(const WireStatement& statement, const Hold& hold, Duration longer = {}) {
   return statement.client == hold.working.client && statement.sent >= hold.from &&
          statement.sent <= hold.to + longer;
 }
@@ -42,13 +44,17 @@ StudiedHold study(const Record& record, std::size_t index) {
       studied.hold.to = std::min(belief.to, belief.from + work_under_marker);
   }
   bool has_read = false;
-  for (const Statement& statement : log.statements) {
+  WorldTime work_ends = studied.hold.to;
+  for (const WireStatement& statement : log.statements) {
     if (!is_during(statement, studied.hold)) continue;
-    studied.writes |= statement.kind == StatementKind::write;
-    if (statement.kind != StatementKind::read || studied.writes || has_read) continue;
+    if (statement.kind == WireStatementKind::write && !std::exchange(studied.writes, true))
+      work_ends = statement.sent;
+    if (statement.kind != WireStatementKind::read || studied.writes || has_read) continue;
     has_read = true;
     studied.hold.working.at = statement.sent + 1ns;  // A pause then leaves it with stale data.
   }
+  // Right after the grant, a lock may not have its expiry yet.
+  if (!has_read) studied.hold.working.at = belief.from + (work_ends - belief.from) / 2;
   return studied;
 }
 
@@ -64,9 +70,9 @@ std::vector<StudiedHold> holds_to_study(const Record& record) {
   const WorldTime busy = log.requests.empty() ? WorldTime{} : log.requests.front().sent;
   sort_stably_by(
       all, [busy](const StudiedHold& one) { return std::pair(!one.writes, one.hold.from < busy); });
-  for (const Statement& write : log.statements) {
+  for (const WireStatement& write : log.statements) {
     if (!record.beliefs.empty() || all.size() == studied_holds) break;
-    if (write.kind != StatementKind::write || write.committed == never || write.sent < busy)
+    if (write.kind != WireStatementKind::write || write.committed == never || write.sent < busy)
       continue;
     all.push_back({{{write.client, write.sent + 1ns}, write.sent, write.committed}});
   }
@@ -74,7 +80,7 @@ std::vector<StudiedHold> holds_to_study(const Record& record) {
   return all;
 }
 
-std::string signature_of(const Statement& statement) {
+std::string signature_of(const WireStatement& statement) {
   std::string signature =
       statement.text.substr(0, statement.text.find(' ')) + " " + statement.object;
   std::erase_if(signature, [](char c) { return c >= '0' && c <= '9'; });
@@ -89,16 +95,17 @@ std::vector<Command> commands_around(const ApplicationLog& log, const std::vecto
   for (const Hold& hold : holds) {
     const Hold widened{hold.working, hold.from - acquire_time, hold.to};
     for (auto one = log.statements.begin(); one != log.statements.end(); ++one) {
-      const bool was_refused = one->kind == StatementKind::lock && one->sent > hold.to;
-      if (one->kind == StatementKind::other || was_refused ||
+      const bool was_refused = one->kind == WireStatementKind::lock && one->sent > hold.to;
+      if (one->kind == WireStatementKind::other || was_refused ||
           !is_during(*one, widened, time_after_hold))
         continue;
       if (!seen.insert(signature_of(*one)).second) continue;
-      const auto next = std::find_if(one + 1, log.statements.end(), [&](const Statement& other) {
-        return other.connection == one->connection;
-      });
-      const bool checks_owner = one->kind == StatementKind::lock && one->text.starts_with("GET ") &&
-                                next != log.statements.end() && next->text == "DEL " + one->object;
+      const auto next = std::find_if(
+          one + 1, log.statements.end(),
+          [&](const WireStatement& other) { return other.connection == one->connection; });
+      const bool checks_owner = one->kind == WireStatementKind::lock &&
+                                one->text.starts_with("GET ") && next != log.statements.end() &&
+                                next->text == "DEL " + one->object;
       commands.push_back(
           {{one->client, one->sent}, true, one->sent >= hold.to || checks_owner, checks_owner});
     }
@@ -120,6 +127,7 @@ class ApplicationPlan final : public Plan {
     if (round_++ % 2 == 0) return runs_without_faults(repetition);
     if (profile_.holds.empty()) return {};
     std::vector<Trial> trials = single_faults(profile_, type_, repetition);
+    for (Trial& trial : trials) trial.reports_risks = !outlives_lease_;
     if (repetition > 0) return trials;
     for (const Trial& trial : trials) conditions_.push_back(trial.conditions.front());
     return trials;
@@ -128,6 +136,7 @@ class ApplicationPlan final : public Plan {
   void learn(const Trial&, const Outcome& outcome) override {
     const Record& record = outcome.record;
     if (!outcome.gave_up.empty()) return;
+    outlives_lease_ |= lost_a_grant(outcome, GrantLoss::expired);
     inferred_ = record.application.inferred;
     has_invariants_ = !record.application.invariants.empty();
     const std::vector<StudiedHold> studied = holds_to_study(record);
@@ -174,6 +183,7 @@ class ApplicationPlan final : public Plan {
   std::uint64_t round_ = 0;
   bool is_lease_given_ = false;
   bool has_invariants_ = false;
+  bool outlives_lease_ = false;  // without a fault; then every fault would seem to be a risk
 };
 
 }  // namespace

@@ -54,7 +54,7 @@ class DeploymentCluster final : public workers::WorkerCluster {
   std::set<NodeId> active_;  // have had a reply from a service, or printed a hold
   std::map<NodeId, int> failed_starts_;
   std::vector<InvariantResult> invariants_;
-  Recovery recovery_;
+  ReplicaRecovery recovery_;
   bool has_own_nodes_ = false;
   bool is_checking_ = false;
 };

@@ -5,7 +5,6 @@
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
-namespace {
 
 std::string expand_variables(std::string_view value, const Variables& known) {
   std::string expanded;
@@ -26,6 +25,8 @@ std::string expand_variables(std::string_view value, const Variables& known) {
     value.remove_prefix(end + 1);
   }
 }
+
+namespace {
 
 /// Removes a quoted value from the front of `rest`. Returns nothing if the quote is not closed.
 std::optional<std::string> take_quoted(std::string_view& rest) {

@@ -11,6 +11,9 @@ namespace lockstep::deployment {
 /// variable that the file has set earlier. `text` must be UTF-8.
 FileResult<Variables> parse_env_file(std::string_view text);
 
+/// Replaces each ${NAME} and ${NAME:-default}.
+std::string expand_variables(std::string_view value, const Variables& known);
+
 /// Adds the variables, and replaces those of the same name.
 void set_variables(Variables& all, const Variables& added);
 

@@ -26,7 +26,7 @@ class HoldWriter {
   HoldWriter(const WireLog& wire, Record& record) : wire_(wire), record_(record) {}
 
   void add_hold(const std::string& lock, const Grant& grant) {
-    const Statement& acquire = wire_.statements()[grant.hold.acquire];
+    const WireStatement& acquire = wire_.statements()[grant.hold.acquire];
     const std::string owner = fmt::format("#{}", record_.beliefs.size() + 1);
     const std::int64_t process = process_of(acquire.client);
     record_.beliefs.push_back({.process = process,
@@ -50,7 +50,7 @@ class HoldWriter {
   }
 
   void add_attempt(std::size_t index) {
-    const Statement& attempt = wire_.statements()[index];
+    const WireStatement& attempt = wire_.statements()[index];
     Op op{.time = attempt.sent, .f = "acquire", .key = wire_.calls()[index].lock};
     if (attempt.answered != never || wire_.closed().contains(attempt.connection)) {
       op.process = process_of(attempt.client);
@@ -131,8 +131,8 @@ void infer_holds(const WireLog& wire, WorldTime now, Record& record) {
     for (const Grant& grant : grants) all.emplace_back(&lock, &grant);
   }
   sort_stably_by(all, [](const auto& one) { return one.second->from; });
-  for (Statement& statement : record.application.statements) {
-    if (locks.contains(statement.object)) statement.kind = StatementKind::lock;
+  for (WireStatement& statement : record.application.statements) {
+    if (locks.contains(statement.object)) statement.kind = WireStatementKind::lock;
   }
   if (!record.beliefs.empty()) {
     record.application.holds = grants_of_beliefs(record, all);
@@ -143,7 +143,7 @@ void infer_holds(const WireLog& wire, WorldTime now, Record& record) {
   std::set<std::pair<std::string, std::string>> refused;
   for (std::size_t i = 0; i < wire.calls().size(); ++i) {
     const LockCall& call = wire.calls()[i];
-    const Statement& statement = wire.statements()[i];
+    const WireStatement& statement = wire.statements()[i];
     if (!locks.contains(call.lock)) continue;
     // One refusal for each client shows that it competed. Later ones would count as waiting.
     const bool is_refusal = call.action == LockCall::Action::acquire && !call.succeeded &&

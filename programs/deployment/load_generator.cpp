@@ -122,7 +122,7 @@ void LoadGenerator::abandon() {
   for (const NodeId node : own_nodes_) world_->node(node).kill();
 }
 
-Recovery LoadGenerator::recovery() const {
+ReplicaRecovery LoadGenerator::recovery() const {
   if (healed_ == never || have_served_.empty()) return {};
   for (const auto& [replica, state] : unrecovered_) {
     const bool is_down = !world_->node(replica).listens_on(nodes_.find(replica)->group->ready.port);

@@ -34,7 +34,7 @@ class LoadGenerator {
   bool has_begun() const { return has_begun_; }
   const std::vector<LoadRequest>& requests() const { return requests_; }
   /// Call it when the time for the recovery is over.
-  Recovery recovery() const;
+  ReplicaRecovery recovery() const;
 
  private:
   struct Unrecovered {

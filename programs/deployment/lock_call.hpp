@@ -41,7 +41,7 @@ struct LockCall {
 };
 
 struct Meaning {
-  StatementKind kind = StatementKind::other;
+  WireStatementKind kind = WireStatementKind::other;
   std::string object{};
   LockCall call{};
 };

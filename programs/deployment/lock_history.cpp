@@ -66,7 +66,7 @@ class LockFollower {
   /// The open grant that the statement is about: by its token, or else the newest one of the same
   /// connection or client.
   Grant* own_grant(std::size_t index, bool needs_token) {
-    const Statement& statement = statements_[index];
+    const WireStatement& statement = statements_[index];
     const LockCall& call = calls_[index];
     const auto grants = grants_.find(call.lock);
     if (grants == grants_.end()) return nullptr;
@@ -74,7 +74,7 @@ class LockFollower {
     Grant* of_client = nullptr;
     Grant* of_token = nullptr;
     for (Grant& grant : grants->second) {
-      const Statement& acquire = statements_[grant.hold.acquire];
+      const WireStatement& acquire = statements_[grant.hold.acquire];
       if (grant.hold.release || acquire.client != statement.client) continue;
       if (death_of(acquire.client, acquire.sent) < statement.sent) continue;
       const std::string& token = calls_[grant.hold.acquire].owner;
@@ -88,7 +88,7 @@ class LockFollower {
   }
 
   void on_acquire(std::size_t index) {
-    const Statement& statement = statements_[index];
+    const WireStatement& statement = statements_[index];
     const LockCall& call = calls_[index];
     Grant* grant = own_grant(index, call.scope == Scope::lease);
     const bool is_same_server =
@@ -117,7 +117,7 @@ class LockFollower {
   }
 
   void on_release(std::size_t index) {
-    const Statement& statement = statements_[index];
+    const WireStatement& statement = statements_[index];
     const LockCall& call = calls_[index];
     const auto grants = grants_.find(call.lock);
     if (grants == grants_.end()) return;
@@ -145,7 +145,7 @@ class LockFollower {
   }
 
   /// The first fault that may have ended the connection without the client's knowledge.
-  WorldTime disconnection_of(const Statement& acquire) const {
+  WorldTime disconnection_of(const WireStatement& acquire) const {
     const auto fault = std::ranges::find_if(record_.faults, [&](const FaultSpan& one) {
       return (one.kind == "connection-reset" || one.kind == "partition") &&
              one.to >= acquire.sent && std::ranges::count(one.targets, acquire.client) > 0;
@@ -155,7 +155,7 @@ class LockFollower {
 
   void finish(Grant& grant, WorldTime now) const {
     InferredHold& hold = grant.hold;
-    const Statement& acquire = statements_[hold.acquire];
+    const WireStatement& acquire = statements_[hold.acquire];
     const LockCall& call = calls_[hold.acquire];
     note_loss(hold, GrantLoss::expired, grant.expires);
     for (const std::string& server : servers_.at(call.lock)) {
@@ -181,7 +181,7 @@ class LockFollower {
   }
 
   const WireLog& wire_;
-  const std::vector<Statement>& statements_;
+  const std::vector<WireStatement>& statements_;
   const std::vector<LockCall>& calls_;
   const Record& record_;
   std::map<std::string, std::set<std::string>> servers_;   // by lock

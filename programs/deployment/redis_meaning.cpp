@@ -114,7 +114,7 @@ Meaning meaning_of_script(const std::string& script, const WireRequest& words) {
   if (keys == 0 || keys > words.size() - 3) return {};
   const ScriptWords content(script);
   const bool writes = std::ranges::any_of(content.commands, is_write_command);
-  Meaning meaning{writes ? StatementKind::write : StatementKind::other, words[3]};
+  Meaning meaning{writes ? WireStatementKind::write : WireStatementKind::other, words[3]};
   LockCall& call = meaning.call;
   call = {.action = content.action(),
           .lock = words[3],
@@ -154,10 +154,10 @@ Meaning meaning_of_command(const WireRequest& words, RedisScripts& scripts, Wall
     const auto script = scripts.find(words[1]);
     return script == scripts.end() ? Meaning() : meaning_of_script(script->second, words);
   }
-  if (is_read_command(name)) return {StatementKind::read, words[1]};
+  if (is_read_command(name)) return {WireStatementKind::read, words[1]};
   const LockCall call = call_of_command(name, words, now);
-  if (is_write_command(name)) return {StatementKind::write, words[1], call};
-  return {StatementKind::other, call.lock, call};
+  if (is_write_command(name)) return {WireStatementKind::write, words[1], call};
+  return {WireStatementKind::other, call.lock, call};
 }
 
 }  // namespace lockstep::deployment

@@ -73,11 +73,11 @@ LockCall call_of_row_lock(const SqlText& sql) {
 
 Meaning meaning_of_sql(const SqlText& sql, bool is_in_transaction) {
   const std::string verb = sql.verb();
-  if (verb == "COMMIT" || verb == "END") return {StatementKind::commit, {}, {end_transaction}};
+  if (verb == "COMMIT" || verb == "END") return {WireStatementKind::commit, {}, {end_transaction}};
   if (verb == "ABORT" || (verb == "ROLLBACK" && !sql.has("TO"))) return {.call = {end_transaction}};
   if (verb == "DISCARD" && sql.has("ALL")) return {.call = {end_session}};
   if (is_any_of(verb, {"INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE"})) {
-    return {StatementKind::write, sql.table()};
+    return {WireStatementKind::write, sql.table()};
   }
   if (verb != "SELECT" && verb != "DO") return {};
   const std::string table = sql.table();
@@ -85,8 +85,9 @@ Meaning meaning_of_sql(const SqlText& sql, bool is_in_transaction) {
   if (call.action == none) call = call_of_row_lock(sql);
   // Outside a transaction, such a lock ends with its own statement.
   if (call.scope == transaction && !is_in_transaction) call = {};
-  if (!table.empty()) return {StatementKind::read, table, call};
-  return {call.action == none ? StatementKind::other : StatementKind::lock, call.lock, call};
+  if (!table.empty()) return {WireStatementKind::read, table, call};
+  return {call.action == none ? WireStatementKind::other : WireStatementKind::lock, call.lock,
+          call};
 }
 
 }  // namespace lockstep::deployment

@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t longest_statement = 400;
 /// Fewer refusals are an application that found its job done, not one that waits.
 constexpr std::size_t refusals_of_a_waiter = 3;
+/// A grant whose reply was lost may keep the waiters out for a whole lease.
+constexpr Duration longest_awaited_lease = 60s;
 constexpr Duration longest_retry_interval = 10s;
 
 struct Protocol {
@@ -49,7 +51,7 @@ class WireLog::ConnectionTap final : public programs::Tap {
         log_.waiters_[meaning.call.lock].attempts.push_back(index);
         log_.on_step(client_, "acquiring");
       }
-      if (meaning.kind == StatementKind::commit) log_.on_step(client_, "committing");
+      if (meaning.kind == WireStatementKind::commit) log_.on_step(client_, "committing");
       unanswered_.push_back(index);
       log_.statements_.push_back(
           {.sent = world_.now(),
@@ -60,7 +62,8 @@ class WireLog::ConnectionTap final : public programs::Tap {
            .object = std::move(meaning.object),
            .text = cut(is_redis_ ? redis::as_typed(request) : request.front(), longest_statement)});
       log_.calls_.push_back(std::move(meaning.call));
-      if (is_in_transaction_ && meaning.kind == StatementKind::write) uncommitted_.push_back(index);
+      if (is_in_transaction_ && meaning.kind == WireStatementKind::write)
+        uncommitted_.push_back(index);
     }
   }
 
@@ -93,13 +96,13 @@ class WireLog::ConnectionTap final : public programs::Tap {
   }
 
   void answer(std::size_t index, const WireReply& reply) {
-    Statement& statement = log_.statements_[index];
+    WireStatement& statement = log_.statements_[index];
     LockCall& call = log_.calls_[index];
     statement.answered = world_.now();
     statement.reply = cut(reply.text, longest_statement);
     statement.failed = reply.is_error;
     call.succeeded = call.is_granted_by(reply);
-    const bool is_write = statement.kind == StatementKind::write && !reply.is_error;
+    const bool is_write = statement.kind == WireStatementKind::write && !reply.is_error;
     if (reply.is_empty || reply.is_error) {
       std::erase(uncommitted_, index);
     } else if (is_write && std::ranges::count(uncommitted_, index) == 0) {
@@ -107,8 +110,8 @@ class WireLog::ConnectionTap final : public programs::Tap {
     }
     if (call.action == LockCall::Action::end_transaction) {
       // PostgreSQL answers ROLLBACK to the COMMIT of a transaction that has failed.
-      const bool commits =
-          statement.kind == StatementKind::commit && !reply.is_error && reply.text != "ROLLBACK";
+      const bool commits = statement.kind == WireStatementKind::commit && !reply.is_error &&
+                           reply.text != "ROLLBACK";
       std::erase_if(uncommitted_, [&](std::size_t write) {
         if (write < index && commits) log_.statements_[write].committed = statement.answered;
         return write < index;
@@ -143,23 +146,29 @@ void WireLog::note_reply(std::size_t index, Env& client) {
   const LockCall& call = calls_[index];
   const auto waiters = waiters_.find(call.lock);
   if (waiters == waiters_.end()) {
-    const StatementKind kind = statements_[index].kind;
-    if (kind == StatementKind::read) on_step(client, "read");
-    if (kind == StatementKind::write) on_step(client, "wrote");
+    const WireStatementKind kind = statements_[index].kind;
+    if (kind == WireStatementKind::read) on_step(client, "read");
+    if (kind == WireStatementKind::write) on_step(client, "wrote");
     return;
   }
   if (!call.succeeded) return;
   if (call.action == Action::acquire) on_step(client, "granted");
-  if (call.action == Action::release || call.action == Action::remove) on_step(client, "releasing");
+  if (call.action == Action::release || call.action == Action::remove) {
+    waiters->second.expiry = {};
+    on_step(client, "releasing");
+  }
   if (call.action != Action::acquire && call.action != Action::extend) return;
-  waiters->second = {.attempts = {}, .grant_expires = call.lease > 0s};
+  waiters->second = {
+      .attempts = {},
+      .expiry = call.lease > 0s ? statements_[index].sent + call.lease : WorldTime{}};
 }
 
 std::vector<std::size_t> WireLog::stuck_attempts(WorldTime healed, WorldTime now) const {
   std::vector<std::size_t> stuck;
   for (const auto& [lock, waiters] : waiters_) {
-    if (waiters.grant_expires || waiters.attempts.empty()) continue;
-    const Statement& last = statements_[waiters.attempts.back()];
+    if (waiters.expiry > now || waiters.attempts.empty()) continue;
+    if (calls_[waiters.attempts.back()].lease > longest_awaited_lease) continue;
+    const WireStatement& last = statements_[waiters.attempts.back()];
     const bool is_blocked = last.answered == never && !closed_.contains(last.connection);
     const bool keeps_trying =
         waiters.attempts.size() >= refusals_of_a_waiter && now - last.sent < longest_retry_interval;

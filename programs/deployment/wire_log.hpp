@@ -17,7 +17,8 @@ class WireLog {
   /// The attempts at one lock since it was last granted or renewed.
   struct Waiters {
     std::vector<std::size_t> attempts;  // indices of statements that were refused or are open
-    bool grant_expires = false;
+    WorldTime
+        expiry{};  // of the current grant; zero if it has none, or if nobody is known to hold it
   };
 
   /// Called with a step such as "granted" when a client reaches it.
@@ -27,7 +28,7 @@ class WireLog {
   std::unique_ptr<programs::Tap> tap(Env& client, const std::string& server,
                                      const std::string& protocol);
 
-  const std::vector<Statement>& statements() const { return statements_; }
+  const std::vector<WireStatement>& statements() const { return statements_; }
   /// One for each statement.
   const std::vector<LockCall>& calls() const { return calls_; }
   /// When each connection was closed.
@@ -41,7 +42,7 @@ class WireLog {
 
   void note_reply(std::size_t index, Env& client);
 
-  std::vector<Statement> statements_;
+  std::vector<WireStatement> statements_;
   std::vector<LockCall> calls_;
   std::map<std::uint64_t, WorldTime> closed_;
   std::map<std::string, Waiters> waiters_;  // by lock

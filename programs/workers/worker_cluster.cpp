@@ -335,7 +335,9 @@ void WorkerCluster::collect_problems(const Record& record) {
       record.beliefs.empty() && record.resource.empty() && application.invariants.empty();
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
-  const bool is_stuck = kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter();
+  const bool is_stuck =
+      (kinds_seen_.contains(ProtocolMessage::Kind::wants) && has_unserved_waiter()) ||
+      (application.is_deployment && !record.history.empty());
   if (nothing_happened && !is_stuck) {
     problems_.distrust = application.is_deployment
                              ? "no lock was seen and no invariant is stated: add an [[invariant]], "

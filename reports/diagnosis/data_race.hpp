@@ -10,18 +10,19 @@ namespace lockstep::reports {
 
 /// Two updates that read the same value, each before the other's write was committed.
 struct DataRace {
-  const Statement* first_read;
-  const Statement* first_write;
-  const Statement* second_read;
-  const Statement* second_write;
+  const WireStatement* first_read;
+  const WireStatement* first_write;
+  const WireStatement* second_read;
+  const WireStatement* second_write;
 };
 
 /// The committed writes to the tables and keys that `queries` names, or all if it names none.
-std::vector<const Statement*> writes_behind(const ApplicationLog& log, const std::string& queries);
+std::vector<const WireStatement*> writes_behind(const ApplicationLog& log,
+                                                const std::string& queries);
 
 /// The earliest race among these writes.
 std::optional<DataRace> find_data_race(const ApplicationLog& log,
-                                       const std::vector<const Statement*>& writes);
+                                       const std::vector<const WireStatement*>& writes);
 
 /// Whether `word` occurs in `text`, and not as a part of a longer name or number.
 bool has_whole_word(std::string_view text, std::string_view word);

@@ -41,12 +41,12 @@ class ApplicationFailure {
     return log_.holds.empty() ? nullptr : &log_.holds.at(source_of(record_.beliefs, hold).index);
   }
 
-  static void show(Reason& reason, const Statement& statement, std::string mark = {},
+  static void show(Reason& reason, const WireStatement& statement, std::string mark = {},
                    Importance importance = Importance::essential) {
     const std::string reply =
-        statement.kind == StatementKind::read ? " -> " + shortened(statement.reply, 12) : "";
+        statement.kind == WireStatementKind::read ? " -> " + shortened(statement.reply, 12) : "";
     const std::size_t room =
-        statement_columns - columns(reply) - (mark.empty() ? 0 : mark.size() + 4);
+        statement_columns - columns(reply) - std::min<std::size_t>(mark.size(), 6);
     reason.steps.push_back({.at = statement.sent,
                             .kind = StepKind::sent,
                             .who = statement.client,
@@ -67,7 +67,7 @@ class ApplicationFailure {
 
   /// The client's newest hold that covers the statement, or else its first that begins before
   /// `until`.
-  const Belief* hold_around(const Statement& statement, WorldTime until = {}) const {
+  const Belief* hold_around(const WireStatement& statement, WorldTime until = {}) const {
     const Belief* found = nullptr;
     for (const Belief& hold : record_.beliefs) {
       if (holder(hold) != statement.client || hold.to < statement.sent) continue;
@@ -92,7 +92,7 @@ class ApplicationFailure {
         event = fmt::format("expires {}'s lease", holder(loser));
         break;
       case GrantLoss::deleted: {
-        const Statement& removal = log_.statements[grant->deleted_by.value_or(grant->acquire)];
+        const WireStatement& removal = log_.statements[grant->deleted_by.value_or(grant->acquire)];
         reason.assumption = Assumption::release_of_its_own;
         reason.clause = fmt::format("{} deleted {} while {} held it", removal.client, loser.lock,
                                     holder(loser));
@@ -137,7 +137,7 @@ class ApplicationFailure {
     const Belief* const second = hold_around(*race.second_read, race.second_write->sent);
     const std::string& object = race.first_write->object;
     if (first == nullptr || second == nullptr) {
-      const Statement& unlocked = *(first == nullptr ? race.first_read : race.second_read);
+      const WireStatement& unlocked = *(first == nullptr ? race.first_read : race.second_read);
       return {.clause =
                   fmt::format("{} read and then wrote {} without a lock", unlocked.client, object),
               .title = "Update without a lock",
@@ -162,10 +162,12 @@ class ApplicationFailure {
       show(reason, second->from, holder(*second), "acquires " + second->lock, "too late");
       return reason;
     }
-    return released_too_early(*first, *race.first_write, holder(*second));
+    const bool is_same_replica = holder(*first) == holder(*second);
+    return released_too_early(*first, *race.first_write,
+                              is_same_replica ? "its next task" : holder(*second));
   }
 
-  Reason released_too_early(const Belief& hold, const Statement& write,
+  Reason released_too_early(const Belief& hold, const WireStatement& write,
                             const std::string& next) const {
     const bool lacks_commit = write.sent < hold.to;
     Reason reason{
@@ -181,7 +183,7 @@ class ApplicationFailure {
     return reason;
   }
 
-  Reason repeated_work(const Statement& first, const Statement& second) const {
+  Reason repeated_work(const WireStatement& first, const WireStatement& second) const {
     const Belief* const one = hold_around(first);
     const Belief* const other = hold_around(second);
     Reason reason{
@@ -214,9 +216,9 @@ class ApplicationFailure {
   Reason failed_invariant() const {
     const InvariantResult& result =
         *std::ranges::find(log_.invariants, Status::violated, &InvariantResult::status);
-    const std::vector<const Statement*> writes = writes_behind(log_, result.queries);
-    std::vector<const Statement*> repeated;
-    std::ranges::copy_if(writes, std::back_inserter(repeated), [&](const Statement* write) {
+    const std::vector<const WireStatement*> writes = writes_behind(log_, result.queries);
+    std::vector<const WireStatement*> repeated;
+    std::ranges::copy_if(writes, std::back_inserter(repeated), [&](const WireStatement* write) {
       return has_whole_word(write->text, result.duplicate);
     });
     if (const std::optional<DataRace> race =
@@ -233,7 +235,7 @@ class ApplicationFailure {
   }
 
   /// Shows the writes before the fault that is needed, or else the last ones.
-  Reason unexplained(std::vector<const Statement*> writes) const {
+  Reason unexplained(std::vector<const WireStatement*> writes) const {
     constexpr std::size_t shown = 5;
     Reason reason{
         .clause = "the data broke the invariant, but Lockstep found no race between two updates",
@@ -242,7 +244,7 @@ class ApplicationFailure {
     const auto fault = std::ranges::find_if(
         record_.faults, [&](const FaultSpan& one) { return blame_.is_needed(one); });
     if (fault != record_.faults.end()) {
-      std::erase_if(writes, [&](const Statement* write) { return write->sent > fault->from; });
+      std::erase_if(writes, [&](const WireStatement* write) { return write->sent > fault->from; });
       const bool is_replica = std::ranges::count(record_.processes, fault->targets.front()) > 0;
       if (fault->kind == "crash" && is_replica) {
         reason.clause = "its work was left half done";
@@ -263,13 +265,13 @@ class ApplicationFailure {
   }
 
   Reason broken_replica() const {
-    const Recovery& recovery = log_.recovery;
+    const ReplicaRecovery& recovery = log_.recovery;
     Reason reason{.clause = fmt::format("{} served no request afterwards: {}",
                                         recovery.broken_replica, recovery.symptom),
                   .title = "Replica does not recover",
                   .fix = "Reconnect after an error, and replace broken connections in the pool."};
-    const auto error =
-        std::find_if(log_.statements.rbegin(), log_.statements.rend(), [&](const Statement& one) {
+    const auto error = std::find_if(
+        log_.statements.rbegin(), log_.statements.rend(), [&](const WireStatement& one) {
           return one.client == recovery.broken_replica && one.sent > record_.healed_at;
         });
     if (error == log_.statements.rend() || !error->failed) return reason;

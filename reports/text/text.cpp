@@ -204,7 +204,8 @@ class RunText {
     const std::vector<std::string> checks = untested_properties(outcome_.verdicts);
     std::string untested = outcome_.scenario.faults.empty() ? "any fault" : "other faults";
     untested += ", other seeds" + (checks.empty() ? "" : ", and these checks: " + listed(checks));
-    return field("Tested", fmt::format("{}, {}, {}", clients_text(outcome_.scenario),
+    return out +
+           field("Tested", fmt::format("{}, {}, {}", clients_text(outcome_.scenario),
                                        counted(outcome_.stats.holds, "acquisition"),
                                        faults_text(outcome_.scenario))) +
            field("Not tested", untested) +

@@ -23,6 +23,7 @@ const std::map<std::string, std::string> dependencies = {
     {"libsimdjson-dev", "simdjson"},
     {"libsqlite3-dev", "SQLite3"},
     {"libtomlplusplus-dev", "tomlplusplus"},
+    {"libyaml-cpp-dev", "yaml-cpp"},
     {"nlohmann-json3-dev", "nlohmann_json"},
     {"zlib1g-dev", "ZLIB"},
 };

@@ -18,6 +18,7 @@ libboost-dev         | program | finds deadlock cycles (checker/)
 zlib1g-dev           | program | reads gzipped histories
 libsimdjson-dev      | program | fast parsing of large JSON histories and logs
 libpugixml-dev       | program | logs in XML
+libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
 libsqlite3-dev       | program | campaign files
@@ -37,7 +38,12 @@ python3-lockfile     | tests   | the library that a test adds with one file
 python3              | tests   | lists the skipped tests
 procps               | tests   | ps and pgrep, which must work in a simulated node
 iproute2             | tests   | ss, which must work there too
-postgresql           | real    | the real PostgreSQL that the simulated one is compared with
+postgresql           | tests   | the database of the example application, and the real one beside the simulated one
+python3-flask        | tests   | the example application's framework
+python3-psycopg2     | tests   | its database driver
+gunicorn             | tests   | its web server
+patch                | tests   | applies its fix
+openssl              | tests   | makes a certificate for a service with TLS
 etcd-server          | real    | the real etcd that the simulated one is compared with
 libcurl4-openssl-dev | tests   | talks to the real etcd's gateway
 zookeeper            | real    | the real ZooKeeper that the simulated one is compared with

@@ -1,0 +1,52 @@
+#pragma once
+// `lockstep new app`: drafts a lockstep.toml from the files that describe an application already.
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "cli/support/complaint.hpp"
+#include "programs/deployment/deployment.hpp"
+
+namespace lockstep {
+
+struct DraftService {
+  std::string name;
+  std::string kind;
+  deployment::Variables settings{};  // user, password and database
+  std::vector<std::string> init{};
+  std::string guess{};  // why it is only a guess; empty if it is none
+};
+
+struct DraftProgram {
+  std::string name;
+  std::string command{};
+  std::string command_guess{};
+  std::string directory{};
+  std::int64_t replicas = 0;  // 0 if no file says it
+  std::uint16_t port = 0;
+  std::string port_guess{};
+  deployment::Variables environment{};
+  std::vector<std::string> env_files{};
+  std::vector<std::string> prepare{};
+};
+
+struct AppDraft {
+  std::vector<std::string> sources{};  // the files that were read
+  std::vector<DraftService> services{};
+  std::vector<DraftProgram> programs{};
+  std::vector<std::string> omissions{};  // full sentences
+};
+
+/// Reads a Compose file, a Procfile, package.json and .env, as far as they exist.
+Checked<AppDraft> draft_app(const std::filesystem::path& directory);
+/// Adds the services and programs of a Compose file. `variables` are those of .env.
+Checked<void> read_compose_file(const std::filesystem::path& file,
+                                const deployment::Variables& variables, AppDraft& draft);
+/// The text of lockstep.toml. Each guess has a comment that starts with `guess_mark`.
+std::string text_of_draft(const AppDraft& draft);
+
+constexpr std::string_view guess_mark = "# GUESS:";
+
+}  // namespace lockstep

@@ -1,0 +1,93 @@
+// Reading lockstep.toml, .env files and connection URLs.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+#include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/env_file.hpp"
+#include "programs/deployment/service_kinds.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Pair;
+
+FileResult<std::shared_ptr<const Deployment>> load(const std::string& text) {
+  return load_deployment({text, LOCKSTEP_SOURCE_DIR});
+}
+
+const std::string app = "[app]\ncommand = \"true\"\n";
+
+TEST(DeploymentFile, AMistakeGetsItsLineAndASuggestion) {
+  const std::vector<std::tuple<std::string, std::size_t, std::string>> mistakes{
+      {app + "replica = 3\n", 3, "\"replicas\""},
+      {app + "[services]\ndb = \"postgress\"\n", 4, "\"postgres\""},
+      {app + "[[load]]\npost = \"/\"\n", 4, "ready = { port"},
+      {app + "[[invariant]]\nsql = \"SELECT 1\"\n", 4, "[services]"},
+      {app + "[[invariant]]\ncommand = \"ls\"\neach = \"at most onec\"\n", 5, "\"at most once\""},
+      {"duration = 5\n" + app, 1, "with a unit"},
+      {app + "env_file = \"absent.env\"\n", 3, "relative to"},
+      {app + "[nodes.worker]\ncommand = \"true\"\ndepends_on = \"ap\"\n", 3, "app"}};
+  for (const auto& [text, line, advice] : mistakes) {
+    const auto loaded = load(text);
+    ASSERT_FALSE(loaded) << text;
+    EXPECT_EQ(loaded.error().at.line, line) << text;
+    EXPECT_THAT(loaded.error().advice, HasSubstr(advice)) << text;
+  }
+}
+
+TEST(DeploymentFile, AServiceIsSetUpForTheUrlOfTheApplication) {
+  const auto loaded = load(
+      app + "env.URL = \"redis://ann:p%40ss@cache.internal:7000/2\"\n[services]\nr = \"redis\"\n");
+  ASSERT_TRUE(loaded) << loaded.error().text;
+  const Access& access = (*loaded)->services.at(0).access;
+  EXPECT_EQ(std::tie(access.user, access.password, access.database),
+            std::tuple("ann", "p@ss", "2"));
+  EXPECT_EQ(access.port, 7000);
+  EXPECT_THAT(access.aliases, ElementsAre("cache.internal"));
+}
+
+TEST(DeploymentFile, AUrlMayNameItsDriver) {
+  for (const char* url :
+       {"postgresql+psycopg2://db/x", "jdbc:postgresql://db/x", "--db=postgres://db/x"}) {
+    EXPECT_EQ(find_service_url(url).value_or(ServiceUrl()).kind, find_service_kind("postgres"))
+        << url;
+  }
+  EXPECT_FALSE(find_service_url("https://example.com"));
+}
+
+TEST(DeploymentFile, TheSchemaHasTheKeysThatTheReaderAccepts) {
+  const auto schema =
+      nlohmann::json::parse(std::ifstream(LOCKSTEP_SOURCE_DIR "/docs/deployment.schema.json"));
+  const std::vector<std::pair<std::string, std::string>> tables{
+      {"", "zzzzzzzz = 1\n"},
+      {"/$defs/program", app + "zzzzzzzz = 1\n"},
+      {"/$defs/own_service", "[services.s]\ncommand = \"true\"\nzzzzzzzz = 1\n"},
+      {"/$defs/load", app + "[[load]]\nzzzzzzzz = 1\n"},
+      {"/$defs/invariant", app + "[[invariant]]\nzzzzzzzz = 1\n"}};
+  for (const auto& [pointer, text] : tables) {
+    const std::string known = load(text).error().advice + ",";
+    const nlohmann::json& keys = schema.at(nlohmann::json::json_pointer(pointer + "/properties"));
+    EXPECT_EQ(std::ranges::count(known, ','), keys.size()) << known;
+    for (const auto& key : keys.items()) EXPECT_THAT(known, HasSubstr(" " + key.key() + ","));
+  }
+  for (const ServiceKind& kind : service_kinds()) {
+    EXPECT_THAT(schema.at("$defs").at("kind").at("enum").get<Words>(),
+                testing::IsSupersetOf(kind.names));
+  }
+}
+
+TEST(EnvFile, HasQuotesCommentsAndReferences) {
+  EXPECT_THAT(
+      parse_env_file("# top\r\nexport A=1 # one\r\nB = \"x\\n${A}\"\nC='${A}\n#'\nD=${E:-d}#d")
+          .value(),
+      ElementsAre(Pair("A", "1"), Pair("B", "x\n1"), Pair("C", "${A}\n#"), Pair("D", "d#d")));
+  EXPECT_EQ(parse_env_file("A=1\nB=\"open\n").error().at.line, 2);
+}
+
+}  // namespace
+}  // namespace lockstep::deployment

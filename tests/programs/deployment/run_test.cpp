@@ -1,0 +1,194 @@
+// Whole applications on the real Redis and PostgreSQL.
+#include <fmt/core.h>
+
+#include "tests/programs/deployment/deployments.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+const std::string redis = "cache = \"redis\"";
+const std::string postgres = R"(db = { kind = "postgres", init = "schema.sql" })";
+
+/// A web server with a minimal Redis client. Each request calls `handle(number)`.
+std::string server_with(const std::string& handler) {
+  return R"(
+import os, socket, time
+def call(*words):
+    with socket.create_connection(("localhost", 6379)) as wire:
+        wire.sendall(b"*%d\r\n" % len(words) + b"".join(
+            b"$%d\r\n%s\r\n" % (len(str(word)), str(word).encode()) for word in words))
+        return wire.recv(999).split()[-1].decode().lstrip(":+").replace("$-1", "")
+def acquire(key="lock", ms=4000):
+    while not call("SET", key, os.urandom(4).hex(), "NX", "PX", ms): time.sleep(0.05)
+def add():
+    count = int(call("GET", "count") or 0)
+    time.sleep(0.2)
+    call("SET", "count", count + 1)
+)" + handler +
+         R"(
+listener = socket.create_server(("", 8000))
+while True:
+    with listener.accept()[0] as client:
+        number = client.recv(999).split()[1][1:].decode()
+        try: status = handle(number) or 200
+        except OSError: status = 500
+        try: client.sendall(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % status)
+        except OSError: pass
+)";
+}
+
+const std::string load = "ready = { port = 8000 }\n[[load]]\npost = \"/{n}\"\n";
+const std::string counted = load + R"([[invariant]]
+name = "all are counted"
+redis = "GET count"
+at_least = "{succeeded}"
+at_most = "{succeeded} + {unknown}"
+)";
+
+TEST_F(Deployments, ACorrectLockIsInferredAndIsOnlyARisk) {
+  const std::string app =
+      deploy(redis, server_with("def handle(n): acquire(); add(); call('DEL', 'lock')"), counted);
+  EXPECT_THAT(said_by({"run", app}),
+              AllOf(StartsWith("PASS"), HasSubstr("lock on cache-1 (SET NX, lease 4 s)"),
+                    HasSubstr("0 failed, 0 unknown")));
+  EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("its 4 s lease on lock expired")));
+}
+
+TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
+  for (const auto& [handler, cause] :
+       {std::pair("def handle(n): add()", "wrote count without a lock"),
+        std::pair("def handle(n): k = socket.gethostname(); acquire(k); add(); call('DEL', k)",
+                  "different keys"),
+        std::pair("def handle(n): acquire(); c = int(call('GET', 'count') or 0); call('DEL', "
+                  "'lock'); time.sleep(0.2); call('SET', 'count', c + 1)",
+                  "released lock before it wrote count")}) {
+    EXPECT_THAT(
+        tested(deploy(redis, server_with(handler), counted)),
+        AllOf(StartsWith("BUG \"all are counted\" failed: GET count is"), HasSubstr(cause)));
+  }
+}
+
+TEST_F(Deployments, ALeaseShorterThanTheWorkIsTheRiskLongWork) {
+  const std::string app = deploy(
+      redis, server_with("def handle(n): acquire(ms=100); add(); call('DEL', 'lock')"), counted);
+  EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("work outlasts the lease"),
+                                 HasSubstr("100 ms lease")));
+}
+
+TEST_F(Deployments, ACrashBetweenSetnxAndExpireIsADeadlock) {
+  const std::string app = deploy(redis, server_with(R"(
+while True:
+    while call("SETNX", "lock", 1) != "1": time.sleep(0.5)
+    call("EXPIRE", "lock", 2); time.sleep(0.2); call("DEL", "lock"); time.sleep(0.3))"),
+                                 "");
+  EXPECT_THAT(tested(app), AllOf(StartsWith("BUG"), HasSubstr("without an expiry")));
+}
+
+TEST_F(Deployments, AReplicaThatNeverRecoversIsABug) {
+  const std::string app =
+      deploy(redis, server_with(R"(
+sha = call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])") def handle(n) : time.sleep(0.5);
+             return 200 if call ("EVALSHA", sha, 1, "count").isdigit() else 500) "), counted);
+      EXPECT_THAT(tested(app),
+                  AllOf(StartsWith("BUG"), HasSubstr("did not recover"), HasSubstr("NOSCRIPT")));
+}
+
+TEST_F(Deployments, JobsAreCountedAgainstTheRequestsThatSucceeded) {
+  const std::string once =
+      load + "[[invariant]]\nredis = \"LRANGE done 0 -1\"\neach = \"exactly once\"\n";
+  for (const auto& [times, result] :
+       {std::pair("1", "PASS"), std::pair("2 if n == '3' else 1", "3 occurs 2 times"),
+        std::pair("0 if n == '3' else 1", "never occurred: 3 ")}) {
+    const std::string handler =
+        fmt::format("def handle(n):\n  for _ in range({}): call('RPUSH', 'done', n)", times);
+    EXPECT_THAT(said_by({"run", deploy(redis, server_with(handler), once)}), HasSubstr(result));
+  }
+}
+
+TEST_F(Deployments, AnInvariantCanFailDuringTheRunAndHoldAtItsEnd) {
+  const std::string code =
+      server_with("call('SET', 'ok', 0); time.sleep(1); call('SET', 'ok', 1); exit()");
+  const std::string invariant = "[[invariant]]\nredis = \"GET ok\"\n";
+  EXPECT_THAT(said_by({"run", deploy(redis, code, invariant)}), StartsWith("PASS"));
+  EXPECT_THAT(said_by({"run", deploy(redis, code, invariant + "every = \"200ms\"\n")}),
+              StartsWith("FAIL"));
+}
+
+TEST_F(Deployments, WhatWasNotObservedIsNeverAPass) {
+  EXPECT_THAT(said_by({"run", deploy(redis, server_with("def handle(n): return 404"), counted)}),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("no request of the load succeeded")));
+  EXPECT_THAT(tested(deploy(redis, server_with("def handle(n): add()"),
+                            load + "[[invariant]]\nredis = \"GTE count\"\n")),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("unknown command")));
+  EXPECT_THAT(tested(deploy(redis, "import flsak", counted)),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("app cannot start"),
+                    HasSubstr("No module named 'flsak'")));
+  EXPECT_THAT(tested(deploy(redis, "import time; time.sleep(999)", counted)),
+              HasSubstr("did not listen on port 8000"));
+}
+
+TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {
+  const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
+  ASSERT_EQ(lockstep_with({"run", app, "-o", path("app/out")}).code, ExitCode::violation);
+  EXPECT_THAT(content(path("app/out/timeline.html")),
+              AllOf(HasSubstr("POST /1"), HasSubstr("SET count 1")));
+  std::filesystem::rename(path("app"), path("new"));
+  EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("without a lock"));
+}
+
+TEST_F(Deployments, LogPatternsGiveTheHoldsOfAnEncryptedConnection) {
+  const std::string make = fmt::format(
+      "cd '{}' && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem "
+      "-out cert.pem 2>/dev/null",
+      path("app"));
+  ASSERT_EQ(std::system(make.c_str()), 0);
+  const std::string app =
+      deploy(R"(cache = { kind = "redis", tls = { cert = "cert.pem", key = "key.pem" } })", R"(
+import os, redis
+store = redis.from_url(os.environ["URL"], ssl_ca_certs="cert.pem")
+with store.lock("job"):
+    print("got job"); store.incr("count"); print("done with job")
+)",
+             R"(env.URL = "rediss://:secret@localhost:6380/2"
+[holds]
+lines = ["take: got {key}", "release: done with {key}"]
+[[invariant]]
+redis = "GET count"
+equals = 2
+)");
+  EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("PASS"), HasSubstr("2 acquisitions")));
+}
+
+TEST_F(Deployments, PostgresLocksAreInferredAndAChangedSchemaIsPreparedAgain) {
+  const std::string app = deploy(postgres, R"(
+import psycopg2, time
+db = psycopg2.connect("host=db user=postgres")
+sql = db.cursor()
+for lock in ["SELECT pg_advisory_xact_lock(7)", "SELECT n FROM t WHERE id = 1 FOR UPDATE"]:
+    sql.execute(lock); time.sleep(0.5); sql.execute("UPDATE t SET n = n + 1"); db.commit()
+)", "[[invariant]]\nsql = \"SELECT n = 4 FROM t\"\n");
+  file("app/schema.sql", "CREATE TABLE t AS SELECT 1 AS id, 0 AS n;");
+  EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("PASS"), HasSubstr("advisory lock 7 on db-1"),
+                                           HasSubstr("t WHERE id = 1 on db-1")));
+  file("app/schema.sql", "CREATE TABEL t;");
+  file("app/lockstep.toml", content(app) + "# A process reads each text only once.\n");
+  EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("UNKNOWN"), HasSubstr("schema.sql"),
+                                           HasSubstr("TABEL"), Not(HasSubstr("PASS"))));
+}
+
+TEST_F(Deployments, ASecondServiceOptionAddsAService) {
+  const std::string script = file(
+      "app/both.sh",
+      R"(redis-cli -h redis SET job 1 NX && redis-cli -h sleep PING; echo '{"holds": "job"}')");
+  EXPECT_THAT(
+      said_by({"run", script, "-c", "1", "--service", "redis", "--service", "sleep 999", "-v"}),
+      StartsWith("PASS"));
+}
+
+}  // namespace
+}  // namespace lockstep
