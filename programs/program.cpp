@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 
 #include "programs/kernel/kernel.hpp"
@@ -27,7 +28,8 @@ std::string reuse_key_of(const Env& env, const Run& run, const Program& program,
                   nanos(env.steady_now()), nanos(env.wall_now()), hosts_file(run.hosts()));
   for (const std::string& word : program.argv) {
     struct stat file{};
-    if (::stat(word.c_str(), &file) != 0) continue;
+    if (::stat((std::filesystem::path(program.working_directory) / word).c_str(), &file) != 0)
+      continue;
     all += fmt::format("{} {} {} {}\n", file.st_ino, file.st_size, file.st_mtim.tv_sec,
                        file.st_mtim.tv_nsec);
   }

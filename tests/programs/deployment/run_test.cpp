@@ -36,7 +36,7 @@ while True:
     with listener.accept()[0] as client:
         number = client.recv(999).split()[1][1:].decode()
         try: status = handle(number) or 200
-        except OSError: status = 500
+        except Exception: status = 500
         try: client.sendall(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % status)
         except OSError: pass
 )";
@@ -90,12 +90,14 @@ while True:
 }
 
 TEST_F(Deployments, AReplicaThatNeverRecoversIsABug) {
-  const std::string app =
-      deploy(redis, server_with(R"(
-sha = call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])") def handle(n) : time.sleep(0.5);
-             return 200 if call ("EVALSHA", sha, 1, "count").isdigit() else 500) "), counted);
-      EXPECT_THAT(tested(app),
-                  AllOf(StartsWith("BUG"), HasSubstr("did not recover"), HasSubstr("NOSCRIPT")));
+  const std::string app = deploy(redis, server_with(R"py(
+sha = call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])")
+def handle(n):
+    time.sleep(0.5)
+    return 200 if call("EVALSHA", sha, 1, "count").isdigit() else 500)py"),
+                                 counted);
+  EXPECT_THAT(tested(app),
+              AllOf(StartsWith("BUG"), HasSubstr("did not recover"), HasSubstr("NOSCRIPT")));
 }
 
 TEST_F(Deployments, JobsAreCountedAgainstTheRequestsThatSucceeded) {
@@ -165,13 +167,14 @@ equals = 2
 }
 
 TEST_F(Deployments, PostgresLocksAreInferredAndAChangedSchemaIsPreparedAgain) {
-  const std::string app = deploy(postgres, R"(
+  const std::string app = deploy(postgres, R"py(
 import psycopg2, time
 db = psycopg2.connect("host=db user=postgres")
 sql = db.cursor()
 for lock in ["SELECT pg_advisory_xact_lock(7)", "SELECT n FROM t WHERE id = 1 FOR UPDATE"]:
     sql.execute(lock); time.sleep(0.5); sql.execute("UPDATE t SET n = n + 1"); db.commit()
-)", "[[invariant]]\nsql = \"SELECT n = 4 FROM t\"\n");
+)py",
+                                 "[[invariant]]\nsql = \"SELECT n = 4 FROM t\"\n");
   file("app/schema.sql", "CREATE TABLE t AS SELECT 1 AS id, 0 AS n;");
   EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("PASS"), HasSubstr("advisory lock 7 on db-1"),
                                            HasSubstr("t WHERE id = 1 on db-1")));
