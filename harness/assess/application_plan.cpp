@@ -3,12 +3,11 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
-#include "core/sorting.hpp"
 #include "harness/assess/plan.hpp"
 #include "harness/assess/program_rules.hpp"
 #include "harness/assess/program_trials.hpp"
+#include "reports/diagnosis/data_race.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -17,6 +16,8 @@ constexpr Condition contention{"contention", "contention"};
 
 constexpr std::uint64_t seeds_without_faults = 3;
 constexpr std::size_t studied_holds = 4;
+/// A run with a longer pause would take much of the budget.
+constexpr Duration longest_tested_lease = 60s;
 /// An application may write and commit this long after its release.
 constexpr Duration time_after_hold = 1s;
 /// The work under a key that is never released is taken to be this short.
@@ -33,48 +34,69 @@ struct StudiedHold {
   bool writes = false;
 };
 
-StudiedHold study(const Record& record, std::size_t index) {
+using Writes = std::vector<const WireStatement*>;
+
+/// The writes that matter: to what the invariants name, and not those of the start.
+Writes writes_of_the_work(const ApplicationLog& log) {
+  std::string queries;
+  for (const InvariantResult& invariant : log.invariants) queries += invariant.queries + " ";
+  Writes writes = reports::writes_behind(log, queries);
+  const WorldTime busy = log.requests.empty() ? WorldTime{} : log.requests.front().sent;
+  std::erase_if(writes, [busy](const WireStatement* write) { return write->sent < busy; });
+  return writes;
+}
+
+StudiedHold study(const Record& record, std::size_t index, const Writes& writes) {
   const Belief& belief = record.beliefs[index];
   const ApplicationLog& log = record.application;
   const std::string& client = record.processes.at(static_cast<std::size_t>(belief.process));
-  StudiedHold studied{{{client, belief.from + 1ns}, belief.from, belief.to}};
+  StudiedHold studied{{{client, belief.from}, belief.from, belief.to}};
+  Hold& hold = studied.hold;
   if (!log.holds.empty()) {
     studied.lease = log.holds[index].lease;
-    if (!log.holds[index].release)
-      studied.hold.to = std::min(belief.to, belief.from + work_under_marker);
+    if (!log.holds[index].release) hold.to = std::min(hold.to, hold.from + work_under_marker);
   }
-  bool has_read = false;
-  WorldTime work_ends = studied.hold.to;
-  for (const WireStatement& statement : log.statements) {
-    if (!is_during(statement, studied.hold)) continue;
-    if (statement.kind == WireStatementKind::write && !std::exchange(studied.writes, true))
-      work_ends = statement.sent;
-    if (statement.kind != WireStatementKind::read || studied.writes || has_read) continue;
-    has_read = true;
-    studied.hold.working.at = statement.sent + 1ns;  // A pause then leaves it with stale data.
-  }
-  // Right after the grant, a lock may not have its expiry yet.
-  if (!has_read) studied.hold.working.at = belief.from + (work_ends - belief.from) / 2;
+  const auto write =
+      std::ranges::find_if(writes, [&](const WireStatement* one) { return is_during(*one, hold); });
+  studied.writes = write != writes.end();
+  const WorldTime work_ends = studied.writes ? (*write)->sent : hold.to;
+  const auto read = std::ranges::find_if(log.statements, [&](const WireStatement& one) {
+    return one.kind == WireStatementKind::read && is_during(one, hold) && one.sent < work_ends;
+  });
+  // A pause after the read leaves stale data. Right after the grant, a lock may lack its expiry.
+  hold.working.at =
+      read != log.statements.end() ? read->sent + 1ns : hold.from + (work_ends - hold.from) / 2;
   return studied;
 }
 
-/// Frameworks have locks of their own, so those under which data is written come first. In an
-/// application without locks, each write and what led to it stands for a hold.
+/// The work that ends in this write is taken to begin after the client's last quiet moment.
+Hold work_before(const ApplicationLog& log, const WireStatement& write) {
+  constexpr Duration shortest_work = 20ms;
+  WorldTime from = write.sent;
+  WorldTime working = write.sent + 1ns;
+  for (const WireStatement& earlier : log.statements) {
+    const Duration gap = write.sent - earlier.sent;
+    if (earlier.client != write.client || gap < shortest_work || gap > time_after_hold * 5)
+      continue;
+    from = earlier.sent;
+    working = write.sent - gap / 2;
+  }
+  return {{write.client, working}, from, write.committed};
+}
+
+/// Frameworks have locks of their own, so only those under which the data is written count. If
+/// there are none, the work that leads to each write stands for a hold.
 std::vector<StudiedHold> holds_to_study(const Record& record) {
   constexpr std::size_t most_candidates = 64;
+  const Writes writes = writes_of_the_work(record.application);
   std::vector<StudiedHold> all;
   for (std::size_t i = 0; i < std::min(record.beliefs.size(), most_candidates); ++i) {
-    all.push_back(study(record, i));
+    all.push_back(study(record, i, writes));
   }
-  const ApplicationLog& log = record.application;
-  const WorldTime busy = log.requests.empty() ? WorldTime{} : log.requests.front().sent;
-  sort_stably_by(
-      all, [busy](const StudiedHold& one) { return std::pair(!one.writes, one.hold.from < busy); });
-  for (const WireStatement& write : log.statements) {
-    if (!record.beliefs.empty() || all.size() == studied_holds) break;
-    if (write.kind != WireStatementKind::write || write.committed == never || write.sent < busy)
-      continue;
-    all.push_back({{{write.client, write.sent + 1ns}, write.sent, write.committed}});
+  if (!writes.empty()) std::erase_if(all, [](const StudiedHold& one) { return !one.writes; });
+  const bool has_locks = !all.empty();
+  for (std::size_t i = 0; !has_locks && i < std::min(writes.size(), studied_holds); ++i) {
+    all.push_back({work_before(record.application, *writes[i])});
   }
   all.resize(std::min(all.size(), studied_holds));
   return all;
@@ -141,7 +163,8 @@ class ApplicationPlan final : public Plan {
     has_invariants_ = !record.application.invariants.empty();
     const std::vector<StudiedHold> studied = holds_to_study(record);
     if (studied.empty()) return;
-    if (!is_lease_given_ && studied.front().lease > 0s) {
+    has_long_lease_ = !is_lease_given_ && studied.front().lease > longest_tested_lease;
+    if (!is_lease_given_ && !has_long_lease_ && studied.front().lease > 0s) {
       type_.lease = studied.front().lease;
       type_.lease_is_known = true;
     }
@@ -161,6 +184,8 @@ class ApplicationPlan final : public Plan {
     std::vector<std::string> names{"failover", "clock drift", "code that this load did not reach"};
     if (!has_invariants_ && !profile_.uses_resource)
       names.emplace_back("the data (no invariant is stated)");
+    if (has_long_lease_)
+      names.emplace_back("faults that outlast the lease (set it with --set lease)");
     return names;
   }
 
@@ -183,6 +208,7 @@ class ApplicationPlan final : public Plan {
   std::uint64_t round_ = 0;
   bool is_lease_given_ = false;
   bool has_invariants_ = false;
+  bool has_long_lease_ = false;
   bool outlives_lease_ = false;  // without a fault; then every fault would seem to be a risk
 };
 

@@ -57,7 +57,8 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
     result.obstacle = "the invariant \"" + open->name + "\" could not be checked: " + open->values;
   }
   const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::server);
-  if (error != outcome.program_errors.end()) result.program_error = error->text;
+  if (error == outcome.program_errors.end() || error->text.empty()) return result;
+  result.program_error = application.is_deployment ? error->node + ": " + error->text : error->text;
   return result;
 }
 

@@ -39,7 +39,7 @@ LockCall call_of_function(const SqlText& sql) {
   for (const LockFunction& function : lock_functions) {
     const std::optional<std::string> arguments = sql.arguments_of(in_upper_case(function.name));
     if (!arguments) continue;
-    std::string name = "advisory lock " + *arguments;
+    std::string name = "advisory lock " + std::string(stripped(*arguments));
     if (!function.name.starts_with("pg_")) {
       const std::vector<std::string> parts = SqlText(*arguments).split(",");
       name = parts.empty() ? "" : stripped(parts.front(), "'\"");

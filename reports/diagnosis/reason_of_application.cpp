@@ -221,8 +221,10 @@ class ApplicationFailure {
     std::ranges::copy_if(writes, std::back_inserter(repeated), [&](const WireStatement* write) {
       return has_whole_word(write->text, result.duplicate);
     });
-    if (const std::optional<DataRace> race =
-            find_data_race(log_, repeated.size() < 2 ? writes : repeated)) {
+    std::optional<DataRace> race = find_data_race(log_, repeated.size() < 2 ? writes : repeated);
+    // The value that went wrong may be derived from one in another table.
+    if (!race && repeated.size() < 2) race = find_data_race(log_, writes_behind(log_, ""));
+    if (race) {
       Reason reason = gap_in_locking(*race);
       show(reason, *race->first_read);
       show(reason, *race->first_write);
@@ -250,7 +252,8 @@ class ApplicationFailure {
         reason.clause = "its work was left half done";
         reason.fix =
             "Make the writes that belong together in one transaction, and retry work that was "
-            "interrupted.";
+            "interrupted. If a queue retries it only after a timeout, make settle longer than "
+            "that.";
       } else if (fault->kind == "crash") {
         reason.clause = "work that was under way or not yet on disk was lost";
         reason.fix =

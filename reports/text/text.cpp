@@ -183,6 +183,11 @@ class RunText {
   std::string application() const {
     const ApplicationLog& log = outcome_.record.application;
     std::string out = field("Inferred", listed(log.inferred));
+    std::vector<std::string> held;
+    for (const InvariantResult& invariant : log.invariants) {
+      if (invariant.status == Status::holds) held.push_back('"' + invariant.name + '"');
+    }
+    out += field("Held", listed(held));
     if (log.requests.empty()) return out;
     const auto count = [&](RequestResult result) {
       return std::ranges::count(log.requests, result, &LoadRequest::result);
