@@ -77,6 +77,8 @@ lockstep_test(programs EXCEPT deployment workers DEPENDS lockstep::programs lock
 lockstep_test(workers IN programs/workers DEPENDS lockstep::workers lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli)
+lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
+  programs/deployment/services.sh $<TARGET_FILE:lockstep>)
 lockstep_test(cli EXCEPT libraries DEPENDS lockstep::cli)
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::formats)  # It replays the fuzzers' corpus.

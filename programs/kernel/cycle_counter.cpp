@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 #include <string>
 #include <string_view>
@@ -39,7 +40,10 @@ bool is_go_executable(const std::string& path) {
 
 void hide_cycle_counter(int pid) {
   const std::string process = "/proc/" + std::to_string(pid);
-  if (!is_go_executable(process + "/exe")) return;
+  std::error_code absent;
+  const bool is_mariadb =
+      std::filesystem::read_symlink(process + "/exe", absent).filename() == "mariadbd";
+  if (!is_mariadb && !is_go_executable(process + "/exe")) return;
   const Descriptor memory(::open((process + "/mem").c_str(), O_RDWR | O_CLOEXEC));
   for (const Mapping& code : memory_map(pid)) {
     if (code.permissions == "r-xp" && code.is_file()) patch(memory, code.begin, code.end);
