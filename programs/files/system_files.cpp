@@ -1,5 +1,10 @@
 #include "programs/files/system_files.hpp"
 
+#include <unistd.h>
+
+#include <fstream>
+#include <sstream>
+
 #include "programs/files/proc_files.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/net/resolver.hpp"
@@ -43,6 +48,19 @@ std::string boot_id(Kernel& kernel) {
   return uuid_from(random);
 }
 
+/// Containers often run under a user ID that has no entry, and then initdb refuses to start.
+/// Returns nothing if the host's file has one.
+const std::optional<std::string>& passwd_with_own_user() {
+  static const std::optional<std::string> text = []() -> std::optional<std::string> {
+    std::ostringstream users;
+    users << std::ifstream("/etc/passwd").rdbuf();
+    const std::string id = std::to_string(::getuid());
+    if (users.view().find(":x:" + id + ":") != std::string_view::npos) return std::nullopt;
+    return users.str() + "user:x:" + id + ":" + std::to_string(::getgid()) + "::/tmp:/bin/sh\n";
+  }();
+  return text;
+}
+
 struct SystemFile {
   std::string_view path;
   std::string (*content)(Kernel& kernel);
@@ -67,6 +85,7 @@ std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& r
   for (const SystemFile& file : system_files) {
     if (path == file.path) return file.content(kernel);
   }
+  if (path == "/etc/passwd") return passwd_with_own_user();
   return path.starts_with("/proc/") ? simulated_proc_file(kernel, reader, path) : std::nullopt;
 }
 
