@@ -102,9 +102,13 @@ std::vector<StudiedHold> holds_to_study(const Record& record) {
   return all;
 }
 
+std::string verb_of(const WireStatement& statement) {
+  const std::string& command = statement.text;  // as it was sent, not a sentence
+  return command.substr(0, command.find(' '));
+}
+
 std::string signature_of(const WireStatement& statement) {
-  std::string signature =
-      statement.text.substr(0, statement.text.find(' ')) + " " + statement.object;
+  std::string signature = verb_of(statement) + " " + statement.object;
   std::erase_if(signature, [](char c) { return c >= '0' && c <= '9'; });
   return signature;
 }
@@ -125,9 +129,9 @@ std::vector<Command> commands_around(const ApplicationLog& log, const std::vecto
       const auto next = std::find_if(
           one + 1, log.statements.end(),
           [&](const WireStatement& other) { return other.connection == one->connection; });
-      const bool checks_owner = one->kind == WireStatementKind::lock &&
-                                one->text.starts_with("GET ") && next != log.statements.end() &&
-                                next->text == "DEL " + one->object;
+      const bool checks_owner = one->kind == WireStatementKind::lock && verb_of(*one) == "GET" &&
+                                next != log.statements.end() && verb_of(*next) == "DEL" &&
+                                next->object == one->object;
       commands.push_back(
           {{one->client, one->sent}, true, one->sent >= hold.to || checks_owner, checks_owner});
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/inferred_holds.hpp"
@@ -249,7 +250,7 @@ Guests::Problems DeploymentCluster::problems() const {
   const bool none_succeeded =
       !requests.empty() &&
       std::ranges::count(requests, RequestResult::succeeded, &LoadRequest::result) == 0;
-  if (none_succeeded) {
+  if (none_succeeded && recovery_.broken_replica.empty()) {
     const LoadRequest& first = requests.front();
     problems.distrust =
         fmt::format("no request of the load succeeded: {} got \"{}\"", first.text, first.reply);

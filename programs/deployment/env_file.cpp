@@ -58,7 +58,10 @@ FileResult<Variables> parse_env_file(std::string_view text) {
   Variables all;
   std::string_view rest = text;
   const auto here = [&] {
-    return Place{static_cast<std::size_t>(std::count(text.data(), rest.data(), '\n')) + 1, 1};
+    return Place{static_cast<std::size_t>(
+                     std::ranges::count(text.substr(0, text.size() - rest.size()), '\n')) +
+                     1,
+                 1};
   };
   for (; !rest.empty(); rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1)) {
     const std::string_view line = rest.substr(0, rest.find('\n'));

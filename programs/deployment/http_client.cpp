@@ -58,7 +58,7 @@ std::string http_request_of(const Load& load, const Variables& values, std::uint
   return bytes + "\r\n" + body;
 }
 
-Task<HttpAnswer> send_http(Env& env, const programs::Run& run, HttpCall call) {
+Task<HttpAnswer> send_http(Env& env, programs::Run& run, HttpCall call) {
   const Deadline until = env.steady_now() + call.timeout;
   const Ports ports{call.port, static_cast<std::uint16_t>(env.random().between(32768, 60999))};
   const Result<ConnectionPtr> connection = co_await env.connect(call.node, ports, until);

@@ -26,6 +26,6 @@ struct HttpAnswer {
 std::string http_request_of(const Load& load, const Variables& values, std::uint16_t port);
 
 /// A status below 400 has succeeded. One below 500 has failed, and so has a refused connection.
-Task<HttpAnswer> send_http(Env& env, const programs::Run& run, HttpCall call);
+Task<HttpAnswer> send_http(Env& env, programs::Run& run, HttpCall call);
 
 }  // namespace lockstep::deployment

@@ -131,7 +131,7 @@ Task<Result<InvariantChecker::Rows>> InvariantChecker::rows_of(Env& env, Probe p
   co_return std::move(result->lines);
 }
 
-Task<InvariantResult> InvariantChecker::check_exit_code(Env& env, const Invariant& invariant) {
+Task<InvariantResult> InvariantChecker::check_exit_code(Env& env, Invariant invariant) {
   programs::Program program = program_of(invariant.probe, counts());
   const Result<ToolResult> result = co_await tools_.run(env, std::move(program));
   if (!result) co_return found(Status::unknown, result.error().text);
@@ -141,7 +141,7 @@ Task<InvariantResult> InvariantChecker::check_exit_code(Env& env, const Invarian
   co_return found(has_run ? status : Status::unknown, "its command " + result->describe());
 }
 
-Task<InvariantResult> InvariantChecker::check_truth(Env& env, const Invariant& invariant) {
+Task<InvariantResult> InvariantChecker::check_truth(Env& env, Invariant invariant) {
   const Variables values = counts();
   const Result<Rows> rows = co_await rows_of(env, invariant.probe, values);
   if (!rows) co_return found(Status::unknown, rows.error().text);
@@ -175,7 +175,7 @@ Task<InvariantResult> InvariantChecker::check_truth(Env& env, const Invariant& i
   co_return found(Status::violated, text);
 }
 
-Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, const Invariant& invariant) {
+Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, Invariant invariant) {
   const Variables values = counts();
   const auto value_of = [](const Rows& rows) {
     return rows.empty() ? "" : first_column(rows.front());
@@ -198,7 +198,7 @@ Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, const Invari
   co_return found(Status::holds, value_of(*left));
 }
 
-Task<InvariantResult> InvariantChecker::check_items(Env& env, const Invariant& invariant) {
+Task<InvariantResult> InvariantChecker::check_items(Env& env, Invariant invariant) {
   const Variables values = counts();
   Result<Rows> expected = Rows();
   if (invariant.at_least_once && invariant.expected) {
@@ -215,7 +215,7 @@ Task<InvariantResult> InvariantChecker::check_items(Env& env, const Invariant& i
                  : found(Status::unknown, rows.error().text);
 }
 
-Task<InvariantResult> InvariantChecker::check(Env& env, const Invariant& invariant) {
+Task<InvariantResult> InvariantChecker::check(Env& env, Invariant invariant) {
   auto how = invariant.probe.kind == Probe::Kind::command ? &InvariantChecker::check_exit_code
                                                           : &InvariantChecker::check_truth;
   if (!invariant.comparisons.empty()) how = &InvariantChecker::check_comparisons;

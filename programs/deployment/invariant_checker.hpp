@@ -17,7 +17,7 @@ class InvariantChecker {
       : deployment_(deployment), tools_(tools), requests_(requests) {}
 
   /// The result is unknown if a query fails or gives no value.
-  Task<InvariantResult> check(Env& env, const Invariant& invariant);
+  Task<InvariantResult> check(Env& env, Invariant invariant);
 
  private:
   using Rows = std::vector<std::string>;
@@ -26,10 +26,10 @@ class InvariantChecker {
   Variables counts() const;
   programs::Program program_of(const Probe& probe, const Variables& counts) const;
   Task<Result<Rows>> rows_of(Env& env, Probe probe, Variables counts);
-  Task<InvariantResult> check_exit_code(Env& env, const Invariant& invariant);
-  Task<InvariantResult> check_truth(Env& env, const Invariant& invariant);
-  Task<InvariantResult> check_comparisons(Env& env, const Invariant& invariant);
-  Task<InvariantResult> check_items(Env& env, const Invariant& invariant);
+  Task<InvariantResult> check_exit_code(Env& env, Invariant invariant);
+  Task<InvariantResult> check_truth(Env& env, Invariant invariant);
+  Task<InvariantResult> check_comparisons(Env& env, Invariant invariant);
+  Task<InvariantResult> check_items(Env& env, Invariant invariant);
 
   const Deployment& deployment_;
   ToolRunner& tools_;

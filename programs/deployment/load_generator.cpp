@@ -77,7 +77,7 @@ NodeId LoadGenerator::next_replica(const Load& load) {
   }
 }
 
-Task<void> LoadGenerator::send_request(Env& env, const Load& load, NodeId replica) {
+Task<void> LoadGenerator::send_request(Env& env, Load load, NodeId replica) {
   const std::size_t index = requests_.size();
   const Variables values{{"n", std::to_string(index + 1)}};
   requests_.push_back({world_->now(), world_->node(replica).name(),
@@ -87,7 +87,6 @@ Task<void> LoadGenerator::send_request(Env& env, const Load& load, NodeId replic
   const HttpAnswer answer = co_await send_http(env, run_, std::move(call));
   requests_[index].result = answer.result;
   requests_[index].reply = answer.text;
-  if (answer.was_served) have_served_.insert(replica);
   const auto waiting = unrecovered_.find(replica);
   if (waiting == unrecovered_.end() || requests_[index].sent < healed_) co_return;
   ++waiting->second.failures;
@@ -96,7 +95,7 @@ Task<void> LoadGenerator::send_request(Env& env, const Load& load, NodeId replic
   if (answer.was_served) unrecovered_.erase(waiting);
 }
 
-Task<void> LoadGenerator::run_command(Env& env, const Load& load, NodeId replica) {
+Task<void> LoadGenerator::run_command(Env& env, Load load, NodeId replica) {
   const std::size_t index = requests_.size();
   const NodeGroup& group = *deployment_.find(load.group);
   const std::string command = fill_in(load.command, {{"n", std::to_string(index + 1)},
@@ -115,7 +114,11 @@ Task<void> LoadGenerator::run_command(Env& env, const Load& load, NodeId replica
 void LoadGenerator::expect_recovery() {
   if (is_finished()) return;
   healed_ = world_->now();
-  for (const NodeId replica : have_served_) unrecovered_[replica] = {};
+  for (const Load& load : deployment_.loads) {
+    if (!load.command.empty()) continue;
+    for (const NodeId replica : nodes_.of_group(load.group)) unrecovered_[replica] = {};
+  }
+  expects_recovery_ = !unrecovered_.empty();
 }
 
 void LoadGenerator::abandon() {
@@ -123,7 +126,7 @@ void LoadGenerator::abandon() {
 }
 
 ReplicaRecovery LoadGenerator::recovery() const {
-  if (healed_ == never || have_served_.empty()) return {};
+  if (!expects_recovery_) return {};
   for (const auto& [replica, state] : unrecovered_) {
     const bool is_down = !world_->node(replica).listens_on(nodes_.find(replica)->group->ready.port);
     if (is_finished() || (!is_down && state.failures < failures_of_a_broken_replica)) continue;

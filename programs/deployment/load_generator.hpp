@@ -21,7 +21,7 @@ class LoadGenerator {
 
   /// Adds the senders. They begin when all programs have started.
   void start(sim::World& world, Duration start_date);
-  /// From now on, each replica that has served requests must serve one more.
+  /// From now on, each replica that gets HTTP requests must serve one.
   void expect_recovery();
   bool awaits_recovery() const { return !is_finished() && !unrecovered_.empty(); }
   /// Lets the open requests finish, and begins no new ones.
@@ -43,8 +43,8 @@ class LoadGenerator {
   };
 
   Task<void> run_sender(Env& env, std::size_t number);
-  Task<void> send_request(Env& env, const Load& load, NodeId replica);
-  Task<void> run_command(Env& env, const Load& load, NodeId replica);
+  Task<void> send_request(Env& env, Load load, NodeId replica);
+  Task<void> run_command(Env& env, Load load, NodeId replica);
   NodeId next_replica(const Load& load);
   bool have_programs_started();
 
@@ -56,12 +56,12 @@ class LoadGenerator {
   std::vector<NodeId> own_nodes_;
   std::vector<std::int64_t> counts_;  // of each load's requests
   std::vector<LoadRequest> requests_;
-  std::set<NodeId> have_served_;
   std::map<NodeId, Unrecovered> unrecovered_;
   WorldTime healed_ = WorldTime::max();
   std::size_t turn_ = 0;
   std::int64_t senders_ = 0;
   bool has_begun_ = false;
+  bool expects_recovery_ = false;
   bool is_stopped_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <sstream>
 
 #include "programs/deployment/toml_fields.hpp"
@@ -98,14 +99,14 @@ const ServiceKind* find_service_kind(std::string_view name) {
 std::string find_service_program(const ServiceKind& kind, const std::string& program) {
   if (program.starts_with('/')) return ::access(program.c_str(), R_OK) == 0 ? program : "";
   for (const std::string& directory : kind.directories) {
-    std::string path = last_match(directory + "/" + program);
+    std::string path = last_match(std::filesystem::path(directory) / program);
     if (!path.empty()) return path;
   }
   const char* const search_path = std::getenv("PATH");
   std::istringstream directories(std::string(search_path != nullptr ? search_path : "") +
                                  ":/usr/bin");
   for (std::string directory; std::getline(directories, directory, ':');) {
-    std::string path = directory + "/" + program;
+    std::string path = std::filesystem::path(directory) / program;
     if (directory.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
   }
   return {};

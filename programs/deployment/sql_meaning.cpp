@@ -1,6 +1,6 @@
 // Recognizes reads, writes, commits and locks among SQL statements.
 // https://www.postgresql.org/docs/current/functions-admin.html#FUNCTIONS-ADVISORY-LOCKS
-// https://mariadb.com/docs/server/reference/sql-functions/secondary-functions/miscellaneous-functions/get_lock
+// https://mariadb.com/kb/en/get_lock/
 #include <fmt/core.h>
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <utility>
 
 #include "backends/redis/as_typed.hpp"
 #include "core/cut.hpp"

@@ -27,6 +27,8 @@ constexpr ViolationLabel violation_labels[] = {
     {"token-order", "fencing tokens out of order"},
     {"linearizable", "history not linearizable"},
     {"release-rights", "lock changed by a non-owner"},
+    {"invariants", "an invariant failed"},
+    {"replicas-recover", "no recovery"},
     {"deadlock-freedom", "lock stuck"},
     {"no-wait-cycle", "clients deadlocked"},
     {"no-livelock", "clients livelocked"},

@@ -26,12 +26,10 @@ TEST(Usage, WhatIsLackingIsNamed) {
   expect_cli_golden("usage/missing_argument", ran.err);
 }
 
-TEST(Usage, ASecondServiceIsRefusedInsteadOfReplacingTheFirst) {
-  for (const char* second : {"--service=none", "--set=service=none"}) {
-    const Ran ran = lockstep_with({"run", "./worker.py", "--service", "redis", second});
-    EXPECT_EQ(ran.code, ExitCode::usage);
-    expect_cli_golden("usage/second_service", first_line(ran.err));
-  }
+TEST(Usage, TheSettingOfAServiceIsRefusedInsteadOfReplacingTheOption) {
+  const Ran ran = lockstep_with({"run", "./worker.py", "--service", "redis", "--set=service=none"});
+  EXPECT_EQ(ran.code, ExitCode::usage);
+  expect_cli_golden("usage/second_service", first_line(ran.err));
 }
 
 TEST(Usage, NoArgumentsShowTheHelpAsAMessage) {

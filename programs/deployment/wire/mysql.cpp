@@ -3,6 +3,7 @@
 
 #include <bit>
 #include <map>
+#include <utility>
 
 #include "programs/deployment/sql_text.hpp"
 #include "programs/deployment/wire/byte_reader.hpp"

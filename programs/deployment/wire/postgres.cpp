@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <utility>
 
 #include "programs/deployment/sql_text.hpp"
 #include "programs/deployment/text.hpp"
