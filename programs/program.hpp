@@ -144,6 +144,9 @@ class Run {
   /// Called when a program connects to another node. It may return null.
   std::function<std::unique_ptr<Tap>(Env& client, NodeId to)> tap;
   std::vector<Forward> forwards;
+  /// Connections from these nodes also reach a program that listens only on localhost, as those of
+  /// a reverse proxy on its machine do.
+  std::vector<NodeId> proxies;
 
   /// Called with a description of each syscall that Lockstep answers. If LOCKSTEP_SYSCALL_LOG names
   /// a directory, it writes a file there for each run, to compare when runs of one seed differ.

@@ -22,6 +22,7 @@ void LoadGenerator::start(sim::World& world, Duration start_date) {
   world_ = &world;
   const auto add_node = [&](const std::string& name, sim::Node::Main main) {
     own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
+    run_.proxies.push_back(own_nodes_.back());
     return own_nodes_.back();
   };
   NodeId http_node = no_node;

@@ -165,7 +165,14 @@ int Network::listen(Socket& socket, int backlog) {
 
 Network::Endpoints Network::endpoints_of(NodeId from, Ports ports) const {
   const NodeId self = kernel_.env().id();
-  if (from != self) return {{ip_of(self), ports.to}, {ip_of(from), ports.from}};
+  if (from != self) {
+    const Endpoints remote{{ip_of(self), ports.to}, {ip_of(from), ports.from}};
+    if (std::ranges::count(kernel_.shared_run().proxies, from) == 0 || listener_for(remote))
+      return remote;
+    const Endpoints local{{loopback_ip, ports.to}, {loopback_ip, ports.from}};
+    if (listener_for(local)) return local;
+    return {{loopback_ip, ports.to, true}, {loopback_ip, ports.from, true}};
+  }
   for (const auto& client : sockets_) {
     const bool fits = client->own.port == ports.from && client->peer.port == ports.to;
     if (fits && !client->datagrams) return {client->peer, client->own};

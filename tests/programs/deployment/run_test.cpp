@@ -31,7 +31,7 @@ def add():
     call("SET", "count", count + 1)
 )" + handler +
          R"(
-listener = socket.create_server(("", 8000))
+listener = socket.create_server(("127.0.0.1", 8000))
 while True:
     with listener.accept()[0] as client:
         number = client.recv(999).split()[1][1:].decode()
