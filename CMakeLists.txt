@@ -99,8 +99,10 @@ endif()
 lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
-lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus)
+lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus
+  nlohmann_json::nlohmann_json)
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml)
+lockstep_embed(lockstep_deployment cluster_files lockstep::cluster_files data/clusters/*.toml)
 
 lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::deployment)
@@ -110,6 +112,7 @@ lockstep_embed(lockstep_cli cli_pages lockstep::page_files cli/*.html cli/*.css)
 lockstep_embed(lockstep_cli template_files lockstep::templates sdk/templates/*)
 lockstep_embed(lockstep_cli example_files lockstep::example examples/ticket_shop/*.py
   examples/ticket_shop/*.patch examples/ticket_shop/*.sql examples/ticket_shop/*.toml)
+lockstep_embed(lockstep_cli server_files lockstep::example_server examples/lock_server/*.py)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepPublic)
 target_link_libraries(lockstep_cli PRIVATE lockstep_public ${YAML_CPP_LIBRARIES})

@@ -104,6 +104,8 @@ struct Backend {
   std::vector<Retold> retells{};
   /// The names of the client nodes. If it is null, they are "client-1" and so on.
   std::vector<std::string> (*client_names)(const Scenario& scenario) = nullptr;
+  /// The clusters among its real servers. If it is null, there are none.
+  std::vector<ServerGroup> (*server_groups)(const Settings& settings) = nullptr;
 };
 
 // The table of contents: one line per lock, in the order in which `lockstep list` shows them.

@@ -54,7 +54,8 @@ struct Property {
   X(deposed_leader)            \
   X(permits)                   \
   X(invariants)                \
-  X(replicas_recover)
+  X(replicas_recover)          \
+  X(single_leader)
 
 namespace properties {
 #define LOCKSTEP_DECLARE(name) Property name();

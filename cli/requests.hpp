@@ -72,7 +72,7 @@ struct SweepRequest {
 };
 struct TestRequest {
   ScenarioRequest scenario;  // without faults
-  std::string budget = "60s";
+  std::optional<std::string> budget{};
   std::optional<std::uint64_t> runs{};
   std::vector<std::string> accepted{};  // identifiers of risks, or "risks"
   std::uint64_t workers = 0;

@@ -39,6 +39,9 @@ struct Claims {
   /// All holds of a client have one owner name, so the service cannot tell which of them a delayed
   /// or repeated release belongs to. `lockstep test` treats that as a limit of the design.
   bool reentrant = false;
+
+  /// The servers elect at most one leader in each term. This is a guarantee, and not a trait.
+  bool one_leader_per_term = false;
 };
 
 /// In words, for a person: "no two hold it at once; tells its client when to stop".

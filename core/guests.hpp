@@ -76,6 +76,8 @@ class Guests {
   virtual bool run_after_faults(Duration /*liveness_bound*/) { return false; }
   /// Called for each message that one node sends to another on a connection.
   virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
+  /// Whether a cluster of servers is still starting. The run's duration begins after that.
+  virtual bool is_cluster_starting() { return false; }
 };
 
 }  // namespace lockstep

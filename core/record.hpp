@@ -11,6 +11,7 @@
 
 #include "core/application_log.hpp"
 #include "core/claims.hpp"
+#include "core/cluster_log.hpp"
 #include "core/history.hpp"
 #include "core/note.hpp"
 
@@ -45,6 +46,7 @@ struct Belief {
   /// The thread or task of a real program that holds the lock. Holds of one process with different
   /// holders are rivals, even if the service knows them under the same owner.
   std::string holder{};
+  bool has_deadline = false;  // the client stops by its own clock
 };
 
 enum class GrantChange : std::uint8_t {
@@ -165,6 +167,7 @@ struct Record {
   /// on `claims`. Zero if it is unknown.
   Duration grant_timeout{};
   ApplicationLog application{};  // empty unless the run is of a deployment
+  ClusterLog cluster{};
 };
 
 }  // namespace lockstep

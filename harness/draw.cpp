@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "harness/search/strategies/stroke.hpp"
@@ -93,6 +94,23 @@ void vary_workload(Scenario& scenario, Random random) {
   }
 }
 
+/// The kinds that have no recipe for clusters get one fault each, at a random time.
+Scenario with_cluster_faults(Scenario scenario, const DrawOptions& options, const Random& root) {
+  const Cluster cluster = cluster_of(scenario);
+  Random random = root.fork(6);
+  for (const std::string& name : draw_episodes(scenario, options.faults, root.fork(5))) {
+    // Only a cluster that names a process has one that is worth pausing by default.
+    if (name == "process-pause" && options.faults == cluster_fault_kinds()) continue;
+    Fault fault = find_fault_kind(name)->draw(random, cluster, scenario.duration);
+    round(fault);
+    if (fault.when.step.empty()) {
+      fault.when = {.step = std::string(ready_step), .after = fault.when.at - WorldTime{}};
+    }
+    scenario.faults.push_back(std::move(fault));
+  }
+  return scenario;
+}
+
 }  // namespace
 
 Cluster cluster_of(const Scenario& scenario) {
@@ -123,6 +141,9 @@ Scenario draw(const DrawOptions& options, std::uint64_t seed) {
   if (uses_default_faults(options)) return default_fault_scenario(options, seed);
   Scenario scenario = calm_scenario(options, seed);
   const Random root(seed, "draw");
+  if (!server_groups_of(scenario).empty()) {
+    return with_cluster_faults(std::move(scenario), options, root);
+  }
   const auto kinds = choose_kinds(options, root.fork(2));
   if (kinds.empty()) return scenario;
   const std::int64_t count = fault_count(options, scenario, root.fork(3));

@@ -10,6 +10,7 @@
 #include "backends/limits.hpp"
 #include "core/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
+#include "nemesis/roles.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
@@ -79,7 +80,8 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
   }
   constexpr std::int64_t century = std::chrono::nanoseconds(24h * 36525).count();
   const bool length =
-      fault.kind == "clock-jump" || fault.kind == "delay" || fault.kind == "sigterm";
+      fault.kind == "clock-jump" || fault.kind == "delay" || fault.kind == "sigterm" ||
+      fault.kind == "slow-disk";
   if (length && (fault.amount > century || fault.amount < -century)) {
     refuse("is in nanoseconds, and at most a century");
   }
@@ -93,7 +95,9 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
   if (share && (fault.amount < 0 || fault.amount > 1'000'000)) {
     refuse("is a share of a million: 0 to 1000000");
   }
-  if (fault.kind == "delay" && fault.amount < 0) refuse("a delay can't be negative");
+  if ((fault.kind == "delay" || fault.kind == "slow-disk") && fault.amount < 0) {
+    refuse("a delay can't be negative");
+  }
   if (fault.kind == "sigterm" && fault.amount < 0) refuse("a grace period can't be negative");
 }
 
@@ -117,7 +121,7 @@ void check_target_role(std::vector<Problem>& out, const std::string& where, cons
   if (fault.targets.size() != 1) return;
   const std::string& target = fault.targets.front();
   const bool is_client = target == "self" || std::ranges::count(names.clients, target) > 0;
-  const bool is_server = std::ranges::count(names.servers, target) > 0;
+  const bool is_server = std::ranges::count(names.servers, target) > 0 || parse_role_target(target);
   std::string_view needed;
   if (fault.kind == "connection-reset" || fault.kind == "release-race") {
     if (!is_client) needed = "a client";
@@ -130,6 +134,28 @@ void check_target_role(std::vector<Problem>& out, const std::string& where, cons
   if (needed.empty()) return;
   out.push_back({where + ".targets[0]", fmt::format("the target of {} must be {}, not \"{}\"",
                                                     fault.kind, needed, target)});
+}
+
+bool has_leaders(const Scenario& scenario) {
+  return find_backend(scenario.lock)->replicated || !server_groups_of(scenario).empty();
+}
+
+/// What is wrong with a target such as "etcd:leader"; empty if nothing is.
+std::string role_problem(const std::string& text, const FaultKind& kind, const Scenario& scenario,
+                         const NodeNames& names) {
+  const std::optional<RoleTarget> target = parse_role_target(text);
+  if (!target) {
+    return fmt::format("\"{}\" has no known role; the roles are {}", text,
+                       fmt::join(role_names, ", "));
+  }
+  const auto is_member = [&](const std::string& node) { return is_in_group(node, target->group); };
+  if (std::ranges::none_of(names.servers, is_member)) {
+    return fmt::format("there is no group of servers \"{}\"; the servers are {}", target->group,
+                       fmt::join(names.servers, ", "));
+  }
+  if (target->needs_leader()) return has_leaders(scenario) ? "" : "these servers elect no leader";
+  if (kind.targets_max > 2) return {};
+  return fmt::format("{} takes single nodes, and \"{}\" may be several", kind.name, text);
 }
 
 /// A trigger that nothing can pull would leave a fault out, and the run calm.
@@ -180,6 +206,11 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
     const std::string& target = fault.targets[i];
     if (target == "self" && !fault.when.step.empty()) continue;
     if (std::find(nodes.begin(), nodes.end(), target) != nodes.end()) continue;
+    if (target.find(':') != std::string::npos) {
+      const std::string problem = role_problem(target, *kind, scenario, names);
+      if (!problem.empty()) out.push_back({fmt::format("{}.targets[{}]", where, i), problem});
+      continue;
+    }
     out.push_back(
         {fmt::format("{}.targets[{}]", where, i),
          fmt::format("there is no node \"{}\"{}", target, known_nodes(target, names, nodes))});
@@ -189,7 +220,7 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
     out.push_back(
         {where + ".detail", fmt::format("the detail of redis-error is one of {}, not \"{}\"",
                                         fmt::join(kind->details, ", "), fault.detail)});
-  } else if (!fault.detail.empty() && std::find(kind->details.begin(), kind->details.end(),
+  } else if (fault.kind != "process-pause" && !fault.detail.empty() && std::find(kind->details.begin(), kind->details.end(),
                                                 fault.detail) == kind->details.end()) {
     out.push_back({where + ".detail", fmt::format("{} knows no \"{}\"", fault.kind, fault.detail)});
   }
@@ -224,6 +255,9 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   const FaultKind* kind = find_fault_kind(fault_kind);
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "no single thread of a real program can be struck";
+  }
+  if (fault_kind == "process-pause" && find_backend(lock)->guests == nullptr) {
+    return "process-pause needs real programs; use gc-pause";
   }
   if (fault_kind == "redis-error" && find_backend(lock)->guests == nullptr) {
     // Every lock on the simulated Redis has that server's parameters.
@@ -288,6 +322,8 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
                                     "checked",   "wrote",   "releasing"};
   steps.insert(steps.end(), backend->steps.begin(), backend->steps.end());
   steps.emplace_back(command_step);
+  if (has_leaders(scenario)) steps.emplace_back(elected_step);
+  if (!server_groups_of(scenario).empty()) steps.emplace_back(ready_step);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const std::string where = fmt::format("faults[{}]", i);
     check_fault(out, where, scenario.faults[i], scenario, names, nodes);

@@ -65,6 +65,7 @@ std::uint64_t Recorder::believe(std::int64_t process, const Lease& lease, std::i
   belief.shared = lease.shared;
   belief.section = record_.beliefs.size() + 1;
   belief.op = op;
+  belief.has_deadline = lease.until.has_value();
   belief.from = world_.now();
   const std::uint64_t section = belief.section;
   record_.beliefs.push_back(std::move(belief));
@@ -168,6 +169,7 @@ void Recorder::on_note(sim::Node& node, const Note& note) {
     write_access(*access);
   } else if (const auto* leadership = std::get_if<Leadership>(&note)) {
     write_leadership(node.name(), *leadership);
+    if (leadership->leads && nemesis_ != nullptr) nemesis_->on_step(node, elected_step);
   } else if (const auto* turned_away = std::get_if<TurnedAway>(&note)) {
     write_turned_away(node.name(), process_of(turned_away->client));
   }

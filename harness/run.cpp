@@ -39,6 +39,7 @@ class Run {
     outcome_.scenario = scenario;
     Record& record = outcome_.record;
     record.claims = claims_of(backend_, scenario.lock_settings);
+    record.cluster.groups = server_groups_of(scenario);
     record.grants_expire = record.claims.expires;
     if (scenario.lock_settings.contains(backend_.lease)) {
       record.grant_timeout = scenario.lock_settings.duration(backend_.lease);
@@ -96,6 +97,7 @@ class Run {
       world_.add(names.clients[i], main, wall_start_);
     }
     nemesis_ = std::make_unique<Nemesis>(world_, scenario_.faults, outcome_.record.faults);
+    nemesis_->set_leaders(outcome_.record.leaders);
     recorder_.set_nemesis(nemesis_.get());
     recorder_.set_servers(names.servers, scenario_.lock_settings);
     if (backend_.end_grant != nullptr) world_.set_operator([this] { call_operator(); });
@@ -236,9 +238,20 @@ class Run {
     if (++clients_done_ == scenario_.clients) world_.stop();
   }
 
+  /// Returns false if the cluster did not become ready.
+  bool start_cluster() {
+    if (outcome_.record.cluster.groups.empty()) return true;
+    while (guests_->is_cluster_starting()) world_.run_until(world_.now() + 10ms);
+    if (!guests_->undecided().empty()) return false;
+    outcome_.record.cluster.ready_at = world_.now();
+    nemesis_->on_step(world_.node(servers_.front()), ready_step);
+    return true;
+  }
+
   /// Calm and faults, then heal, then liveness: somebody must get the lock within the bound.
   void let_it_happen() {
-    const WorldTime heal = WorldTime{} + scenario_.duration;
+    if (!start_cluster()) return;
+    const WorldTime heal = outcome_.record.cluster.ready_at + scenario_.duration;
     const WorldTime horizon = std::min(heal, options_.horizon.value_or(heal));
     world_.run_until(horizon);
     if (horizon < heal && clients_done_ < clients_) throw sim::GaveUp(world_.events());
@@ -368,7 +381,8 @@ class Run {
     // A lock can be stuck before its first hold, if a client crashes while it acquires it.
     const bool is_stuck = verdict.status == Status::violated && !distrusted_;
     if (guests_ && outcome_.record.beliefs.empty() && outcome_.record.resource.empty() &&
-        outcome_.record.application.invariants.empty() && !is_stuck) {
+        outcome_.record.application.invariants.empty() && outcome_.record.leaders.empty() &&
+        !is_stuck) {
       return not_tested(claimed, "no program reported a lock or used the resource");
     }
     // A dead server explains why nobody gets the lock, but not why two clients do.
@@ -440,6 +454,12 @@ NodeNames node_names(const Scenario& scenario) {
     names.clients.push_back("client-" + std::to_string(i));
   }
   return names;
+}
+
+std::vector<ServerGroup> server_groups_of(const Scenario& scenario) {
+  const Backend& backend = *find_backend(scenario.lock);
+  if (backend.server_groups == nullptr) return {};
+  return backend.server_groups(scenario.lock_settings);
 }
 
 void fill_defaults(Scenario& scenario) {

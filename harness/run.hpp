@@ -62,5 +62,7 @@ struct NodeNames {
   std::vector<std::string> resources;
 };
 NodeNames node_names(const Scenario& scenario);
+/// The clusters of real servers in the scenario; none for a simulated service.
+std::vector<ServerGroup> server_groups_of(const Scenario& scenario);
 
 }  // namespace lockstep

@@ -70,7 +70,9 @@ struct FaultKind {
   X(sigterm)               \
   X(connection_reset)      \
   X(redis_error)           \
-  X(release_race)
+  X(release_race)          \
+  X(slow_disk)             \
+  X(process_pause)
 
 namespace faults {
 #define LOCKSTEP_DECLARE(name) FaultKind name();

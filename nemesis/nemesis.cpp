@@ -1,6 +1,9 @@
 #include "nemesis/nemesis.hpp"
 
+#include <algorithm>
 #include <stdexcept>
+
+#include "nemesis/roles.hpp"
 
 namespace lockstep {
 
@@ -31,16 +34,31 @@ void Nemesis::schedule(std::size_t fault, WorldTime at, sim::Node* self) {
   world_.call_at(at, [this, fault, self] { strike(fault, self); });
 }
 
-void Nemesis::strike(std::size_t index, sim::Node* self) {
-  if (resting_) return;
-  const Fault& fault = faults_[index];
-  const FaultKind* kind = find_fault_kind(fault.kind);
+std::vector<sim::Node*> Nemesis::resolve_targets(const Fault& fault, sim::Node* self) const {
+  const std::vector<LedSpan> no_leaders;
   std::vector<sim::Node*> targets;
   for (const std::string& name : fault.targets) {
+    if (const std::optional<RoleTarget> role = parse_role_target(name)) {
+      const auto nodes = nodes_in_role(world_, leaders_ != nullptr ? *leaders_ : no_leaders, *role);
+      if (nodes.empty()) return {};
+      for (sim::Node* node : nodes) {
+        if (std::ranges::count(targets, node) == 0) targets.push_back(node);
+      }
+      continue;
+    }
     sim::Node* node = name == "self" ? self : world_.find(name);
     if (node == nullptr) throw std::invalid_argument("no node named \"" + name + "\"");
     targets.push_back(node);
   }
+  return targets;
+}
+
+void Nemesis::strike(std::size_t index, sim::Node* self) {
+  if (resting_) return;
+  const Fault& fault = faults_[index];
+  const FaultKind* kind = find_fault_kind(fault.kind);
+  const std::vector<sim::Node*> targets = resolve_targets(fault, self);
+  if (targets.empty() && !fault.targets.empty()) return;
   FaultSpan span;
   span.fault = index;
   span.kind = fault.kind;

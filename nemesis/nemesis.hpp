@@ -20,6 +20,8 @@ class Nemesis {
 
   /// A client reached a step: faults aimed at it are scheduled.
   void on_step(sim::Node& node, std::string_view step);
+  /// Says who has led when, for targets such as "etcd:leader". `leaders` must outlive this object.
+  void set_leaders(const std::vector<LedSpan>& leaders) { leaders_ = &leaders; }
   /// Lets no new fault strike; those that are in force last as long as they were to.
   void rest() { resting_ = true; }
   /// Ends all faults that are in force and lets no new one strike.
@@ -33,6 +35,8 @@ class Nemesis {
   };
   void schedule(std::size_t fault, WorldTime at, sim::Node* self);
   void strike(std::size_t fault, sim::Node* self);
+  /// Returns none if a role has no node at this time.
+  std::vector<sim::Node*> resolve_targets(const Fault& fault, sim::Node* self) const;
   void end(std::size_t span);
   /// A fault that the heal ends is told with the length that it had.
   void tell_as_cut_short(FaultSpan& span) const;
@@ -43,6 +47,7 @@ class Nemesis {
   std::vector<Aimed> aimed_;
   std::map<std::size_t, Undo> in_force_;  // by span
   bool resting_ = false;
+  const std::vector<LedSpan>* leaders_ = nullptr;
 };
 
 }  // namespace lockstep

@@ -24,6 +24,23 @@ Nodes others(sim::World& world, const Nodes& targets) {
   return rest;
 }
 
+/// Cuts the first `first_count` nodes from those at `second_begin` and after it.
+void cut_halves(Cuts& cuts, const Nodes& nodes, std::size_t first_count, std::size_t second_begin) {
+  for (std::size_t i = 0; i < first_count; ++i) {
+    for (std::size_t j = second_begin; j < nodes.size(); ++j) cut_both(cuts, *nodes[i], *nodes[j]);
+  }
+}
+
+/// Each node keeps just enough neighbours for a majority, and no two have the same majority.
+void cut_ring_of_majorities(Cuts& cuts, const Nodes& nodes) {
+  const std::size_t reach = (nodes.size() / 2 + 1) / 2;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    for (std::size_t j = i + reach + 1; j < nodes.size(); ++j) {
+      if (nodes.size() - (j - i) > reach) cut_both(cuts, *nodes[i], *nodes[j]);
+    }
+  }
+}
+
 /// The directed links that a partition cuts, by its detail:
 ///   ""         the targets on one side, all others on the other
 ///   "inbound"  nothing reaches the targets; what they send still arrives
@@ -32,6 +49,10 @@ Nodes others(sim::World& world, const Nodes& targets) {
 ///   "pair-one-way" only what the first sends to the others is cut
 ///   "bridge"   all but the first target fall into two halves, which only the first connects
 ///   "ring"     every node reaches only its neighbours in a ring of all nodes
+/// These cut only links between the targets, so clients still reach every server:
+///   "halves"       the first half, rounded down, and the rest
+///   "bridge-among" two halves, which only the middle target connects
+///   "ring-among"   each target reaches a different majority
 Cuts cuts_of(sim::World& world, const Fault& fault, const Nodes& targets) {
   Cuts cuts;
   const Nodes rest = others(world, targets);
@@ -50,11 +71,12 @@ Cuts cuts_of(sim::World& world, const Fault& fault, const Nodes& targets) {
     }
   } else if (shape == "bridge") {
     const Nodes sides = others(world, {targets[0]});
-    for (std::size_t i = 0; i < sides.size() / 2; ++i) {
-      for (std::size_t j = sides.size() / 2; j < sides.size(); ++j) {
-        cut_both(cuts, *sides[i], *sides[j]);
-      }
-    }
+    cut_halves(cuts, sides, sides.size() / 2, sides.size() / 2);
+  } else if (shape == "halves" || shape == "bridge-among") {
+    const std::size_t half = targets.size() / 2;
+    cut_halves(cuts, targets, half, shape == "halves" ? half : half + 1);
+  } else if (shape == "ring-among") {
+    cut_ring_of_majorities(cuts, targets);
   } else if (shape == "ring") {
     const auto& all = world.nodes();
     for (std::size_t i = 0; i < all.size(); ++i) {
@@ -110,6 +132,16 @@ std::string tell(const Fault& fault, const Nodes& targets) {
     return "nothing that " + first + " sent reached " + rest + length;
   if (fault.detail == "bridge")
     return "the network fell in two, with " + first + " in both" + length;
+  if (fault.detail == "halves" || fault.detail == "bridge-among") {
+    const auto middle = targets.begin() + std::ssize(targets) / 2;
+    const bool has_bridge = fault.detail != "halves";
+    return names_of(Nodes(targets.begin(), middle)) + " could not reach " +
+           names_of(Nodes(has_bridge ? middle + 1 : middle, targets.end())) + length +
+           (has_bridge ? ", while " + (*middle)->name() + " reached both sides" : "");
+  }
+  if (fault.detail == "ring-among") {
+    return names_of(targets) + " reached only their neighbours in a ring" + length;
+  }
   if (fault.detail == "ring") return "every node reached only its neighbours in a ring" + length;
   return names_of(targets) + (targets.size() == 1 ? " was" : " were") + " cut off" + length;
 }
@@ -120,7 +152,8 @@ FaultKind faults::partition() {
   return {.name = "partition",
           .summary = "some nodes can't reach others; what was sent arrives after the heal",
           .amount = "",
-          .details = {"", "inbound", "outbound", "pair", "pair-one-way", "bridge", "ring"},
+          .details = {"", "inbound", "outbound", "pair", "pair-one-way", "bridge", "ring", "halves",
+ "bridge-among", "ring-among"},
           .targets_max = 16,
           .draw = draw,
           .strike = strike,

@@ -58,7 +58,7 @@ Task<Result<void>> SimDisk::replace(std::string file, std::string bytes) {
 
 Task<Result<void>> SimDisk::sync(std::string file) {
   const std::uint64_t last = writes_;
-  const Duration takes = latencies_.between(sync_min, sync_max);
+  const Duration takes = latencies_.between(sync_min, sync_max) + extra_sync_time_;
   co_await env_.sleep_for(takes);
   const auto at = files_.find(file);
   if (at == files_.end()) co_return Result<void>();  // wiped meanwhile

@@ -26,6 +26,9 @@ class SimDisk final : public Disk {
     losses_ = random.fork(2);
   }
 
+  /// Each sync that begins from now on takes `extra` longer. A negative value takes that back.
+  void slow_down(Duration extra) { extra_sync_time_ += extra; }
+
   /// The machine lost power.
   void lose_unsynced();
   /// The machine lost its disk, or the state on it was wiped.
@@ -53,6 +56,7 @@ class SimDisk final : public Disk {
   Random losses_;
   std::uint64_t writes_ = 0;  // ever made to this disk
   std::map<std::string, File> files_;
+  Duration extra_sync_time_{};
 };
 
 }  // namespace lockstep::sim

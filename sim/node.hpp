@@ -43,6 +43,9 @@ class KernelHooks {
   virtual Admission admit(NodeId from, Ports ports, std::size_t queued) = 0;
   virtual void on_wall_clock_set() = 0;
   virtual void on_sigterm() {}
+  virtual bool has_process(std::string_view /*name*/) const { return false; }
+  /// Stops or continues the processes of that name, while the node's other processes run.
+  virtual void set_paused(std::string_view /*name*/, bool /*is_paused*/) {}
 };
 
 /// Invariant: no coroutine of a node that is not `up` ever runs.
@@ -79,6 +82,7 @@ class Node final : public Env, public Runtime {
   void start();
   /// The disk comes back empty.
   void wipe_disk() { disk_.wipe(); }
+  void slow_down_disk(Duration extra) { disk_.slow_down(extra); }
   void jump_wall(Duration by);
   void set_rate(ClockKind kind, std::int64_t ppb);
   /// Both clocks run `ppb` parts per billion too fast (negative: too slow; above -1e9) until that
@@ -99,6 +103,8 @@ class Node final : public Env, public Runtime {
   std::optional<SteadyTime> lost_power_at() const { return lost_power_at_; }
   /// The caller keeps `hooks` alive until it sets null.
   void set_hooks(KernelHooks* hooks) { hooks_ = hooks; }
+  /// Null unless the node runs a real program.
+  KernelHooks* hooks() const { return hooks_; }
   bool is_step_delayed() const { return delayed_ != nullptr; }
 
   /// Says whether the simulated process watches `is_terminating`. A restart resets it.

@@ -68,7 +68,8 @@ Verdict not_linearizable(const Case& judged, bool claimed, const LeaseFinding& f
 
 bool applies(const Case& judged) {
   const bool exclusive = judged.claims.permits == 1 && !judged.claims.readers;
-  return exclusive && judged.claims.knows_owners;
+  // Only a run shows whether the servers of a cluster report their grants.
+  return exclusive && (judged.claims.knows_owners || !judged.record.cluster.groups.empty());
 }
 
 /// Under a lock whose release commits all that was done, a grant that a server forgot has simply
@@ -152,6 +153,7 @@ Verdict judge_record(const Case& judged) {
 }
 
 Verdict judge(const Case& judged) {
+  if (!judged.claims.knows_owners) return not_tested(false, "the servers reported no grants");
   if (!judged.claims.transactional || !forgot_any(judged.record)) {
     return judge_record(judged);
   }

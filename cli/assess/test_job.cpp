@@ -7,6 +7,7 @@
 #include "backends/backend.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/finding.hpp"
+#include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/worker_lock.hpp"
 
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::string_view all_risks = "risks";
 constexpr Duration default_budget = 60s;
+constexpr Duration default_cluster_budget = 5min;
 /// A run cannot be interrupted, so a program that spins must not take much of the budget.
 constexpr std::uint64_t max_program_events = 1'000'000;
 constexpr std::uint64_t max_deployment_events = 5'000'000;
@@ -45,10 +47,12 @@ void keep_setup_of_scenario(DrawOptions& options) {
 
 Checked<TestJob> test_job_of(const TestRequest& request) {
   if (const Checked<void> ok = check_accepted(request.accepted); !ok) return complain(ok.error());
-  const Checked<Duration> budget = length_of_time("--budget", request.budget);
+  Checked<Duration> budget = default_budget;
+  if (request.budget) budget = length_of_time("--budget", *request.budget);
   if (!budget) return complain(budget.error());
   Checked<DrawOptions> options = drawing(request.scenario);
   if (!options) return complain(options.error());
+  if (!request.budget && !server_groups_of(options->base).empty()) budget = default_cluster_budget;
   Bounds bounds = bounds_of(request.scenario);
   if (options->base.lock == worker_lock) {
     if (bounds.events == 0) bounds.events = max_program_events;
@@ -57,7 +61,8 @@ Checked<TestJob> test_job_of(const TestRequest& request) {
   } else if (find_backend(request.scenario.lock) == nullptr) {
     keep_setup_of_scenario(*options);
   }
-  return TestJob{request, std::move(*options), bounds, *budget, test_command(request, *budget)};
+  return TestJob{request, std::move(*options), bounds, *budget, 
+ test_command(request, request.budget ? *budget : default_budget)};
 }
 
 std::string test_command(const TestRequest& request, Duration budget) {

@@ -13,6 +13,7 @@
 #include "cli/sweep/progress.hpp"
 #include "core/sorting.hpp"
 #include "harness/assess/search.hpp"
+#include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "reports/wording/plain.hpp"
@@ -33,6 +34,7 @@ ExitCode exit_code_of(reports::TestStatus status) {
 }
 
 std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
+  if (!server_groups_of(options.base).empty()) return assess::plan_for_cluster(options);
   if (options.base.lock == deployment::deployment_lock)
     return assess::plan_for_application(options);
   return supports_default_faults(options.base) ? assess::plan_for_model(options)
@@ -71,6 +73,10 @@ class TestRun {
     if (!list.empty() && progress_.due()) progress_.show("shrinking and explaining the findings");
     pool_.for_each(list.size(),
                    [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      const auto found = std::ranges::find(findings.list, list[i].symptom, &assess::Finding::symptom);
+      report.findings[i].found_after = found_after_.at(static_cast<std::size_t>(found - findings.list.begin()));
+    }
     if (findings.has_bug()) put_worst_first(finished);
     report.first_bug = first_bug_;
     report.wall = Clock::now() - begin_;
@@ -85,6 +91,7 @@ class TestRun {
 
   void note_first_bug(const assess::Findings& so_far) {
     if (!first_bug_ && so_far.has_bug()) first_bug_ = Clock::now() - begin_;
+    found_after_.resize(so_far.list.size(), Clock::now() - begin_);
   }
 
   bool should_stop(const assess::Findings& so_far) {
@@ -116,7 +123,9 @@ class TestRun {
       return list;
     }
     sort_stably_by(list, [this](const assess::Finding& one) {
-      return std::tuple(one.symptom.kind, is_accepted(one.symptom),
+      // Whoever tests a cluster asks about its failover first.
+      const bool comes_later = !plan_->type().is_cluster || one.symptom.id != "failover";
+      return std::tuple(one.symptom.kind, is_accepted(one.symptom), comes_later,
                         std::ranges::find(risk_types, one.symptom.id, &RiskType::id));
     });
     return list;
@@ -154,6 +163,7 @@ class TestRun {
   const Clock::time_point begin_ = Clock::now();
   const std::unique_ptr<assess::Plan> plan_;
   std::optional<Duration> first_bug_;
+  std::vector<Duration> found_after_;  // for each of Findings::list
   InterruptScope interrupt_;
   Progress progress_;
   assess::WorkerPool pool_;

@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/service_kinds.hpp"
 
 namespace lockstep {
@@ -42,6 +44,10 @@ std::string nearest_deployment_directory(const fs::path& start) {
   return {};
 }
 
+bool names_cluster(const std::string& service) {
+  return deployment::parse_cluster_choice(service) || deployment::parse_replicated_command(service);
+}
+
 }  // namespace
 
 bool names_deployment(const std::string& path) {
@@ -67,8 +73,9 @@ Checked<Scenario> scenario_of_deployment(const std::string& path,
 
 bool needs_deployment(const std::vector<std::string>& services) {
   if (services.size() != 1) return services.size() > 1;
-  // Alone, "redis" is the simulated one, and "etcd" is a command.
   const std::string& name = services.front();
+  if (names_cluster(name)) return true;
+  // Alone, "redis" is the simulated one, and "etcd" is a command.
   return name != "redis" && name != "etcd" && deployment::find_service_kind(name) != nullptr;
 }
 
@@ -76,8 +83,10 @@ Checked<Scenario> deployment_of_program(const std::string& command,
                                         const std::vector<std::string>& services) {
   JsonWriter quoted;  // A JSON string is a TOML string.
   quoted.value(command);
+  // The servers of a cluster use CPU time even while they are idle.
+  const int seconds = std::ranges::any_of(services, names_cluster) ? 15 : 60;
   const std::string text = fmt::format(
-      "duration = \"60s\"\n[nodes.client]\nreplicas = 3\ncommand = {}\n", quoted.text());
+      "duration = \"{}s\"\n[nodes.client]\nreplicas = 3\ncommand = {}\n", seconds, quoted.text());
   return checked_deployment(
       {text, fs::current_path(), fmt::format("{}", fmt::join(services, "\n"))}, command);
 }

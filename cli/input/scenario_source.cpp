@@ -14,7 +14,7 @@
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/toml.hpp"
-#include "formats/text/shell_word.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -321,6 +321,7 @@ std::vector<std::string> kinds_of(const ScenarioRequest& request, const Scenario
   if (request.faults.size() != 1) return request.faults;
   if (request.faults.front() == no_faults) return {};
   const bool usual = request.faults.front() == default_faults_name;
+  if (usual && !server_groups_of(base).empty()) return cluster_fault_kinds();
   const bool trials = find_backend(request.lock) != nullptr && supports_default_faults(base);
   return usual && (!trials || request.fault_every) ? fallback_fault_kinds() : request.faults;
 }
@@ -414,12 +415,6 @@ ScenarioRequest side_of(const ScenarioRequest& common, const std::string& word) 
   return side;
 }
 
-std::string plug_in_flags(const std::vector<std::string>& plugins) {
-  std::string flags;
-  for (const std::string& plugin : plugins) flags += " --plugin " + shell_word(plugin);
-  return flags;
-}
-
 Bounds bounds_of(const ScenarioRequest& request) {
   Bounds bounds;
   bounds.events = request.max_events;
@@ -427,36 +422,6 @@ Bounds bounds_of(const ScenarioRequest& request) {
   bounds.patience = std::chrono::seconds(request.max_wait);
   bounds.memory = request.max_memory << 20;
   return bounds;
-}
-
-std::string words_of(const ScenarioRequest& request, bool with_seed) {
-  const ScenarioRequest usual{};
-  std::string words = plug_in_flags(request.plugins) + " " + shell_path(request.lock);
-  const auto flag = [&](const char* name, const std::optional<std::string>& value) {
-    if (value) words += fmt::format(" {} {}", name, shell_word(*value));
-  };
-  const auto limit = [&](const char* name, std::uint64_t value, std::uint64_t without) {
-    if (value != without) words += fmt::format(" {} {}", name, value);
-  };
-  flag("--workload", request.workload);
-  flag("--resource", request.resource);
-  for (const std::string& service : request.services) flag("--service", service);
-  if (!request.faults.empty()) flag("--faults", fmt::format("{}", fmt::join(request.faults, ",")));
-  flag("--fault-every", request.fault_every);
-  flag("--clients", request.clients);
-  flag("--duration", request.duration);
-  for (const std::string& setting : request.settings) flag("--set", setting);
-  limit("--max-events", request.max_events, usual.max_events);
-  limit("--max-cpu", request.max_cpu, usual.max_cpu);
-  limit("--max-wait", request.max_wait, usual.max_wait);
-  limit("--max-memory", request.max_memory, usual.max_memory);
-  if (request.swarm) words += " --swarm";
-  if (with_seed) flag("--seed", request.seed);
-  return words;
-}
-
-std::string command_of(const ScenarioRequest& request, bool with_seed) {
-  return "lockstep run" + words_of(request, with_seed);
 }
 
 Checked<Scenario> checked_scenario(const std::string& path, std::string_view content,

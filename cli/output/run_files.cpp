@@ -18,6 +18,8 @@ namespace lockstep {
 namespace {
 
 constexpr std::uint64_t most_events_again = 300'000;  // of a run that is repeated with a change
+/// Even a short run of a real cluster has many events.
+constexpr std::uint64_t most_cluster_events_again = 5'000'000;
 
 }  // namespace
 
@@ -63,7 +65,9 @@ ExitCode code_of(const Outcome& outcome, bool violation_expected) {
 
 void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std::string& again) {
   const bool is_repeatable = outcome.failure.empty() && outcome.diverged.empty();
-  if (!is_repeatable || outcome.stats.events > most_events_again) return;
+  const bool is_cluster = !outcome.record.cluster.groups.empty();
+  const std::uint64_t most_events = is_cluster ? most_cluster_events_again : most_events_again;
+  if (!is_repeatable || outcome.stats.events > most_events) return;
   std::optional<KnownFix> known;
   if (fixed != nullptr) {
     if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;

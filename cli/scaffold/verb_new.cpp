@@ -14,6 +14,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/wording/plain.hpp"
+#include "server_files.hpp"
 
 namespace lockstep {
 namespace {
@@ -70,6 +71,15 @@ void tell(const NewRequest& request, const std::string& folder,
       terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
     return;
   }
+  if (request.what == "server") {
+    terminal.out << fmt::format("{}: a lock server for several nodes, and a worker that uses it\n",
+                                reports::printable(folder));
+    if (terminal.quiet) return;
+    terminal.out << fmt::format(
+        "\n  cd {}\n  lockstep test ./worker.py --service '3x ./server.py' --resource fence-all\n",
+        shell_path(folder));
+    return;
+  }
   if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
   terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
                               files.front().name);
@@ -89,11 +99,15 @@ void tell(const NewRequest& request, const std::string& folder,
   }
 }
 
-Checked<std::vector<OutputFile>> example_application() {
+Checked<std::vector<OutputFile>> files_for(const NewRequest& request) {
   std::vector<OutputFile> files;
-  for (const auto& [name, text] : example::files)
-    files.push_back({std::string(name), std::string(text)});
-  return files;
+  const auto copy = [&files](const auto& embedded) {
+    for (const auto& [name, text] : embedded) files.push_back({std::string(name), std::string(text)});
+    return files;
+  };
+  if (request.what == "example") return copy(example::files);
+  if (request.what == "server") return copy(example_server::files);
+  return new_project(request.what, request.name, request.on);
 }
 
 void print_json(const std::string& folder, const std::vector<OutputFile>& files,
@@ -143,9 +157,7 @@ Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
   if (request.what == "app") return write_app(request, context);
   if (request.name.empty())
     return wrong_usage("NAME is required", {}, "such as: lockstep new lock my-lock");
-  const Checked<std::vector<OutputFile>> files =
-      request.what == "example" ? example_application()
-                                : new_project(request.what, request.name, request.on);
+  const Checked<std::vector<OutputFile>> files = files_for(request);
   if (!files) return complain(files.error());
   const std::string folder = request.output.empty() ? request.name : request.output;
   if (const Checked<void> written = write_project(folder, *files); !written) {

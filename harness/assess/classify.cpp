@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/assess/cluster_rules.hpp"
 #include "harness/assess/program_rules.hpp"
 
 namespace lockstep::assess {
@@ -23,7 +24,8 @@ constexpr BugName bug_names[] = {
     {"service-exclusion", "two-holders"},        {"linearizable", "two-holders"},
     {"permits-conserved", "wrong-permit-count"}, {"token-order", "token-order"},
     {"leader-per-term", "token-order"},          {"deadlock-freedom", "deadlock"},
-    {"no-starved-writer", "starvation"},         {"bounded-wait", "starvation"}};
+    {"no-starved-writer", "starvation"},         {"bounded-wait", "starvation"},
+ {"single-leader", "split-brain"}};
 
 std::size_t damage_rank(std::string_view property) {
   return static_cast<std::size_t>(std::ranges::find(damage_properties, property) -
@@ -156,6 +158,9 @@ std::optional<Symptom> limit_of_design(const Outcome& outcome, const Trial& tria
       lost_a_grant(outcome, GrantLoss::expired)) {
     id = "long-work";
   }
+  if (!outcome.record.cluster.groups.empty()) {
+    id = risk_of_cluster(outcome, overlap != nullptr ? *overlap : *damage);
+  }
   if (damage != nullptr) return Symptom{FindingKind::risk, id, damage->property};
   // Without a check at the resource, only luck kept the two holders from damaging data.
   const bool is_protected =
@@ -170,8 +175,9 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
   if (!outcome.failure.empty()) {
     return Symptom{FindingKind::bug, "program-error", std::string(program_error_property)};
   }
-  std::optional<Symptom> bug =
-      type.is_program ? bug_of_program(outcome, trial, type) : bug_of_model(outcome, trial, type);
+  std::optional<Symptom> bug = type.is_cluster   ? bug_of_cluster(outcome, worst_damage(outcome))
+                               : type.is_program ? bug_of_program(outcome, trial, type)
+                                                 : bug_of_model(outcome, trial, type);
   if (bug || !trial.reports_risks) return bug;
   return limit_of_design(outcome, trial);
 }

@@ -1,9 +1,11 @@
 #include "harness/assess/findings.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "checker/check_result.hpp"
 #include "core/program_error.hpp"
+#include "core/violation.hpp"
 #include "harness/run.hpp"
 #include "harness/shrink.hpp"
 
@@ -17,7 +19,7 @@ void keep_first(std::string& kept, const std::string& text) {
 /// Versions that lack something, with those that save the most first.
 std::vector<Scenario> reductions_of(const Scenario& scenario, const LockType& type) {
   std::vector<Scenario> smaller;
-  if (scenario.faults.size() > 1) {
+  if (scenario.faults.size() > 1 && !type.is_cluster) {
     smaller.push_back(scenario);
     smaller.back().faults.clear();
   }
@@ -32,7 +34,24 @@ std::vector<Scenario> reductions_of(const Scenario& scenario, const LockType& ty
     smaller.back().workload_settings.put(operations, fewer);
   }
   std::erase_if(smaller, [](const Scenario& one) { return !problems_of(one).empty(); });
+  // The clients of a cluster are alike, so removing any of them gives the same scenario.
+  if (type.is_cluster) smaller.erase(std::unique(smaller.begin(), smaller.end()), smaller.end());
   return smaller;
+}
+
+/// A cluster's runs are slow, so the first step drops all that comes after the failure.
+Scenario ending_at_failure(Scenario scenario, const Outcome& outcome, const Symptom& symptom) {
+  const Verdict* const verdict = violation_of(outcome, symptom.property);
+  if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property)) return scenario;
+  const Record& record = outcome.record;
+  const std::vector<Fault> faults = std::exchange(scenario.faults, {});
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const auto span = std::ranges::find(record.faults, i, &FaultSpan::fault);
+    if (span != record.faults.end() && span->from <= *verdict->at) scenario.faults.push_back(faults[i]);
+  }
+  const Duration needed = *verdict->at - record.cluster.ready_at + 1s;
+  scenario.duration = std::min<Duration>(scenario.duration, std::chrono::ceil<std::chrono::seconds>(needed));
+  return scenario;
 }
 
 }  // namespace
@@ -58,7 +77,14 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
     result.is_conclusive = false;
     result.obstacle = "the invariant \"" + open->name + "\" could not be checked: " + open->values;
   }
-  const auto error = std::ranges::find(outcome.program_errors, false, &ProgramError::server);
+  for (std::size_t i = 0; i < trial.episode_faults.size(); ++i) {
+    if (std::ranges::count(outcome.record.faults, trial.episode_faults[i], &FaultSpan::fault) > 0) {
+      result.episodes.emplace_back(trial.conditions[i].summary);
+    }
+  }
+  const auto error = std::ranges::find_if(outcome.program_errors, [](const ProgramError& one) {
+    return !one.server || !one.fatal;
+  });
   if (error == outcome.program_errors.end() || error->text.empty()) return result;
   result.program_error = application.is_deployment ? error->node + ": " + error->text : error->text;
   return result;
@@ -73,7 +99,9 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   const std::string summary(trial.conditions.front().summary);
   if (!result.program_error.empty())
     keep_first(excused_error, summary + ": " + result.program_error);
-  if (result.is_conclusive && std::ranges::count(tested, summary) == 0) tested.push_back(summary);
+  for (const std::string& one : trial.episode_faults.empty() ? std::vector{summary} : result.episodes) {
+    if (result.is_conclusive && std::ranges::count(tested, one) == 0) tested.push_back(one);
+  }
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
@@ -94,6 +122,13 @@ bool Findings::has_bug() const {
 Scenario shrink_finding(const Finding& finding, const LockType& type,
                         const std::function<std::optional<Outcome>(const Scenario&)>& run) {
   Scenario smallest = finding.trial.scenario;
+  if (const std::optional<Outcome> whole = type.is_cluster ? run(smallest) : std::nullopt) {
+    Scenario shorter = ending_at_failure(smallest, *whole, finding.symptom);
+    const std::optional<Outcome> outcome = shorter == smallest ? std::nullopt : run(shorter);
+    if (outcome && classify(*outcome, finding.trial, type) == finding.symptom) {
+      smallest = std::move(shorter);
+    }
+  }
   for (bool shrunk = true; shrunk;) {
     shrunk = false;
     for (Scenario& candidate : reductions_of(smallest, type)) {

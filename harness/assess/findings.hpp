@@ -21,6 +21,7 @@ struct TrialResult {
   std::string divergence{};     // Outcome::diverged
   std::string program_error{};  // one that the trial excuses
   std::uint64_t events = 0;
+  std::vector<std::string> episodes{};  // the summaries of those whose faults were injected
 };
 
 TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType& type);

@@ -93,6 +93,20 @@ void race_release_with_renewal(Scenario& scenario, const Backend&, Random& rando
   scenario.faults.push_back(std::move(race));
 }
 
+/// The voters lose power just after they have elected a leader, which they then cannot reach. They
+/// must remember their votes, or they elect another leader for the same term.
+void voters_lose_power(Scenario& scenario, const Backend& backend, Random& random) {
+  const std::string group(backend.product);
+  const Duration lease = aim::lease_of(scenario);
+  Fault crash = aim::fault_of("crash", {group + ":leader"}, random.between(lease / 20, lease / 2));
+  aim::at_hold(crash, random);
+  Fault cut = aim::fault_of("partition", {"self"}, lease);
+  cut.when = {.step = std::string(elected_step), .occurrence = 2};
+  Fault outage = aim::fault_of("power-loss", {group + ":majority"}, random.between(5, 100) * 1ms);
+  outage.when = cut.when;
+  scenario.faults.insert(scenario.faults.end(), {crash, cut, outage});
+}
+
 }  // namespace
 
 std::vector<Injection> injections_for(const Backend& backend) {
@@ -122,6 +136,9 @@ std::vector<Injection> injections_for(const Backend& backend) {
   all.push_back({{"clock-drift", "clock drift"}, drift_during_hold});
   if (backend.replicated) {
     all.push_back({{"server-clock-jump", "clock jumps"}, server_jumps_back_as_holder_crashes});
+  }
+  if (backend.claims.one_leader_per_term) {
+    all.push_back({{"failover", "power loss during an election", expires}, voters_lose_power});
   }
   if (backend.leader_asks_majority) {
     all.push_back({{"clock-drift", "a leader with a slow clock", expires}, aim::slow_leader});

@@ -41,4 +41,8 @@ std::unique_ptr<Plan> plan_for_program(const DrawOptions& options);
 /// For a deployment. It works like the plan for a program, but learns from the statements.
 std::unique_ptr<Plan> plan_for_application(const DrawOptions& options);
 
+/// For a deployment with a cluster of real servers. Its runs are slow, so it aims at the leader
+/// first, and then tries the other faults in several episodes of one run.
+std::unique_ptr<Plan> plan_for_cluster(const DrawOptions& options);
+
 }  // namespace lockstep::assess

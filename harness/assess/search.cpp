@@ -12,6 +12,7 @@ namespace {
 
 // The work for one second of the budget. Two cores need about half of that second for it.
 constexpr std::uint64_t program_runs_per_second = 3;
+constexpr std::uint64_t cluster_events_per_second = 20'000;
 constexpr std::uint64_t model_runs_per_second = 150;
 constexpr std::uint64_t model_events_per_second = 300'000;
 
@@ -22,11 +23,13 @@ constexpr std::size_t program_runs_after_bug = 10;
 constexpr std::uint64_t required_program_rounds = 3;
 constexpr std::uint64_t required_model_rounds = 2;
 
-bool work_is_done(const Findings& findings, std::uint64_t rounds, bool is_program,
+bool work_is_done(const Findings& findings, std::uint64_t rounds, const LockType& type,
                   const SearchOptions& options) {
+  const bool is_program = type.is_program;
   if (rounds < (is_program ? required_program_rounds : required_model_rounds)) return false;
   if (options.runs) return findings.runs >= *options.runs;
   const auto seconds = static_cast<std::uint64_t>(options.budget / 1s);
+  if (type.is_cluster && findings.events >= seconds * cluster_events_per_second) return true;
   if (is_program) return findings.runs >= seconds * program_runs_per_second;
   return findings.runs >= seconds * model_runs_per_second ||
          findings.events >= seconds * model_events_per_second;
@@ -88,7 +91,7 @@ class Round {
     findings_.add(trials_[index], finished->result);
     if (const std::optional<Outcome>& probe = finished->probe) plan_.learn(trials_[index], *probe);
     if (type_.is_program && findings_.has_bug()) {
-      limit_ = std::min(limit_, index + 1 + program_runs_after_bug);
+      limit_ = std::min(limit_, index + 1 + (type_.is_cluster ? 0 : program_runs_after_bug));
     }
   }
 
@@ -122,8 +125,8 @@ Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {
 
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
   Findings findings;
-  const bool is_program = plan.type().is_program;
-  for (std::uint64_t rounds = 0; !work_is_done(findings, rounds, is_program, options); ++rounds) {
+  const LockType type = plan.type();
+  for (std::uint64_t rounds = 0; !work_is_done(findings, rounds, type, options); ++rounds) {
     Round round(plan, options, findings);
     if (round.size() == 0) break;
     pool.for_each(round.size(), [&](std::size_t index) { round.run(index); });

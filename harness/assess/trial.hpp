@@ -36,6 +36,8 @@ struct Trial {
   bool prolongs_waits = false;
   /// A client is paused between reading a lock's key and changing it.
   bool splits_check_and_act = false;
+  /// If the trial has one episode for each condition: the index of the last fault of each.
+  std::vector<std::size_t> episode_faults{};
 };
 
 /// What has been learned about the lock, and decides what counts as a bug.
@@ -44,6 +46,7 @@ struct LockType {
   Duration lease{};
   bool lease_is_known = false;  // it was given or measured, and is not just the default
   bool has_deadline = false;    // a holder stops by its own clock before the lease can expire
+  bool is_cluster = false;      // the service is a cluster of real servers
 };
 
 }  // namespace lockstep::assess

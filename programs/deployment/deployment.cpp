@@ -9,6 +9,7 @@
 #include "core/suggest.hpp"
 #include "formats/syntax/toml_depth.hpp"
 #include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/nodes.hpp"
 #include "programs/deployment/read_groups.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
@@ -188,6 +189,17 @@ const NodeGroup* Deployment::find(std::string_view name) const {
     if (found != groups->end()) return &*found;
   }
   return nullptr;
+}
+
+std::vector<ServerGroup> Deployment::server_groups() const {
+  std::vector<ServerGroup> groups;
+  for (const NodeGroup& service : services) {
+    if (!service.cluster) continue;
+    groups.push_back(service.cluster->group);
+    groups.back().name = service.name;
+    groups.back().nodes = node_names_of({service});
+  }
+  return groups;
 }
 
 bool is_deployment_file(std::string_view text) {

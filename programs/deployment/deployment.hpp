@@ -10,9 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster_log.hpp"
 #include "core/settings.hpp"
 #include "formats/logs/line_pattern.hpp"
 #include "formats/text/file_error.hpp"
+#include "programs/deployment/log_regex.hpp"
 
 namespace lockstep::deployment {
 
@@ -24,6 +26,20 @@ using Variables = std::vector<std::pair<std::string, std::string>>;
 struct Readiness {
   std::uint16_t port = 0;
   std::string says{};
+  std::vector<LogRegex> matches{};  // each must match some line
+};
+
+/// What happens when a server's program ends, although no fault has killed it.
+enum class RestartPolicy : std::uint8_t { never, on_failure, always };
+
+/// What only a service whose nodes work together has. docs/clusters.md documents the keys.
+struct ClusterTraits {
+  ServerGroup group{};  // without its nodes
+  LogRegex leader_begins{};
+  LogRegex leader_ends{};
+  LogRegex notable{};      // other lines that may explain a failure
+  std::string protocol{};  // as in ServiceKind
+  bool is_unprivileged = false;
 };
 
 /// What the clients of a service need to know. Empty values are taken from the application's URLs,
@@ -51,8 +67,10 @@ struct NodeGroup {
   Readiness ready{};
   std::vector<std::string> depends_on{};
   std::vector<std::string> init_files{};  // SQL for a service
-  std::vector<std::string> prepare{};     // commands that run once against the services
+  std::vector<std::string> prepare{};     // commands that run once, before all runs
   Access access{};
+  RestartPolicy restart = RestartPolicy::never;  // of a service
+  std::optional<ClusterTraits> cluster{};
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };
@@ -108,6 +126,8 @@ struct Deployment {
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;
+  /// The services that are clusters.
+  std::vector<ServerGroup> server_groups() const;
 };
 
 /// Everything that decides a Deployment, apart from the files that it names.

@@ -20,12 +20,13 @@ constexpr Duration longest_check = 10min;
 
 }  // namespace
 
-DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run)
+DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run, const Record& record)
     : deployment(loaded),
       nodes(loaded),
       tools(run),
       load(loaded, nodes, run, tools),
-      checker(loaded, tools, load.requests()) {}
+      checker(loaded, tools, load.requests()),
+ leaders(record) {}
 
 void DeploymentCluster::introduce_services() {
   const auto loaded = load_deployment(source_of(host().scenario.lock_settings));
@@ -33,7 +34,7 @@ void DeploymentCluster::introduce_services() {
   const Result<std::string> data = prepared_data(**loaded, start_date().value_or(0s));
   if (!data) return programs().give_up(data.error().text);
   data_ = *data;
-  parts_ = std::make_unique<Parts>(**loaded, programs());
+  parts_ = std::make_unique<Parts>(**loaded, programs(), host().record);
   for (const auto* places : {&host().servers, &host().clients}) {
     for (const Place& place : *places) parts_->nodes.add(place.name, place.node, programs());
   }
@@ -49,11 +50,11 @@ void DeploymentCluster::watch_wire() {
   programs().tap = [this](Env& client, NodeId to) -> std::unique_ptr<programs::Tap> {
     const Nodes::Member* const from = parts_->nodes.find(client.id());
     const Nodes::Member* const server = parts_->nodes.find(to);
-    if (from == nullptr || from->is_service || server == nullptr ||
-        server->group->kind == nullptr) {
-      return nullptr;
-    }
-    return wire_.tap(client, server->name, server->group->kind->protocol);
+    if (from == nullptr || from->is_service || server == nullptr) return nullptr;
+    const NodeGroup& service = *server->group;
+    if (service.kind != nullptr) return wire_.tap(client, server->name, service.kind->protocol);
+    if (!service.cluster || service.cluster->protocol.empty()) return nullptr;
+    return wire_.tap(client, server->name, service.cluster->protocol);
   };
   wire_.on_step = [this](Env& client, std::string_view step) {
     active_.insert(client.id());
@@ -80,7 +81,10 @@ Task<bool> DeploymentCluster::wait_for_turn(Env& env) {
   if (!std::exchange(has_own_nodes_, true)) world().call_at(now(), [this] { start_own_nodes(); });
   if (launched_.contains(env.id())) co_return true;
   while (!parts_->nodes.may_start(world().node(env.id()))) co_await env.sleep_for(10ms);
-  if (!parts_->nodes.find(env.id())->is_service) {
+  const Nodes::Member& member = *parts_->nodes.find(env.id());
+  if (member.group->cluster) co_await env.sleep_for(cluster_start_offset(env.random()));
+  if (!member.is_service) {
+    while (!host().record.cluster.groups.empty() && !is_cluster_ready_) co_await env.sleep_for(10ms);
     co_await env.sleep_for(env.random().scale_between(1ms, longest_start_offset));
   }
   launched_.insert(env.id());
@@ -121,6 +125,8 @@ void DeploymentCluster::handle_line(const programs::Line& line) {
   parts_->nodes.on_line(line);
   parts_->tools.on_line(line);
   WorkerCluster::handle_line(line);
+  const Nodes::Member* const member = parts_->nodes.find(line.env.id());
+  if (member != nullptr && member->group->cluster) handle_server_line(line, *member->group);
 }
 
 std::vector<workers::ProtocolMessage> DeploymentCluster::translate(const programs::Line& line) {
@@ -155,12 +161,9 @@ void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus&
 void DeploymentCluster::give_up_if_not_started() {
   for (const auto& [id, member] : parts_->nodes.all()) {
     if (parts_->nodes.has_started(world().node(id))) continue;
-    const Readiness& ready = member.group->ready;
     const std::string output = last_output_of(id);
     return give_up(fmt::format("{} never became ready: it did not {}{}", member.name,
-                               world().node(id).listens_on(ready.port)
-                                   ? "print \"" + ready.says + '"'
-                                   : fmt::format("listen on port {}", ready.port),
+                               parts_->nodes.missing_sign(world().node(id)),
                                output.empty() ? "" : ". Its last output was: " + output));
   }
 }
@@ -188,6 +191,7 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   const auto is_recovering = [&] {
     const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
     return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
+           awaits_cluster_progress(healed) ||
            (!has_protocol_holds() && !wire_.stuck_attempts(healed, now()).empty());
   };
   if (!run_while(is_recovering, liveness_bound + 1ms)) return true;
@@ -241,6 +245,8 @@ void DeploymentCluster::complete_record(Record& record) {
   log.invariants = invariants_;
   log.recovery = recovery_;
   if (!record.beliefs.empty() || parts_->deployment.infers_holds) infer_holds(wire_, now(), record);
+  parts_->leaders.complete(record);
+  grant_warning_ = parts_->grants.complete(record);
 }
 
 Guests::Problems DeploymentCluster::problems() const {
@@ -258,6 +264,7 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
     problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
   }
+  if (!grant_warning_.empty()) problems.warnings.push_back(grant_warning_);
   return problems;
 }
 

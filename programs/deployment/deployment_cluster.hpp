@@ -6,7 +6,9 @@
 #include <optional>
 
 #include "programs/deployment/invariant_checker.hpp"
+#include "programs/deployment/leader_watch.hpp"
 #include "programs/deployment/load_generator.hpp"
+#include "programs/deployment/reported_grants.hpp"
 #include "programs/deployment/wire_log.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
@@ -17,18 +19,21 @@ class DeploymentCluster final : public workers::WorkerCluster {
   Task<void> serve(Env& server, std::size_t number) override;
   Task<bool> play(Env& client, std::int64_t process) override;
   bool run_after_faults(Duration liveness_bound) override;
+  bool is_cluster_starting() override;
   Problems problems() const override;
 
  private:
   /// What exists only if the deployment could be loaded.
   struct Parts {
-    Parts(const Deployment& deployment, programs::Run& run);
+    Parts(const Deployment& deployment, programs::Run& run, const Record& record);
 
     const Deployment& deployment;
     Nodes nodes;
     ToolRunner tools;
     LoadGenerator load;
     InvariantChecker checker;
+    LeaderWatch leaders;
+    ReportedGrants grants;
   };
 
   void introduce_services() override;
@@ -36,6 +41,7 @@ class DeploymentCluster final : public workers::WorkerCluster {
   std::vector<workers::ProtocolMessage> translate(const programs::Line& line) override;
   void handle_line(const programs::Line& line) override;
   void note_failure(const Env& env, const programs::ExitStatus& ending) override;
+  bool on_server_exit(Env& server, const programs::ExitStatus& ending) override;
   void complete_record(Record& record) override;
 
   void watch_wire();
@@ -43,6 +49,10 @@ class DeploymentCluster final : public workers::WorkerCluster {
   void start_own_nodes();
   void give_up(const std::string& why);
   void give_up_if_not_started();
+  void handle_server_line(const programs::Line& line, const NodeGroup& service);
+  std::string why_not_ready(const ServerGroup& group);
+  void give_up_on_cluster(const ServerGroup& group, const std::string& why);
+  bool awaits_cluster_progress(WorldTime healed) const;
   bool run_while(const std::function<bool()>& condition, Duration longest);
   Task<void> check_during_run(Env& env, std::size_t number);
   Task<void> check_at_end(Env& env);
@@ -57,6 +67,8 @@ class DeploymentCluster final : public workers::WorkerCluster {
   ReplicaRecovery recovery_;
   bool has_own_nodes_ = false;
   bool is_checking_ = false;
+  bool is_cluster_ready_ = false;
+  std::string grant_warning_;
 };
 
 }  // namespace lockstep::deployment

@@ -27,6 +27,11 @@ std::vector<std::string> program_nodes(const Scenario& scenario) {
                 : std::vector<std::string>{"app-1"};
 }
 
+std::vector<ServerGroup> clusters_in(const Settings& settings) {
+  const auto loaded = load_deployment(source_of(settings));
+  return loaded ? (*loaded)->server_groups() : std::vector<ServerGroup>();
+}
+
 /// A certificate is not valid before it was made, so runs start just after its file was written.
 std::string start_date_of(const Deployment& deployment) {
   if (!deployment.start_date.empty()) return deployment.start_date;
@@ -83,6 +88,7 @@ void add_deployment_lock() {
   lock.steps = {"committing"};
   lock.server_names = service_nodes;
   lock.client_names = program_nodes;
+  lock.server_groups = clusters_in;
   lock.interpret = nullptr;
   lock.guests = []() -> std::unique_ptr<Guests> { return std::make_unique<DeploymentCluster>(); };
   unlisted_backends().push_back(std::move(lock));

@@ -1,8 +1,12 @@
 #include "programs/deployment/launch.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 
+#include "formats/text/shell_word.hpp"
+#include "programs/deployment/nodes.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
 
@@ -26,6 +30,59 @@ bool needs_shell(const std::string& command) {
   const Words words = workers::split_command(command);
   return command.find_first_of("$|&;<>*`\n") != std::string::npos ||
          (!words.empty() && has_part(words.front(), "="));
+}
+
+/// The position of the brace that closes the one at `open`.
+std::size_t closing_brace(std::string_view text, std::size_t open) {
+  int depth = 0;
+  for (std::size_t i = open; i < text.size(); ++i) {
+    if (text[i] == '{') ++depth;
+    if (text[i] == '}' && --depth == 0) return i;
+  }
+  return std::string_view::npos;
+}
+
+Variables placeholders_of(const NodeGroup& service, const std::string& node) {
+  Words arguments;
+  for (const std::string& word : service.arguments) arguments.push_back(shell_word(word));
+  return {{"name", node},
+          {"number", node.substr(service.name.size() + 1)},
+          {"group", service.name},
+          {"replicas", std::to_string(service.replicas)},
+          {"data", programs::data_dir},
+          {"args", fmt::format("{}", fmt::join(arguments, " "))}};
+}
+
+/// {each:TEXT} becomes TEXT for each node of the group, joined by commas.
+std::string with_each_node(std::string text, const NodeGroup& service) {
+  constexpr std::string_view each = "{each:";
+  for (std::size_t open = text.find(each); open != std::string::npos;) {
+    const std::size_t close = closing_brace(text, open);
+    if (close == std::string::npos) break;
+    const std::string item = text.substr(open + each.size(), close - open - each.size());
+    Words items;
+    for (const std::string& node : node_names_of({service})) {
+      items.push_back(fill_in(item, placeholders_of(service, node)));
+    }
+    const std::string list = fmt::format("{}", fmt::join(items, ","));
+    text.replace(open, close + 1 - open, list);
+    open = text.find(each, open + list.size());
+  }
+  return text;
+}
+
+/// A shell's ${name} is no placeholder.
+std::string fill_in_node(const std::string& text, const NodeGroup& service,
+                         const std::string& node) {
+  const std::string listed = with_each_node(text, service);
+  const Variables values = placeholders_of(service, node);
+  std::string filled;
+  std::string_view rest = listed;
+  for (std::size_t at = rest.find("${"); at != std::string_view::npos; at = rest.find("${")) {
+    filled += fill_in(rest.substr(0, at), values) + "${";
+    rest.remove_prefix(at + 2);
+  }
+  return filled + fill_in(rest, values);
 }
 
 }  // namespace
@@ -81,8 +138,32 @@ programs::Program service_program(const NodeGroup& service, const std::string& n
   return program;
 }
 
+programs::Program cluster_program(const NodeGroup& service, const std::string& node,
+                                  const std::string& command, const std::string& data) {
+  programs::Program program = program_in(service, fill_in_node(command, service, node));
+  const Words servers = node_names_of({service});
+  Words peers = servers;
+  std::erase(peers, node);
+  Variables variables{{"LOCKSTEP_NODE", node},
+                      {"LOCKSTEP_PEERS", fmt::format("{}", fmt::join(peers, ","))},
+                      {"LOCKSTEP_SERVERS", fmt::format("{}", fmt::join(servers, ","))},
+                      {"LOCKSTEP_DATA", programs::data_dir}};
+  for (const auto& [name, value] : service.environment) {
+    variables.emplace_back(name, fill_in_node(value, service, node));
+  }
+  program.data = data;
+  program.is_unprivileged = service.cluster && service.cluster->is_unprivileged;
+  if (program.is_unprivileged) {  // That user may have no access to the caller's directories.
+    program.working_directory = programs::data_dir;
+    variables.emplace(variables.begin(), "HOME", programs::data_dir);
+  }
+  set_environment(program, variables);
+  return program;
+}
+
 programs::Program server_program(const NodeGroup& service, const std::string& node,
                                  const std::string& data) {
+  if (service.cluster) return cluster_program(service, node, service.command, data);
   if (service.kind == nullptr) {
     programs::Program program = program_in(service, service.command);
     set_environment(program, {{"LOCKSTEP_NODE", node}});

@@ -16,6 +16,9 @@ programs::Program program_in(const NodeGroup& group, const std::string& command)
 /// its files start from.
 programs::Program service_program(const NodeGroup& service, const std::string& node,
                                   const Words& words, const std::string& data);
+/// A command of a cluster on one of its nodes, with its placeholders filled in.
+programs::Program cluster_program(const NodeGroup& service, const std::string& node,
+                                  const std::string& command, const std::string& data);
 /// The server itself.
 programs::Program server_program(const NodeGroup& service, const std::string& node,
                                  const std::string& data);

@@ -48,12 +48,27 @@ void Nodes::on_line(const programs::Line& line) {
   if (found == members_.end()) return;
   Member& member = found->second;
   member.has_said_ready |= has_part(line.text, member.group->ready.says);
+  const std::vector<LogRegex>& patterns = member.group->ready.matches;
+  for (std::size_t i = 0; !member.was_ready && i < patterns.size(); ++i) {
+    if (patterns[i].search(line.text)) member.matched.insert(i);
+  }
+}
+
+std::string Nodes::missing_sign(sim::Node& node) const {
+  const Member& member = members_.at(node.id());
+  const Readiness& ready = member.group->ready;
+  if (!node.listens_on(ready.port)) return "listen on port " + std::to_string(ready.port);
+  if (!ready.says.empty() && !member.has_said_ready) return "print \"" + ready.says + '"';
+  for (std::size_t i = 0; i < ready.matches.size(); ++i) {
+    if (member.matched.contains(i)) continue;
+    return "print a line that matches \"" + ready.matches[i].pattern() + '"';
+  }
+  return {};
 }
 
 bool Nodes::has_started(sim::Node& node) {
   Member& member = members_.at(node.id());
-  const Readiness& ready = member.group->ready;
-  member.was_ready |= (ready.says.empty() || member.has_said_ready) && node.listens_on(ready.port);
+  member.was_ready = member.was_ready || missing_sign(node).empty();
   return member.was_ready;
 }
 

@@ -2,6 +2,7 @@
 // The nodes of a deployment in one simulation: their names and addresses, and which are ready.
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,11 @@ constexpr Duration longest_start = 120s;
 std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
                                        std::int64_t first_replicas = 0);
 
+/// Servers that start at the same instant have their timers in step, and split their votes.
+inline Duration cluster_start_offset(Random& random) {
+  return random.between(Duration(1ms), Duration(500ms));
+}
+
 class Nodes {
  public:
   struct Member {
@@ -25,7 +31,8 @@ class Nodes {
     const NodeGroup* group = nullptr;
     bool is_service = false;
     bool has_said_ready = false;
-    bool was_ready = false;  // at any time
+    bool was_ready = false;              // at any time
+    std::set<std::size_t> matched{};  // indices into Readiness::matches
   };
 
   explicit Nodes(const Deployment& deployment) : deployment_(deployment) {}
@@ -40,6 +47,8 @@ class Nodes {
   void on_line(const programs::Line& line);
   /// Whether the node has been ready at some time.
   bool has_started(sim::Node& node);
+  /// What the node has not done yet to be ready: "listen on port 2379". Empty if it is ready.
+  std::string missing_sign(sim::Node& node) const;
   /// Whether all that the node depends on has started. A program depends on every service.
   bool may_start(sim::Node& node);
 

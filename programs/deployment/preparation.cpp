@@ -24,6 +24,10 @@ struct PreparationStep {
   programs::Program program;
 };
 
+bool has_data(const NodeGroup& service) {
+  return service.kind != nullptr || service.cluster;
+}
+
 /// What runs against the started services, in order.
 std::vector<PreparationStep> steps_of(const Deployment& deployment) {
   std::vector<PreparationStep> steps;
@@ -45,6 +49,20 @@ std::vector<PreparationStep> steps_of(const Deployment& deployment) {
     for (const std::string& command : program.prepare) {
       steps.push_back({command, program_in(program, command)});
     }
+  }
+  return steps;
+}
+
+/// What runs on a service's node before its server first starts.
+std::vector<PreparationStep> steps_of_node(const NodeGroup& service, const std::string& node,
+                                           const std::string& data) {
+  std::vector<PreparationStep> steps;
+  for (std::size_t i = 0; service.kind != nullptr && i < service.kind->prepare.size(); ++i) {
+    const Words& words = service.kind->prepare[i];
+    steps.push_back({words.front(), service_program(service, node, words, data)});
+  }
+  for (const std::string& command : service.prepare) {
+    steps.push_back({"prepare on " + node, cluster_program(service, node, command, data)});
   }
   return steps;
 }
@@ -74,7 +92,7 @@ class Preparation {
     if (!run_.undecided().empty()) error_ = run_.undecided();
     if (!error_.empty()) return fail(ErrorCode::invalid, "the preparation failed: " + error_);
     for (const auto& [id, member] : nodes_.all()) {
-      if (member.group->kind != nullptr) copy_for_server(run_.data_of(id), to + "/" + member.name);
+      if (has_data(*member.group)) copy_for_server(run_.data_of(id), to + "/" + member.name);
     }
     return run_.host_files().opened();
   }
@@ -95,13 +113,12 @@ class Preparation {
     co_await env.sleep_for(1us);
     const NodeGroup& service = *nodes_.find(env.id())->group;
     const std::string data = from_ + "/" + env.name();
-    for (std::size_t i = 0; service.kind != nullptr && i < service.kind->prepare.size(); ++i) {
-      const Words& words = service.kind->prepare[i];
-      PreparationStep step{words.front(), service_program(service, env.name(), words, data)};
+    for (PreparationStep& step : steps_of_node(service, env.name(), data)) {
       const bool succeeded = co_await run_step(env, std::move(step));
       if (!succeeded) co_return;
     }
     while (!nodes_.may_start(world_.node(env.id()))) co_await env.sleep_for(10ms);
+    if (service.cluster) co_await env.sleep_for(cluster_start_offset(env.random()));
     serving_.insert(env.id());
     programs::Program server = server_program(service, env.name(), data);
     const Result<ToolResult> result = co_await tools_.run(env, std::move(server));
@@ -113,7 +130,7 @@ class Preparation {
     for (const auto& [id, member] : nodes_.all()) {
       while (!nodes_.has_started(world_.node(id))) {
         if (world_.now() > WorldTime{} + longest_start)
-          co_return give_up(member.name + " did not become ready");
+          co_return give_up(member.name + " did not become ready" + tools_.last_error_of(id));
         co_await env.sleep_for(10ms);
       }
     }
@@ -127,13 +144,21 @@ class Preparation {
 
   /// A server that shuts down cleanly needs no recovery at the start of each run.
   void stop_servers() {
-    for (const NodeId id : serving_) world_.node(id).send_sigterm([] {});
-    const WorldTime limit = world_.now() + 60s;
-    while (!serving_.empty() && world_.now() < limit && run_.undecided().empty()) {
-      world_.run_until(world_.now() + 100ms);
+    // A server may need those that it depends on for its shutdown.
+    for (auto group = deployment_.services.rbegin(); group != deployment_.services.rend(); ++group) {
+      const std::vector<NodeId> ids = nodes_.of_group(group->name);
+      const auto is_serving = [this](NodeId id) { return serving_.contains(id); };
+      for (const NodeId id : ids) {
+        if (is_serving(id)) world_.node(id).send_sigterm([] {});
+      }
+      const WorldTime limit = world_.now() + 60s;
+      while (std::ranges::any_of(ids, is_serving) && world_.now() < limit &&
+             run_.undecided().empty()) {
+        world_.run_until(world_.now() + 100ms);
+      }
     }
     for (const auto& [id, member] : nodes_.all()) {
-      if (!run_.data_of(id).empty()) continue;
+      if (!has_data(*member.group) || !run_.data_of(id).empty()) continue;
       error_ = "this machine gives programs no private disk: see lockstep doctor";
     }
   }
@@ -162,7 +187,7 @@ void hand_to_server(const fs::path& path) {
 bool needs_preparation(const Deployment& deployment) {
   return !steps_of(deployment).empty() ||
          std::ranges::any_of(deployment.services, [](const NodeGroup& service) {
-           return service.kind != nullptr && !service.kind->prepare.empty();
+           return !service.prepare.empty() || (service.kind != nullptr && !service.kind->prepare.empty());
          });
 }
 

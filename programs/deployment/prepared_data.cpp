@@ -83,7 +83,11 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
   for (const NodeGroup& service : deployment.services) {
     digest.fold(service.node_name(service.replicas));
     digest.fold(service.access.user + "/" + service.access.database);
-    fold_program(digest, server_program(service, service.name, ""));
+    const std::string node = service.cluster ? service.node_name(1) : service.name;
+    fold_program(digest, server_program(service, node, ""));
+    for (const std::string& command : service.prepare) {
+      fold_program(digest, cluster_program(service, node, command, ""));
+    }
     if (service.kind == nullptr) continue;
     for (const Words& words : service.kind->prepare) {
       fold_program(digest, service_program(service, service.name, words, ""));

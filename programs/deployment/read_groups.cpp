@@ -10,6 +10,7 @@
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/env_file.hpp"
+#include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
@@ -67,8 +68,11 @@ NodeGroup read_common(const std::string& name, const Fields& fields, const std::
     group.directory = existing_path(fields, "directory", fields.text("directory"), directory);
   }
   if (const toml::node* ready = fields.find("ready")) {
-    const Fields signs(*ready, "ready", {"port", "says"});
+    const Fields signs(*ready, "ready", {"port", "says", "matches"});
     group.ready = {signs.port("port"), signs.text("says")};
+    for (const std::string& pattern : signs.texts("matches")) {
+      group.ready.matches.push_back(read_regex(signs, "matches", pattern));
+    }
   }
   return group;
 }
@@ -89,6 +93,7 @@ const ServiceKind* kind_named(const std::string& name, const Place& place) {
   if (kind == nullptr) {
     std::vector<std::string> known;
     for (const ServiceKind& one : service_kinds()) known.push_back(one.names.front());
+    for (const ClusterKind& one : cluster_kinds()) known.push_back(one.name + ":N");
     refuse(place, fmt::format("there is no kind of service \"{}\"", name),
            suggest(name, known) + " (any other server needs a command)");
   }
@@ -122,11 +127,14 @@ NodeGroup read_service(const std::string& name, const toml::node& node,
   const std::string title = "the service " + name;
   const bool has_command = node.is_table() && node.as_table()->contains("command");
   if (has_command) {
-    const Fields fields(
-        node, title + ", which has a command,",
-        {"command", "replicas", "env", "env_file", "ready", "depends_on", "directory"});
+    std::vector<std::string> keys{"command", "replicas",   "env",       "env_file",
+                                  "ready",   "depends_on", "directory", "restart"};
+    keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
+    const Fields fields(node, title + ", which has a command,", keys);
     NodeGroup service = read_common(name, fields, directory);
-    service.access.port = service.ready.port;
+    read_cluster_traits(fields, service);
+    // A node of a cluster must never reach another node through its own localhost.
+    if (!service.cluster) service.access.port = service.ready.port;
     return service;
   }
   const Fields fields(node, title,
@@ -152,13 +160,38 @@ NodeGroup read_service(const std::string& name, const toml::node& node,
   return service;
 }
 
-/// "postgres", "redis:5", or the command of a server.
+std::int64_t cluster_size(const std::string& text, std::int64_t fewest, const Place& place) {
+  const std::int64_t size = number_in<std::int64_t>(text).value_or(0);
+  if (size < fewest || size > most_replicas) {
+    refuse(place, fmt::format("this cluster has {} to {} nodes, and not \"{}\"", fewest,
+                              most_replicas, text));
+  }
+  return size;
+}
+
+/// A group's name must be a host name, but a program's file can have any name.
+std::string host_name_for(std::string name) {
+  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const bool is_valid =
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
+  return is_valid && !name.empty() ? name : "server";
+}
+
+/// "postgres", "redis:5", the command of a server, or "3x" and such a command.
 NodeGroup service_of_option(const std::string& text, const std::string& directory) {
-  const Result<workers::Service> parsed = workers::parse_service(text);
+  const std::optional<ReplicatedCommand> replicated = parse_replicated_command(text);
+  const Result<workers::Service> parsed =
+      workers::parse_service(replicated ? replicated->command : text);
   if (!parsed) refuse(whole_file, "--service: " + parsed.error().text);
   NodeGroup service{
       .name = parsed->name, .place = whole_file, .replicas = parsed->count, .directory = directory};
-  if (parsed->command.empty() || find_service_kind(text) != nullptr) {
+  if (replicated) {
+    service.name = host_name_for(service.name);
+    service.command = replicated->command;
+    service.replicas = cluster_size(replicated->count, 1, whole_file);
+    service.restart = RestartPolicy::on_failure;
+    service.cluster.emplace();
+  } else if (parsed->command.empty() || find_service_kind(text) != nullptr) {
     service.kind = kind_named(service.name, whole_file);
   } else {
     service.command = text;
@@ -166,16 +199,22 @@ NodeGroup service_of_option(const std::string& text, const std::string& director
   return service;
 }
 
-/// The entries of [services] or [nodes], in the order of the file.
-std::vector<std::pair<std::string, const toml::node*>> entries_of(const Fields& file,
-                                                                  std::string_view key) {
-  std::vector<std::pair<std::string, const toml::node*>> entries;
-  const toml::node* const node = file.find(key);
-  if (node == nullptr) return entries;
-  if (!node->is_table()) refuse(file.place(key), fmt::format("write [{}] as a table", key));
-  for (const auto& [name, value] : *node->as_table()) entries.emplace_back(name.str(), &value);
+using Entries = std::vector<std::pair<std::string, const toml::node*>>;
+
+/// In the order of the file.
+Entries entries_of(const toml::table& table) {
+  Entries entries;
+  for (const auto& [name, value] : table) entries.emplace_back(name.str(), &value);
   std::ranges::sort(entries, {}, [](const auto& entry) { return entry.second->source().begin; });
   return entries;
+}
+
+/// The entries of [services] or [nodes].
+Entries entries_of(const Fields& file, std::string_view key) {
+  const toml::node* const node = file.find(key);
+  if (node == nullptr) return {};
+  if (!node->is_table()) refuse(file.place(key), fmt::format("write [{}] as a table", key));
+  return entries_of(*node->as_table());
 }
 
 void check_name(const NodeGroup& group, const std::vector<std::string>& earlier) {
@@ -190,6 +229,46 @@ void check_name(const NodeGroup& group, const std::vector<std::string>& earlier)
       is_any_of(group.name, {"load", "check", "monitor", "resource", "localhost"})) {
     refuse(group.place, fmt::format("the name \"{}\" is already in use", group.name));
   }
+}
+
+/// Adds the groups of a named cluster, and returns its main group.
+NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, const Place& place,
+                       Deployment& deployment) {
+  const ClusterKind& kind = *choice.kind;
+  check_name({.name = name, .place = place}, {});
+  const std::int64_t size =
+      choice.size.empty() ? 0 : cluster_size(choice.size, kind.fewest_replicas, place);
+  for (const std::string& program : kind.programs) {
+    if (is_installed(program)) continue;
+    refuse(place, fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
+           "install it: " + kind.install);
+  }
+  const toml::parse_result file = toml::parse(fill_in(kind.text, {{"main", name}}));
+  if (!file) refuse(place, fmt::format("the name \"{}\" is already in use", name));
+  std::size_t main = 0;
+  for (const auto& [group, node] : entries_of(*file["services"].as_table())) {
+    if (group == name) main = deployment.services.size();
+    deployment.services.push_back(read_service(group, *node, deployment.directory));
+    deployment.services.back().place = place;
+  }
+  if (size > 0) deployment.services[main].replicas = size;
+  return deployment.services[main];
+}
+
+/// Returns false if the entry of [services] names no cluster.
+bool add_cluster_of_entry(const std::string& name, const toml::node& node, Deployment& deployment) {
+  const toml::node* const kind = node.is_table() ? node.as_table()->get("kind") : &node;
+  const auto choice =
+      parse_cluster_choice(kind != nullptr ? scalar_text(*kind).value_or("") : std::string());
+  if (!choice) return false;
+  NodeGroup& main = add_cluster(*choice, name, place_in_file(*kind), deployment);
+  if (!node.is_table()) return true;
+  const Fields fields(node, "the cluster " + name, {"kind", "replicas", "args", "env", "env_file"});
+  main.replicas =
+      fields.number("replicas", choice->kind->fewest_replicas, most_replicas, main.replicas);
+  main.arguments = fields.texts("args");
+  set_variables(main.environment, environment_of(fields, deployment.directory));
+  return true;
 }
 
 /// A group may depend only on those above it, which rules out cycles.
@@ -228,11 +307,16 @@ Variables overriding_variables(const std::string& text) {
 
 void read_groups(const Fields& file, const DeploymentSource& source, Deployment& deployment) {
   for (const auto& [name, node] : entries_of(file, "services")) {
+    if (add_cluster_of_entry(name, *node, deployment)) continue;
     deployment.services.push_back(read_service(name, *node, source.directory));
   }
   std::istringstream options(source.services);
   for (std::string text; std::getline(options, text);) {
-    if (text != "none") deployment.services.push_back(service_of_option(text, source.directory));
+    if (const std::optional<ClusterChoice> choice = parse_cluster_choice(text)) {
+      add_cluster(*choice, choice->kind->main_group, whole_file, deployment);
+    } else if (text != "none") {
+      deployment.services.push_back(service_of_option(text, source.directory));
+    }
   }
   if (const toml::node* app = file.find("app")) {
     deployment.programs.push_back(read_program("app", *app, "[app]", source.directory));
@@ -244,7 +328,12 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
   if (deployment.programs.empty()) {
     refuse(whole_file, "the file names no program to test", "add [app] with a command");
   }
+  const std::vector<ServerGroup> clusters = deployment.server_groups();
   for (NodeGroup& program : deployment.programs) {
+    if (!clusters.empty()) {
+      program.environment.emplace(program.environment.begin(), "LOCKSTEP_SERVERS",
+                                  fmt::format("{}", fmt::join(clusters.back().nodes, ",")));
+    }
     set_variables(program.environment, overriding_variables(source.environment));
   }
   check_names(deployment);

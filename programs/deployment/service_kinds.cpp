@@ -112,6 +112,13 @@ std::string find_service_program(const ServiceKind& kind, const std::string& pro
   return {};
 }
 
+bool is_installed(const std::string& program) {
+  if (program.starts_with('/')) return !last_match(program).empty();
+  ServiceKind anywhere;
+  anywhere.directories = {"/usr/sbin"};
+  return !find_service_program(anywhere, program).empty();
+}
+
 std::string missing_program(const ServiceKind& kind) {
   for (const std::string& program : kind.programs) {
     if (find_service_program(kind, program).empty()) return program;

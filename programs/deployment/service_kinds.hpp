@@ -43,6 +43,8 @@ const ServiceKind* find_service_kind(std::string_view name);
 
 /// The path of one of the kind's programs; empty if it is not installed.
 std::string find_service_program(const ServiceKind& kind, const std::string& program);
+/// Whether a program is in PATH or /usr/sbin, or a path with wildcards matches a file.
+bool is_installed(const std::string& program);
 /// The first of the kind's programs that is not installed; empty if all are.
 std::string missing_program(const ServiceKind& kind);
 

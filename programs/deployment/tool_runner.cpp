@@ -20,6 +20,12 @@ Task<Result<ToolResult>> ToolRunner::run(Env& env, programs::Program program) {
   co_return result;
 }
 
+std::string ToolRunner::last_error_of(NodeId node) const {
+  const auto found = outputs_.find(node);
+  const std::string error = found == outputs_.end() ? "" : found->second.tail.last_error();
+  return error.empty() ? "" : ": " + error;
+}
+
 void ToolRunner::on_line(const programs::Line& line) {
   const auto found = outputs_.find(line.env.id());
   if (found == outputs_.end()) return;

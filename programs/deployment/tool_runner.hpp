@@ -26,6 +26,8 @@ class ToolRunner {
 
   /// Fails if the run has become inconclusive. A node runs one tool at a time.
   Task<Result<ToolResult>> run(Env& env, programs::Program program);
+  /// ": " and the last error of the tool that runs on the node; empty if there is none.
+  std::string last_error_of(NodeId node) const;
   /// Must be called for each line of the run.
   void on_line(const programs::Line& line);
 

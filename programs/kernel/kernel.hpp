@@ -86,6 +86,8 @@ class Kernel final : private sim::KernelHooks {
   void publish();
   /// Notes that a thread of the node may have received a signal.
   void signal_sent() { signals_ = true; }
+  /// Lets a stopped process run again, and delivers the signals that it has missed.
+  void continue_process(Process& process);
   /// Notes that the call that Linux is about to execute will kill the process.
   void mark_killed(Process& process) { killed_.push_back(&process); }
   /// Gives the thread a duplicate of `what`, as `number` or else as its lowest free descriptor.
@@ -100,6 +102,10 @@ class Kernel final : private sim::KernelHooks {
   void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
   void on_sigterm() override;
   Task<void> deliver_sigterm();
+  bool has_process(std::string_view name) const override;
+  void set_paused(std::string_view name, bool is_paused) override;
+  std::vector<Process*> processes_named(std::string_view name) const;
+  Task<void> continue_processes(std::string name);
 
   Task<void> run_thread(Thread& thread);
   Task<Reply> answer(Thread& thread);
@@ -154,6 +160,7 @@ class Kernel final : private sim::KernelHooks {
   Timers timers_;
   SharedFileCalls shared_file_calls_{*this};
   Task<void> sigterm_{nullptr};
+  std::vector<Task<void>> continuations_;
 };
 
 }  // namespace lockstep::programs

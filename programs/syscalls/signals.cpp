@@ -27,25 +27,15 @@ std::vector<Process*> recipients(Kernel& kernel, const Thread& sender, int pid) 
   return found;
 }
 
-void signal_process(Kernel& kernel, Process& process, int signal) {
-  if (is_fatal(process, signal)) kernel.mark_killed(process);
-  ::kill(process.pid, signal);
-}
-
 void report_to_parent(Process& process, int status) {
   process.unreported_status = status;
   if (process.parent != nullptr && !process.parent->exited) ::kill(process.parent->pid, SIGCHLD);
 }
 
 void continue_process(Kernel& kernel, Process& process) {
-  if (!std::exchange(process.is_stopped, false)) return;
+  if (!process.is_stopped) return;
   report_to_parent(process, __W_CONTINUED);
-  for (const int signal : std::exchange(process.deferred_signals, {})) {
-    signal_process(kernel, process, signal);
-  }
-  for (const auto& thread : kernel.threads()) {
-    if (!thread->exited && thread->process == &process) thread->woken.notify();
-  }
+  kernel.continue_process(process);
 }
 
 /// Returns true if the signal is dealt with, and the kernel must not send it.

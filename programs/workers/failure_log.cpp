@@ -62,6 +62,14 @@ void FailureLog::failed(ProgramError error) {
   }
 }
 
+void FailureLog::restarted(ProgramError error) {
+  const auto same = std::ranges::find_if(restarts_, [&](const ProgramError& known) {
+    return without_digits(known.text) == without_digits(error.text);
+  });
+  if (same == restarts_.end()) return restarts_.push_back(std::move(error));
+  ++same->count;
+}
+
 bool FailureLog::is_in_crash_loop(const Client& client, const Record& record, WorldTime now) {
   if (client.failed_starts.empty()) return false;
   const FailedStart& last = client.failed_starts.back();
@@ -88,6 +96,7 @@ std::vector<ProgramError> FailureLog::errors(const Record& record, WorldTime now
     fatal = all.begin() + static_cast<std::ptrdiff_t>(client.failed_starts.back().error);
   }
   if (fatal != all.end()) fatal->fatal = true;
+  all.insert(all.end(), restarts_.begin(), restarts_.end());
   std::vector<ProgramError> kept;
   for (ProgramError& error : all) {
     if (error.fatal || kept.size() < most_distinct_errors) kept.push_back(std::move(error));

@@ -20,6 +20,10 @@ class FailureLog {
   /// A client or server ended with an error, although no fault had killed it.
   void failed(ProgramError error);
 
+  /// A server of a cluster ended with an error after a fault, and was restarted. That is never
+  /// fatal, because the other servers may go on.
+  void restarted(ProgramError error);
+
   /// Each distinct error once, in the order of their first occurrence. At most one is fatal: that
   /// of a server, or else that of a client which never got going again. If `nothing_happened`, any
   /// error is fatal, because it is the likely reason.
@@ -41,6 +45,7 @@ class FailureLog {
   static bool is_in_crash_loop(const Client& client, const Record& record, WorldTime now);
 
   std::vector<ProgramError> errors_;
+  std::vector<ProgramError> restarts_;
   std::map<std::string, Client> clients_;
 };
 

@@ -13,6 +13,10 @@ class OutputTail {
   void add(const OutputLine& line);
   /// The lines that best say why the process failed, joined into one; empty if it printed nothing.
   std::string error_message() const;
+  /// The last line that names an error, however old it is, or else the last lines.
+  std::string last_error() const {
+    return last_error_.text.empty() ? error_message() : last_error_.text;
+  }
   /// The first line on stderr that reports an exception, such as "OSError: disk is full"; empty if
   /// there is none. A thread or a child can die with one while the process lives on.
   const std::string& first_exception() const { return first_exception_; }

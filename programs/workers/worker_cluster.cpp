@@ -120,7 +120,16 @@ Task<void> WorkerCluster::serve(Env& server, std::size_t) {
 
 Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
-  const auto ended = co_await programs::run_program(server, programs_, std::move(program));
+  auto ended = co_await programs::run_program(server, programs_, program);
+  while (ended && !is_terminating(server) && on_server_exit(server, *ended)) {
+    if (ended->status != 0 || ended->signal != 0) {
+      failures_.restarted({server.name(), true, ended->describe(), last_output_of(server.id()), now()});
+    }
+    restarts_.push_back({server.name(), "process dead", now()});
+    co_await server.sleep_for(first_restart);
+    restarts_.push_back({server.name(), "up", now()});
+    ended = co_await programs::run_program(server, programs_, program);
+  }
   if (!ended) {
     world_->stop();
   } else if (is_terminating(server)) {

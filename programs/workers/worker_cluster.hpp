@@ -42,6 +42,8 @@ class WorkerCluster : public Guests {
   virtual std::vector<ProtocolMessage> translate(const programs::Line&) { return {}; }
   virtual void handle_line(const programs::Line& line);
   virtual void note_failure(const Env& env, const programs::ExitStatus& ending);
+  /// Called when a server has ended by itself. Returns true to start it again.
+  virtual bool on_server_exit(Env&, const programs::ExitStatus&) { return false; }
   /// Adds what was observed besides the protocol lines, before the run's problems are collected.
   virtual void complete_record(Record&) {}
 
@@ -50,10 +52,14 @@ class WorkerCluster : public Guests {
   /// Counts as progress of the client's process, as a protocol line does.
   void note_activity(NodeId client);
   std::string last_output_of(NodeId node) { return tails_[node].error_message(); }
+  std::string last_error_of(NodeId node) { return tails_[node].last_error(); }
+  WorldTime last_holds_line() const { return last_holds_line_; }
+  bool has_running_client() const { return !unfinished_clients().empty(); }
   bool has_protocol_holds() const { return kinds_seen_.contains(ProtocolMessage::Kind::holds); }
   void attach(Env& env) { world_ = &static_cast<sim::Node&>(env).world(); }
   sim::World& world() const { return *world_; }
   WorldTime now() const;
+  bool has_world() const { return world_ != nullptr; }
   const Host& host() const { return *host_; }
   programs::Run& programs() { return programs_; }
 

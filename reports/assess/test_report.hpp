@@ -25,6 +25,7 @@ struct TestFinding {
   Diagnosis diagnosis{};   // of the shrunk run; empty for a note
   std::uint64_t seed = 0;
   std::string reproduce{};  // a command
+  Duration found_after{};   // the real time until a run first showed it
 };
 
 struct TestReport {

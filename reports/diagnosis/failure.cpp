@@ -24,6 +24,7 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
   // These are checked at the end of a run, so the holds at that time say nothing about them.
   if (verdict.property == "invariants" || verdict.property == "replicas-recover")
     return std::nullopt;
+  if (verdict.property == "single-leader") return std::nullopt;  // It is not about holds.
   auto incident = find_incident(outcome.record, verdict);
   if (incident || !is_noticed_later(outcome.record, verdict)) return incident;
   for (const Verdict& other : outcome.verdicts) {

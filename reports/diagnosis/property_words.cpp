@@ -48,6 +48,7 @@ constexpr PropertyWords property_words[] = {
     {"no-starved-writer", "readers keep a writer waiting", "readers kept a writer waiting"},
     {"invariants", "an invariant fails", "an invariant failed"},
     {"replicas-recover", "a replica does not recover", "a replica did not recover"},
+    {"single-leader", "two servers lead the cluster", "two servers led the cluster"},
     {"program-error", "the program exits with an error", "the program exited with an error"},
 };
 

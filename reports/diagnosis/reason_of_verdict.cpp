@@ -5,6 +5,7 @@
 #include <set>
 
 #include "reports/diagnosis/reason.hpp"
+#include "reports/diagnosis/reason_of_cluster.hpp"
 #include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/severity.hpp"
@@ -227,9 +228,8 @@ Source decisive_evidence(const Record& record, const Verdict& verdict) {
   return source_of(verdict, decisive == verdict.witness.end() ? verdict.witness.back() : *decisive);
 }
 
-}  // namespace
-
-Reason find_reason(const Outcome& outcome, const Failure& failure) {
+Reason reason_without_quotes(const Outcome& outcome, const Failure& failure) {
+  if (auto of_cluster = cluster_reason(outcome, failure)) return *of_cluster;
   if (auto of_application = application_reason(outcome, failure)) return *of_application;
   Reason reason;
   if (failure.incident) {
@@ -242,6 +242,14 @@ Reason find_reason(const Outcome& outcome, const Failure& failure) {
   }
   const bool is_real = failure.error != nullptr || uses_real_programs(outcome.scenario);
   return is_real ? program_reason(outcome, failure, std::move(reason)) : reason;
+}
+
+}  // namespace
+
+Reason find_reason(const Outcome& outcome, const Failure& failure) {
+  Reason reason = reason_without_quotes(outcome, failure);
+  quote_server_lines(outcome.record, failure, reason);
+  return reason;
 }
 
 }  // namespace lockstep::reports

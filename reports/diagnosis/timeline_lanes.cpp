@@ -159,6 +159,20 @@ std::vector<LeadSpan> lead_spans(const Trace& trace) {
   return spans;
 }
 
+std::vector<LeadSpan> lead_spans(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  if (record.cluster.groups.empty()) return lead_spans(outcome.trace);
+  const std::vector<std::string>& nodes = outcome.trace.nodes;
+  std::vector<LeadSpan> spans;
+  for (const LedSpan& led : record.leaders) {
+    const auto node = std::ranges::find(nodes, led.server);
+    if (node == nodes.end()) continue;
+    spans.push_back({static_cast<std::uint32_t>(node - nodes.begin()), led.term, led.from,
+                     std::min(led.to, record.ended_at)});
+  }
+  return spans;
+}
+
 namespace {
 
 /// How far `sample` is from the straight line between two others, in nanoseconds.

@@ -66,6 +66,8 @@ struct LeadSpan {
   WorldTime to{};
 };
 std::vector<LeadSpan> lead_spans(const Trace& trace);
+/// The same, but for real servers it is what their logs say. The term is 0 if they name none.
+std::vector<LeadSpan> lead_spans(const Outcome& outcome);
 
 /// How far a node's clocks were from true time, at instants between which straight lines serve.
 struct ClockSample {

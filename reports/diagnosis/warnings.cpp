@@ -56,10 +56,16 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
     const auto struck = [&](const FaultSpan& span) { return span.fault == i; };
     if (std::ranges::any_of(record.faults, struck)) continue;
     const Fault& fault = outcome.scenario.faults[i];
-    const std::string reason =
+    std::string reason =
         fault.when.step.empty()
             ? fmt::format("its time, {} s, never came", to_text(fault.when.at))
             : fmt::format("no client reached the step \"{}\" often enough", fault.when.step);
+    if (fault.when.step == ready_step) reason = "its time never came";
+    if (fault.when.step == elected_step) reason = "there were not enough elections";
+    const auto role = std::ranges::find_if(fault.targets, [](const std::string& target) {
+      return target.ends_with(":leader") || target.ends_with(":follower");
+    });
+    if (role != fault.targets.end()) reason += ", or no node was " + *role + " then";
     std::string warning = fmt::format("the fault {} never struck: {}", fault.kind, reason);
     if (std::ranges::find(out, warning) == out.end()) out.push_back(std::move(warning));
   }

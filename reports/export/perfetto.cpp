@@ -101,9 +101,9 @@ class Chart {
           {granted.at, span.ended == nullptr ? never : span.ended->at,
            fmt::format("{} to {}{}", granted.lock, holder, end)});
     }
-    for (const LeadSpan& lead : lead_spans(outcome_.trace)) {
+    for (const LeadSpan& lead : lead_spans(outcome_)) {
       add(outcome_.trace.nodes[lead.node], "leads",
-          {lead.from, lead.to, fmt::format("term {}", lead.term)});
+          {lead.from, lead.to, lead.term == 0 ? "leader" : fmt::format("term {}", lead.term)});
     }
     for (const ResourceEvent& event : record_.resource) {
       const ResourceAccess& access = event.access;

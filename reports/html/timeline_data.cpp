@@ -305,7 +305,7 @@ class Page {
     json_.field("longestMessage", longest.count());
     write_key_messages(messages);
     json_.key("leads").array();
-    for (const LeadSpan& span : lead_spans(trace)) {
+    for (const LeadSpan& span : lead_spans(outcome_)) {
       json_.array().value(span.node).value(span.term);
       instant(span.from);
       instant(span.to);

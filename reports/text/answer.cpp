@@ -29,6 +29,7 @@ constexpr ViolationLabel violation_labels[] = {
     {"release-rights", "lock changed by a non-owner"},
     {"invariants", "an invariant failed"},
     {"replicas-recover", "no recovery"},
+    {"single-leader", "two leaders"},
     {"deadlock-freedom", "lock stuck"},
     {"no-wait-cycle", "clients deadlocked"},
     {"no-livelock", "clients livelocked"},

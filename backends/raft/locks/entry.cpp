@@ -54,6 +54,7 @@ Backend entry(EntryText text, std::string mistake,
   backend.lease = "session";
   backend.claims.checks_lease = true;
   backend.claims.ordered_token = true;
+  backend.claims.one_leader_per_term = true;
   backend.parameters = {
       {"session", Duration(10s), "how long the service bears a client's silence"},
       {"keepalive", Duration(0), "pause between keep-alives; 0: 1/3 of the session"},

@@ -183,7 +183,7 @@ function paintNotch(x, y) {
 function paintServer(row) {
   eachInView(row.leads, (lead) => {
     const [x0, x1] = bar(lead.from, lead.to, row.top + 4, 13, ink.band, ink.ink);
-    const words = `leads in term ${lead.term}`;
+    const words = lead.term > 0 ? `leads in term ${lead.term}` : "leads";
     if (x1 - x0 > 40) label(words, x0 + 4, row.top + 14, x1 - x0 - 6, ink.ink, "11px system-ui");
     remember(x0, x1, row.top + 3, row.top + 18, () =>
       `${row.label} ${words}, from ${seconds(lead.from, 1e9)} s to ${seconds(lead.to, 1e9)} s`, 1);

@@ -1,0 +1,259 @@
+#include "harness/injection/cluster_faults.hpp"
+
+#include <algorithm>
+
+#include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
+
+namespace lockstep {
+namespace {
+
+using aim::fault_of;
+using Faults = std::vector<Fault>;
+
+/// By then, clients have usually started and one holds a lock.
+constexpr Duration first_episode = 2s;
+
+Duration whole_milliseconds(Duration length) {
+  return std::chrono::floor<std::chrono::milliseconds>(length);
+}
+
+std::string all_of(const EpisodeTarget& target) {
+  return target.group.name + ":all";
+}
+
+Fault partition_of(std::vector<std::string> targets, std::string shape, Duration lasts) {
+  Fault cut = fault_of("partition", std::move(targets), lasts);
+  cut.detail = std::move(shape);
+  return cut;
+}
+
+Faults with_amount(Fault fault, std::int64_t amount) {
+  fault.amount = amount;
+  return {fault};
+}
+
+Faults pause_leader(const EpisodeTarget& target, Random&) {
+  return {fault_of("gc-pause", {target.leader}, target.outage)};
+}
+
+/// The leader grants a lock that its followers do not learn of, and then it dies.
+Faults fail_over_with_lag(const EpisodeTarget& target, Random&) {
+  Faults faults{partition_of({target.leader, all_of(target)}, "pair", first_episode + target.outage),
+                fault_of("power-loss", {target.leader}, target.outage)};
+  faults.front().when.step = ready_step;
+  return faults;
+}
+
+Faults crash_leader(const EpisodeTarget& target, Random&) {
+  return {fault_of("crash", {target.leader}, target.outage)};
+}
+
+Faults isolate_leader(const EpisodeTarget& target, Random& random) {
+  if (random.below(2) == 0) return {partition_of({target.leader}, "", target.outage)};
+  return {partition_of({target.leader, all_of(target)}, "pair", target.outage)};
+}
+
+Faults cut_one_way(const EpisodeTarget& target, Random& random) {
+  return {partition_of({target.leader}, random.below(2) == 0 ? "inbound" : "outbound",
+                       target.outage)};
+}
+
+Faults cut_into_halves(const EpisodeTarget& target, Random&) {
+  return {partition_of({all_of(target)}, "halves", target.outage)};
+}
+
+Faults cut_with_bridge(const EpisodeTarget& target, Random&) {
+  return {partition_of({all_of(target)}, "bridge-among", target.outage)};
+}
+
+Faults cut_into_ring(const EpisodeTarget& target, Random&) {
+  return {partition_of({all_of(target)}, "ring-among", target.outage)};
+}
+
+Faults cut_power_of_one(const EpisodeTarget& target, Random& random) {
+  const Duration off = whole_milliseconds(random.scale_between(100ms, target.outage));
+  return {fault_of("power-loss", {random.below(2) == 0 ? target.leader : target.other}, off)};
+}
+
+Faults cut_power_of_all(const EpisodeTarget& target, Random&) {
+  return {fault_of("power-loss", {all_of(target)}, 1s)};
+}
+
+Faults disturb_follower(const EpisodeTarget& target, Random&) {
+  return {fault_of("gc-pause", {target.other}, target.outage)};
+}
+
+Faults slow_down_disk(const EpisodeTarget& target, Random& random) {
+  const Duration extra = whole_milliseconds(random.between(target.outage / 2, target.outage));
+  return with_amount(fault_of("slow-disk", {target.leader}, target.outage), extra.count());
+}
+
+Faults pause_process(const EpisodeTarget& target, Random&) {
+  Fault pause = fault_of("process-pause", {target.leader}, target.outage);
+  pause.detail = target.group.process;
+  return {pause};
+}
+
+Faults delay_links(const EpisodeTarget& target, Random& random) {
+  Fault delay = fault_of("delay", {target.leader}, target.outage);
+  if (target.other != target.leader && random.below(2) == 0) delay.targets.push_back(target.other);
+  const Duration longest = std::max<Duration>(target.group.failover, 50ms);
+  return with_amount(delay, whole_milliseconds(random.scale_between(20ms, longest)).count());
+}
+
+Faults lose_packets(const EpisodeTarget& target, Random& random) {
+  return with_amount(fault_of("loss", {target.leader}, target.outage),
+                     random.between(10, 50) * 10'000);
+}
+
+Faults jump_clock(const EpisodeTarget& target, Random& random) {
+  const Duration by = whole_milliseconds(random.between(target.lease / 2, target.lease * 2));
+  return with_amount(fault_of("clock-jump", {target.leader}, target.group.failover),
+                     random.below(3) == 0 ? -by.count() : by.count());
+}
+
+Faults drift_clock(const EpisodeTarget& target, Random& random) {
+  return with_amount(fault_of("clock-drift", {target.leader}, target.outage),
+                     random.below(2) == 0 ? aim::drift_allowed_ppb : -aim::drift_allowed_ppb);
+}
+
+Faults pause_holder(const EpisodeTarget& target, Random&) {
+  return {fault_of("gc-pause", {target.client}, whole_milliseconds(target.lease * 6 / 5))};
+}
+
+Faults crash_holder(const EpisodeTarget& target, Random&) {
+  return {fault_of("crash", {target.client}, 1s)};
+}
+
+template <std::size_t Count>
+bool has_nodes(const ServerGroup& group) {
+  return group.nodes.size() >= Count;
+}
+
+bool names_process(const ServerGroup& group) {
+  return !group.process.empty();
+}
+
+using Aim = ClusterRecipe::Aim;
+const ClusterRecipe all_recipes[] = {
+    {"a paused leader", "gc-pause", Aim::leader, pause_leader},
+    {"a failover to a lagging follower", "partition", Aim::leader, fail_over_with_lag, has_nodes<2>,
+     true},
+    {"a crash of the leader", "crash", Aim::leader, crash_leader},
+    {"an isolated leader", "partition", Aim::leader, isolate_leader},
+    {"client pauses", "gc-pause", Aim::client, pause_holder},
+    {"a paused process", "process-pause", Aim::servers, pause_process, names_process},
+    {"a slow disk", "slow-disk", Aim::servers, slow_down_disk},
+    {"power loss of all servers", "power-loss", Aim::servers, cut_power_of_all},
+    {"one-way partitions", "partition", Aim::servers, cut_one_way},
+    {"a partition into halves", "partition", Aim::servers, cut_into_halves, has_nodes<2>},
+    {"a partition with a bridge", "partition", Aim::servers, cut_with_bridge, has_nodes<3>},
+    {"a partition into a ring", "partition", Aim::servers, cut_into_ring, has_nodes<4>},
+    {"power loss of one server", "power-loss", Aim::servers, cut_power_of_one},
+    {"a paused follower", "gc-pause", Aim::servers, disturb_follower, has_nodes<2>},
+    {"message delay", "delay", Aim::servers, delay_links},
+    {"packet loss", "loss", Aim::servers, lose_packets},
+    {"clock drift", "clock-drift", Aim::servers, drift_clock},
+    {"clock jumps", "clock-jump", Aim::servers, jump_clock},
+    {"client crashes", "crash", Aim::client, crash_holder},
+};
+
+/// An auxiliary group gets its turn in every fourth episode that is not about the leader.
+const ServerGroup& choose_group(const ClusterFacts& facts, const ClusterRecipe& recipe,
+                                Random& random) {
+  std::vector<const ServerGroup*> fitting;
+  for (const ServerGroup& group : facts.groups) {
+    if (recipe.fits == nullptr || recipe.fits(group)) fitting.push_back(&group);
+  }
+  const bool has_main = std::ranges::count(fitting, false, &ServerGroup::is_auxiliary) > 0;
+  if (has_main && (recipe.aim != Aim::servers || random.below(4) != 0)) {
+    std::erase_if(fitting, [](const ServerGroup* group) { return group->is_auxiliary; });
+  }
+  return *random.pick(fitting);
+}
+
+/// Roles where they can be resolved, and else names.
+std::pair<std::string, std::string> leader_and_other(const ClusterFacts& facts,
+                                                     const ServerGroup& group, Random& random) {
+  std::vector<std::string> leaders = facts.leaders;
+  std::erase_if(leaders, [&](const auto& node) { return std::ranges::count(group.nodes, node) == 0; });
+  // Only a run shows whether a user's own server prints `leads` lines.
+  const bool may_report = facts.was_observed ? !leaders.empty() : random.below(2) == 0;
+  const bool has_roles = group.has_leader_pattern || (may_report && !group.is_auxiliary);
+  if (has_roles && !group.has_several_leaders) {
+    return {group.name + ":leader", group.name + (group.nodes.size() > 1 ? ":follower" : ":leader")};
+  }
+  const std::string leader = random.pick(leaders.empty() ? group.nodes : leaders);
+  std::vector<std::string> others = group.nodes;
+  if (others.size() > 1) std::erase(others, leader);
+  return {leader, random.pick(others)};
+}
+
+}  // namespace
+
+ClusterFacts cluster_facts_of(const Scenario& scenario) {
+  return {server_groups_of(scenario), node_names(scenario).clients, aim::lease_of(scenario)};
+}
+
+std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts) {
+  std::vector<const ClusterRecipe*> recipes;
+  for (const ClusterRecipe& recipe : all_recipes) {
+    if (recipe.fits == nullptr || std::ranges::any_of(facts.groups, recipe.fits)) {
+      recipes.push_back(&recipe);
+    }
+  }
+  return recipes;
+}
+
+std::vector<std::string> cluster_fault_kinds() {
+  std::vector<std::string> kinds;
+  for (const ClusterRecipe& recipe : all_recipes) {
+    if (std::ranges::count(kinds, recipe.kind) == 0) kinds.emplace_back(recipe.kind);
+  }
+  return kinds;
+}
+
+void Episodes::add(const ClusterRecipe& recipe, Random& random) {
+  const ServerGroup& group = choose_group(facts_, recipe, random);
+  const bool at_grant = end_ == 0s && facts_.has_holds;
+  auto [leader, other] = leader_and_other(facts_, group, random);
+  const Duration outage =
+      whole_milliseconds(random.between(group.failover * 5 / 4, group.failover * 2));
+  const EpisodeTarget target{group,  leader,       other,   at_grant ? "self" : random.pick(facts_.clients),
+                             outage, facts_.lease};
+  const Duration begin = std::max(end_, first_episode);
+  const Duration offset = at_grant ? 0s : begin + whole_milliseconds(random.between(0s, Duration(1s)));
+  for (Fault& fault : recipe.make(target, random)) {
+    const bool has_own_step = !fault.when.step.empty();
+    if (!has_own_step) {
+      fault.when.step = at_grant ? "granted" : ready_step;
+      fault.when.after += offset;
+    }
+    const Duration start = has_own_step ? fault.when.after : std::max(begin, fault.when.after);
+    end_ = std::max(end_, start + fault.lasts + group.failover);
+    scenario_.faults.push_back(std::move(fault));
+  }
+}
+
+std::vector<std::string> draw_episodes(Scenario& scenario, std::span<const std::string> kinds,
+                                       Random random) {
+  const ClusterFacts facts = cluster_facts_of(scenario);
+  std::vector<const ClusterRecipe*> recipes;
+  std::vector<std::string> left(kinds.begin(), kinds.end());
+  for (const ClusterRecipe* recipe : cluster_recipes_for(facts)) {
+    if (std::ranges::count(kinds, recipe->kind) == 0) continue;
+    if (recipe->must_be_first && std::ranges::count(kinds, "power-loss") == 0) continue;
+    std::erase(left, recipe->kind);
+    // Most published failures of clusters need a change of the leader.
+    recipes.insert(recipes.end(), recipe->aim == Aim::leader ? 3 : 1, recipe);
+  }
+  Episodes episodes(scenario, facts);
+  while (!recipes.empty() && (episodes.end() == 0s || episodes.end() + 2s < scenario.duration)) {
+    episodes.add(*random.pick(recipes), random);
+    std::erase_if(recipes, [](const ClusterRecipe* recipe) { return recipe->must_be_first; });
+  }
+  return left;
+}
+
+}  // namespace lockstep

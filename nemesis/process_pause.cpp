@@ -1,0 +1,49 @@
+// One process of a node stops, and its other processes run on: Patroni hangs, but PostgreSQL still
+// accepts writes. Fault::detail is the name of the process, as ps shows it.
+
+#include "nemesis/node_trouble.hpp"
+
+namespace lockstep {
+namespace {
+
+Fault draw(Random& random, const Cluster& cluster, Duration within) {
+  Fault fault = draw_node_fault("process-pause", random, cluster.servers, within);
+  fault.lasts = random.between(cluster.lease / 4, cluster.lease * 2);
+  return fault;
+}
+
+void set_paused(const std::vector<sim::Node*>& targets, const std::string& name, bool is_paused) {
+  for (const sim::Node* node : targets) {
+    if (node->hooks() != nullptr) node->hooks()->set_paused(name, is_paused);
+  }
+}
+
+Undo pause(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targets) {
+  set_paused(targets, fault.detail, true);
+  return [targets, name = fault.detail] { set_paused(targets, name, false); };
+}
+
+std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+  std::vector<sim::Node*> affected = targets;
+  std::erase_if(affected, [&](const sim::Node* node) {
+    return node->hooks() == nullptr || !node->hooks()->has_process(fault.detail);
+  });
+  const std::string process = fault.detail.empty() ? "first process" : "process " + fault.detail;
+  if (affected.empty()) return "nothing was paused, because " + names_of(targets) + " ran no " + process;
+  return "the " + process + " of " + names_of(affected) + " was paused" + for_how_long(fault);
+}
+
+}  // namespace
+
+FaultKind faults::process_pause() {
+  return {.name = "process-pause",
+          .summary = "one real process of a node stops, and the others run on; detail names it",
+          .amount = "",
+          .only_by_name = true,
+          .targets_max = 16,
+          .draw = draw,
+          .strike = pause,
+          .tell = describe};
+}
+
+}  // namespace lockstep

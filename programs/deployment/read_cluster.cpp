@@ -1,0 +1,116 @@
+#include "programs/deployment/read_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cluster_files.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// The position of the key's value among `words`, or `fallback` if there is no such key.
+std::size_t read_choice(const Fields& fields, std::string_view key,
+                        const std::vector<std::string>& words, std::size_t fallback) {
+  if (!fields.has(key)) return fallback;
+  const std::string word = fields.text(key);
+  const auto found = std::ranges::find(words, word);
+  if (found == words.end()) {
+    refuse(fields.place(key), fmt::format("{} cannot be \"{}\"", key, word), suggest(word, words));
+  }
+  return static_cast<std::size_t>(found - words.begin());
+}
+
+void read_leader(const toml::node& node, ClusterTraits& traits) {
+  const Fields fields(node, "leader", {"matches", "until", "unique", "several"});
+  traits.leader_begins = read_regex(fields, "matches", fields.text(fields.one_of({"matches"})));
+  if (fields.has("until")) traits.leader_ends = read_regex(fields, "until", fields.text("until"));
+  ServerGroup& group = traits.group;
+  group.has_leader_pattern = true;
+  group.has_several_leaders = fields.flag("several", false);
+  group.leader_claim =
+      static_cast<LeaderClaim>(read_choice(fields, "unique", {"no", "per term", "at a time"}, 0));
+  if (group.leader_claim == LeaderClaim::one_at_a_time && !fields.has("until")) {
+    refuse(fields.place("unique"), "nothing says when a leader steps down", "add until");
+  }
+  if (group.leader_claim == LeaderClaim::one_per_term && !has_part(fields.text("matches"), "(")) {
+    refuse(fields.place("unique"), "nothing says which term a leader has",
+           R"(put the term in the first parentheses of matches: 'leader at term (\d+)')");
+  }
+  if (group.leader_claim != LeaderClaim::none && group.has_several_leaders) {
+    refuse(fields.place("several"), "a leader cannot be both unique and one of several");
+  }
+}
+
+ClusterKind parse_cluster_kind(std::string_view text) {
+  const toml::table table = toml::parse(text).table();
+  const Fields fields(table, "a cluster file",
+                      {"name", "summary", "main", "fewest", "programs", "install", "services"});
+  return {.name = fields.text("name"),
+          .summary = fields.text("summary"),
+          .main_group = fields.text("main", fields.text("name")),
+          .fewest_replicas = fields.number("fewest", 1, 99, 1),
+          .programs = fields.texts("programs"),
+          .install = fields.text("install"),
+          .text = text};
+}
+
+}  // namespace
+
+LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern) {
+  Result<LogRegex> regex = LogRegex::compile(pattern);
+  if (!regex) refuse(fields.place(key), regex.error().text);
+  return std::move(*regex);
+}
+
+void read_cluster_traits(const Fields& fields, NodeGroup& service) {
+  const bool is_cluster =
+      service.replicas > 1 ||
+      std::ranges::any_of(cluster_keys, [&](const std::string& key) { return fields.has(key); });
+  service.restart = static_cast<RestartPolicy>(
+      read_choice(fields, "restart", {"never", "on-failure", "always"}, is_cluster ? 1 : 0));
+  if (!is_cluster) return;
+  service.prepare = fields.texts("prepare");
+  ClusterTraits& traits = service.cluster.emplace();
+  if (const toml::node* leader = fields.find("leader")) read_leader(*leader, traits);
+  if (fields.has("notable")) traits.notable = read_regex(fields, "notable", fields.text("notable"));
+  read_choice(fields, "protocol", {"redis", "postgres", "mysql"}, 0);
+  traits.protocol = fields.text("protocol");
+  traits.is_unprivileged = fields.flag("unprivileged", false);
+  ServerGroup& group = traits.group;
+  group.failover = fields.duration("failover", 10ms).value_or(group.failover);
+  if (group.failover > 10min) refuse(fields.place("failover"), "failover is at most 10 minutes");
+  group.keeps_grants = fields.flag("keeps_grants", true);
+  group.is_auxiliary = fields.flag("auxiliary", false);
+  group.process = fields.text("process");
+}
+
+const std::vector<ClusterKind>& cluster_kinds() {
+  static const std::vector<ClusterKind> kinds = [] {
+    std::vector<ClusterKind> all;
+    for (const auto& file : cluster_files::files) all.push_back(parse_cluster_kind(file.text));
+    return all;
+  }();
+  return kinds;
+}
+
+std::optional<ClusterChoice> parse_cluster_choice(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  const auto kind = std::ranges::find(cluster_kinds(), text.substr(0, colon), &ClusterKind::name);
+  if (kind == cluster_kinds().end() || find_service_kind(text) != nullptr) return std::nullopt;
+  return ClusterChoice{&*kind,
+                       std::string(colon == std::string_view::npos ? "" : text.substr(colon + 1))};
+}
+
+std::optional<ReplicatedCommand> parse_replicated_command(std::string_view text) {
+  const std::size_t digits = text.find_first_not_of("0123456789");
+  if (digits == 0 || digits == std::string_view::npos || text.substr(digits, 2) != "x ") {
+    return std::nullopt;
+  }
+  return ReplicatedCommand{std::string(text.substr(0, digits)),
+                           std::string(stripped(text.substr(digits + 2)))};
+}
+
+}  // namespace lockstep::deployment
