@@ -88,6 +88,7 @@ class Member::Core {
   Term asked_in_ = 0;  // the last term whose leader was asked everything again
   std::optional<SteadyTime> armed_;
   State told_;
+  Term leading_term_ = 0;  // as last recorded; 0 if it does not lead
   Signal changed_;
 };
 

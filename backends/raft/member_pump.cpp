@@ -114,10 +114,13 @@ void Member::Core::answer_reads() {
 }
 
 void Member::Core::tell_changes() {
+  // A member leads from its election on, even if it never commits anything.
+  const Term leading = believes_to_lead() ? consensus_->term() : 0;
+  if (std::exchange(leading_term_, leading) != leading) {
+    env_.note(Leadership{consensus_->term(), leading != 0});
+  }
   const State now{consensus_->leader().node, leads(), consensus_->term(), applied_};
   if (now == told_) return;
-  const bool elected = now.leads && now.term != told_.term;
-  if (now.leads != told_.leads || elected) env_.note(Leadership{now.term, now.leads});
   told_ = now;
   changed_.notify();
 }

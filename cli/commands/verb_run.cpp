@@ -12,6 +12,7 @@
 #include "core/violation.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/export/outcome_json.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -29,7 +30,10 @@ std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome, Exit
   if (!saved.fixed || code != ExitCode::violation || !std::ranges::all_of(prevented, passes)) {
     return "";
   }
-  return fmt::format("the fix works: {} passed", reports::listed(prevented));
+  const bool is_damaged = !reports::worst_harm(reports::violated_by(outcome)).empty();
+  if (!is_damaged) return fmt::format("the fix works: {} passed", reports::listed(prevented));
+  return fmt::format("the fix only makes {} pass; the damage has another cause",
+                     reports::listed(prevented));
 }
 
 /// A sweep of the same scenario over many seeds.

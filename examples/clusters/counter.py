@@ -21,7 +21,7 @@ def increment(seconds: float, token: int = 0) -> None:
     """Reads the counter, works for `seconds`, and writes it. The caller holds the lock."""
     url = os.environ["LOCKSTEP_RESOURCE"] + "/counter"
     headers = {"Fencing-Token": str(token)} if token else {}
-    report("holds", token=token)
+    report("holds", **({"token": token} if token else {}))
     try:
         with urllib.request.urlopen(urllib.request.Request(url, headers=headers)) as reply:
             count = int(reply.read())

@@ -1,10 +1,14 @@
 #!/usr/bin/python3
-"""Uses etcd's lock service as Jepsen did: with a lease of 2 s, which a thread keeps alive."""
+"""Uses etcd's lock service as Jepsen did: with a lease of 2 s, which a thread keeps alive.
+
+With the argument --fenced, it reads its lock's key, and sends its revision as a fencing token.
+"""
 
 import base64
 import http.client
 import json
 import random
+import sys
 import threading
 import urllib.request
 from typing import Any
@@ -34,8 +38,9 @@ def turn() -> None:
     threading.Thread(target=keep_alive, args=(lease, finished)).start()
     try:
         key = call("lock/lock", 20, name=base64.b64encode(b"job").decode(), lease=lease)["key"]
-        # The revision at which the lock's key was created is its fencing token.
-        token = int(call("kv/range", 5, key=key)["kvs"][0]["create_revision"])
+        token = 0
+        if "--fenced" in sys.argv:  # If the key is already gone, this raises KeyError.
+            token = int(call("kv/range", 5, key=key)["kvs"][0]["create_revision"])
         increment(random.uniform(0.5, 2), token)
         call("lock/unlock", 5, key=key)
     finally:

@@ -1,10 +1,14 @@
 #include "programs/kernel/cycle_counter.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <mutex>
 #include <string>
 #include <string_view>
 
@@ -17,14 +21,22 @@ namespace {
 
 using namespace std::string_view_literals;
 
-void patch(const Descriptor& memory, std::uint64_t from, std::uint64_t to) {
-  std::string text(to - from, '\0');
-  const ssize_t got = ::pread(memory.number(), text.data(), text.size(), static_cast<off_t>(from));
-  if (got != std::ssize(text)) return;
-  for (const arch::CodePatch& change : arch::go_cycle_counter_patches(text)) {
-    (void)!::pwrite(memory.number(), change.bytes.data(), change.bytes.size(),
-                    static_cast<off_t>(from + change.offset));
-  }
+/// Searching tens of megabytes at each start of a server is slow, so the results are kept.
+std::vector<arch::CodePatch> patches_for(int pid, const Descriptor& memory, const Mapping& code) {
+  static std::mutex mutex;
+  static std::map<std::string, std::vector<arch::CodePatch>> known;
+  struct stat file{};
+  const bool has_file = ::stat(fmt::format("/proc/{}/root{}", pid, code.path).c_str(), &file) == 0;
+  const std::string key =
+      fmt::format("{} {} {}.{} {} {}", code.path, file.st_size, file.st_ctim.tv_sec,
+                  file.st_ctim.tv_nsec, code.offset, code.end - code.begin);
+  const std::lock_guard lock(mutex);
+  if (const auto found = known.find(key); has_file && found != known.end()) return found->second;
+  std::string text(code.end - code.begin, '\0');
+  const ssize_t got =
+      ::pread(memory.number(), text.data(), text.size(), static_cast<off_t>(code.begin));
+  if (got != std::ssize(text)) return {};
+  return known[key] = arch::go_cycle_counter_patches(text);
 }
 
 }  // namespace
@@ -46,7 +58,11 @@ void hide_cycle_counter(int pid) {
   if (!is_mariadb && !is_go_executable(process + "/exe")) return;
   const Descriptor memory(::open((process + "/mem").c_str(), O_RDWR | O_CLOEXEC));
   for (const Mapping& code : memory_map(pid)) {
-    if (code.permissions == "r-xp" && code.is_file()) patch(memory, code.begin, code.end);
+    if (code.permissions != "r-xp" || !code.is_file()) continue;
+    for (const arch::CodePatch& change : patches_for(pid, memory, code)) {
+      (void)!::pwrite(memory.number(), change.bytes.data(), change.bytes.size(),
+                      static_cast<off_t>(code.begin + change.offset));
+    }
   }
 }
 

@@ -16,6 +16,7 @@
 #include <fstream>
 #include <string>
 
+#include "programs/kernel/cycle_counter.hpp"
 #include "programs/kernel/memory_map.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/time_page.hpp"
@@ -176,6 +177,8 @@ bool can_be_forked(int pid) {
   constexpr int standard = 3;
   if (count_entries(process + "/task") != 1 || count_entries(process + "/fd") != standard)
     return false;
+  // Go starts its threads at once, so a copy would save nothing, and its heap is large.
+  if (is_go_executable(process + "/exe")) return false;
   std::ifstream maps(process + "/smaps");
   bool is_clocks = false;
   for (std::string line; std::getline(maps, line);) {

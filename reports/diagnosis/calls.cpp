@@ -97,7 +97,8 @@ void append_calls(std::vector<Call>& calls, const Call& call) {
 
 /// Shortens scripts, hashes and tokens, so that the options after them stay visible.
 std::string compact_request(const Call& call, std::size_t room) {
-  if (call.server.empty() || columns(call.request) <= room) return shortened(call.request, room);
+  const bool has_words = !call.server.empty() && !call.request.starts_with('{');
+  if (!has_words || columns(call.request) <= room) return shortened(call.request, room);
   std::string text = call.verb();
   for (std::size_t i = 1; i < call.words.size(); ++i) {
     text += " " + shortened(call.words[i], i == 1 && !call.is_script() ? 20 : 8);

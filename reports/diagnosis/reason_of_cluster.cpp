@@ -80,6 +80,20 @@ Reason failover_reason(const Record& record, const LeaderChange& change, const s
   return reason;
 }
 
+/// A former leader may act when it resumes, long after the election. So the changes that matter
+/// begin with the last fault before the overlap, or with an earlier one that the first hold met.
+WorldTime episode_begin(const Record& record, const Belief& first, const Belief& second) {
+  WorldTime begin = first.from;
+  bool is_last = true;
+  for (auto fault = record.faults.rbegin(); fault != record.faults.rend(); ++fault) {
+    if (fault->from > second.from) continue;
+    const bool at_server = record.cluster.group_of(fault->targets.front()) != nullptr;
+    if (at_server && (is_last || fault->to >= first.from)) begin = std::min(begin, fault->from);
+    is_last = false;
+  }
+  return begin;
+}
+
 /// When the grant began that was still valid at the service's second grant.
 WorldTime first_grant_time(const Verdict& verdict) {
   return verdict.witness.empty() ? WorldTime{} : verdict.witness.front().at;
@@ -115,13 +129,7 @@ std::optional<Reason> cluster_reason(const Outcome& outcome, const Failure& fail
   if (failure.incident) {
     const Belief& first = *failure.incident->first;
     const Belief& second = *failure.incident->second;
-    // A former leader may act long after the election, when it resumes.
-    WorldTime since = first.from;
-    for (const FaultSpan& fault : record.faults) {
-      const bool at_server = record.cluster.group_of(fault.targets.front()) != nullptr;
-      if (at_server && fault.to >= first.from) since = std::min(since, fault.from);
-    }
-    const std::optional<LeaderChange> change = leader_change(record, since, second.from);
+    const auto change = leader_change(record, episode_begin(record, first, second), second.from);
     const bool holder_was_hit = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
       return fault.targets.front() == client_name(record, first.process) &&
              fault.from <= second.from && fault.to >= first.from;

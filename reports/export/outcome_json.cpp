@@ -268,6 +268,26 @@ void write_faults(JsonWriter& json, const Record& record) {
   json.end();
 }
 
+void write_cluster(JsonWriter& json, const Record& record) {
+  if (record.cluster.groups.empty()) return;
+  json.key("cluster").object();
+  write_time(json, "ready_at_ns", record.cluster.ready_at);
+  json.key("leaders").array();
+  for (const LedSpan& span : record.leaders) {
+    json.object().field("server", span.server).field("term", span.term);
+    write_time(json, "from_ns", span.from);
+    write_time(json, "to_ns", span.to);
+    json.end();
+  }
+  json.end().key("lines").array();
+  for (const ServerLine& line : record.cluster.lines) {
+    json.object().field("server", line.server).field("text", line.text);
+    write_time(json, "at_ns", line.at);
+    json.end();
+  }
+  json.end().end();
+}
+
 void write_record(JsonWriter& json, const Record& record) {
   json.key("record").object();
   json.field("processes", record.processes);
@@ -277,6 +297,7 @@ void write_record(JsonWriter& json, const Record& record) {
   write_service(json, record);
   write_resource(json, record);
   write_faults(json, record);
+  write_cluster(json, record);
   json.end();
 }
 

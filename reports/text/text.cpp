@@ -7,6 +7,7 @@
 
 #include "core/resource_alias.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
+#include "reports/diagnosis/property_words.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/text/ansi_style.hpp"
@@ -127,11 +128,19 @@ class RunText {
       case Answer::error: return "the run stopped because of an error in the code";
       case Answer::unknown: return why_unknown();
       case Answer::fail: return violation;
-      case Answer::warn: return violation + std::string(warning_reason(notes_.required));
+      case Answer::warn: return warning_result();
       case Answer::pass: break;
     }
     return by_request() ? listed(notes_.required) + " passed in this run"
                         : "no violations found in this run";
+  }
+
+  /// The reason for the warning must follow the violation, and not the news that the data is intact.
+  std::string warning_result() const {
+    const std::string why(warning_reason(notes_.required));
+    if (!diagnosis_) return why;
+    if (diagnosis_->severity == Severity::harm) return diagnosis_->result + why;
+    return violation_text(diagnosis_->property, Tense::past) + why + intact_data_text(rows_);
   }
 
   std::string why_unknown() const {
