@@ -13,6 +13,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
+#include "programs/deployment/read_cluster.hpp"
 #include "reports/report.hpp"
 #include "workloads/workload.hpp"
 
@@ -113,7 +114,8 @@ std::vector<Shelf> shelves() {
           {"properties", properties_with_needs()},
           {"models", plain(all_models())},
           {"strategies", listed_strategies()},
-          {"reports", plain(all_reports())}};
+          {"reports", plain(all_reports())},
+          {"clusters", plain(deployment::cluster_kinds())}};
 }
 
 void tell_details(const Listed& entry, std::size_t indent, Terminal& terminal) {

@@ -1,8 +1,14 @@
 #include "cli/libraries/trial.hpp"
 
-#include <algorithm>
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <filesystem>
+
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "programs/workers/worker_lock.hpp"
 
 namespace lockstep {
@@ -14,6 +20,7 @@ using workers::Lifetime;
 
 constexpr Duration library_lease = 10s;  // used by all programs in data/libraries/
 constexpr int short_work = 2;            // seconds
+constexpr int failover_work = 8;         // longer than a failover, and shorter than the lease
 
 /// Seconds of work that outlast the lease: 12 to 14 for the three default seeds. The length varies,
 /// because a client that is notified of a lost lock may still finish its work first.
@@ -86,6 +93,54 @@ void add_client_crash(Scenario& scenario, Random& random) {
   scenario.faults.push_back(fault_during_hold("crash", {"self"}, 1s, random));
 }
 
+/// The leader fails during the first hold. A leader that replicates asynchronously has lost its
+/// followers before. Of independent servers, one is replaced by a server that knows nothing.
+void add_failover(Scenario& scenario, Random& random) {
+  const std::vector<ServerGroup> groups = server_groups_of(scenario);
+  if (groups.empty()) return;  // The run will say what is wrong with the deployment.
+  const ServerGroup& group = groups.front();
+  const std::string leader = group.name + ":leader";
+  Fault failure = group.has_leader_pattern
+                      ? fault_during_hold("power-loss", {leader}, library_lease, random)
+                      : fault_during_hold("state-loss", {group.nodes.front()}, 500ms, random);
+  failure.when.occurrence = 1;
+  if (!group.keeps_grants) {
+    scenario.faults.push_back({.kind = "partition",
+                               .targets = {leader, group.name + ":all"},
+                               .when = {.step = std::string(ready_step)},
+                               .lasts = library_lease,
+                               .detail = "pair"});
+  }
+  scenario.faults.push_back(std::move(failure));
+}
+
+std::string toml_string(const std::string& text) {
+  JsonWriter quoted;  // A JSON string is a TOML string.
+  quoted.value(text);
+  return quoted.text();
+}
+
+/// Several servers need a deployment. Its clients run where the command was typed.
+Scenario deployment_for(const workers::Library& library, const std::string& command) {
+  const std::string script = std::filesystem::absolute(library.service);
+  const std::string services =
+      library.servers == 1
+          ? library.cluster
+          : fmt::format("[services.{}]\nreplicas = {}\ncommand = {}\n",
+                        std::filesystem::path(script).stem().string(), library.servers,
+                        toml_string(shell_word(script)));
+  Scenario scenario;
+  scenario.lock = scenario.workload = deployment::deployment_lock;
+  scenario.lock_settings.put("name", command);
+  scenario.lock_settings.put(
+      "definition",
+      fmt::format("{}\n[nodes.client]\ncommand = {}\ndirectory = {}\n", services,
+                  toml_string(command), toml_string(std::filesystem::current_path())));
+  scenario.lock_settings.put("directory",
+                             std::filesystem::absolute(library.file).parent_path().string());
+  return scenario;
+}
+
 Remedy library_bug_remedy(Lifetime) {
   return {ResponsibleParty::library, "other libraries exclude here"};
 }
@@ -118,6 +173,11 @@ Remedy partition_remedy(Lifetime lifetime) {
           "its clock could tell it when the lock ends: it has to say so before that"};
 }
 
+Remedy failover_remedy(Lifetime) {
+  return {ResponsibleParty::service,
+          "the lock can be lost in a failover: make the resource check fencing tokens"};
+}
+
 Remedy crash_remedy(Lifetime lifetime) {
   if (lifetime != Lifetime::nothing) return library_bug_remedy(lifetime);
   return {ResponsibleParty::library,
@@ -142,8 +202,15 @@ const std::vector<LibraryTrial>& library_trials() {
        partition_remedy},
       {"network", "messages are lost or late", true, false, add_loss_and_delay, library_bug_remedy},
       {"crash", "the holder is killed, and starts again", false, false, add_client_crash,
-       crash_remedy}};
+       crash_remedy},
+      {"failover", "a server fails, and another takes over", true, false, add_failover,
+       failover_remedy, true}};
   return trials;
+}
+
+bool LibraryTrial::applies_to(const workers::Library& library) const {
+  if (needs_cluster) return library.servers > 1 || !library.cluster.empty();
+  return !needs_service || library.service != "none";
 }
 
 const LibraryTrial* find_library_trial(std::string_view code) {
@@ -157,13 +224,18 @@ Scenario trial_scenario(const workers::Library& library, const LibraryTrial& tri
   // If the library does not renew its lease, only the "work" trial uses long work.
   const bool renewed = library.lifetime != Lifetime::lease;
   const bool is_long = trial.outlasts_lease && (renewed || !trial.needs_service);
+  const int work = trial.needs_cluster ? failover_work : is_long ? long_work(seed) : short_work;
   Scenario scenario;
-  scenario.lock = scenario.workload = worker_lock;
-  scenario.lock_settings.put("command", library.command(is_long ? long_work(seed) : short_work));
-  scenario.lock_settings.put("service", library.service);
+  if (trial.needs_cluster || library.servers > 1) {
+    scenario = deployment_for(library, library.command(work));
+  } else {
+    scenario.lock = scenario.workload = worker_lock;
+    scenario.lock_settings.put("command", library.command(work));
+    scenario.lock_settings.put("service", library.service);
+  }
   scenario.lock_settings.put("lease", library_lease);
   scenario.clients = 2;
-  scenario.duration = 50s;
+  scenario.duration = trial.needs_cluster ? 20s : 50s;
   scenario.seed = seed;
   fill_defaults(scenario);
   Random random(seed, "library");

@@ -26,6 +26,9 @@ struct LibraryTrial {
   bool outlasts_lease = false;  // uses long work if the library renews its lease
   void (*add_faults)(Scenario& scenario, Random& random) = nullptr;
   Remedy (*remedy)(workers::Lifetime lifetime) = nullptr;
+  bool needs_cluster = false;
+
+  bool applies_to(const workers::Library& library) const;
 };
 const std::vector<LibraryTrial>& library_trials();
 /// Returns null for an unknown code.

@@ -234,9 +234,8 @@ void measure_table(LibraryTable& table, const Job& job, Terminal& terminal, bool
     LibraryRow& row = table.rows[i / columns];
     const Library& library = *job.libraries[i / columns];
     const LibraryTrial& trial = *job.trials[i % columns];
-    const bool applies = !trial.needs_service || library.service != "none";
     LibraryCell cell;
-    if (row.missing.empty() && applies && !job.is_over()) {
+    if (row.missing.empty() && trial.applies_to(library) && !job.is_over()) {
       cell = measure_cell(library, trial, job.request, job.interrupted);
     }
     const std::lock_guard guard(mutex);
@@ -263,7 +262,8 @@ Checked<void> write_table_files(LibraryTable& table, const Job& job) {
 /// Whether the request is for a single run instead of a table.
 bool is_one_run(const Job& job) {
   return job.request.runs == 1 && job.request.output.empty() && job.libraries.size() == 1 &&
-         job.trials.size() == 1 && installed(*job.libraries.front()).missing.empty();
+         job.trials.size() == 1 && job.trials.front()->applies_to(*job.libraries.front()) &&
+         installed(*job.libraries.front()).missing.empty();
 }
 
 /// Each node needs a private disk. Otherwise a server would find the files of the previous run, and

@@ -1,13 +1,15 @@
 // Library: @sesamecare-oss/redlock
 // Install: npm @sesamecare-oss/redlock@1.4.0 ioredis@5.11.1
 // Service: redis
+// Servers: 5
 // Source:  https://github.com/sesamecare/redlock
 // Claims:  renewed lease
 import { Redlock } from "@sesamecare-oss/redlock";
 import Redis from "ioredis";
-import { change, repeat } from "./worker.mjs";
+import { change, redisUrls, repeat } from "./worker.mjs";
 
-const redlock = new Redlock([new Redis("redis://redis")], { retryCount: -1 });
+const servers = redisUrls.map((url) => new Redis(url));
+const redlock = new Redlock(servers, { retryCount: -1 });
 
 await repeat(() =>
   redlock.using(["job"], 10000, (signal) =>

@@ -14,6 +14,11 @@ export function lost(error) {
   console.log('{"lost": "job"}', String(error));
 }
 
+/** The URLs of the independent servers, for a library whose file has a `Servers` line. */
+export const redisUrls = (process.env.LOCKSTEP_SERVERS ?? "redis")
+  .split(",")
+  .map((host) => `redis://${host}`);
+
 /**
  * Not by fetch, which takes half a second of processor time to start.
  * @param {string} method

@@ -12,7 +12,8 @@ namespace {
 
 // The work for one second of the budget. Two cores need about half of that second for it.
 constexpr std::uint64_t program_runs_per_second = 3;
-constexpr std::uint64_t cluster_events_per_second = 20'000;
+constexpr std::uint64_t cluster_events_per_second = 15'000;
+constexpr std::uint64_t seconds_per_cluster_run = 6;
 constexpr std::uint64_t model_runs_per_second = 150;
 constexpr std::uint64_t model_events_per_second = 300'000;
 
@@ -29,7 +30,10 @@ bool work_is_done(const Findings& findings, std::uint64_t rounds, const LockType
   if (rounds < (is_program ? required_program_rounds : required_model_rounds)) return false;
   if (options.runs) return findings.runs >= *options.runs;
   const auto seconds = static_cast<std::uint64_t>(options.budget / 1s);
-  if (type.is_cluster && findings.events >= seconds * cluster_events_per_second) return true;
+  if (type.is_cluster) {
+    return findings.runs >= seconds / seconds_per_cluster_run ||
+           findings.events >= seconds * cluster_events_per_second;
+  }
   if (is_program) return findings.runs >= seconds * program_runs_per_second;
   return findings.runs >= seconds * model_runs_per_second ||
          findings.events >= seconds * model_events_per_second;

@@ -91,6 +91,7 @@ bool add_service(Library& library, const std::string& name) {
   const fs::path script = fs::path(library.file).parent_path() / "services" / (name + ".sh");
   const std::optional<std::string> install = header_field(read_text_file(script), "Install");
   library.service = script.string();
+  library.cluster = read_text_file(fs::path(script).replace_extension(".toml"));
   return install && add_packages(library, *install);
 }
 
@@ -194,6 +195,9 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
     return invalid("\"Claims:\" is one of: " + all);
   }
   library.lifetime = claimed->lifetime;
+  const std::string servers = header_field(text, "Servers").value_or("1");
+  if (servers.size() != 1 || servers < "1" || servers > "9") return invalid("\"Servers:\" is 1 to 9");
+  library.servers = servers.front() - '0';
   library.jars = words_of_line(header_field(text, "Jars").value_or(""));
   library.known = words_of_line(header_field(text, "Known").value_or(""));
   return library;

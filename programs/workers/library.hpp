@@ -34,6 +34,9 @@ struct Library {
   std::vector<std::string> debian;  // packages, including those of the service
   std::vector<std::string> conda;   // conda-forge packages, for programs that Debian lacks
   std::vector<std::string> jars;    // files in Debian's /usr/share/java
+  std::int64_t servers = 1;         // independent ones; Redlock needs several
+  /// The [services] of a lockstep.toml with a replicated form of its service; empty if none exists.
+  std::string cluster{};
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside

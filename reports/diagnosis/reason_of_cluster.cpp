@@ -7,6 +7,7 @@
 #include <span>
 
 #include "reports/diagnosis/remedy.hpp"
+#include "reports/diagnosis/severity.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -80,6 +81,25 @@ Reason failover_reason(const Record& record, const LeaderChange& change, const s
   return reason;
 }
 
+/// Returns nothing if the servers are known to have had a leader at the end.
+std::optional<Reason> leaderless_reason(const Record& record) {
+  for (const ServerGroup& group : record.cluster.groups) {
+    WorldTime last{};
+    for (const LedSpan& span : record.leaders) {
+      if (record.cluster.group_of(span.server) == &group) last = std::max(last, span.to);
+    }
+    const bool never_led = last == WorldTime{};
+    if (group.is_auxiliary || last == never || (never_led && !record.beliefs.empty())) continue;
+    return Reason{.clause = never_led ? "no client ever got the lock, and no server said that it leads"
+                                      : fmt::format("{} had no leader after {} s", group.name,
+                                                    to_text(last)),
+                  .title = "No leader",
+                  .fix = "Make sure that the servers elect a leader, even after a split vote: wait "
+                         "a random time before each new attempt."};
+  }
+  return std::nullopt;
+}
+
 /// A former leader may act when it resumes, long after the election. So the changes that matter
 /// begin with the last fault before the overlap, or with an earlier one that the first hold met.
 WorldTime episode_begin(const Record& record, const Belief& first, const Belief& second) {
@@ -126,6 +146,7 @@ std::optional<Reason> cluster_reason(const Outcome& outcome, const Failure& fail
   if (failure.verdict == nullptr) return std::nullopt;
   if (failure.property == "single-leader") return two_leaders_reason(record, *failure.verdict);
   if (record.cluster.groups.empty()) return std::nullopt;
+  if (blocks_progress(failure.property)) return leaderless_reason(record);
   if (failure.incident) {
     const Belief& first = *failure.incident->first;
     const Belief& second = *failure.incident->second;

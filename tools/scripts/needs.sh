@@ -45,6 +45,10 @@ gunicorn             | tests   | its web server
 patch                | tests   | applies its fix
 openssl              | tests   | makes a certificate for a service with TLS
 etcd-server          | real    | the real etcd that the simulated one is compared with
+patroni              | real    | a cluster that can be named
+python3-etcd         | real    | its etcd client
+nats-server          | real    | another cluster that can be named
+python3-kazoo        | real    | the example worker for ZooKeeper
 libcurl4-openssl-dev | tests   | talks to the real etcd's gateway
 zookeeper            | real    | the real ZooKeeper that the simulated one is compared with
 default-jre-headless | real    | runs ZooKeeper

@@ -62,6 +62,7 @@ class RedisPyModel : public testing::Test {
 TEST_F(RedisPyModel, EachTrialHasTheSameResultAsWithTheRealLibrary) {
   LOCKSTEP_NEEDS_A_DISK();
   for (const LibraryTrial& trial : library_trials()) {
+    if (trial.needs_cluster) continue;  // This model has no replicas.
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
       Scenario model = model_scenario(trial.code == "work" ? 15s : 2s);
       model.seed = seed;
