@@ -400,8 +400,8 @@ class Grammar {
   void add_new() {
     CLI::App& sub = add("new", "write a small project with a lock of your own", new_);
     sub.add_option("WHAT", new_.what,
-                   "app (drafts lockstep.toml), example, server, lock, program, workload, fault or "
- "model")
+                   "app (drafts lockstep.toml), example, server, workers, lock, program, "
+ "workload, fault or model")
         ->required();
     sub.add_option("NAME", new_.name, "its name, such as my-lock; for app, its directory");
     sub.add_option("--on", new_.on,

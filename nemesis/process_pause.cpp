@@ -29,7 +29,8 @@ std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets)
     return node->hooks() == nullptr || !node->hooks()->has_process(fault.detail);
   });
   const std::string process = fault.detail.empty() ? "first process" : "process " + fault.detail;
-  if (affected.empty()) return "nothing was paused, because " + names_of(targets) + " ran no " + process;
+  if (affected.empty())
+    return "nothing was paused, because " + names_of(targets) + " ran no " + process;
   return "the " + process + " of " + names_of(affected) + " was paused" + for_how_long(fault);
 }
 

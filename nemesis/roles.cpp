@@ -40,7 +40,8 @@ std::vector<sim::Node*> nodes_in_role(sim::World& world, const std::vector<LedSp
   if (leader == nullptr && target.needs_leader()) return {};
   std::vector<sim::Node*> nodes;
   for (const auto& node : world.nodes()) {
-    if (node.get() != leader && is_in_group(node->name(), target.group)) nodes.push_back(node.get());
+    if (node.get() != leader && is_in_group(node->name(), target.group))
+      nodes.push_back(node.get());
   }
   shuffle(nodes, world.random("roles").fork(leaders.size()));
   if (target.role == Role::follower) {

@@ -7,7 +7,8 @@ namespace {
 
 Fault draw(Random& random, const Cluster& cluster, Duration within) {
   Fault fault = draw_node_fault("slow-disk", random, cluster.servers, within);
-  const Duration extra = random.scale_between(Duration(10ms), std::max<Duration>(cluster.lease, 1s));
+  const Duration extra =
+      random.scale_between(Duration(10ms), std::max<Duration>(cluster.lease, 1s));
   fault.amount = Duration(std::chrono::floor<std::chrono::milliseconds>(extra)).count();
   fault.lasts = random.between(cluster.lease / 4, cluster.lease * 2);
   return fault;

@@ -79,6 +79,16 @@ lockstep_test(workers IN programs/workers DEPENDS lockstep::workers lockstep::ha
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli)
 lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
   programs/deployment/services.sh $<TARGET_FILE:lockstep>)
+foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_worker
+    nats=nats_worker patroni=patroni_writer redis-sentinel=sentinel_worker
+    redis-cluster=redis_cluster_worker)
+  string(REPLACE "=" ";" words ${cluster}.py)
+  string(REGEX REPLACE "[:=].*" "" name ${cluster})
+  lockstep_script_test(Clusters.GivesOneDigest/${name} real 900 programs/deployment/clusters.sh
+    $<TARGET_FILE:lockstep> ${words})
+endforeach()
+lockstep_script_test(Clusters.ACampaignMergesAndItsFailureReplays real 900
+  programs/deployment/cluster_campaign.sh $<TARGET_FILE:lockstep>)
 lockstep_test(cli EXCEPT libraries DEPENDS lockstep::cli)
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::formats)  # It replays the fuzzers' corpus.

@@ -84,8 +84,9 @@ Verdict judge(const Case& judged) {
     if (claim == LeaderClaim::none) continue;
     ++elections;
     for (auto old = record.leaders.begin(); old != next; ++old) {
-      const bool is_rival = old->server != next->server && record.cluster.group_of(old->server) ==
-                                                               record.cluster.group_of(next->server);
+      const bool is_rival =
+          old->server != next->server &&
+          record.cluster.group_of(old->server) == record.cluster.group_of(next->server);
       if (!is_rival) continue;
       if (std::optional<Verdict> found = conflict(record, claim, *old, *next)) return *found;
     }
@@ -100,13 +101,14 @@ Verdict judge(const Case& judged) {
 }  // namespace
 
 Property properties::single_leader() {
-  return {.name = "single-leader",
-          .code = "C1",
-          .summary = "the servers have one leader in each term, or one at a time if they promise it",
-          .question = Question::service,
-          .needs = "a cluster of real servers, or a lock on the generic Raft service",
-          .applies = applies,
-          .judge = judge};
+  return {
+      .name = "single-leader",
+      .code = "C1",
+      .summary = "the servers have one leader in each term, or one at a time if they promise it",
+      .question = Question::service,
+      .needs = "a cluster of real servers, or a lock on the generic Raft service",
+      .applies = applies,
+      .judge = judge};
 }
 
 }  // namespace lockstep

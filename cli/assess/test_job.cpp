@@ -61,8 +61,8 @@ Checked<TestJob> test_job_of(const TestRequest& request) {
   } else if (find_backend(request.scenario.lock) == nullptr) {
     keep_setup_of_scenario(*options);
   }
-  return TestJob{request, std::move(*options), bounds, *budget, 
- test_command(request, request.budget ? *budget : default_budget)};
+  return TestJob{request, std::move(*options), bounds, *budget,
+                 test_command(request, request.budget ? *budget : default_budget)};
 }
 
 std::string test_command(const TestRequest& request, Duration budget) {

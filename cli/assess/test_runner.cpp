@@ -74,8 +74,10 @@ class TestRun {
     pool_.for_each(list.size(),
                    [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
     for (std::size_t i = 0; i < list.size(); ++i) {
-      const auto found = std::ranges::find(findings.list, list[i].symptom, &assess::Finding::symptom);
-      report.findings[i].found_after = found_after_.at(static_cast<std::size_t>(found - findings.list.begin()));
+      const auto found =
+          std::ranges::find(findings.list, list[i].symptom, &assess::Finding::symptom);
+      report.findings[i].found_after =
+          found_after_.at(static_cast<std::size_t>(found - findings.list.begin()));
     }
     if (findings.has_bug()) put_worst_first(finished);
     report.first_bug = first_bug_;

@@ -123,12 +123,11 @@ std::string toml_string(const std::string& text) {
 /// Several servers need a deployment. Its clients run where the command was typed.
 Scenario deployment_for(const workers::Library& library, const std::string& command) {
   const std::string script = std::filesystem::absolute(library.service);
-  const std::string services =
-      library.servers == 1
-          ? library.cluster
-          : fmt::format("[services.{}]\nreplicas = {}\ncommand = {}\n",
-                        std::filesystem::path(script).stem().string(), library.servers,
-                        toml_string(shell_word(script)));
+  const std::string services = library.servers == 1
+                                   ? library.cluster
+                                   : fmt::format("[services.{}]\nreplicas = {}\ncommand = {}\n",
+                                                 std::filesystem::path(script).stem().string(),
+                                                 library.servers, toml_string(shell_word(script)));
   Scenario scenario;
   scenario.lock = scenario.workload = deployment::deployment_lock;
   scenario.lock_settings.put("name", command);

@@ -196,10 +196,11 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
   }
   if (what != "lock") {
     const std::string near =
-        did_you_mean(what, {"app", "example", "server", "lock", "program", "workload", "fault", "model"});
+        did_you_mean(what, {"app", "example", "server", "workers", "lock", "program", "workload", "fault", "model"});
     return wrong_usage(
         fmt::format("there is no new \"{}\"", what), {},
-        near.empty() ? "it is one of app, example, server, lock, program, workload, fault, model" : near);
+        near.empty() ? "it is one of app, example, server, workers, lock, "
+ "program, workload, fault, model" : near);
   }
   const Ground* ground = find_ground(on);
   if (ground == nullptr) {

@@ -15,6 +15,7 @@
 #include "formats/text/shell_word.hpp"
 #include "reports/wording/plain.hpp"
 #include "server_files.hpp"
+#include "worker_files.hpp"
 
 namespace lockstep {
 namespace {
@@ -54,6 +55,16 @@ Checked<void> write_project(const std::string& folder, const std::vector<OutputF
   return {};
 }
 
+/// Their first line names Debian's Python, which has the client libraries.
+void make_scripts_executable(const std::string& folder, const std::vector<OutputFile>& files) {
+  for (const OutputFile& file : files) {
+    if (!file.content.starts_with("#!")) continue;
+    std::error_code ignored;  // Lockstep runs a script without the permission, too.
+    fs::permissions(fs::path(folder) / file.name, fs::perms::owner_exec, fs::perm_options::add,
+                    ignored);
+  }
+}
+
 void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
   terminal.out << fmt::format("{}: {}, and what must hold of it\n", reports::printable(folder),
                               file);
@@ -80,6 +91,14 @@ void tell(const NewRequest& request, const std::string& folder,
         shell_path(folder));
     return;
   }
+  if (request.what == "workers") {
+    terminal.out << fmt::format("{}: an example worker for each cluster\n",
+                                reports::printable(folder));
+    if (terminal.quiet) return;
+    terminal.out << fmt::format("\n  cd {}\n  lockstep test ./etcd_worker.py --service etcd:3\n",
+                                shell_path(folder));
+    return;
+  }
   if (request.what == "program") return tell_of_program(folder, files.front().name, terminal);
   terminal.out << fmt::format("{}: {}, and a test\n", reports::printable(folder),
                               files.front().name);
@@ -102,11 +121,13 @@ void tell(const NewRequest& request, const std::string& folder,
 Checked<std::vector<OutputFile>> files_for(const NewRequest& request) {
   std::vector<OutputFile> files;
   const auto copy = [&files](const auto& embedded) {
-    for (const auto& [name, text] : embedded) files.push_back({std::string(name), std::string(text)});
+    for (const auto& [name, text] : embedded)
+      files.push_back({std::string(name), std::string(text)});
     return files;
   };
   if (request.what == "example") return copy(example::files);
   if (request.what == "server") return copy(example_server::files);
+  if (request.what == "workers") return copy(example_workers::files);
   return new_project(request.what, request.name, request.on);
 }
 
@@ -163,6 +184,8 @@ Checked<ExitCode> write_new(const NewRequest& request, VerbContext context) {
   if (const Checked<void> written = write_project(folder, *files); !written) {
     return complain(written.error());
   }
+  if (request.what == "server" || request.what == "workers")
+    make_scripts_executable(folder, *files);
   if (!context.json) {
     tell(request, folder, *files, context.terminal);
     return ExitCode::met;

@@ -19,13 +19,17 @@ struct BugName {
 };
 
 /// If a run violates several of these, the first one names the bug.
-constexpr BugName bug_names[] = {
-    {"release-rights", "foreign-release"},       {"belief-exclusion", "two-holders"},
-    {"service-exclusion", "two-holders"},        {"linearizable", "two-holders"},
-    {"permits-conserved", "wrong-permit-count"}, {"token-order", "token-order"},
-    {"leader-per-term", "token-order"},          {"deadlock-freedom", "deadlock"},
-    {"no-starved-writer", "starvation"},         {"bounded-wait", "starvation"},
- {"single-leader", "split-brain"}};
+constexpr BugName bug_names[] = {{"release-rights", "foreign-release"},
+                                 {"belief-exclusion", "two-holders"},
+                                 {"service-exclusion", "two-holders"},
+                                 {"linearizable", "two-holders"},
+                                 {"permits-conserved", "wrong-permit-count"},
+                                 {"token-order", "token-order"},
+                                 {"leader-per-term", "token-order"},
+                                 {"deadlock-freedom", "deadlock"},
+                                 {"no-starved-writer", "starvation"},
+                                 {"bounded-wait", "starvation"},
+                                 {"single-leader", "split-brain"}};
 
 std::size_t damage_rank(std::string_view property) {
   return static_cast<std::size_t>(std::ranges::find(damage_properties, property) -

@@ -45,7 +45,8 @@ class ClusterPlan final : public Plan {
       if (span.to == never) facts_.leaders.push_back(span.server);
     }
     if (facts_.has_holds) {
-      slow_start_ = std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at - 2s, 0s);
+      slow_start_ =
+          std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at - 2s, 0s);
     }
   }
 
@@ -61,6 +62,9 @@ class ClusterPlan final : public Plan {
     std::vector<std::string> names{"faults between a client's commands", "changes of membership"};
     if (facts_.was_observed && facts_.leaders.empty()) {
       names.emplace_back("faults aimed at the leader (no server said that it leads)");
+    }
+    if (!type_.lease_is_known) {
+      names.push_back("client pauses beyond " + to_text(facts_.lease) + " (see --set lease=)");
     }
     return names;
   }

@@ -40,7 +40,8 @@ const FaultSpan* last_fault_before(const Record& record, WorldTime at) {
 bool promises_grants(const Record& record, const Verdict& verdict) {
   const auto breaks_leases = [&](const FaultSpan& fault) {
     return fault.from <= time_of(record, verdict) &&
-           (fault.kind == "clock-jump" || fault.kind == "clock-drift" || fault.kind == "state-loss");
+           (fault.kind == "clock-jump" || fault.kind == "clock-drift" ||
+            fault.kind == "state-loss");
   };
   return std::ranges::none_of(record.faults, breaks_leases) &&
          std::ranges::all_of(record.cluster.groups, &ServerGroup::keeps_grants);
@@ -48,7 +49,9 @@ bool promises_grants(const Record& record, const Verdict& verdict) {
 
 /// A holder that stops at its own deadline cannot outlast a grant that the service keeps.
 bool is_forbidden_overlap(const Record& record, const Verdict& overlap) {
-  const auto is_too_late = [&](const InferredHold& hold) { return hold.loss == GrantLoss::expired; };
+  const auto is_too_late = [&](const InferredHold& hold) {
+    return hold.loss == GrantLoss::expired;
+  };
   if (last_fault_before(record, time_of(record, overlap)) == nullptr) {
     return std::ranges::none_of(record.application.holds, is_too_late);
   }

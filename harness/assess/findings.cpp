@@ -47,10 +47,12 @@ Scenario ending_at_failure(Scenario scenario, const Outcome& outcome, const Symp
   const std::vector<Fault> faults = std::exchange(scenario.faults, {});
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const auto span = std::ranges::find(record.faults, i, &FaultSpan::fault);
-    if (span != record.faults.end() && span->from <= *verdict->at) scenario.faults.push_back(faults[i]);
+    if (span != record.faults.end() && span->from <= *verdict->at)
+      scenario.faults.push_back(faults[i]);
   }
   const Duration needed = *verdict->at - record.cluster.ready_at + 1s;
-  scenario.duration = std::min<Duration>(scenario.duration, std::chrono::ceil<std::chrono::seconds>(needed));
+  scenario.duration =
+      std::min<Duration>(scenario.duration, std::chrono::ceil<std::chrono::seconds>(needed));
   return scenario;
 }
 
@@ -82,9 +84,8 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
       result.episodes.emplace_back(trial.conditions[i].summary);
     }
   }
-  const auto error = std::ranges::find_if(outcome.program_errors, [](const ProgramError& one) {
-    return !one.server || !one.fatal;
-  });
+  const auto error = std::ranges::find_if(
+      outcome.program_errors, [](const ProgramError& one) { return !one.server || !one.fatal; });
   if (error == outcome.program_errors.end() || error->text.empty()) return result;
   result.program_error = application.is_deployment ? error->node + ": " + error->text : error->text;
   return result;
@@ -99,7 +100,8 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   const std::string summary(trial.conditions.front().summary);
   if (!result.program_error.empty())
     keep_first(excused_error, summary + ": " + result.program_error);
-  for (const std::string& one : trial.episode_faults.empty() ? std::vector{summary} : result.episodes) {
+  for (const std::string& one :
+       trial.episode_faults.empty() ? std::vector{summary} : result.episodes) {
     if (result.is_conclusive && std::ranges::count(tested, one) == 0) tested.push_back(one);
   }
   if (!result.symptom) return;

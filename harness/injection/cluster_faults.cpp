@@ -39,8 +39,9 @@ Faults pause_leader(const EpisodeTarget& target, Random&) {
 
 /// The leader grants a lock that its followers do not learn of, and then it dies.
 Faults fail_over_with_lag(const EpisodeTarget& target, Random&) {
-  Faults faults{partition_of({target.leader, all_of(target)}, "pair", first_episode + target.outage),
-                fault_of("power-loss", {target.leader}, target.outage)};
+  Faults faults{
+      partition_of({target.leader, all_of(target)}, "pair", first_episode + target.outage),
+      fault_of("power-loss", {target.leader}, target.outage)};
   faults.front().when.step = ready_step;
   return faults;
 }
@@ -55,8 +56,8 @@ Faults isolate_leader(const EpisodeTarget& target, Random& random) {
 }
 
 Faults cut_one_way(const EpisodeTarget& target, Random& random) {
-  return {partition_of({target.leader}, random.below(2) == 0 ? "inbound" : "outbound",
-                       target.outage)};
+  return {
+      partition_of({target.leader}, random.below(2) == 0 ? "inbound" : "outbound", target.outage)};
 }
 
 Faults cut_into_halves(const EpisodeTarget& target, Random&) {
@@ -76,8 +77,11 @@ Faults cut_power_of_one(const EpisodeTarget& target, Random& random) {
   return {fault_of("power-loss", {random.below(2) == 0 ? target.leader : target.other}, off)};
 }
 
+/// The delay lets every server receive the grant, so that only a missing sync can lose it.
 Faults cut_power_of_all(const EpisodeTarget& target, Random&) {
-  return {fault_of("power-loss", {all_of(target)}, 1s)};
+  Fault outage = fault_of("power-loss", {all_of(target)}, 100ms);
+  outage.when.after = 100ms;
+  return {outage};
 }
 
 Faults disturb_follower(const EpisodeTarget& target, Random&) {
@@ -142,11 +146,11 @@ const ClusterRecipe all_recipes[] = {
      true},
     {"a crash of the leader", "crash", Aim::leader, crash_leader},
     {"an isolated leader", "partition", Aim::leader, isolate_leader},
+    {"power loss of all servers", "power-loss", Aim::servers, cut_power_of_all},
+    {"a slow disk", "slow-disk", Aim::servers, slow_down_disk},
+    {"one-way partitions", "partition", Aim::servers, cut_one_way},
     {"client pauses", "gc-pause", Aim::client, pause_holder},
     {"a paused process", "process-pause", Aim::servers, pause_process, names_process},
-    {"a slow disk", "slow-disk", Aim::servers, slow_down_disk},
-    {"power loss of all servers", "power-loss", Aim::servers, cut_power_of_all},
-    {"one-way partitions", "partition", Aim::servers, cut_one_way},
     {"a partition into halves", "partition", Aim::servers, cut_into_halves, has_nodes<2>},
     {"a partition with a bridge", "partition", Aim::servers, cut_with_bridge, has_nodes<3>},
     {"a partition into a ring", "partition", Aim::servers, cut_into_ring, has_nodes<4>},
@@ -177,12 +181,14 @@ const ServerGroup& choose_group(const ClusterFacts& facts, const ClusterRecipe& 
 std::pair<std::string, std::string> leader_and_other(const ClusterFacts& facts,
                                                      const ServerGroup& group, Random& random) {
   std::vector<std::string> leaders = facts.leaders;
-  std::erase_if(leaders, [&](const auto& node) { return std::ranges::count(group.nodes, node) == 0; });
+  std::erase_if(leaders,
+                [&](const auto& node) { return std::ranges::count(group.nodes, node) == 0; });
   // Only a run shows whether a user's own server prints `leads` lines.
   const bool may_report = facts.was_observed ? !leaders.empty() : random.below(2) == 0;
   const bool has_roles = group.has_leader_pattern || (may_report && !group.is_auxiliary);
   if (has_roles && !group.has_several_leaders) {
-    return {group.name + ":leader", group.name + (group.nodes.size() > 1 ? ":follower" : ":leader")};
+    return {group.name + ":leader",
+            group.name + (group.nodes.size() > 1 ? ":follower" : ":leader")};
   }
   const std::string leader = random.pick(leaders.empty() ? group.nodes : leaders);
   std::vector<std::string> others = group.nodes;
@@ -220,10 +226,11 @@ void Episodes::add(const ClusterRecipe& recipe, Random& random) {
   auto [leader, other] = leader_and_other(facts_, group, random);
   const Duration outage =
       whole_milliseconds(random.between(group.failover * 5 / 4, group.failover * 2));
-  const EpisodeTarget target{group,  leader,       other,   at_grant ? "self" : random.pick(facts_.clients),
-                             outage, facts_.lease};
+  const EpisodeTarget target{
+      group, leader, other, at_grant ? "self" : random.pick(facts_.clients), outage, facts_.lease};
   const Duration begin = std::max(end_, first_episode);
-  const Duration offset = at_grant ? 0s : begin + whole_milliseconds(random.between(0s, Duration(1s)));
+  const Duration offset =
+      at_grant ? 0s : begin + whole_milliseconds(random.between(0s, Duration(1s)));
   for (Fault& fault : recipe.make(target, random)) {
     const bool has_own_step = !fault.when.step.empty();
     if (!has_own_step) {

@@ -47,9 +47,9 @@ std::string DeploymentCluster::why_not_ready(const ServerGroup& group) {
   if (group.has_leader_pattern) return "no line of its logs showed a leader";
   const Readiness& ready = parts_->deployment.find(group.name)->ready;
   const bool has_sign = ready.port != 0 || !ready.says.empty() || !ready.matches.empty();
-  const bool has_failed = std::ranges::any_of(parts_->nodes.of_group(group.name), [this](NodeId id) {
-    return failed_starts_.contains(id);
-  });
+  const bool has_failed =
+      std::ranges::any_of(parts_->nodes.of_group(group.name),
+                          [this](NodeId id) { return failed_starts_.contains(id); });
   const Duration patience = has_failed ? start_without_sign * 2 : start_without_sign;
   return has_sign || now() >= WorldTime{} + patience ? "" : "it is starting";
 }
@@ -101,7 +101,8 @@ bool DeploymentCluster::awaits_cluster_progress(WorldTime healed) const {
   }
   const Duration lease = host().scenario.lock_settings.duration("lease");
   if (failover == 0s || now() - healed > lease + 2 * failover) return false;
-  const bool awaits_hold = !host().record.faults.empty() && has_protocol_holds() &&
+  const bool prints_holds = has_protocol_holds() || invariants_.empty();
+  const bool awaits_hold = !host().record.faults.empty() && prints_holds &&
                            last_holds_line() <= healed && has_running_client();
   return awaits_hold || parts_->leaders.has_rival_leaders();
 }

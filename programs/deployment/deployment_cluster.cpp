@@ -26,7 +26,7 @@ DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run, co
       tools(run),
       load(loaded, nodes, run, tools),
       checker(loaded, tools, load.requests()),
- leaders(record) {}
+      leaders(record) {}
 
 void DeploymentCluster::introduce_services() {
   const auto loaded = load_deployment(source_of(host().scenario.lock_settings));
@@ -84,7 +84,8 @@ Task<bool> DeploymentCluster::wait_for_turn(Env& env) {
   const Nodes::Member& member = *parts_->nodes.find(env.id());
   if (member.group->cluster) co_await env.sleep_for(cluster_start_offset(env.random()));
   if (!member.is_service) {
-    while (!host().record.cluster.groups.empty() && !is_cluster_ready_) co_await env.sleep_for(10ms);
+    while (!host().record.cluster.groups.empty() && !is_cluster_ready_)
+      co_await env.sleep_for(10ms);
     co_await env.sleep_for(env.random().scale_between(1ms, longest_start_offset));
   }
   launched_.insert(env.id());

@@ -58,7 +58,8 @@ std::optional<LogRegex::Match> LogRegex::search(const std::string& line) const {
   ::regexec(compiled_.get(), searched.c_str(), groups.size(), groups.data(), 0);
   Match match{.begin = static_cast<std::size_t>(groups[0].rm_so)};
   if (groups[1].rm_so >= 0) {
-    match.first_group.assign(searched.begin() + groups[1].rm_so, searched.begin() + groups[1].rm_eo);
+    match.first_group.assign(searched.begin() + groups[1].rm_so,
+                             searched.begin() + groups[1].rm_eo);
   }
   return match;
 }

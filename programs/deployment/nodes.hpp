@@ -31,7 +31,7 @@ class Nodes {
     const NodeGroup* group = nullptr;
     bool is_service = false;
     bool has_said_ready = false;
-    bool was_ready = false;              // at any time
+    bool was_ready = false;           // at any time
     std::set<std::size_t> matched{};  // indices into Readiness::matches
   };
 

@@ -145,7 +145,8 @@ class Preparation {
   /// A server that shuts down cleanly needs no recovery at the start of each run.
   void stop_servers() {
     // A server may need those that it depends on for its shutdown.
-    for (auto group = deployment_.services.rbegin(); group != deployment_.services.rend(); ++group) {
+    for (auto group = deployment_.services.rbegin(); group != deployment_.services.rend();
+         ++group) {
       const std::vector<NodeId> ids = nodes_.of_group(group->name);
       const auto is_serving = [this](NodeId id) { return serving_.contains(id); };
       for (const NodeId id : ids) {
@@ -187,7 +188,8 @@ void hand_to_server(const fs::path& path) {
 bool needs_preparation(const Deployment& deployment) {
   return !steps_of(deployment).empty() ||
          std::ranges::any_of(deployment.services, [](const NodeGroup& service) {
-           return !service.prepare.empty() || (service.kind != nullptr && !service.kind->prepare.empty());
+           return !service.prepare.empty() ||
+                  (service.kind != nullptr && !service.kind->prepare.empty());
          });
 }
 

@@ -13,9 +13,9 @@
 namespace lockstep::deployment {
 
 /// The keys that make a service a cluster, whatever its number of replicas.
-inline const std::vector<std::string> cluster_keys{
-    "leader",  "notable", "failover", "keeps_grants", "auxiliary",
-    "process", "prepare", "protocol", "unprivileged"};
+inline const std::vector<std::string> cluster_keys{"leader",       "notable",   "failover",
+                                                   "keeps_grants", "auxiliary", "process",
+                                                   "prepare",      "protocol",  "unprivileged"};
 
 LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern);
 /// Also sets the restart policy.

@@ -240,7 +240,8 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
       choice.size.empty() ? 0 : cluster_size(choice.size, kind.fewest_replicas, place);
   for (const std::string& program : kind.programs) {
     if (is_installed(program)) continue;
-    refuse(place, fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
+    refuse(place,
+           fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
            "install it: " + kind.install);
   }
   const toml::parse_result file = toml::parse(fill_in(kind.text, {{"main", name}}));

@@ -127,7 +127,8 @@ std::string ReportedGrants::complete(Record& record) {
   record.service = std::move(events_);
   record.claims.service_told = true;
   record.claims.knows_owners = warning.empty();
-  record.claims.ordered_token = std::ranges::any_of(tokens_, [](auto token) { return token != 0; }) &&
+  record.claims.ordered_token =
+      std::ranges::any_of(tokens_, [](auto token) { return token != 0; }) &&
       std::ranges::any_of(record.beliefs, [](const Belief& belief) { return belief.token != 0; });
   return warning;
 }

@@ -24,9 +24,11 @@ std::string read_fields(const nlohmann::json& object, ServerMessage& message) {
   }
   if (const auto at = object.find("for"); at != object.end()) {
     if (!at->is_number() || at->get<double>() < 0) return "\"for\" must be a number of seconds";
-    message.lasts = Duration(std::llround(std::min(at->get<double>(), longest_lease_seconds) * 1e9));
+    message.lasts =
+        Duration(std::llround(std::min(at->get<double>(), longest_lease_seconds) * 1e9));
   }
-  if (const auto at = object.find("to"); at != object.end() && at->is_primitive() && !at->is_null()) {
+  if (const auto at = object.find("to");
+      at != object.end() && at->is_primitive() && !at->is_null()) {
     message.owner = at->is_string() ? at->get<std::string>() : at->dump();
   }
   const bool needs_owner = message.kind == Kind::grants || message.kind == Kind::ends;

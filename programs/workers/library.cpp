@@ -196,7 +196,8 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
   }
   library.lifetime = claimed->lifetime;
   const std::string servers = header_field(text, "Servers").value_or("1");
-  if (servers.size() != 1 || servers < "1" || servers > "9") return invalid("\"Servers:\" is 1 to 9");
+  if (servers.size() != 1 || servers < "1" || servers > "9")
+    return invalid("\"Servers:\" is 1 to 9");
   library.servers = servers.front() - '0';
   library.jars = words_of_line(header_field(text, "Jars").value_or(""));
   library.known = words_of_line(header_field(text, "Known").value_or(""));

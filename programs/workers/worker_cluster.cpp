@@ -123,7 +123,8 @@ Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   auto ended = co_await programs::run_program(server, programs_, program);
   while (ended && !is_terminating(server) && on_server_exit(server, *ended)) {
     if (ended->status != 0 || ended->signal != 0) {
-      failures_.restarted({server.name(), true, ended->describe(), last_output_of(server.id()), now()});
+      failures_.restarted(
+          {server.name(), true, ended->describe(), last_output_of(server.id()), now()});
     }
     restarts_.push_back({server.name(), "process dead", now()});
     co_await server.sleep_for(first_restart);

@@ -16,6 +16,7 @@ constexpr std::size_t most_named_faults = 2;
 
 /// Lists the nodes, with "all 3 servers" in place of the names of all servers.
 std::string list_nodes(const Record& record, std::vector<std::string> nodes) {
+  if (!record.cluster.groups.empty()) std::ranges::sort(nodes);  // Roles give a random order.
   const std::vector<std::string> servers = servers_of(record);
   const auto is_server = [&](const std::string& node) {
     return std::ranges::find(servers, node) != servers.end();

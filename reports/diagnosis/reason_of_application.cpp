@@ -120,7 +120,8 @@ class ApplicationFailure {
     const std::string lease = fmt::format("{} lease on {}", format_rounded(grant.lease), hold.lock);
     for (const FaultSpan& fault : record_.faults) {
       const bool delays_holder = std::ranges::count(fault.targets, holder(hold)) > 0 &&
-                                 fault.from <= grant.lost_at && fault.to >= hold.from;
+                                 fault.from <= grant.lost_at &&
+                                 fault.to >= grant.lost_at - grant.lease;
       if (!delays_holder || blame_.is_cleared(fault)) continue;
       return {Assumption::awake_holder, source_of(record_.faults, fault),
               fmt::format("{}'s {} expired", holder(hold), lease), "Lease expired during a fault",

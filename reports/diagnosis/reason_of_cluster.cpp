@@ -8,18 +8,21 @@
 
 #include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/severity.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
 constexpr std::size_t most_server_quotes = 2;
+constexpr std::size_t longest_server_quote = 56;
 
 StoryStep quote_of(const ServerLine& line, Importance importance) {
   const bool is_protocol = line.text.starts_with('{');
+  const std::string text = shortened(line.text, longest_server_quote);
   return {.at = line.at,
           .kind = StepKind::said,
           .who = line.server,
-          .text = is_protocol ? "prints " + line.text : fmt::format("logs \"{}\"", line.text),
+          .text = is_protocol ? "prints " + text : fmt::format("logs \"{}\"", text),
           .importance = importance};
 }
 
@@ -49,10 +52,11 @@ Reason two_leaders_reason(const Record& record, const Verdict& verdict) {
       "step down otherwise. If the servers are not your own, look for a version that does.";
   // What the old leader says when it should step down shows what it believes.
   const WorldTime resumed = std::max(elected.at, verdict.at.value_or(elected.at) - 5s);
-  std::size_t quoted = 0;
+  std::set<std::string> quoted;
   for (const ServerLine& line : record.cluster.lines) {
     if (line.server != old || line.at < resumed || line.at > verdict.at) continue;
-    if (quoted++ < most_server_quotes) reason.steps.push_back(quote_of(line, Importance::important));
+    if (quoted.size() == most_server_quotes || !quoted.insert(line.text).second) continue;
+    reason.steps.push_back(quote_of(line, Importance::important));
   }
   return reason;
 }
@@ -90,12 +94,13 @@ std::optional<Reason> leaderless_reason(const Record& record) {
     }
     const bool never_led = last == WorldTime{};
     if (group.is_auxiliary || last == never || (never_led && !record.beliefs.empty())) continue;
-    return Reason{.clause = never_led ? "no client ever got the lock, and no server said that it leads"
-                                      : fmt::format("{} had no leader after {} s", group.name,
-                                                    to_text(last)),
-                  .title = "No leader",
-                  .fix = "Make sure that the servers elect a leader, even after a split vote: wait "
-                         "a random time before each new attempt."};
+    return Reason{
+        .clause = never_led ? "no client ever got the lock, and no server said that it leads"
+                            : fmt::format("{} had no leader after {} s", group.name, to_text(last)),
+        .title = "No leader",
+        .fix =
+            "Make sure that the servers elect a leader, even after a split vote: wait "
+            "a random time before each new attempt."};
   }
   return std::nullopt;
 }
@@ -179,14 +184,14 @@ std::optional<Reason> cluster_reason(const Outcome& outcome, const Failure& fail
 void quote_server_lines(const Record& record, const Failure& failure, Reason& reason) {
   if (failure.property == "single-leader") return;
   const WorldTime until = failure.incident ? failure.incident->second->from : failure.to;
-  std::set<std::string> quoted;  // servers
+  std::set<std::string> quoted;
   for (auto line = record.cluster.lines.rbegin(); line != record.cluster.lines.rend(); ++line) {
     if (line->at > until) continue;
     if (line->at < failure.from || quoted.size() == most_server_quotes) return;
     const bool is_shown = std::ranges::any_of(reason.steps, [&](const StoryStep& step) {
       return step.at == line->at && step.who == line->server;
     });
-    if (is_shown || !quoted.insert(line->server).second) continue;
+    if (is_shown || !quoted.insert(line->text).second) continue;
     reason.steps.push_back(quote_of(*line, Importance::important));
   }
 }

@@ -248,6 +248,9 @@ Reason reason_without_quotes(const Outcome& outcome, const Failure& failure) {
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
   Reason reason = reason_without_quotes(outcome, failure);
+  // Whatever made a real cluster end a grant early, fencing protects the data from it.
+  const bool has_fix = !reason.fix.empty() || reason.assumption;
+  if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) reason.fix = fencing_fix;
   quote_server_lines(outcome.record, failure, reason);
   return reason;
 }

@@ -135,7 +135,8 @@ class RunText {
                         : "no violations found in this run";
   }
 
-  /// The reason for the warning must follow the violation, and not the news that the data is intact.
+  /// The reason for the warning must follow the violation, and not the news that the data is
+  /// intact.
   std::string warning_result() const {
     const std::string why(warning_reason(notes_.required));
     if (!diagnosis_) return why;

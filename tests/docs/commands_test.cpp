@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "tests/docs/command_runner.hpp"
 #include "tests/docs/json_fields.hpp"
@@ -59,6 +60,11 @@ bool is_acceptable_exit(const std::string& command, int code) {
 class Commands : public testing::TestWithParam<std::string> {};
 
 TEST_P(Commands, RunAsDocumented) {
+  const bool is_slow =
+      read_file(root / GetParam()).find("<!-- real servers -->") != std::string::npos;
+  if (is_slow && std::getenv("LOCKSTEP_REAL_TESTS") == nullptr) {
+    GTEST_SKIP() << "./dev test --real runs this tutorial";
+  }
   // A page under tests/released/ works on the files that the release saved next to it.
   const bool with_files = GetParam().starts_with(released);
   const std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();

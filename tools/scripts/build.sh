@@ -77,7 +77,7 @@ do_test() {
   local preset=release sets=(program tests) left_out=() choice=() label
   while [[ $# -gt 0 ]]; do
     case $1 in
-      --real) sets+=(real) ;;
+      --real) sets+=(real) && export LOCKSTEP_REAL_TESTS=1 ;;
       --browser) sets+=(browser) ;;
       --long) export LOCKSTEP_LONG_TESTS=1 ;;
       --update-golden) export LOCKSTEP_UPDATE=1 ;;

@@ -62,7 +62,7 @@ const std::set<std::string_view> correct_locks{"redis-setpx",
 /// Buggy variants that `lockstep test` reports as only a risk. With the faults that their type
 /// tolerates, the search finds no run in which their mistake reaches a client.
 const std::set<std::string_view> missed_locks{"etcd-wait-rev", "etcd-renew-after-revoke",
-                                              "raft-vote-volatile", "raft-commit-old-term"};
+                                              "raft-commit-old-term"};
 
 void expect_right_status(const std::string& lock) {
   if (missed_locks.contains(lock)) return;
