@@ -109,6 +109,9 @@ Verdict judge(const Case& judged) {
     return not_tested(claimed, "no access carried a fencing token");
   }
   if (service_log_missing(record)) {
+    if (!claimed && !record.cluster.groups.empty()) {
+      return not_tested(claimed, "the servers reported no grants");
+    }
     return unknown(claimed, "(d) whether a live holder was fenced: " + std::string(no_service_log));
   }
   return holds(claimed, "tokens never fell, and no live holder was fenced");

@@ -62,7 +62,7 @@ Verdict two_leaders(const Record& record, const LedSpan& old, const LedSpan& nex
 std::optional<Verdict> conflict(const Record& record, LeaderClaim claim, const LedSpan& old,
                                 const LedSpan& next) {
   if (claim == LeaderClaim::one_per_term) {
-    if (old.term != next.term || old.term == 0) return std::nullopt;
+    if (old.term != next.term) return std::nullopt;
     return two_leaders(record, old, next, next.from,
                        fmt::format("{} and {} were both elected leader of term {}", old.server,
                                    next.server, old.term));
@@ -81,7 +81,8 @@ Verdict judge(const Case& judged) {
   std::size_t elections = 0;
   for (auto next = record.leaders.begin(); next != record.leaders.end(); ++next) {
     const LeaderClaim claim = claim_of(judged, next->server);
-    if (claim == LeaderClaim::none) continue;
+    const bool lacks_term = claim == LeaderClaim::one_per_term && next->term == 0;
+    if (claim == LeaderClaim::none || lacks_term) continue;
     ++elections;
     for (auto old = record.leaders.begin(); old != next; ++old) {
       const bool is_rival =
@@ -93,7 +94,8 @@ Verdict judge(const Case& judged) {
   }
   // A built-in lock that nobody held must not pass because of its servers alone.
   if (record.beliefs.empty() && record.cluster.groups.empty()) return not_tested(true, nobody_held);
-  if (elections == 0) return not_tested(true, "no cluster that promises one leader elected any");
+  if (elections == 0)
+    return not_tested(true, "no leader was elected that promises to be the only one");
   return holds(true, elections == 1 ? "the only leader had no rival"
                                     : fmt::format("none of {} leaders had a rival", elections));
 }

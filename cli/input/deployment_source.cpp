@@ -45,7 +45,8 @@ std::string nearest_deployment_directory(const fs::path& start) {
 }
 
 bool names_cluster(const std::string& service) {
-  return deployment::parse_cluster_choice(service) || deployment::parse_replicated_command(service);
+  return deployment::parse_cluster_choice(service) || deployment::resembles_cluster(service) ||
+         deployment::parse_replicated_command(service);
 }
 
 }  // namespace

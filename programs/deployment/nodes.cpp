@@ -57,7 +57,7 @@ void Nodes::on_line(const programs::Line& line) {
 std::string Nodes::missing_sign(sim::Node& node) const {
   const Member& member = members_.at(node.id());
   const Readiness& ready = member.group->ready;
-  if (!node.listens_on(ready.port)) return "listen on port " + std::to_string(ready.port);
+  if (!node.listens_on(ready.port)) return "listen on TCP port " + std::to_string(ready.port);
   if (!ready.says.empty() && !member.has_said_ready) return "print \"" + ready.says + '"';
   for (std::size_t i = 0; i < ready.matches.size(); ++i) {
     if (member.matched.contains(i)) continue;

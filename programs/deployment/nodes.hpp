@@ -47,7 +47,7 @@ class Nodes {
   void on_line(const programs::Line& line);
   /// Whether the node has been ready at some time.
   bool has_started(sim::Node& node);
-  /// What the node has not done yet to be ready: "listen on port 2379". Empty if it is ready.
+  /// What the node has not done yet to be ready: "listen on TCP port 80". Empty if nothing.
   std::string missing_sign(sim::Node& node) const;
   /// Whether all that the node depends on has started. A program depends on every service.
   bool may_start(sim::Node& node);

@@ -104,6 +104,12 @@ std::optional<ClusterChoice> parse_cluster_choice(std::string_view text) {
                        std::string(colon == std::string_view::npos ? "" : text.substr(colon + 1))};
 }
 
+bool resembles_cluster(std::string_view text) {
+  const std::size_t colon = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-");
+  return colon != std::string_view::npos && text[colon] == ':' && !text.starts_with("redis:") &&
+         number_in<std::uint64_t>(text.substr(colon + 1));
+}
+
 std::optional<ReplicatedCommand> parse_replicated_command(std::string_view text) {
   const std::size_t digits = text.find_first_not_of("0123456789");
   if (digits == 0 || digits == std::string_view::npos || text.substr(digits, 2) != "x ") {

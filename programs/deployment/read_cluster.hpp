@@ -41,6 +41,9 @@ struct ClusterChoice {
 /// Without a size, a name that is also that of a single server means the single server.
 std::optional<ClusterChoice> parse_cluster_choice(std::string_view text);
 
+/// Whether the text has the form NAME:NUMBER of a cluster, even if no cluster has that name.
+bool resembles_cluster(std::string_view text);
+
 /// "3x ./server.py".
 struct ReplicatedCommand {
   std::string count;

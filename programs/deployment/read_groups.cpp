@@ -177,8 +177,25 @@ std::string host_name_for(std::string name) {
   return is_valid && !name.empty() ? name : "server";
 }
 
+void check_server_file(const std::string& program, const std::string& directory) {
+  std::error_code absent;
+  const bool is_file = fs::exists(fs::path(directory) / program, absent);
+  if (has_part(program, "/") && !is_file) {
+    refuse(whole_file, fmt::format("--service: \"{}\" does not exist", program));
+  }
+  if (!has_part(program, "/") && is_file && !is_installed(program)) {
+    refuse(whole_file, fmt::format("--service: \"{}\" is not in PATH", program),
+           "write ./" + program);
+  }
+}
+
 /// "postgres", "redis:5", the command of a server, or "3x" and such a command.
 NodeGroup service_of_option(const std::string& text, const std::string& directory) {
+  if (resembles_cluster(text)) {
+    const std::string name = text.substr(0, text.find(':'));
+    refuse(whole_file, fmt::format("--service: there is no cluster \"{}\"", name),
+           suggest(name, names_in(cluster_kinds())));
+  }
   const std::optional<ReplicatedCommand> replicated = parse_replicated_command(text);
   const Result<workers::Service> parsed =
       workers::parse_service(replicated ? replicated->command : text);
@@ -186,6 +203,7 @@ NodeGroup service_of_option(const std::string& text, const std::string& director
   NodeGroup service{
       .name = parsed->name, .place = whole_file, .replicas = parsed->count, .directory = directory};
   if (replicated) {
+    check_server_file(workers::split_command(replicated->command).front(), directory);
     service.name = host_name_for(service.name);
     service.command = replicated->command;
     service.replicas = cluster_size(replicated->count, 1, whole_file);

@@ -38,10 +38,40 @@ void name_operations(History& history, const Belief& belief) {
 }
 
 bool was_released(const Record& record, const ServiceEvent& end) {
-  return std::ranges::any_of(record.beliefs, [&](const Belief& belief) {
-    return belief.owner == end.owner && belief.lock == end.lock && belief.to <= end.at &&
-           belief.end == BeliefEnd::released;
-  });
+  const auto last =
+      std::find_if(record.beliefs.rbegin(), record.beliefs.rend(), [&](const Belief& belief) {
+        return belief.owner == end.owner && belief.lock == end.lock && belief.from <= end.at;
+      });
+  return last != record.beliefs.rend() && last->to <= end.at && last->end == BeliefEnd::released;
+}
+
+/// A release may have reached a new leader that never knew the grant, and so prints no `ends`. Ends
+/// such a grant before the next one, which is then no conflict.
+std::vector<ServiceEvent> with_unreported_releases(const Record& record,
+                                                   const std::vector<ServiceEvent>& reported) {
+  std::vector<ServiceEvent> events;
+  std::vector<ServiceEvent> live;
+  for (const ServiceEvent& event : reported) {
+    const auto own = std::ranges::find_if(live, [&](const ServiceEvent& grant) {
+      return grant.lock == event.lock && grant.owner == event.owner && grant.server == event.server;
+    });
+    if (event.change != GrantChange::granted) {
+      if (own == live.end()) continue;
+      if (event.change != GrantChange::renewed) live.erase(own);
+      events.push_back(event);
+      continue;
+    }
+    std::erase_if(live, [&](ServiceEvent end) {
+      end.at = event.at;
+      end.change = GrantChange::released;
+      if (end.lock != event.lock || !was_released(record, end)) return false;
+      events.push_back(std::move(end));
+      return true;
+    });
+    live.push_back(event);
+    events.push_back(event);
+  }
+  return events;
 }
 
 }  // namespace
@@ -124,7 +154,7 @@ std::string ReportedGrants::complete(Record& record) {
     }
     if (event.change != GrantChange::expired) event.by = holder;
   }
-  record.service = std::move(events_);
+  record.service = with_unreported_releases(record, events_);
   record.claims.service_told = true;
   record.claims.knows_owners = warning.empty();
   record.claims.ordered_token =

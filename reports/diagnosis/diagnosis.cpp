@@ -1,5 +1,7 @@
 #include "reports/diagnosis/diagnosis.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <map>
 
@@ -36,6 +38,13 @@ std::uint64_t count_lost_updates(const Record& record) {
   return lost;
 }
 
+/// A semaphore allows several holders, so "two clients" would not be a failure.
+std::string what_happened(const Outcome& outcome, std::string_view property) {
+  const std::int64_t permits = permits_of(outcome);
+  if (property != "belief-exclusion" || permits == 1) return violation_text(property, Tense::past);
+  return fmt::format("more than {} clients thought they held a permit", permits);
+}
+
 /// States both facts that matter: whether data was damaged, and what else was violated.
 std::string result_text(const Outcome& outcome, const Failure& failure) {
   if (failure.property == "invariants") return failure.verdict->explanation;
@@ -43,7 +52,7 @@ std::string result_text(const Outcome& outcome, const Failure& failure) {
   if (damage.empty()) {
     const auto updates = std::ranges::find(outcome.verdicts, "no-lost-update", &Verdict::property);
     const bool is_intact = updates != outcome.verdicts.end() && updates->status == Status::holds;
-    return violation_text(failure.property, Tense::past) + (is_intact ? "; no updates lost" : "");
+    return what_happened(outcome, failure.property) + (is_intact ? "; no updates lost" : "");
   }
   std::uint64_t lost = damage == "no-lost-update" ? count_lost_updates(outcome.record) : 0;
   // A later write may bring back what a stale one overwrote. The evidence then has a larger number.
@@ -52,9 +61,9 @@ std::string result_text(const Outcome& outcome, const Failure& failure) {
   std::string text =
       lost > 0 ? counted(lost, "update") + " lost" : violation_text(damage, Tense::past);
   if (worst_harm({failure.property}).empty()) {
-    text += "; " + violation_text(failure.property, Tense::past);
+    text += "; " + what_happened(outcome, failure.property);
   } else if (violation_of(outcome, "belief-exclusion") != nullptr) {
-    text += "; " + violation_text("belief-exclusion", Tense::past);
+    text += "; " + what_happened(outcome, "belief-exclusion");
   }
   return text;
 }

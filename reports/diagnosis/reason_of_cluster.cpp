@@ -18,7 +18,7 @@ constexpr std::size_t longest_server_quote = 56;
 
 StoryStep quote_of(const ServerLine& line, Importance importance) {
   const bool is_protocol = line.text.starts_with('{');
-  const std::string text = shortened(line.text, longest_server_quote);
+  const std::string text = is_protocol ? line.text : shortened(line.text, longest_server_quote);
   return {.at = line.at,
           .kind = StepKind::said,
           .who = line.server,

@@ -175,6 +175,25 @@ std::optional<Reason> recreated_lock(const Record& record, WorldTime before) {
   return std::nullopt;
 }
 
+/// The service issued its first token again, although no server had failed.
+std::optional<Reason> restarted_counter(const Record& record, const Verdict& verdict) {
+  const auto hit_server = [&](const FaultSpan& fault) {
+    return fault.from <= verdict.at && std::ranges::any_of(fault.targets, [&](const auto& node) {
+             return std::ranges::count(record.processes, node) == 0;
+           });
+  };
+  if (record.beliefs.empty() || std::ranges::any_of(record.faults, hit_server)) return std::nullopt;
+  const auto again = std::ranges::lower_bound(record.beliefs, verdict.at.value_or(never), {}, &Belief::from);
+  if (again == record.beliefs.end() || again == record.beliefs.begin()) return std::nullopt;
+  if (again->token != record.beliefs.front().token) return std::nullopt;
+  return Reason{Assumption::tokens_rise,
+                {},
+                fmt::format("the counter of fencing tokens started again at {}", again->token),
+                "Fencing token counter was reset",
+                "Take fencing tokens from a counter that is not deleted with an idle lock, such as "
+                "ZooKeeper's zxid or etcd's revision."};
+}
+
 Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const std::string& property = verdict.property;
@@ -192,6 +211,9 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
             "Update applied only in part",
             "Make both writes in one transaction. Otherwise, record them in a journal that the "
             "next holder completes."};
+  }
+  if (property == "token-order") {
+    if (auto restarted = restarted_counter(record, verdict)) return *restarted;
   }
   if (property == "job-once") return job_reason(record, verdict);
   if (property == "no-lost-update") {

@@ -65,7 +65,13 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
     const auto role = std::ranges::find_if(fault.targets, [](const std::string& target) {
       return target.ends_with(":leader") || target.ends_with(":follower");
     });
-    if (role != fault.targets.end()) reason += ", or no node was " + *role + " then";
+    const bool after_ready = fault.when.step == ready_step;
+    const WorldTime due = after_ready ? record.cluster.ready_at + fault.when.after : fault.when.at;
+    if (role != fault.targets.end() && !fault.when.step.empty() && !after_ready) {
+      reason += ", or no node was " + *role + " then";
+    } else if (role != fault.targets.end() && due <= record.healed_at) {
+      reason = fmt::format("no node was {} at {} s", *role, to_text(due));
+    }
     std::string warning = fmt::format("the fault {} never struck: {}", fault.kind, reason);
     if (std::ranges::find(out, warning) == out.end()) out.push_back(std::move(warning));
   }

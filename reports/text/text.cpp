@@ -29,6 +29,16 @@ std::string faults_text(const Scenario& scenario) {
   return fmt::format("{} ({})", counted(scenario.faults.size(), "fault"), listed(kinds));
 }
 
+/// A fault that was never injected has tested nothing.
+std::string injected_faults_text(const Outcome& outcome) {
+  Scenario injected;
+  for (std::size_t i = 0; i < outcome.scenario.faults.size(); ++i) {
+    if (std::ranges::count(outcome.record.faults, i, &FaultSpan::fault) == 0) continue;
+    injected.faults.push_back(outcome.scenario.faults[i]);
+  }
+  return faults_text(injected);
+}
+
 std::string clients_text(const Scenario& scenario) {
   return counted(static_cast<std::uint64_t>(std::max<std::int64_t>(scenario.clients, 0)), "client");
 }
@@ -222,7 +232,7 @@ class RunText {
     return out +
            field("Tested", fmt::format("{}, {}, {}", clients_text(outcome_.scenario),
                                        counted(outcome_.stats.holds, "acquisition"),
-                                       faults_text(outcome_.scenario))) +
+                                       injected_faults_text(outcome_))) +
            field("Not tested", untested) +
            labelled_command(style_.bold("Next"), notes_.next, field_indent);
   }

@@ -33,9 +33,10 @@ echo "12:00 {name} leads in term 7"; exec sleep 999"""
 
 class Clusters : public Deployments {
  protected:
-  Scenario scenario_with(const std::string& group, std::vector<Fault> faults = {}) const {
-    const deployment::DeploymentSource source{
-        "duration = \"6s\"\n[services.db]\n" + group + shell_client, path("app")};
+  Scenario scenario_with(const std::string& group, std::vector<Fault> faults = {},
+                         const std::string& client = shell_client) const {
+    const deployment::DeploymentSource source{"duration = \"6s\"\n[services.db]\n" + group + client,
+                                              path("app")};
     const auto loaded = deployment::load_deployment(source);
     if (!loaded) throw std::invalid_argument(loaded.error().text);
     Scenario scenario = deployment::scenario_of(**loaded, source, "test");
@@ -108,7 +109,7 @@ ready = { matches = 'serving \d+ clients' }
 TEST_F(Clusters, OneThatNeverBecomesReadyIsUnknownWithEachNodesLastError) {
   EXPECT_THAT(error_in("replicas = 2\ncommand = 'echo error: no peer {number}; sleep 999'\n"
                        "ready = { port = 80 }\n"),
-              AllOf(StartsWith("UNKNOWN"), HasSubstr("db-1 did not listen on port 80"),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("db-1 did not listen on TCP port 80"),
                     HasSubstr("db-1 said: error: no peer 1. db-2 said: error: no peer 2")));
 }
 
@@ -200,6 +201,19 @@ echo '{{"grants": "other", "to": "b", "for": 2}}'; sleep 999"""
   EXPECT_EQ(status_of(ended, "service-exclusion"), Status::holds);
 }
 
+TEST_F(Clusters, AGrantThatItsHolderHasReleasedMayBeGrantedAgain) {
+  const Outcome outcome = run(scenario_with(R"toml(
+replicas = 2
+command = """[ {number} = 1 ] || sleep 999
+echo '{"leads": "main"}'; echo '{"grants": "job", "to": "a"}'
+sleep 3; echo '{"grants": "job", "to": "b"}'; sleep 999"""
+[nodes.once]
+command = """echo '{"holds": "job"}'; echo '{"releases": "job"}'"""
+)toml",
+                                            {}, ""));
+  EXPECT_EQ(status_of(outcome, "service-exclusion"), Status::holds);
+}
+
 TEST_F(Clusters, MistakesInTheDescriptionAreNamed) {
   const std::string group = "command = 'true'\n";
   EXPECT_THAT(error_in(group + "leader = { matches = '(' }\n"), HasSubstr("regular expression"));
@@ -210,6 +224,10 @@ TEST_F(Clusters, MistakesInTheDescriptionAreNamed) {
   EXPECT_THAT(
       error_in("replicas = 2\ncommand = \"echo '{\\\"grants\\\": \\\"job\\\"}'; sleep 9\"\n"),
       HasSubstr("\"to\" must name the owner"));
+  const std::string worker = file("worker.sh", "#!/bin/sh\n");
+  EXPECT_THAT(said_by({"run", worker, "--service", "etdc:3"}), HasSubstr("did you mean \"etcd\""));
+  EXPECT_THAT(said_by({"run", worker, "--service", "3x ./absent.py"}),
+              HasSubstr("\"./absent.py\" does not exist"));
   const Scenario scenario = scenario_with(two_leaders, {after_ready("crash", "db:boss", 1s)});
   EXPECT_THAT(problems_of(scenario).at(0).what, HasSubstr("leader, follower, minority"));
 }
