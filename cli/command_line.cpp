@@ -131,7 +131,8 @@ class Grammar {
     CLI::App& sub = add("test", "Find out whether a lock is safe, and what to change", test_);
     test_.scenario.lock = "lockstep.toml";
     add_scenario(sub, test_.scenario, Drawn::nothing);
-    sub.add_option("--budget", test_.budget, "Real time to spend [default: 60s; 5m for a cluster]")->take_last();
+    sub.add_option("--budget", test_.budget, "Real time to spend [default: 60s; cluster: 5m]")
+        ->take_last();
     sub.add_option("-n,--runs", test_.runs,
                    "Stop after the round that reaches this many runs [default: from the budget]")
         ->check(counts_to(most_runs));
@@ -401,7 +402,7 @@ class Grammar {
     CLI::App& sub = add("new", "write a small project with a lock of your own", new_);
     sub.add_option("WHAT", new_.what,
                    "app (drafts lockstep.toml), example, server, workers, lock, program, "
- "workload, fault or model")
+                   "workload, fault or model")
         ->required();
     sub.add_option("NAME", new_.name, "its name, such as my-lock; for app, its directory");
     sub.add_option("--on", new_.on,

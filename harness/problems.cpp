@@ -220,8 +220,8 @@ void check_fault(std::vector<Problem>& out, const std::string& where, const Faul
     out.push_back(
         {where + ".detail", fmt::format("the detail of redis-error is one of {}, not \"{}\"",
                                         fmt::join(kind->details, ", "), fault.detail)});
-  } else if (fault.kind != "process-pause" && !fault.detail.empty() && std::find(kind->details.begin(), kind->details.end(),
-                                                fault.detail) == kind->details.end()) {
+  } else if (fault.kind != "process-pause" && !fault.detail.empty() &&
+             std::ranges::count(kind->details, fault.detail) == 0) {
     out.push_back({where + ".detail", fmt::format("{} knows no \"{}\"", fault.kind, fault.detail)});
   }
   if (fault.lasts < Duration::zero()) out.push_back({where + ".lasts", "can't be negative"});
@@ -255,9 +255,6 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   const FaultKind* kind = find_fault_kind(fault_kind);
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "no single thread of a real program can be struck";
-  }
-  if (fault_kind == "process-pause" && find_backend(lock)->guests == nullptr) {
-    return "process-pause needs real programs; use gc-pause";
   }
   if (fault_kind == "redis-error" && find_backend(lock)->guests == nullptr) {
     // Every lock on the simulated Redis has that server's parameters.

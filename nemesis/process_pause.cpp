@@ -12,20 +12,30 @@ Fault draw(Random& random, const Cluster& cluster, Duration within) {
   return fault;
 }
 
-void set_paused(const std::vector<sim::Node*>& targets, const std::string& name, bool is_paused) {
-  for (const sim::Node* node : targets) {
-    if (node->hooks() != nullptr) node->hooks()->set_paused(name, is_paused);
-  }
+/// A simulated node has only one process, which has no name.
+bool is_whole_node(const sim::Node& node, const std::string& name) {
+  return node.hooks() == nullptr && name.empty();
 }
 
 Undo pause(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targets) {
-  set_paused(targets, fault.detail, true);
-  return [targets, name = fault.detail] { set_paused(targets, name, false); };
+  std::vector<sim::Node*> whole_nodes;
+  for (sim::Node* node : targets) {
+    if (is_whole_node(*node, fault.detail)) whole_nodes.push_back(node);
+    if (node->hooks() != nullptr) node->hooks()->set_paused(fault.detail, true);
+  }
+  for (sim::Node* node : whole_nodes) node->pause();
+  return [targets, whole_nodes, name = fault.detail] {
+    for (sim::Node* node : whole_nodes) node->resume();
+    for (const sim::Node* node : targets) {
+      if (node->hooks() != nullptr) node->hooks()->set_paused(name, false);
+    }
+  };
 }
 
 std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
   std::vector<sim::Node*> affected = targets;
   std::erase_if(affected, [&](const sim::Node* node) {
+    if (is_whole_node(*node, fault.detail)) return false;
     return node->hooks() == nullptr || !node->hooks()->has_process(fault.detail);
   });
   const std::string process = fault.detail.empty() ? "first process" : "process " + fault.detail;
@@ -38,7 +48,7 @@ std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets)
 
 FaultKind faults::process_pause() {
   return {.name = "process-pause",
-          .summary = "one real process of a node stops, and the others run on; detail names it",
+          .summary = "one process of a node stops, and the others run on; detail names it",
           .amount = "",
           .only_by_name = true,
           .targets_max = 16,

@@ -73,7 +73,7 @@ class TestRun {
     if (!list.empty() && progress_.due()) progress_.show("shrinking and explaining the findings");
     pool_.for_each(list.size(),
                    [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
-    for (std::size_t i = 0; i < list.size(); ++i) {
+    for (std::size_t i = 0; plan_->type().is_cluster && i < list.size(); ++i) {
       const auto found =
           std::ranges::find(findings.list, list[i].symptom, &assess::Finding::symptom);
       report.findings[i].found_after =

@@ -20,6 +20,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "programs/program.hpp"
 #include "reports/html/libraries_page.hpp"
 #include "reports/text/text.hpp"
@@ -283,6 +284,7 @@ Checked<void> check_disks(const std::vector<const Library*>& libraries) {
 }  // namespace
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
+  deployment::add_deployment_lock();  // Trials with several servers need it.
   const std::string folder = request.folder.empty() ? default_folder() : request.folder;
   const auto all = workers::load_libraries(folder);
   if (!all) {

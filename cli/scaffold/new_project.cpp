@@ -195,12 +195,12 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
     return Sources{templates::model_cpp, templates::model_test_cpp, {}, templates::model_readme_md};
   }
   if (what != "lock") {
-    const std::string near =
-        did_you_mean(what, {"app", "example", "server", "workers", "lock", "program", "workload", "fault", "model"});
+    const std::vector<std::string> known{"app",     "example",  "server", "workers", "lock",
+                                         "program", "workload", "fault",  "model"};
+    const std::string near = did_you_mean(what, known);
     return wrong_usage(
         fmt::format("there is no new \"{}\"", what), {},
-        near.empty() ? "it is one of app, example, server, workers, lock, "
- "program, workload, fault, model" : near);
+        near.empty() ? fmt::format("it is one of {}", fmt::join(known, ", ")) : near);
   }
   const Ground* ground = find_ground(on);
   if (ground == nullptr) {

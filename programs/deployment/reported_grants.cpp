@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace lockstep::deployment {
@@ -72,6 +73,21 @@ std::vector<ServiceEvent> with_unreported_releases(const Record& record,
     events.push_back(event);
   }
   return events;
+}
+
+/// A worker that says nothing after `releases` is taken to have succeeded. It has not claimed that,
+/// so this must not contradict a grant that had expired.
+void doubt_late_releases(Record& record) {
+  std::set<std::pair<std::string, std::string>> expired;  // lock and owner
+  for (const ServiceEvent& event : record.service) {
+    if (event.change == GrantChange::expired) expired.emplace(event.lock, event.owner);
+  }
+  for (Op& op : record.history) {
+    if (op.f != "release" || op.type != OpType::ok || !expired.contains({op.key, op.owner}))
+      continue;
+    op.type = OpType::info;
+    op.error = "its grant may have expired";
+  }
 }
 
 }  // namespace
@@ -155,6 +171,7 @@ std::string ReportedGrants::complete(Record& record) {
     if (event.change != GrantChange::expired) event.by = holder;
   }
   record.service = with_unreported_releases(record, events_);
+  doubt_late_releases(record);
   record.claims.service_told = true;
   record.claims.knows_owners = warning.empty();
   record.claims.ordered_token =

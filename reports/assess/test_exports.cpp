@@ -22,7 +22,8 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.end().key("fix").object().field("text", fix_of(finding));
   json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
   json.field("reproduce", finding.reproduce);
-  json.field("found_after_ms", finding.found_after / 1ms).end();
+  if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
+  json.end();
 }
 
 CheckCase case_of(const TestFinding& finding) {

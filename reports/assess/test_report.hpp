@@ -25,7 +25,8 @@ struct TestFinding {
   Diagnosis diagnosis{};   // of the shrunk run; empty for a note
   std::uint64_t seed = 0;
   std::string reproduce{};  // a command
-  Duration found_after{};   // the real time until a run first showed it
+  /// The real time until a run first showed it. It is set only for a cluster, whose runs are slow.
+  std::optional<Duration> found_after{};
 };
 
 struct TestReport {

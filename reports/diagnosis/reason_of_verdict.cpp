@@ -183,7 +183,8 @@ std::optional<Reason> restarted_counter(const Record& record, const Verdict& ver
            });
   };
   if (record.beliefs.empty() || std::ranges::any_of(record.faults, hit_server)) return std::nullopt;
-  const auto again = std::ranges::lower_bound(record.beliefs, verdict.at.value_or(never), {}, &Belief::from);
+  const auto again =
+      std::ranges::lower_bound(record.beliefs, verdict.at.value_or(never), {}, &Belief::from);
   if (again == record.beliefs.end() || again == record.beliefs.begin()) return std::nullopt;
   if (again->token != record.beliefs.front().token) return std::nullopt;
   return Reason{Assumption::tokens_rise,
@@ -272,7 +273,9 @@ Reason find_reason(const Outcome& outcome, const Failure& failure) {
   Reason reason = reason_without_quotes(outcome, failure);
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
-  if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) reason.fix = fencing_fix;
+  if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) {
+    reason.fix = fencing_fix;
+  }
   quote_server_lines(outcome.record, failure, reason);
   return reason;
 }

@@ -84,7 +84,8 @@ class Clusters : public Deployments {
 TEST_F(Clusters, EachNodeKnowsItsNameAndItsPeersAndStartsAtItsOwnTime) {
   const Outcome outcome = run(scenario_with(R"toml(
 replicas = 3
-command = "name=shell; echo up {name} {number}/{replicas} {each:{name}:80} $LOCKSTEP_PEERS ${name}; sleep 999"
+command = """name=shell
+echo up {name} {number}/{replicas} {each:{name}:80} $LOCKSTEP_PEERS ${name}; sleep 999"""
 notable = "up"
 )toml"));
   EXPECT_THAT(lines_of(outcome, "db-2"),

@@ -131,7 +131,7 @@ TEST_F(Deployments, WhatWasNotObservedIsNeverAPass) {
               AllOf(StartsWith("UNKNOWN"), HasSubstr("app cannot start"),
                     HasSubstr("No module named 'flsak'")));
   EXPECT_THAT(tested(deploy(redis, "import time; time.sleep(999)", counted)),
-              HasSubstr("did not listen on port 8000"));
+              HasSubstr("did not listen on TCP port 8000"));
 }
 
 TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {

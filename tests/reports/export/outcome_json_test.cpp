@@ -79,6 +79,8 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   Outcome outcome = story_outcome();
   outcome.program_errors.push_back({"client-1", false, "ended with 1", "disk is full"});
   outcome.program_warnings.emplace_back("the server exited");
+  outcome.record.cluster = {.groups = {{.name = "db"}}, .lines = {{{}, "db-1", "elected"}}};
+  outcome.record.leaders = {{"db-1", 1}};
   outcome.counterfactuals = {{.change = {},
                               .prevented = violated_by(outcome),
                               .left_out = fault_label(outcome, outcome.record.faults[0])}};
