@@ -9,6 +9,7 @@ namespace {
 constexpr Condition cluster_contention{"contention", "contention"};
 constexpr Duration cluster_probe_duration = 8s;
 constexpr std::size_t episodes_per_run = 3;
+constexpr std::uint64_t most_probes = 3;
 
 class ClusterPlan final : public Plan {
  public:
@@ -26,9 +27,9 @@ class ClusterPlan final : public Plan {
   }
 
   std::vector<Trial> next_round() override {
-    const std::uint64_t round = round_++;
-    if (round == 0) return {probe()};
-    if (!is_testable_) return {};
+    // A cluster may fail to start with only some offsets between its servers.
+    if (!is_testable_) return probes_++ < most_probes ? std::vector{probe()} : std::vector<Trial>();
+    const std::uint64_t round = ++round_;
     if (round == 1) return leader_faults(1);
     // A failure that depends on timing needs several seeds, so these come in each round.
     std::vector<Trial> trials = leader_faults(round == 2 ? 2 : episodes_per_run);
@@ -39,6 +40,7 @@ class ClusterPlan final : public Plan {
   void learn(const Trial&, const Outcome& outcome) override {
     const Record& record = outcome.record;
     is_testable_ = outcome.gave_up.empty();
+    if (!is_testable_) return;
     facts_.was_observed = true;
     facts_.has_holds = !record.beliefs.empty();
     for (const LedSpan& span : record.leaders) {
@@ -49,6 +51,8 @@ class ClusterPlan final : public Plan {
           std::max<Duration>(record.beliefs.front().from - record.cluster.ready_at - 2s, 0s);
     }
   }
+
+  bool has_tried_each_condition() const override { return round_ >= 2; }
 
   LockType type() const override { return type_; }
 
@@ -75,8 +79,9 @@ class ClusterPlan final : public Plan {
     return {"failover", recipe.summary, Allowance::grant_is_lost};
   }
 
-  Trial probe() const {
+  Trial probe() {
     Trial trial{.scenario = base_, .conditions = {cluster_contention}, .is_probe = true};
+    if (probes_ > 1) trial.scenario.seed = ++seed_;
     if (!has_duration_) trial.scenario.duration = cluster_probe_duration;
     return trial;
   }
@@ -129,7 +134,8 @@ class ClusterPlan final : public Plan {
   Duration slow_start_{};  // by which the first hold comes later than episodes assume
   std::uint64_t seed_;
   std::uint64_t round_ = 0;
-  bool is_testable_ = true;
+  std::uint64_t probes_ = 0;
+  bool is_testable_ = false;
 };
 
 }  // namespace

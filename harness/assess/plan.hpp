@@ -21,6 +21,9 @@ class Plan {
   /// Must be called for each probe of a round, in order, before the next round.
   virtual void learn(const Trial& probe, const Outcome& outcome) = 0;
 
+  /// False while the search must go on, however many rounds and runs it has made.
+  virtual bool has_tried_each_condition() const { return true; }
+
   virtual LockType type() const = 0;
   /// The conditions that must all have been tried before the result can be a pass.
   virtual std::vector<Condition> conditions() const = 0;

@@ -130,7 +130,8 @@ Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
   Findings findings;
   const LockType type = plan.type();
-  for (std::uint64_t rounds = 0; !work_is_done(findings, rounds, type, options); ++rounds) {
+  for (std::uint64_t rounds = 0;; ++rounds) {
+    if (plan.has_tried_each_condition() && work_is_done(findings, rounds, type, options)) break;
     Round round(plan, options, findings);
     if (round.size() == 0) break;
     pool.for_each(round.size(), [&](std::size_t index) { round.run(index); });

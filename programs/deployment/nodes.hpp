@@ -19,9 +19,10 @@ constexpr Duration longest_start = 120s;
 std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
                                        std::int64_t first_replicas = 0);
 
-/// Servers that start at the same instant have their timers in step, and split their votes.
+/// Servers that start at the same instant have their timers in step, and split their votes. Other
+/// bugs need nearly that, so small offsets are as likely as large ones.
 inline Duration cluster_start_offset(Random& random) {
-  return random.between(Duration(1ms), Duration(500ms));
+  return random.scale_between(1ms, 500ms);
 }
 
 class Nodes {
