@@ -36,6 +36,20 @@ const FaultSpan* last_fault_before(const Record& record, WorldTime at) {
   return last == record.faults.rend() ? nullptr : &*last;
 }
 
+/// A paused holder does its damage when it resumes, which may be during a later episode.
+const FaultSpan* fault_behind(const Record& record, const Verdict& violation) {
+  const WorldTime at = time_of(record, violation);
+  if (const std::optional<reports::Incident> incident = reports::find_incident(record, violation)) {
+    const std::string holder = reports::client_name(record, incident->first->process);
+    const auto on_holder = std::ranges::find_if(record.faults, [&](const FaultSpan& fault) {
+      return fault.targets.front() == holder && fault.from <= at &&
+             fault.to >= incident->first->from;
+    });
+    if (on_holder != record.faults.end()) return &*on_holder;
+  }
+  return last_fault_before(record, at);
+}
+
 /// Whether the cluster promises that its grants last, under the faults that came before.
 bool promises_grants(const Record& record, const Verdict& verdict) {
   const auto breaks_leases = [&](const FaultSpan& fault) {
@@ -91,7 +105,7 @@ std::optional<Symptom> bug_of_cluster(const Outcome& outcome, const Verdict* dam
 
 std::string risk_of_cluster(const Outcome& outcome, const Verdict& violation) {
   const Record& record = outcome.record;
-  const FaultSpan* const fault = last_fault_before(record, time_of(record, violation));
+  const FaultSpan* const fault = fault_behind(record, violation);
   if (fault == nullptr) return "long-work";
   const bool at_server = record.cluster.group_of(fault->targets.front()) != nullptr;
   if (at_server && reports::leader_change(record, fault->from, time_of(record, violation))) {

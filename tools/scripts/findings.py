@@ -30,12 +30,13 @@ third. [Clusters](clusters.md) explains the setup.
 
 
 def paragraph(text: str) -> str:
-    return textwrap.fill(" ".join(text.split()), 100, break_long_words=False, break_on_hyphens=False)
+    words = " ".join(text.split())
+    return textwrap.fill(words, 100, break_long_words=False, break_on_hyphens=False)
 
 
 def installed_version(command: str) -> str:
     output = subprocess.run(command.split(), capture_output=True, text=True, check=True).stdout
-    return re.findall(r"\d+\.\d+\.\d+", output)[0]
+    return str(re.findall(r"\d+\.\d+\.\d+", output)[0])
 
 
 def run_test(command: list[str], directory: Path) -> tuple[Any, float]:
