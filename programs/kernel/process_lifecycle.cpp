@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
 
 #include "core/sorting.hpp"
 #include "programs/arch/arch.hpp"
@@ -26,6 +28,29 @@ Duration cpu_time_of(int pid) {
   timespec used{};
   if (::clock_getcpuclockid(pid, &clock) == 0) ::clock_gettime(clock, &used);
   return to_duration(used);
+}
+
+/// Whether a clone that has returned in `caller` left a thread or a child that is not known yet. It
+/// did not if it failed, or if a signal was pending: Linux then runs the handler first, and the
+/// program repeats the call (copy_process in kernel/fork.c).
+bool has_new_task(const Thread& caller, const std::vector<std::unique_ptr<Thread>>& threads,
+                  const std::vector<std::unique_ptr<Process>>& processes, bool is_thread) {
+  const std::string tasks = fmt::format("/proc/{}/task", caller.process->pid);
+  if (is_thread) {
+    std::error_code problem;
+    for (const auto& task : std::filesystem::directory_iterator(tasks, problem)) {
+      const int tid = std::stoi(task.path().filename());
+      const auto is_it = [&](const auto& one) { return one->tid == tid && !one->exited; };
+      if (tid != caller.process->pid && std::ranges::none_of(threads, is_it)) return true;
+    }
+    return static_cast<bool>(problem);
+  }
+  std::ifstream children(fmt::format("{}/{}/children", tasks, caller.tid));
+  for (int pid = 0; children >> pid;) {
+    const auto is_it = [&](const auto& one) { return one->pid == pid && !one->reaped; };
+    if (std::ranges::none_of(processes, is_it)) return true;
+  }
+  return !children.is_open();
 }
 
 }  // namespace
@@ -103,7 +128,12 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
       watched = nullptr;
       continue;
     }
-    if (pending_clone.is_vfork) caller->vfork_parent = &thread;
+    const bool awaits_child = pending_clone.is_set && caller == &thread && running > 1;
+    if (awaits_child &&
+        !has_new_task(thread, threads_, processes_, pending_clone.thread_of != nullptr)) {
+      --running;
+    }
+    if (pending_clone.is_vfork && caller != &thread) caller->vfork_parent = &thread;
     callers.push_back(caller);
   }
   sort_stably(callers, [&](const Thread* a, const Thread* b) {

@@ -58,6 +58,14 @@ print(count))",
   }
 };
 
+TEST_F(Races, AChildMayEndWhileItsParentWaitsToForkAgain) {
+  // The shell has a handler for SIGCHLD, and the left side of each pipe ends at once.
+  const std::string code = R"(
+pipes = "for i in $(seq 300); do : | :; done; echo finished"
+os.execv("/bin/sh", ["sh", "-c", pipes]))";
+  EXPECT_THAT(run_python(code), testing::ElementsAre("finished"));
+}
+
 TEST_F(Races, TwoNodesCanBothPassACheckBeforeEitherCreatesTheFile) {
   EXPECT_GT(double_grants("        return not os.path.exists('lock') and open('lock', 'w')",
                           "os.unlink('lock')"),
