@@ -78,6 +78,7 @@ target_link_libraries(lockstep_formats PRIVATE
   ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY})
 lockstep_uses_headers(lockstep_formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
+lockstep_embed(lockstep_formats log_format_files lockstep::log_format_files data/logs/*.toml)
 
 lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
 target_include_directories(lockstep_reports SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR})

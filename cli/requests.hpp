@@ -208,6 +208,10 @@ struct CheckRequest {
   bool follow = false;                    // read on while the file is being written
   std::optional<std::string> quiet;       // and end once nothing was written for so long
   unsigned workers = 0;                   // 0: one per core
+  std::vector<std::string> messages;      // patterns of messages, or @ and a file of them
+  std::vector<std::string> log_formats;   // files like those of data/logs/
+  std::vector<std::string> time_formats;  // "FORMAT" or "FILE=FORMAT"
+  std::vector<std::string> time_zones;    // "ZONE" or "FILE=ZONE"
 };
 struct ExplainRequest {
   std::string run;

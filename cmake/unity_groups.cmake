@@ -73,11 +73,14 @@ lockstep_unity_group(nemesis duplicate nemesis)
 lockstep_unity_group(formats history/csv history/detect history/edn history/file
   history/independent_keys history/jsonl history/op_field history/op_words history/parts
   history/stream import/directories import/event_gaps import/recorded_files import/recording
-  import/time_order logs/clock_skew_bounds logs/date_inference logs/disjoint_holds logs/host_owners
-  logs/last_activity logs/line_pattern logs/line_shapes logs/lock_event logs/nested_holds
-  logs/newest_first logs/regular_holds logs/rotated_logs logs/time_context
+  import/time_order logs/clock_skew_bounds logs/line_pattern logs/rotated_logs
   logs/heuristics/handle_ids logs/heuristics/lock_acts)
-lockstep_unity_group(formats history/json_operation import/initial_state logs/lock_log
+lockstep_unity_group(formats logs/event_spool logs/line_matcher logs/line_shapes logs/log_kinds
+  logs/log_reader logs/timelines logs/records/log_entries time/time_format time/time_zone)
+lockstep_unity_group(formats logs/holds/check_events logs/holds/doubts logs/holds/hold_history
+  logs/holds/hold_tracker logs/holds/hosts logs/holds/lock_names logs/holds/owner_names
+  logs/holds/pattern_report)
+lockstep_unity_group(formats history/json_operation import/initial_state
   logs/heuristics/lease_text logs/heuristics/lock_words logs/heuristics/log_tokens
   logs/heuristics/vocabulary logs/records/export_columns logs/records/hold_table
   logs/records/json_record logs/records/log_line logs/records/query_results
@@ -87,7 +90,7 @@ lockstep_unity_group(formats history/json_operation import/initial_state logs/lo
   logs/servers/redis_monitor logs/servers/zookeeper_log scenario/fields scenario/lesson
   scenario/write)
 lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
-  logs/heuristics/name_resolution logs/servers/etcd_watch logs/servers/postgres_log
+  logs/servers/etcd_watch logs/servers/postgres_log
   scenario/saved_outcome syntax/edn syntax/flat_object syntax/json_depth syntax/json_objects
   syntax/json_writer syntax/placed_json syntax/table_rows syntax/toml_depth text/blank_lines
   text/clean_name text/decoding text/gzip text/pages_ahead text/shell_word text/unicode text/utf8

@@ -97,6 +97,7 @@ class PartChecker {
     discarded_.operations += last_->operations;
     discarded_.holds += last_->holdings.holds;
     for (const Op& op : last_->file.history) {
+      discarded_.has_fractions |= has_fraction(op.time);
       processes_.insert(op.process);
       locks_.insert(op.key);
     }

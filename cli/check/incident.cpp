@@ -50,8 +50,7 @@ class TimeFormatter {
     const std::string text = format_timestamp(nanos(at), utc_offset_minutes_);
     const bool no_day = text.starts_with("1970-01-0");  // the files have only times of day
     if (one_day_ || no_day) return text.substr(text.find(' ') + 1);
-    return text.starts_with("1972-") || text.starts_with("1973-") ? text.substr(5)
-                                                                  : text;  // the files have no year
+    return text.starts_with("197") ? text.substr(5) : text;  // the files have no year
   }
 
   /// "0.7 s", "12 ms"
@@ -236,6 +235,10 @@ std::vector<std::string> Incident::ambiguities() const {
     return file.places[static_cast<std::size_t>(op - file.history.data())].file;
   };
   std::vector<std::string> why;
+  for (const Unsettled& part : file.unsettled) {
+    if (part.everything) why.push_back(part.why);
+  }
+  if (!why.empty()) return why;
   for (const Overlap& one : holdings.overlaps) {
     const std::size_t earlier = file_of(one.earlier);
     const std::size_t later = file_of(one.later);

@@ -3,36 +3,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <fstream>
 
+#include "cli/check/log_options.hpp"
 #include "cli/support/spread.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
-
-/// Parses the --line patterns. A value of the form @FILE names a file with one pattern per line.
-Checked<std::vector<LinePattern>> line_patterns_of(const CheckRequest& request) {
-  std::vector<std::string> texts;
-  for (const std::string& text : request.lines) {
-    if (!text.starts_with('@')) {
-      texts.push_back(text);
-      continue;
-    }
-    std::ifstream file(text.substr(1));
-    if (!file) return wrong_usage("there is no such file of patterns", "--line " + text);
-    for (std::string line; std::getline(file, line);) {
-      if (line.ends_with('\r')) line.pop_back();
-      texts.push_back(line);
-    }
-  }
-  auto patterns = parse_line_patterns(texts);
-  if (!patterns) return wrong_usage(patterns.error(), "--line");
-  if (patterns->empty() && !request.lines.empty()) {
-    return wrong_usage("there is no pattern in this file", "--line " + request.lines.front());
-  }
-  return std::move(*patterns);
-}
 
 /// Parses --dates and --word.
 Checked<GapOptions> gap_terms_of(const CheckRequest& request) {
@@ -52,23 +29,6 @@ Checked<GapOptions> gap_terms_of(const CheckRequest& request) {
     terms.words[word.substr(0, sign)] = word.substr(sign + 1);
   }
   return terms;
-}
-
-Checked<std::vector<UserField>> own_fields_of(const CheckRequest& request) {
-  std::vector<UserField> fields;
-  for (const std::string& text : request.fields) {
-    std::optional<UserField> field = parse_user_field(text);
-    if (!field) {
-      return wrong_usage("a field tells the lock, the owner or the host", "--field " + text,
-                         "as in --field account_id=lock");
-    }
-    if (!request.lines.empty()) {
-      return wrong_usage("with --line, the pattern says where all stands", "--field " + text,
-                         "leave one of the two out");
-    }
-    fields.push_back(std::move(*field));
-  }
-  return fields;
 }
 
 bool is_lock_event(const Op& op) {
@@ -142,10 +102,8 @@ void note_missing_tokens(HistoryFile& file) {
 
 /// Whether the request only asks if two clients held a lock at once.
 bool can_be_brief(const CheckRequest& request, const Model* model) {
-  return request.exports.empty() && request.output.empty() && request.lines.empty() &&
-         request.words.empty() && request.fields.empty() && request.encoding.empty() &&
-         !request.initial && !request.key && !request.witness &&
-         (model == nullptr || model->name == "owner-mutex");
+  return request.exports.empty() && request.output.empty() && !request.initial && !request.key &&
+         !request.witness && (model == nullptr || model->name == "owner-mutex");
 }
 
 bool has_times(const History& history) {
@@ -244,25 +202,24 @@ Checked<std::optional<Duration>> skew_of(const CheckRequest& request) {
   return std::optional(skew);
 }
 
-Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model,
-                                    bool keep_all_events) {
-  Checked<std::vector<LinePattern>> lines = line_patterns_of(request);
-  if (!lines) return complain(lines.error());
+Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model) {
   const Checked<std::optional<std::int64_t>> unit = time_unit_of(request);
   if (!unit) return complain(unit.error());
   const Checked<GapOptions> gaps = gap_terms_of(request);
   if (!gaps) return complain(gaps.error());
-  const Checked<std::vector<UserField>> fields = own_fields_of(request);
-  if (!fields) return complain(fields.error());
+  Checked<LogOptions> logs = log_options_of(request);
+  if (!logs) return complain(logs.error());
+  logs->words = gaps->words;
+  logs->day_first = gaps->day_first;
+  logs->keep_all_holds = !can_be_brief(request, model);
+  logs->reentrant = model != nullptr &&
+                    (model->name.starts_with("reentrant") || model->name.ends_with("semaphore"));
   const ImportOptions terms{.recording = {.keyed = request.keyed,
                                           .unit = *unit,
                                           .gaps = *gaps,
                                           .is_understood = understood_by(model)},
-                            .lines = std::move(*lines),
-                            .code_page = request.encoding,
-                            .skip_regular_holds = !keep_all_events && can_be_brief(request, model),
-                            .fields = *fields,
-                            .reentrant = model != nullptr && model->name.starts_with("reentrant")};
+                            .logs = std::move(*logs),
+                            .code_page = request.encoding};
   auto recorded = read_recorded_files(request.files, terms);
   if (!recorded) {
     const UnreadableFile& why = recorded.error();

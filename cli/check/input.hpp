@@ -22,7 +22,12 @@ struct DiscardedCounts {
   std::size_t holds = 0;
   std::size_t processes = 0;
   std::size_t locks = 0;
+  bool has_fractions = false;  // some time is not a whole second
 };
+
+inline bool has_fraction(WorldTime time) {
+  return time.time_since_epoch() % std::chrono::seconds(1) != Duration::zero();
+}
 
 /// A history to check, with the context that messages about it need.
 struct CheckCase {
@@ -49,9 +54,7 @@ struct CheckCase {
 Checked<Terms> terms_of(const CheckRequest& request, const Model& model);
 
 /// Reads all files. If `model` is null, a history with lock operations is checked as owner-mutex.
-/// With `keep_all_events`, the readers keep the events that the answer does not need, too.
-Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model,
-                                    bool keep_all_events);
+Checked<CheckCase> read_check_input(const CheckRequest& request, const Model* model);
 
 /// The model that --model names, or null without that option.
 Checked<const Model*> chosen_model(const CheckRequest& request);

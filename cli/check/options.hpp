@@ -15,12 +15,21 @@ inline void add_check_options(CLI::App& sub, CheckRequest& check) {
       ->required();
   sub.add_option("-m,--model", check.model,
                  "what it should be (lockstep list models); of logs a lock with owners");
-  sub.add_option("--line", check.lines,
-                 "what the lines of a log look like: '{time} {host} .* locked {key}'; @FILE has "
-                 "one a line; may be given again")
-      ->type_name("PATTERN")
-      ->allow_extra_args(false)
-      ->take_all();
+  const auto add_list = [&](const char* name, std::vector<std::string>& values, const char* type,
+                            const char* help) {
+    sub.add_option(name, values, help)->type_name(type)->allow_extra_args(false)->take_all();
+  };
+  add_list("--message", check.messages, "PATTERN",
+           "what a message means: 'take: now running {key}'; @FILE has one per line; repeatable");
+  add_list("--log-format", check.log_formats, "FILE",
+           "a TOML file with the messages of a program (see lockstep list logs); repeatable");
+  add_list("--time-format", check.time_formats, "[FILE=]FORMAT",
+           "the format of the logs' timestamps: '%y/%m/%d %H:%M:%S.%f'; repeatable");
+  add_list("--time-zone", check.time_zones, "[FILE=]ZONE",
+           "the zone of timestamps that have none: Europe/Berlin, +05:30 or UTC; repeatable");
+  add_list("--line", check.lines, "PATTERN",
+           "what the lines of a log look like: '{time} {host} .* locked {key}'; @FILE has "
+           "one a line; may be given again");
   sub.add_option("--clock-skew", check.clock_skew,
                  "how far the clocks of several hosts may be apart (50ms): what hangs on less is "
                  "undecided")
@@ -39,18 +48,12 @@ inline void add_check_options(CLI::App& sub, CheckRequest& check) {
   sub.add_option("--encoding", check.encoding,
                  "of files that are not in UTF-8, by iconv's name: CP1251, GBK (found out)")
       ->take_last();
-  sub.add_option("--word", check.words,
-                 "a name or a word of the files, and what it means: 'Aufruf=invoke', or "
-                 "'ORDERS=orders' where both are one lock; may be given again")
-      ->type_name("OWN=KNOWN")
-      ->allow_extra_args(false)
-      ->take_all();
-  sub.add_option("--field", check.fields,
-                 "a field or column of the logs, and what it tells: account_id=lock, "
-                 "task=owner, vm=host; may be given again")
-      ->type_name("NAME=MEANING")
-      ->allow_extra_args(false)
-      ->take_all();
+  add_list("--word", check.words, "OWN=KNOWN",
+           "a name or a word of the files, and what it means: 'Aufruf=invoke', or "
+           "'ORDERS=orders' where both are one lock; may be given again");
+  add_list("--field", check.fields, "NAME=MEANING",
+           "a field or column of the logs, and what it tells: account_id=lock, "
+           "task=owner, vm=host; may be given again");
   sub.add_flag("--keyed", check.keyed, "values are [key value], as jepsen.independent has it");
   sub.add_option("--key", check.key, "judge only this lock or register of the history");
   sub.add_option("--permits", check.permits,

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <numeric>
 
 #include "cli/check/incident.hpp"
 #include "formats/history/stream.hpp"
@@ -90,6 +91,7 @@ class StreamingCheck {
         operation_names_.name(true) != "acquire" || operation_names_.name(false) != "release";
     if (other_names && answer_.told.size() < 2) return false;  // each name needs a note
     if (!normalize_recording(file, terms) || !rescale_times(file, terms.unit)) return false;
+    checked.discarded.has_fractions = common_divisor_ * unit_ % 1'000'000'000 != 0;
     checked.running = std::move(answer_);
     return true;
   }
@@ -101,6 +103,7 @@ class StreamingCheck {
     HistoryFile& file = stream_.file();
     for (std::size_t i = 0; i < file.history.size(); ++i) {
       const Op& op = file.history[i];
+      common_divisor_ = std::gcd(common_divisor_, nanos(op.time) % 1'000'000'000);
       if (op.process == nemesis_process || !is_plain(op.value)) return false;
       const std::optional<bool> acquire = operation_names_.is_acquire(op.f);
       if (!acquire || !holds_.add(op, *acquire, file.places[i].byte)) return false;
@@ -147,6 +150,7 @@ class StreamingCheck {
     if (timed == answer_.told.end()) return true;
     const auto place = static_cast<std::size_t>(timed - answer_.told.begin());
     const std::int64_t unit = nanos(file.history[2 * place].time) / nanos(timed->time);
+    unit_ = unit;
     const bool found =
         file.utc_offset_minutes && !stream_.file().utc_offset_minutes && !requested_unit;
     if (found && (nanos(answer_.first) < 1'000'000'000'000'000'000 / unit ||
@@ -172,6 +176,8 @@ class StreamingCheck {
   LockOperationNames operation_names_;
   RunningHolds holds_{[](std::int64_t a, std::int64_t b) { return a == b; }};
   RunningAnswer answer_{};
+  std::int64_t common_divisor_ = 0;  // of the times, which may not be in nanoseconds yet
+  std::int64_t unit_ = 1;
   std::vector<Place> places_{};
 };
 
@@ -182,9 +188,9 @@ std::optional<PlainHistory> plain_history(const CheckRequest& request, std::uint
   const std::string& path = request.files.front();
   const bool plain = request.files.size() == 1 && request.exports.empty() &&
                      request.output.empty() && request.lines.empty() && request.words.empty() &&
-                     request.fields.empty() && request.encoding.empty() && !request.clock_skew &&
-                     !request.initial && !request.key && !request.keyed && !request.witness &&
-                     !request.dates;
+                     request.messages.empty() && request.fields.empty() &&
+                     request.encoding.empty() && !request.clock_skew && !request.initial &&
+                     !request.key && !request.keyed && !request.witness && !request.dates;
   if (!plain || !std::filesystem::is_regular_file(path, problem)) return std::nullopt;
   if (std::filesystem::file_size(path, problem) < min_size) return std::nullopt;
   std::string beginning(65536, '\0');

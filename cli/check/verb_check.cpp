@@ -10,8 +10,10 @@
 #include "cli/check/in_parts.hpp"
 #include "cli/check/incident.hpp"
 #include "cli/check/initial_state.hpp"
+#include "cli/check/log_options.hpp"
 #include "cli/check/order_graph.hpp"
 #include "cli/check/page.hpp"
+#include "cli/check/status.hpp"
 #include "cli/check/streaming.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/verbs.hpp"
@@ -141,6 +143,12 @@ bool nothing_succeeded(const Incident& incident) {
                               [](const Operation& one) { return one.outcome() == OpType::ok; });
 }
 
+/// A command that adds the missing patterns, if the lack of them leaves the result undecided.
+std::string advice_of(const CheckCase& checked, const Judgement& judgement, VerbContext context) {
+  if (judgement.status != Status::unknown || checked.file().advice.empty()) return {};
+  return context.command("check") + arguments_with(checked.request, checked.file().advice);
+}
+
 void print_result(const Incident& incident, const Judgement& judgement, VerbContext context) {
   const CheckCase& checked = incident.checked;
   const Operations& operations = incident.operations;
@@ -160,7 +168,11 @@ void print_result(const Incident& incident, const Judgement& judgement, VerbCont
   for (const std::string& note : checked.file().notes) {
     out << fmt::format("  {}\n", reports::printable(note));
   }
-  if (nothing_succeeded(incident)) out << fmt::format("  {}\n", none_succeeded);
+  if (const std::string advice = advice_of(checked, judgement, context); !advice.empty()) {
+    out << fmt::format("If these patterns say what the lines mean, run:\n  {}\n", advice);
+  } else if (nothing_succeeded(incident)) {
+    out << fmt::format("  {}\n", none_succeeded);
+  }
   if (const std::string hint = initial_state_hint(checked, judgement); !hint.empty()) {
     out << fmt::format("  {}\n", reports::printable(hint));
   }
@@ -207,7 +219,8 @@ void print_result_json(const Incident& incident, const Judgement& judgement, Ver
   json.object().field("schema_version", 1).field("verb", "check");
   json.field("file", checked.names()).field("format", checked.formats());
   json.field("model", checked.model.name).field("status", name_of(judgement.status));
-  json.field("events", checked.file().history.size()).field("operations", operations.size());
+  const Totals all = totals_of(incident, judgement);
+  json.field("events", all.events).field("operations", all.operations);
   json.key("keys").array();
   for (const Finding& finding : judgement.findings) {
     json.object().field("key", finding.key).field("status", name_of(finding.status));
@@ -229,12 +242,16 @@ void print_result_json(const Incident& incident, const Judgement& judgement, Ver
     json.end();
   }
   json.end();
-  std::vector<std::string> notes = checked.file().ambiguities;
-  const std::vector<std::string> ambiguities = incident.ambiguities();
-  notes.insert(notes.begin(), ambiguities.begin(), ambiguities.end());
+  std::vector<std::string> notes = incident.ambiguities();
+  for (const std::string& ambiguity : checked.file().ambiguities) {
+    if (std::ranges::find(notes, ambiguity) == notes.end()) notes.push_back(ambiguity);
+  }
   notes.insert(notes.end(), checked.file().notes.begin(), checked.file().notes.end());
   if (nothing_succeeded(incident)) notes.emplace_back(none_succeeded);
   json.field("notes", notes);
+  if (const std::string advice = advice_of(checked, judgement, context); !advice.empty()) {
+    json.field("advice", advice);
+  }
   write_overlaps(json, incident);
   json.end();
   context.terminal.out << json.text() << "\n";
@@ -285,27 +302,6 @@ Checked<void> write_check_output(const Incident& incident, const Judgement& judg
   return written;
 }
 
-bool has_second_resolution(const CheckCase& checked) {
-  const bool timed = std::ranges::any_of(checked.file().history,
-                                         [](const Op& op) { return op.time != WorldTime{}; });
-  return timed && std::ranges::all_of(checked.file().history, [](const Op& op) {
-           return op.time.time_since_epoch() % std::chrono::seconds(1) == Duration::zero();
-         });
-}
-
-/// Whether another host acquired the lock at the same timestamp at which it was released. A
-/// handover counts only if there are several writers, because one writer's lines are in order.
-bool has_same_instant_handover(const Incident& incident) {
-  const Holdings& all = incident.holdings;
-  if (!all.overlaps.empty()) {
-    return std::ranges::all_of(all.overlaps, [](const Overlap& one) {
-      return one.ended && one.length() == Duration::zero();
-    });
-  }
-  return incident.checked.recorded.writers > 1 && all.closest &&
-         all.closest->gap == Duration::zero();
-}
-
 /// Checks the history, writes the requested files and prints the result.
 Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
                                    const std::vector<Export>& exports, std::optional<Duration> skew,
@@ -323,18 +319,11 @@ Checked<ExitCode> check_and_report(const CheckCase& checked, const Terms& terms,
                                      : write_history_edn(checked.file().history);
   });
   if (!exported) return complain(exported.error());
-  if (const auto& clocks = checked.recorded.clocks; clocks && (skew || clocks->differ)) {
-    skew = std::min(skew.value_or(clocks->most), clocks->most);
-  }
   Incident incident{checked, *operations, {}, skew};
-  if (skew || !checked.request.output.empty() || is_incident(checked)) {
+  if (skew || checked.recorded.clocks || !checked.request.output.empty() || is_incident(checked)) {
     incident.holdings = holdings_of(*operations, checked.same_clock());
-    // If two hosts logged the same second, the order of their events is unknown.
-    if (!skew && has_same_instant_handover(incident) && has_second_resolution(checked)) {
-      incident.skew = Duration::zero();
-    }
   }
-  if (!incident.decided()) judged->status = Status::unknown;
+  judged->status = decide_status(incident, judged->status);
   if (!checked.request.output.empty()) {
     const Checked<void> saved = write_check_output(incident, *judged, *exported, context);
     if (!saved) return complain(saved.error());
@@ -349,8 +338,8 @@ ExitCode print_streamed_result(const CheckCase& checked, VerbContext context) {
   const Holdings& holdings = checked.running->holdings;
   Incident incident{checked, operations, {}};
   if (is_incident(checked)) incident.holdings = holdings;
-  const Judgement judgement{.status = holdings.overlaps.empty() ? Status::holds : Status::violated,
-                            .findings = {}};
+  const Status found = holdings.overlaps.empty() ? Status::holds : Status::violated;
+  const Judgement judgement{.status = decide_status(incident, found), .findings = {}};
   print_result(incident, judgement, context);
   return code_of(judgement.status);
 }
@@ -388,7 +377,7 @@ Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context) {
     if (in_parts) return check_and_report(*in_parts, *terms, *exports, *skew, context);
   }
   Checked<CheckCase> checked = request.follow ? follow_check(request, **model, *terms)
-                                              : read_check_input(request, *model, context.json);
+                                              : read_check_input(request, *model);
   if (!checked) return complain(checked.error());
   if (const Checked<void> begun = apply_initial_state(*checked, *terms); !begun) {
     return complain(begun.error());

@@ -10,6 +10,7 @@
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
 #include "core/scenario.hpp"
+#include "formats/logs/known_programs.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -31,6 +32,18 @@ struct Shelf {
   std::string_view name;  // "locks"
   std::vector<Listed> entries;
 };
+
+std::vector<Listed> log_formats() {
+  std::vector<Listed> entries;
+  for (const KnownProgram& program : known_programs()) {
+    Listed& entry = entries.emplace_back(Listed{program.name, "checked: " + program.versions});
+    entry.facts = {{"source", program.source}, {"note", program.note}};
+    for (const LinePattern& message : program.messages) {
+      entry.facts.emplace_back("message", message.text());
+    }
+  }
+  return entries;
+}
 
 template <class Table>
 std::vector<Listed> plain(const Table& table) {
@@ -115,7 +128,8 @@ std::vector<Shelf> shelves() {
           {"models", plain(all_models())},
           {"strategies", listed_strategies()},
           {"reports", plain(all_reports())},
-          {"clusters", plain(deployment::cluster_kinds())}};
+          {"clusters", plain(deployment::cluster_kinds())},
+          {"logs", log_formats()}};
 }
 
 void tell_details(const Listed& entry, std::size_t indent, Terminal& terminal) {

@@ -239,9 +239,8 @@ FileResult<HistoryFile> read_history_csv(std::string_view text, ProcessNames* pr
     FileResult<Op> op = reader.op_from(*row);
     if (!op) return refused(op.error());
     reader.text().end(file);
-    op->index = static_cast<std::int64_t>(file.history.size());
-    file.history.push_back(std::move(*op));
-    file.places.push_back(moved(row->front().at));
+    const FileResult<void> added = append_event(file, std::move(*op), moved(row->front().at));
+    if (!added) return misread(added.error());
   }
   for (EventGap& gap : file.gaps) gap.at = moved(gap.at);
   return file;

@@ -10,7 +10,7 @@
 #include "formats/history/jsonl.hpp"
 #include "formats/history/log.hpp"
 #include "formats/history/proto.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/syntax/json_objects.hpp"
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/code_pages.hpp"

@@ -177,7 +177,7 @@ std::optional<FileError> read_field(const std::string& name, const Edn& edn, Op&
   } else if (name == "time") {
     error = read_time(edn, op, seen.utc_offset_minutes);
   } else if (name == "index") {
-    error = read_integer(edn, name, number);
+    error = read_integer(edn, name, op.index);
   } else if (name == "token") {
     error = read_integer(edn, name, number);
     if (!error && number < 0) error = FileError{edn.at, "expected :token to be 0 or more"};
@@ -243,9 +243,8 @@ FileResult<HistoryFile> read_history_edn(std::string_view text, EdnKeys keys,
     FileResult<Op> op =
         op_from(**edn, keys, {processes == nullptr ? own : *processes, file.utc_offset_minutes});
     if (!op) return misread(op.error());
-    op->index = static_cast<std::int64_t>(file.history.size());
-    file.history.push_back(std::move(*op));
-    file.places.push_back((*edn)->at);
+    const FileResult<void> added = append_event(file, std::move(*op), (*edn)->at);
+    if (!added) return misread(added.error());
   }
   if (!*inside) return file;
   const FileResult<std::optional<Edn>> more = reader.next();

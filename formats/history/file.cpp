@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "formats/text/shell_word.hpp"
 
@@ -48,6 +49,18 @@ FileError other_key(const Op& op, const Op& call, const Place& at, const Place& 
 }
 
 }  // namespace
+
+FileResult<void> append_event(HistoryFile& file, Op op, Place at) {
+  // Two histories that were joined start again at 0.
+  if (op.index > 0 && op.index < file.last_index && op.time == WorldTime{}) {
+    return misread(at, fmt::format("index {} follows index {}, and the events have no times", op.index, file.last_index),
+                   "sort the events by index, or remove that field if the lines are in order");
+  }
+  file.last_index = std::exchange(op.index, static_cast<std::int64_t>(file.history.size()));
+  file.history.push_back(std::move(op));
+  file.places.push_back(at);
+  return {};
+}
 
 void add_note(HistoryFile& file, std::string note) {
   if (std::find(file.notes.begin(), file.notes.end(), note) != file.notes.end()) return;

@@ -29,6 +29,7 @@ struct Unsettled {
   std::optional<std::size_t> file{};  // its times: Place::file
   std::string key{};                  // without a file: this lock
   std::string why{};                  // one sentence
+  bool everything = false;            // all files and all locks
 };
 
 struct HistoryFile {
@@ -47,7 +48,13 @@ struct HistoryFile {
   /// What fill_gaps is to settle, and which stands first in the file's dates, where one says so.
   std::vector<EventGap> gaps{};
   DayOrder dates = DayOrder::settled;
+  /// Arguments that `lockstep check` needs to decide what is ambiguous.
+  std::vector<std::string> advice{};
+  std::int64_t last_index = 0;  // as the file has it
 };
+
+/// Appends an event. Fails if the events have no times and their indexes are out of order.
+FileResult<void> append_event(HistoryFile& file, Op op, Place at);
 
 /// Adds a note, once.
 void add_note(HistoryFile& file, std::string note);

@@ -126,8 +126,10 @@ bool set_canonical_field(const FlatField& field, Op& op) {
       op.value.held = field.number;
     } else if (name == "token" && field.number >= 0) {
       op.token = static_cast<std::uint64_t>(field.number);
+    } else if (name == "index") {
+      op.index = field.number;
     } else {
-      return name == "index";
+      return false;
     }
     return true;
   }

@@ -72,8 +72,7 @@ std::size_t HistoryLines::skip_blank_lines(std::string_view text) {
 }
 
 FileResult<void> HistoryLines::add(const PlacedText& object) {
-  History& history = file_.history;
-  if (history.empty()) {
+  if (file_.history.empty()) {
     const FileResult<bool> header = is_history_header(object);
     if (!header) return misread(header.error());
     if (*header) {
@@ -83,10 +82,7 @@ FileResult<void> HistoryLines::add(const PlacedText& object) {
   }
   FileResult<Op> op = reader_.read(object, file_, processes_);
   if (!op) return misread(op.error());
-  history.push_back(std::move(*op));
-  history.back().index = static_cast<std::int64_t>(history.size()) - 1;
-  file_.places.push_back(object.at);
-  return {};
+  return append_event(file_, std::move(*op), object.at);
 }
 
 FileResult<HistoryFile> read_history_jsonl(std::string_view text) {

@@ -58,7 +58,7 @@ constexpr auto field_aliases = std::to_array<std::pair<NamedField, std::string_v
     {{OpField::f, 1, false},
      "op operation function action func command cmd method verb "
      "vorgang aktion befehl funktion accion operacion funcion acao operacao azione operazione "
-     "funzione actie operacja islem действие операция функция команда 操作 动作 函数 動作 関数 "
+     "funzione actie operacja islem деиствие операция функция команда 操作 动作 函数 動作 関数 "
      "작업 동작"},
     {{OpField::key, 1, false},
      "lock lockname lockkey lockid resource mutex object register "
@@ -134,7 +134,8 @@ std::optional<NamedField> field_named(std::string_view name) {
     return std::nullopt;
   };
   if (const auto exact = find(name)) return exact;
-  const std::string plain = fold_word(name);
+  std::string plain = fold_word(name);
+  if (name.find("µs") != std::string_view::npos) plain.insert(plain.rfind('s'), "u");  // a symbol
   if (const auto known = find(plain)) return known;
   for (const auto& [means, names] : field_aliases) {
     if (list_contains(names, plain)) return means;
@@ -251,7 +252,7 @@ std::optional<std::string_view> OpFieldParser::read(NamedField named, std::strin
       if (!text.empty()) op.owner = name_in(text);
       return std::nullopt;
     case OpField::error: op.error = text; return std::nullopt;
-    case OpField::index:
+    case OpField::index: op.index = whole_number(text).value_or(0); return std::nullopt;
     case OpField::value: return std::nullopt;
   }
   return std::nullopt;

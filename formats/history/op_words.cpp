@@ -36,7 +36,7 @@ constexpr auto type_synonyms = std::to_array<std::pair<OpType, std::string_view>
     {OpType::info,
      "info unknown timeout timedout indeterminate error crashed lost "
      "unbekannt fehler zeituberschreitung inconnu erreur desconocido desconhecido erro sconosciuto "
-     "errore onbekend fout nieznany blad bilinmiyor hata неизвестно ошибка таймаут 未知 错误 超时 "
+     "errore onbekend fout nieznany blad bilinmiyor hata неизвестно ошибка таимаут 未知 错误 超时 "
      "不明 エラー タイムアウト 알수없음 오류 시간초과"},
 });
 

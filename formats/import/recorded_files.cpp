@@ -6,19 +6,14 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "formats/history/csv.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/history/json_operation.hpp"
 #include "formats/import/time_order.hpp"
-#include "formats/logs/date_inference.hpp"
-#include "formats/logs/disjoint_holds.hpp"
-#include "formats/logs/heuristics/name_resolution.hpp"
-#include "formats/logs/lock_log.hpp"
-#include "formats/logs/nested_holds.hpp"
+#include "formats/logs/holds/check_events.hpp"
+#include "formats/logs/log_reader.hpp"
 #include "formats/logs/rotated_logs.hpp"
-#include "formats/logs/time_context.hpp"
 #include "formats/syntax/json_objects.hpp"
 #include "formats/text/blank_lines.hpp"
 #include "formats/text/decoding.hpp"
@@ -87,32 +82,26 @@ class FilesReader {
       const FileResult<std::vector<fs::path>> files = input_files(path);
       if (!files) return unreadable({path}, files.error());
       const bool chosen = files->size() == 1;
-      if (options_.skip_regular_holds && chosen && paths.size() == 1 &&
-          add_long_log(files->front()))
-        continue;
       for (const fs::path& file : *files) {
         if (auto added = add({file.string()}, chosen); !added) return tl::unexpected(added.error());
       }
     }
     add_rotated();
-    const bool none = histories_.empty() && log_.events.empty();
-    if (none && !empty_.empty()) {
-      SourceFile& first = empty_.front().first;
-      const FileError error = detect_history(first.content).error();
-      return unreadable(std::move(first), error);
-    }
-    if (none) {
-      return unreadable({paths.front()},
-                        {whole_file, "nothing in it tells of a lock", no_lock_advice});
-    }
-    return merge();
+    if (!histories_.empty() || has_logs_) return merge();
+    if (!quiet_.empty()) return unreadable(std::move(quiet_.front().first), quiet_.front().second);
+    if (empty_.empty()) return unreadable({paths.front()}, no_lock_error());
+    SourceFile& first = empty_.front().first;
+    const FileError error = detect_history(first.content).error();
+    return unreadable(std::move(first), error);
   }
 
  private:
-  static constexpr const char* no_lock_advice =
-      "say what a line looks like: --line '{time} {host} .* locked {key}'; or what a word of it "
-      "means: "
-      "--word 'begins=acquired lock'";
+  static FileError no_lock_error() {
+    return {
+        whole_file, "no line in it is about a lock",
+        "name the lines with --message 'take: TEXT' --message 'release: TEXT', or describe whole "
+        "lines with --line 'take: {time} {host} began {key}'"};
+  }
 
   struct SourceHistory {
     HistoryFile file;
@@ -123,18 +112,14 @@ class FilesReader {
     return tl::unexpected(UnreadableFile{std::move(source), std::move(error)});
   }
 
-  /// Reads a single long log without its regular holds. Returns false if it must be read in full.
-  bool add_long_log(const fs::path& path) {
-    std::optional<LongLog> read = read_long_log(path);
-    if (!read) return false;
-    left_out_ = read->left_out;
-    add(std::move(read->log), sources_.size());
-    sources_.push_back({.path = path.string(), .format = "a log"});
-    return true;
-  }
-
   /// `chosen` means that the user named the file, so it is an error if the file cannot be read.
   tl::expected<void, UnreadableFile> add(SourceFile source, bool chosen) {
+    const std::optional<std::string> beginning = beginning_of_large_file(source.path);
+    if (beginning && options_.code_page.empty() && is_application_log(*beginning) &&
+        can_be_read_in_pieces(*beginning, source.path) && find_duplicate(source) == nullptr) {
+      add_log(source, {*beginning, source.path}, chosen);
+      return {};
+    }
     FileResult<std::string> content = read_history_content(source.path, options_.code_page);
     if (!content && !chosen) {
       note_skipped(source);
@@ -144,52 +129,38 @@ class FilesReader {
     source.content = std::move(*content);
     if (find_non_blank(source.content) == std::string::npos) {
       empty_.emplace_back(std::move(source), chosen);
-      return {};
-    }
-    if (const SourceFile* original = find_duplicate(source)) {
+    } else if (const SourceFile* original = find_duplicate(source)) {
       notes_.push_back(
-          fmt::format("{} is {} once more, and was passed over", source.path, original->path));
-      return {};
+          fmt::format("{} is a copy of {}, and was skipped", source.path, original->path));
+    } else if (!add_server_log(source)) {
+      return add_log_or_history(std::move(source), chosen);
     }
+    return {};
+  }
+
+  /// JSON without the types of a history may be either, so it is tried as a log first.
+  bool is_application_log(std::string_view text) const {
+    const FileResult<HistoryFormat> format = detect_history(text);
+    const bool is_json =
+        format && (*format == HistoryFormat::json || *format == HistoryFormat::jsonl);
+    if (!options_.logs.lines.empty()) return true;
+    if (detect_log_kind(text) != nullptr) return false;
+    return !format || (is_json && !begins_with_operation(*format, text) && has_other_objects(text));
+  }
+
+  tl::expected<void, UnreadableFile> add_log_or_history(SourceFile source, bool chosen) {
     const FileResult<HistoryFormat> format = detect_history(source.content);
-    const bool json = format && (*format == HistoryFormat::json || *format == HistoryFormat::jsonl);
-    const bool history =
-        options_.lines.empty() && format && begins_with_operation(*format, source.content);
-    if (!history) {
-      const LogKind* kind = options_.lines.empty() ? detect_log_kind(source.content) : nullptr;
-      const std::string name = name_before_rotation(source.path);
-      const bool deferred =
-          kind != nullptr && files_per_base_name_[name] > 1;  // read in add_rotated
-      LockLog log = deferred ? LockLog()
-                             : read_lock_log(source.content, options_.lines,
-                                             options_.recording.gaps.words, options_.fields);
-      if (deferred || !log.events.empty()) {
-        source.format = kind == nullptr ? std::string("a log") : std::string(kind->name);
-        if (files_per_base_name_[name] > 1)
-          rotated_[{name, source.format}].push_back(sources_.size());
-        add(std::move(log), sources_.size());
-        sources_.push_back(std::move(source));
-        return {};
-      }
+    if (is_application_log(source.content)) {
+      const std::optional<FileError> column =
+          format ? std::nullopt : missing_history_column(source.content);
+      if (add_log(source, {source.content}, chosen, column.has_value()) || !chosen) return {};
+      if (column) return unreadable(std::move(source), *column);
+      if (format || starts_like_log(source.content)) return {};
+      return unreadable(std::move(source), format.error());
     }
-    const bool other_objects = !history && json && has_other_objects(source.content);
-    if (!format || !options_.lines.empty() || other_objects) {
-      if (!chosen) {
-        note_skipped(source);
-        return {};
-      }
-      FileError error =
-          format ? FileError{whole_file, "no line of it is as --line says"} : format.error();
-      if (other_objects && options_.lines.empty()) {
-        error = {whole_file, "nothing in it tells of a lock", no_lock_advice};
-      } else if (const auto column = missing_history_column(source.content); column && !format) {
-        error = *column;
-      } else if (starts_like_log(source.content)) {
-        error = has_one_line(source.content)
-                    ? FileError{whole_file, "there is one line in it, and that tells of no lock"}
-                    : FileError{whole_file, "nothing in it tells of a lock", no_lock_advice};
-      }
-      return unreadable(std::move(source), std::move(error));
+    if (!begins_with_operation(*format, source.content) &&
+        add_log(source, {source.content}, false, true)) {
+      return {};
     }
     const EdnKeys keys = options_.recording.keyed ? EdnKeys::independent : EdnKeys::none;
     FileResult<HistoryFile> file = read_operations(source.content, keys);
@@ -204,11 +175,72 @@ class FilesReader {
     return {};
   }
 
+  /// Returns whether the file has lines about locks, and then takes the source.
+  bool add_log(SourceFile& source, const LogText& text, bool chosen, bool may_be_history = false) {
+    const std::uint32_t number = reader_.add_file(source.path, sources_.size());
+    reader_.read(number, text);
+    LogFile& file = log_.files[number];
+    const bool is_about_locks = file.operations > 0 || (file.unknown_lines > 0 && !may_be_history);
+    const bool is_rotated =
+        !may_be_history && files_per_base_name_[name_before_rotation(source.path)] > 1;
+    has_logs_ |= is_about_locks;
+    file.skipped = !is_about_locks && !is_rotated;
+    if (file.skipped && chosen) {
+      FileError error = no_lock_error();
+      if (has_one_line(text.text))
+        error = {whole_file, "it has only one line, which is not about a lock"};
+      if (!options_.logs.lines.empty())
+        error = {whole_file, "no line in it matches a --line pattern"};
+      quiet_.emplace_back(SourceFile{source.path}, error);
+    } else if (file.skipped && !may_be_history) {
+      note_skipped(source);
+    }
+    if (file.skipped) return false;
+    source.format = "a log";
+    sources_.push_back(std::move(source));
+    return true;
+  }
+
+  /// Returns whether the file is a log with its own reader, and then takes the source.
+  bool add_server_log(SourceFile& source) {
+    const FileResult<HistoryFormat> format = detect_history(source.content);
+    const bool is_history =
+        format && begins_with_operation(*format, source.content) && !is_hold_table(source.content);
+    const LogKind* kind =
+        is_history || !options_.logs.lines.empty() ? nullptr : detect_log_kind(source.content);
+    if (kind == nullptr) return false;
+    if (const auto times = option_for_file(options_.logs.time_formats, source.path)) {
+      source.content = times->normalize_lines(source.content);
+    }
+    const std::string name = name_before_rotation(source.path);
+    const bool may_be_rotated = files_per_base_name_[name] > 1;
+    LockLog events = may_be_rotated ? LockLog() : kind->read(source.content);
+    if (!may_be_rotated && events.events.empty()) return false;
+    const std::uint32_t file = reader_.add_file(source.path, sources_.size());
+    source.format = kind->name;
+    sources_.push_back(std::move(source));
+    if (may_be_rotated) rotated_[{name, kind}].push_back(file);
+    add_events(*kind, std::move(events), file);
+    return true;
+  }
+
+  void add_events(const LogKind& kind, LockLog events, std::optional<std::size_t> file) {
+    for (LockEvent& event : events.events) event.at.file = file.value_or(event.at.file);
+    has_logs_ |= !events.events.empty();
+    reader_.add(kind, std::move(events));
+  }
+
   /// Finds a duplicate: a file that was downloaded twice, or that is next to its own .gz file.
   const SourceFile* find_duplicate(const SourceFile& source) const {
+    const auto content_of = [&](const SourceFile& one) {
+      return one.content.empty() ? read_file(one.path).value_or(one.path) : one.content;
+    };
     const auto same = std::find_if(sources_.begin(), sources_.end(), [&](const SourceFile& other) {
-      return other.content == source.content &&
-             without_copy_mark(other.path) == without_copy_mark(source.path);
+      std::error_code problem;
+      const bool differ = source.content.empty() && other.content.empty() &&
+                          fs::file_size(source.path, problem) != fs::file_size(other.path, problem);
+      return without_copy_mark(other.path) == without_copy_mark(source.path) && !differ &&
+             content_of(other) == content_of(source);
     });
     return same == sources_.end() ? nullptr : &*same;
   }
@@ -244,170 +276,64 @@ class FilesReader {
     }
   }
 
+  /// The user named these files, so they may be about locks in words that nothing recognizes.
+  void report_quiet_files(RecordedFiles& all) const {
+    for (const auto& [source, error] : quiet_) {
+      all.file.ambiguities.push_back(
+          fmt::format("{}: {}; leave the file out, or name its lines with --message 'take: TEXT'",
+                      source.path, error.text));
+    }
+  }
+
   void note_skipped(const SourceFile& source) {
-    notes_.push_back(fmt::format("{} was passed over: nothing in it tells of a lock", source.path));
+    notes_.push_back(
+        fmt::format("{} was skipped, because no line in it is about a lock", source.path));
   }
 
   /// Files with the same base name and consecutive times are one rotated log. A server's log must
   /// be read in sequence, because the result of a request depends on the earlier files.
   void add_rotated() {
     for (const auto& [name, files] : rotated_) {
+      const LogKind& kind = *name.second;
       std::vector<LogPart> parts;
-      for (const std::size_t file : files) parts.push_back({file, sources_[file].content});
-      const LogKind* kind = options_.lines.empty() ? detect_log_kind(parts.front().text) : nullptr;
+      for (const std::size_t file : files)
+        parts.push_back({file, sources_[log_.files[file].source].content});
       if (parts.size() > 1 && sort_rotated_parts(parts)) {
-        for (const std::size_t file : files)
-          hosts_[file] = fs::path(name.first).filename().string();
-        notes_.push_back(fmt::format(
-            "{} files from {} to {} are taken for one log that was rotated", parts.size(),
-            sources_[parts.front().file].path, sources_[parts.back().file].path));
-        continued_ += parts.size() - 1;
-        if (kind != nullptr) add(read_rotated_parts(*kind, parts));
-      } else if (kind != nullptr) {
-        for (const LogPart& part : parts) add(kind->read(part.text), part.file);
+        for (const std::size_t file : files) log_.files[file].writer = parts.front().file;
+        add_events(kind, read_rotated_parts(kind, parts), std::nullopt);
+      } else {
+        for (const LogPart& part : parts) add_events(kind, kind.read(part.text), part.file);
       }
-    }
-  }
-
-  void add(LockLog log, std::size_t file) {
-    for (LockEvent& event : log.events) event.at.file = file;
-    hosts_.emplace(file, std::string());
-    add(std::move(log));
-  }
-
-  void add(LockLog log) {
-    for (auto& [act, example] : log.examples) {
-      LineExample& all = log_.examples[act];
-      if (all.count == 0) all = {0, example.event + log_.events.size(), std::move(example.text)};
-      all.count += example.count;
-    }
-    for (LockEvent& event : log.events) translate(event);
-    if (log_.events.empty()) {
-      log_.events = std::move(log.events);
-    } else {
-      log_.events.insert(log_.events.end(), std::make_move_iterator(log.events.begin()),
-                         std::make_move_iterator(log.events.end()));
-    }
-    for (std::string& note : log.notes) log_.notes.push_back(std::move(note));
-    for (std::string& ambiguity : log.ambiguities) log_.ambiguities.push_back(std::move(ambiguity));
-    for (Unsettled& one : log.unsettled) log_.unsettled.push_back(std::move(one));
-    if (!log_.utc_offset_minutes) log_.utc_offset_minutes = log.utc_offset_minutes;
-  }
-
-  void translate(LockEvent& event) const {
-    const std::map<std::string, std::string>& words = options_.recording.gaps.words;
-    if (words.empty()) return;
-    for (std::string* name : {&event.key, &event.who, &event.host}) {
-      if (const auto word = words.find(*name); word != words.end()) *name = word->second;
-    }
-    for (const auto& [own, known] : words) {  // "/locks/a/*" matches every key with that prefix
-      if (own.ends_with('*') && event.key.starts_with(own.substr(0, own.size() - 1)))
-        event.key = known;
-    }
-  }
-
-  /// Bounds the clock skew between the hosts that hold locks, from the messages in their logs.
-  std::optional<ClockSkewBound> clock_skew_from_messages(
-      const std::vector<SourceFile>& sources) const {
-    constexpr std::size_t most_hosts = 50;
-    if (hosts_.size() < 2) return std::nullopt;
-    std::set<std::string> hosts;
-    for (const LockEvent& event : log_.events) hosts.insert(event.host);
-    if (hosts.size() < 2 || hosts.size() > most_hosts) return std::nullopt;
-    std::vector<MessageLine> lines;
-    for (const auto& [file, name] : hosts_) {
-      for (MessageLine& line : message_lines(sources[file].content, name)) {
-        lines.push_back(std::move(line));
-      }
-    }
-    return clock_skew_bound(lines, {hosts.begin(), hosts.end()});
-  }
-
-  /// Names the hosts of web-1/app.log and web-2/app.log after the last path component that differs.
-  /// Returns false if no two files in different directories have the same name.
-  bool name_hosts_by_directory(const std::vector<SourceFile>& sources) {
-    std::map<std::string, fs::path> folders;
-    fs::path one;
-    fs::path other;
-    for (const auto& [file, name] : hosts_) {
-      const fs::path folder = fs::path(sources[file].path).parent_path();
-      const auto [known, is_new] = folders.try_emplace(name, folder);
-      if (is_new || known->second == folder) continue;
-      one = known->second;
-      other = folder;
-    }
-    std::size_t up = 0;  // of the folders above the file
-    for (; !one.empty() && !other.empty() && one.filename() == other.filename(); ++up) {
-      one = one.parent_path();
-      other = other.parent_path();
-    }
-    if (one == other) return false;
-    for (auto& [file, name] : hosts_) {
-      fs::path folder = fs::path(sources[file].path).parent_path();
-      for (std::size_t i = 0; i < up; ++i) folder = folder.parent_path();
-      const std::string own = folder.filename().string();
-      name = own.empty() ? "here" : own;
-    }
-    return true;
-  }
-
-  /// If there are several files, an event without a host gets its file's name as the host.
-  void name_hosts(const std::vector<SourceFile>& sources) {
-    std::set<std::string> names;
-    for (auto& [file, name] : hosts_) {
-      if (name.empty()) name = stem_of(sources[file].path);
-      names.insert(name);
-    }
-    if (name_hosts_by_directory(sources)) names = {"", "of folders"};
-    if (names.size() < 2) return;
-    for (LockEvent& event : log_.events) {
-      if (event.host.empty()) event.host = hosts_.at(event.at.file);
     }
   }
 
   tl::expected<RecordedFiles, UnreadableFile> merge() {
     RecordedFiles all{.file = {}, .sources = std::move(sources_), .of_locks = histories_.empty()};
-    all.left_out = left_out_;
-    all.writers = all.sources.size() - continued_;
+    all.writers = all.sources.size();
     const auto fail = [&](const FileError& error) {
       const std::size_t file = error.at == whole_file ? 0 : error.at.file;
       return unreadable(all.sources[file], error);
     };
-    if (!log_.events.empty()) {
-      name_hosts(all.sources);
-      std::vector<std::string> names;
-      for (const SourceFile& source : all.sources) names.push_back(source.path);
-      for (const auto& [file, name] : hosts_) {
-        add_time_context(log_, file, all.sources[file].content, hosts_.size() > 1);
-      }
-      infer_dates(log_, names, options_.recording.gaps.day_first);
-      report_disjoint_time_ranges(log_, names);
-      all.clocks = clock_skew_from_messages(all.sources);
-      if (all.clocks) {
-        notes_.push_back(
-            fmt::format("the clocks of the hosts {} at most {} ms apart, by messages such as {}",
-                        all.clocks->differ ? "differ, and are" : "are",
-                        std::chrono::ceil<std::chrono::milliseconds>(all.clocks->most).count(),
-                        all.clocks->message));
-      }
-      if (!options_.reentrant) report_nested_holds(log_);
-      if (options_.lines.empty()) resolve_names(log_);
-      if (hosts_.size() > 1) report_disjoint_holds(log_, names);
-      FileResult<HistoryFile> file = lock_history(std::move(log_));
-      if (!file) return fail(file.error());
-      if (all.writers > 1) loosen_ties(*file);  // equal times in two files have no known order
-      histories_.push_back({std::move(*file), all.sources.size()});
+    if (has_logs_) {
+      CheckedEvents checked = check_events(log_, options_.logs);
+      all.left_out = checked.omitted;
+      all.clocks = checked.clock_skew;
+      all.writers -= checked.continued_files;
+      if (all.writers > 1) loosen_ties(checked.file);  // equal times in two files have no order
+      histories_.push_back({std::move(checked.file), all.sources.size()});
     }
     if (histories_.size() == 1) {
       all.file = std::move(histories_.front().file);
     } else if (FileResult<void> put = concatenate_histories(all); !put) {
       return fail(put.error());
     }
-    if (all.file.history.empty() && all.of_locks) {
+    const auto is_grant = [](const Op& op) { return op.type == OpType::ok; };
+    if (all.of_locks && all.file.ambiguities.empty() &&
+        std::ranges::none_of(all.file.history, is_grant)) {
       all.file.ambiguities.emplace_back(
-          "the lines tell only that a lock was refused or waited for, not who had it: add the log "
-          "of whoever did, or lines of lower levels such as INFO");
-    } else if (all.file.history.empty()) {
+          "no line shows who held a lock; add the holder's log, or lines of lower levels such as "
+          "DEBUG");
+    } else if (all.file.history.empty() && !all.of_locks) {
       return fail({Place{1, 1, 0}, "there is no operation in this history"});
     }
     if (FileResult<void> settled = normalize_recording(all.file, options_.recording); !settled) {
@@ -416,8 +342,9 @@ class FilesReader {
     if (FileResult<void> calls = check_calls(all.file); !calls) return fail(calls.error());
     all.file.notes.insert(all.file.notes.end(), notes_.begin(), notes_.end());
     report_empty_files(all);
+    report_quiet_files(all);
     const auto is_other = [](const SourceFile& source) { return source.format != "a log"; };
-    if (!options_.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
+    if (!options_.logs.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
       all.file.notes.emplace_back("--field was not used: it is for the logs of applications");
     }
     return all;
@@ -456,6 +383,7 @@ class FilesReader {
       for (Unsettled& one_more : one.file.unsettled) {
         all.file.unsettled.push_back(std::move(one_more));
       }
+      if (log) all.file.advice = std::move(one.file.advice);
       if (!all.file.utc_offset_minutes) all.file.utc_offset_minutes = one.file.utc_offset_minutes;
     }
     return {};
@@ -464,14 +392,13 @@ class FilesReader {
   const ImportOptions& options_;
   std::vector<SourceFile> sources_;
   std::vector<SourceHistory> histories_;
-  LockLog log_;
-  OmittedCounts left_out_;
-  std::size_t continued_ = 0;                 // the number of files that continue a rotated log
-  std::map<std::size_t, std::string> hosts_;  // the host name of each log, by file index
-  std::map<std::string, std::size_t>
-      files_per_base_name_;  // the number of files with each base name
-  /// The file indexes for each base name and format.
-  std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> rotated_;
+  EventLog log_;
+  LogReader reader_{options_.logs, log_};
+  bool has_logs_ = false;
+  std::map<std::string, std::size_t> files_per_base_name_;
+  /// The indexes in EventLog::files for each base name and kind.
+  std::map<std::pair<std::string, const LogKind*>, std::vector<std::size_t>> rotated_;
+  std::vector<std::pair<SourceFile, FileError>> quiet_;  // named files without a line about a lock
   std::vector<std::string> notes_;
   std::vector<std::pair<SourceFile, bool>> empty_;  // empty files, and whether the user named each
 };

@@ -10,16 +10,15 @@
 #include "formats/history/file.hpp"
 #include "formats/import/recording.hpp"
 #include "formats/logs/clock_skew_bounds.hpp"
-#include "formats/logs/line_pattern.hpp"
-#include "formats/logs/records/user_fields.hpp"
-#include "formats/logs/regular_holds.hpp"
+#include "formats/logs/holds/hold_history.hpp"
+#include "formats/logs/log_options.hpp"
 
 namespace lockstep {
 
 /// Place::file is an index into a list of these.
 struct SourceFile {
   std::string path;
-  std::string content{};  // decoded to UTF-8, unless the file is binary
+  std::string content{};  // decoded to UTF-8; empty for a large log that was read in pieces
   std::string format{};   // "CSV", "Redis MONITOR", "a log"
 };
 
@@ -28,17 +27,14 @@ struct RecordedFiles {
   std::vector<SourceFile> sources;
   bool of_locks = false;                   // all sources are lock logs, and none is a history
   std::optional<ClockSkewBound> clocks{};  // the clock skew, from messages between the hosts
-  OmittedCounts left_out{};                // see ImportOptions::skip_regular_holds
+  OmittedCounts left_out{};                // see LogOptions::keep_all_holds
   std::size_t writers = 1;                 // the number of sources, with a rotated log as one
 };
 
 struct ImportOptions {
   RecordingOptions recording{};
-  std::vector<LinePattern> lines{};  // the patterns of log lines; empty: detect them
-  std::string code_page{};           // the encoding; empty: detect it
-  bool skip_regular_holds = false;   // a long log's regular holds may be only counted
-  std::vector<UserField> fields{};   // log fields whose meaning the user gave (--field)
-  bool reentrant = false;            // a host may acquire a lock that it already holds
+  LogOptions logs{};
+  std::string code_page{};  // the encoding; empty: detect it
 };
 
 /// A file that cannot be read, and the error.

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "formats/history/independent_keys.hpp"
 #include "formats/history/op_words.hpp"
@@ -90,6 +91,27 @@ void fail_false_replies(HistoryFile& file) {
     op.type = OpType::fail;
     op.value = {};
     add_note(file, fmt::format("an {} that returned false is taken for one that failed", op.f));
+  }
+}
+
+/// A release that names no owner is by the owner that its process named when it acquired the lock.
+void name_releasers(HistoryFile& file) {
+  std::map<std::pair<std::int64_t, std::string_view>, std::string_view> owners;
+  const auto is_unnamed = [](const Op& op) { return op.owner.empty() && op.f == "release"; };
+  const auto is_named = [](const Op& op) { return !op.owner.empty(); };
+  if (std::ranges::none_of(file.history, is_named)) return;
+  std::map<std::int64_t, Op*> calls;
+  for (Op& op : file.history) {
+    if (op.type == OpType::invoke) {
+      calls[op.process] = &op;
+      continue;
+    }
+    Op* const call = std::exchange(calls[op.process], nullptr);
+    if (call == nullptr) continue;
+    const std::pair<std::int64_t, std::string_view> holder(op.process, call->key);
+    if (op.f == "acquire" && op.type == OpType::ok)
+      owners[holder] = is_named(op) ? op.owner : call->owner;
+    if (is_unnamed(op) && is_unnamed(*call)) op.owner = call->owner = owners[holder];
   }
 }
 
@@ -186,6 +208,7 @@ FileResult<void> normalize_recording(HistoryFile& file, const RecordingOptions& 
                                           to_text(at)));
   }
   if (replies) add_calls(file);
+  name_releasers(file);
   if (replies || (earlier && options.sort_by_time)) loosen_ties(file);
   for (std::size_t i = 0; i < file.history.size(); ++i) {
     file.history[i].index = static_cast<std::int64_t>(i);

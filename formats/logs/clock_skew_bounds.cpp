@@ -9,14 +9,10 @@
 #include <array>
 #include <map>
 
-#include "formats/logs/records/log_line.hpp"
-#include "formats/syntax/text_lines.hpp"
 #include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {
-
-constexpr std::size_t max_message_lines = 1'000'000;
 
 /// Returns true for a word that means "sent", false for "received", and nullopt for other words.
 std::optional<bool> direction_of(std::string_view word) {
@@ -53,28 +49,19 @@ struct FastestMessage {
 
 }  // namespace
 
-std::vector<MessageLine> message_lines(std::string_view text, const std::string& host) {
-  std::vector<MessageLine> found;
-  TextLines lines(text);
-  while (const std::optional<PlacedText> line = lines.next()) {
-    if (found.size() >= max_message_lines || !may_mention_message(line->text)) continue;
-    const LogRecord record = read_log_line(line->text, line->at);
-    if (!record.time || record.time->open.day != DateParts::whole) continue;
-    std::optional<bool> sent;
-    for (std::size_t at = 0; at < record.text.size();) {
-      const std::size_t end = std::min(record.text.find(' ', at), record.text.size());
-      const std::string_view word = std::string_view(record.text).substr(at, end - at);
-      at = end + 1;
-      if (!sent) {
-        sent = direction_of(word);
-      } else if (std::string id = parse_message_id(word); !id.empty()) {
-        found.push_back({record.host.empty() ? host : record.host, std::move(id),
-                         WorldTime(Duration(record.time->ns)), *sent, line->at});
-        break;
-      }
+MessageLine parse_message_line(std::string_view text) {
+  if (!may_mention_message(text)) return {};
+  std::optional<bool> sent;
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1) {
+    end = std::min(text.find(' ', at), text.size());
+    const std::string_view word = text.substr(at, end - at);
+    if (!sent) {
+      sent = direction_of(word);
+    } else if (std::string id = parse_message_id(word); !id.empty()) {
+      return {.id = std::move(id), .sent = *sent};
     }
   }
-  return found;
+  return {};
 }
 
 std::optional<ClockSkewBound> clock_skew_bound(const std::vector<MessageLine>& lines,

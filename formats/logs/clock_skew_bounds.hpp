@@ -7,22 +7,20 @@
 #include <vector>
 
 #include "core/time.hpp"
-#include "formats/text/file_error.hpp"
 
 namespace lockstep {
 
 /// A log line that says that its host sent or received the message with this ID.
 struct MessageLine {
-  std::string host;
-  std::string id;
+  std::string host{};
+  std::string id{};
   WorldTime time{};
   bool sent = false;
-  Place at{};
 };
 
-/// Finds lines such as "sent request 7f3a-01 to api-2" and "received msg id=7f3a-01". An ID has a
-/// digit and at least four characters. `host` is the default for lines that name no host.
-std::vector<MessageLine> message_lines(std::string_view text, const std::string& host);
+/// Reads `id` and `sent` from "sent request 7f3a-01 to api-2" or "received msg id=7f3a-01". An ID
+/// has a digit and at least four characters. It is empty for any other text.
+MessageLine parse_message_line(std::string_view text);
 
 struct ClockSkewBound {
   Duration most{};        // upper bound on the skew between any two hosts

@@ -18,20 +18,21 @@ bool is_space_or_tab(char c) {
   return c == ' ' || c == '\t';
 }
 
-bool is_word_char(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-}
+constexpr auto prefixes =
+    std::to_array<std::pair<std::string_view, LockAct>>({{"take", LockAct::acquired},
+                                                         {"release", LockAct::released},
+                                                         {"ask", LockAct::requested},
+                                                         {"refuse", LockAct::refused},
+                                                         {"hold", LockAct::holding},
+                                                         {"drop", LockAct::dropped},
+                                                         {"standby", LockAct::standby},
+                                                         {"ignore", LockAct::ignored}});
 
 /// Removes a prefix such as "release:" from the text, and returns its operation.
 std::optional<LockAct> strip_act_prefix(std::string_view& text) {
-  constexpr auto acts =
-      std::to_array<std::pair<std::string_view, LockAct>>({{"take:", LockAct::acquired},
-                                                           {"release:", LockAct::released},
-                                                           {"ask:", LockAct::requested},
-                                                           {"refuse:", LockAct::refused}});
-  for (const auto& [name, act] : acts) {
-    if (!text.starts_with(name)) continue;
-    text.remove_prefix(name.size());
+  for (const auto& [name, act] : prefixes) {
+    if (text.substr(0, text.find(':')) != name || text.size() == name.size()) continue;
+    text.remove_prefix(name.size() + 1);
     text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
     return act;
   }
@@ -44,19 +45,27 @@ std::optional<LockAct> strip_act_prefix(std::string_view& text) {
 /// position of the line.
 class LinePattern::Matcher {
  public:
-  Matcher(const std::vector<Element>& elements, std::string_view line)
-      : elements_(elements), line_(line), failed_(elements.size() * (line.size() + 1)) {}
+  Matcher(const std::vector<Element>& elements, std::string_view line, bool whole_words)
+      : elements_(elements),
+        line_(line),
+        whole_words_(whole_words),
+        failed_(elements.size() * (line.size() + 1)) {}
 
   std::optional<ParsedLine> search() {
     for (std::size_t at = 0; at <= line_.size(); ++at) {
-      if (matches(0, at)) return std::move(parsed_);
+      if (is_boundary(at) && matches(0, at)) return std::move(parsed_);
     }
     return std::nullopt;
   }
 
  private:
+  bool is_boundary(std::size_t at) const {
+    return !whole_words_ || at == 0 || at == line_.size() || !is_word_char(line_[at - 1]) ||
+           !is_word_char(line_[at]);
+  }
+
   bool matches(std::size_t element, std::size_t at) {
-    if (element == elements_.size()) return true;
+    if (element == elements_.size()) return is_boundary(at);
     const std::size_t state = element * (line_.size() + 1) + at;
     if (failed_[state]) return false;
     if (match_element(element, at)) return true;
@@ -76,14 +85,22 @@ class LinePattern::Matcher {
       case Kind::wildcard:
         for (std::size_t end = at; end <= line_.size(); ++end) {
           if (matches(element + 1, end)) return true;
+          failed_[element * (line_.size() + 1) + end] = true;  // if the loop ends without a match
         }
         return false;
-      case Kind::time: {
+      case Kind::number: {
+        const std::size_t end = std::min(line_.find_first_not_of("0123456789", at), line_.size());
+        return end > at && matches(element + 1, end);
+      }
+      case Kind::time:
+      case Kind::until: {
         const std::optional<Timestamp> time = parse_timestamp(line_.substr(at));
-        if (!time || !matches(element + 1, at + time->length)) return false;
-        parsed_.event.time = WorldTime(Duration(time->ns));
-        parsed_.event.open = time->open;
-        parsed_.utc_offset_minutes = time->utc_offset_minutes;
+        if (!time) return false;
+        const std::size_t end = at + time->length;
+        const bool in_brackets = line_.substr(end).starts_with(']');
+        if (!matches(element + 1, end) && !(in_brackets && matches(element + 1, end + 1)))
+          return false;
+        (one.kind == Kind::time ? parsed_.time : parsed_.until) = time;
         return true;
       }
       case Kind::act: {
@@ -131,20 +148,25 @@ class LinePattern::Matcher {
 
   const std::vector<Element>& elements_;
   std::string_view line_;
+  bool whole_words_;
   std::vector<bool> failed_;
   ParsedLine parsed_;
 };
 
 tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text) {
-  constexpr auto names = std::to_array<std::pair<std::string_view, Kind>>({{"{time}", Kind::time},
-                                                                           {"{host}", Kind::host},
-                                                                           {"{who}", Kind::who},
-                                                                           {"{key}", Kind::key},
-                                                                           {"{token}", Kind::token},
-                                                                           {"{act}", Kind::act}});
+  constexpr auto names =
+      std::to_array<std::pair<std::string_view, Kind>>({{"{time}", Kind::time},
+                                                        {"{until}", Kind::until},
+                                                        {"{number}", Kind::number},
+                                                        {"{host}", Kind::host},
+                                                        {"{who}", Kind::who},
+                                                        {"{key}", Kind::key},
+                                                        {"{token}", Kind::token},
+                                                        {"{act}", Kind::act}});
   if (text.size() > 1000)
     return tl::unexpected(std::string("a pattern has at most 1000 characters"));
   LinePattern pattern;
+  pattern.text_ = text;
   pattern.act_ = strip_act_prefix(text);
   bool has_act = pattern.act_.has_value();
   const auto add = [&](char c) {
@@ -169,9 +191,10 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
       at += std::min(rest.find_first_not_of(" \t"), rest.size());
     } else if (rest[0] == '{' && rest.find('}') != std::string_view::npos &&
                is_word_char(rest[1]) && rest.find_first_of(" \":") > rest.find('}')) {
-      return tl::unexpected(fmt::format(
-          "{} is not known: there are {{time}}, {{host}}, {{who}}, {{key}}, {{token}} and {{act}}",
-          rest.substr(0, rest.find('}') + 1)));
+      return tl::unexpected(
+          fmt::format("{} is not known: there are {{time}}, {{host}}, {{who}}, {{key}}, {{token}}, "
+                      "{{act}}, {{number}} and {{until}}",
+                      rest.substr(0, rest.find('}') + 1)));
     } else {
       if (rest[0] == '\\' && rest.size() > 1) ++at;
       add(text[at++]);
@@ -184,20 +207,44 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
     pattern.act_ = parse_lock_act(words);
     if (!pattern.act_) {
       return tl::unexpected(
-          std::string("the pattern does not say what its lines tell; begin it with take: or "
-                      "release:, or have {act} where the word stands"));
+          std::string("the pattern does not say what its lines mean; start it with take: or "
+                      "release:, or put {act} in place of the verb"));
     }
   }
   return pattern;
 }
 
-std::optional<LinePattern::ParsedLine> LinePattern::read(const PlacedText& line) const {
+std::optional<LinePattern::ParsedLine> LinePattern::read(const PlacedText& line,
+                                                         bool whole_words) const {
   if (elements_.empty()) return std::nullopt;
-  std::optional<ParsedLine> parsed = Matcher(elements_, line.text).search();
+  std::optional<ParsedLine> parsed = Matcher(elements_, line.text, whole_words).search();
   if (!parsed) return std::nullopt;
   if (act_) parsed->event.act = *act_;
   parsed->event.at = line.at;
   return parsed;
+}
+
+std::string_view LinePattern::keyword() const {
+  // A word that touches a wildcard or a name may be part of a longer word in the line.
+  const auto is_edge = [&](std::size_t i) {
+    return i >= elements_.size() || elements_[i].kind == Kind::whitespace;
+  };
+  std::string_view longest;
+  for (std::size_t i = 0; i < elements_.size(); ++i) {
+    const std::string_view text = elements_[i].text;
+    for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end + 1) {
+      for (end = begin; end < text.size() && is_word_char(text[end]);) ++end;
+      const bool is_whole = (begin > 0 || is_edge(i - 1)) && (end < text.size() || is_edge(i + 1));
+      if (is_whole && end - begin > longest.size()) longest = text.substr(begin, end - begin);
+    }
+  }
+  return longest;
+}
+
+std::string_view pattern_prefix(LockAct act) {
+  if (act == LockAct::releasing) act = LockAct::released;
+  const auto* found = std::ranges::find(prefixes, act, &decltype(prefixes)::value_type::second);
+  return found == prefixes.end() ? "ignore" : found->first;
 }
 
 std::optional<LinePattern> LinePattern::with_any_act() const {

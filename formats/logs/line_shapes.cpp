@@ -1,99 +1,93 @@
 #include "formats/logs/line_shapes.hpp"
 
-#include <charconv>
+#include <algorithm>
+
+#include "formats/logs/heuristics/log_tokens.hpp"
 
 namespace lockstep {
 namespace {
 
-constexpr std::size_t max_shapes = 20'000;
+constexpr std::size_t max_shapes = 10'000;
 constexpr std::size_t max_cached_line_size = 2'000;
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
+bool is_digit_at(std::string_view text, std::size_t at) {
+  return at < text.size() && text[at] >= '0' && text[at] <= '9';
+}
+
+std::vector<std::size_t> find_text(std::string_view line, std::string_view text) {
+  std::vector<std::size_t> starts;
+  for (std::size_t at = line.find(text); at != line.npos; at = line.find(text, at + 1)) {
+    const bool cuts_number =
+        (is_digit_at(line, at - 1) && is_digit_at(text, 0)) ||
+        (is_digit_at(line, at + text.size()) && is_digit_at(text, text.size() - 1));
+    if (!cuts_number) starts.push_back(at);
+  }
+  return starts;
+}
+
+std::vector<std::size_t> find_time(std::string_view line, const Timestamp& time) {
+  std::vector<std::size_t> starts;
+  for (std::size_t at = 0; at + time.length <= line.size(); ++at) {
+    if (is_digit_at(line, at - 1) || line[at] == ' ') continue;
+    const std::optional<Timestamp> found = parse_timestamp(line.substr(at, time.length));
+    if (found && found->ns == time.ns && found->length == time.length) starts.push_back(at);
+  }
+  return starts;
 }
 
 }  // namespace
 
-std::optional<LineShapeCache::ParsedLine> LineShapeCache::lookup(const PlacedText& line) {
-  if (line.text.size() > max_cached_line_size) return std::nullopt;
-  mask_.resize(line.text.size());
-  const std::string_view text = line.text;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool alone = text[i] <= '1' && is_digit(text[i]) && (i == 0 || !is_digit(text[i - 1])) &&
-                       (i + 1 == text.size() || !is_digit(text[i + 1]));
-    mask_[i] = is_digit(text[i]) && !alone ? '9' : text[i];
+const MatchedLine* LineShapeCache::lookup(std::string_view line) {
+  if (line.size() > max_cached_line_size) return nullptr;
+  mask_ = line;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    if (!is_digit_at(line, i)) continue;
+    if (line[i] > '1' || is_digit_at(line, i - 1) || is_digit_at(line, i + 1)) mask_[i] = '9';
   }
   const auto known = shapes_.find(mask_);
-  if (known == shapes_.end()) return std::nullopt;
-  const Shape& shape = known->second;
-  ParsedLine parsed;
-  if (!shape.act) return parsed;
-  LockEvent event{.act = *shape.act,
-                  .host = shape.host.extract(line.text),
-                  .who = shape.who.extract(line.text),
-                  .key = shape.key.extract(line.text),
-                  .topic = shape.topic.extract(line.text),
-                  .thread = shape.thread.extract(line.text),
-                  .shared = shape.shared,
-                  .at = line.at};
-  if (shape.token.size > 0) {
-    const char* begin = line.text.data() + shape.token.from;
-    std::from_chars(begin, begin + shape.token.size, event.token);
+  if (known == shapes_.end()) return nullptr;
+  auto& [matched, fields] = known->second;
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const auto& [starts, size] = fields[i];
+    if (starts.empty()) continue;
+    const std::string_view text = line.substr(starts.front(), size);
+    for (std::size_t other = 1; other < starts.size(); ++other) {
+      if (line.substr(starts[other], size) != text) return nullptr;
+    }
+    if (i < MatchedLine::texts) {
+      matched.text[i] = text;
+      continue;
+    }
+    std::optional<Timestamp>& time = matched.time[i - MatchedLine::texts];
+    time = parse_timestamp(text);
+    if (!time || time->length != size) return nullptr;
   }
-  if (shape.time.size > 0) {
-    std::optional<Timestamp> clock =
-        parse_timestamp(line.text.substr(shape.time.from, shape.time.size));
-    if (!clock || clock->length != shape.time.size) return std::nullopt;
-    event.time = WorldTime(Duration(clock->ns));
-    event.open = std::move(clock->open);
-    parsed.utc_offset_minutes = clock->utc_offset_minutes;
+  return &matched;
+}
+
+void LineShapeCache::insert(std::string_view line, const MatchedLine& matched) {
+  if (line.size() > max_cached_line_size || !matched.cacheable) return;
+  const auto known = shapes_.find(mask_);
+  if (known == shapes_.end() && shapes_.size() >= max_shapes) return;
+  Shape shape{matched};
+  for (std::size_t i = 0; i < shape.fields.size(); ++i) {
+    Places& places = shape.fields[i];
+    if (i < MatchedLine::texts) {
+      if (!has_digit(matched.text[i])) continue;
+      places = {find_text(line, matched.text[i]), matched.text[i].size()};
+    } else if (const std::optional<Timestamp>& time = matched.time[i - MatchedLine::texts]) {
+      places = {find_time(line, *time), time->length};
+    } else {
+      continue;
+    }
+    if (known != shapes_.end()) {  // This line shows which of the places are not the source.
+      const std::vector<std::size_t>& before = known->second.fields[i].starts;
+      std::erase_if(places.starts,
+                    [&](std::size_t at) { return !std::ranges::binary_search(before, at); });
+    }
+    if (places.starts.empty()) return;
   }
-  parsed.event = std::move(event);
-  return parsed;
-}
-
-std::optional<LineShapeCache::Part> LineShapeCache::locate(std::string_view line,
-                                                           const std::string& text) {
-  if (text.find_first_of("0123456789") == std::string::npos) return Part{.text = text};
-  const std::size_t at = line.find(text);
-  const bool once =
-      at != std::string_view::npos && line.find(text, at + 1) == std::string_view::npos;
-  return once ? std::optional(Part{at, text.size(), {}}) : std::nullopt;
-}
-
-std::optional<LineShapeCache::Part> LineShapeCache::locate_time(std::string_view line,
-                                                                const LockEvent& event) {
-  if (event.time == WorldTime{}) return Part{};
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const std::optional<Timestamp> clock = parse_timestamp(line.substr(i));
-    if (!clock || clock->ns != nanos(event.time)) continue;
-    const std::optional<Timestamp> alone = parse_timestamp(line.substr(i, clock->length));
-    const bool same = alone && alone->ns == clock->ns && alone->length == clock->length &&
-                      alone->open.zoned == event.open.zoned && alone->open.day == event.open.day &&
-                      alone->open.order == event.open.order && alone->open.zone == event.open.zone;
-    if (same) return Part{i, clock->length, {}};
-  }
-  return std::nullopt;
-}
-
-std::optional<LineShapeCache::Shape> LineShapeCache::shape_of(std::string_view line,
-                                                              const LockEvent& event) {
-  const std::optional<Part> host = locate(line, event.host);
-  const std::optional<Part> who = locate(line, event.who);
-  const std::optional<Part> key = locate(line, event.key);
-  const std::optional<Part> topic = locate(line, event.topic);
-  const std::optional<Part> thread = locate(line, event.thread);
-  const std::optional<Part> token =
-      event.token == 0 ? Part{} : locate(line, std::to_string(event.token));
-  const std::optional<Part> time = locate_time(line, event);
-  if (!host || !who || !key || !topic || !thread || !token || !time) return std::nullopt;
-  return Shape{event.act, *host, *who, *key, *topic, *thread, event.shared, *token, *time};
-}
-
-void LineShapeCache::insert(const PlacedText& line, const std::optional<LockEvent>& event) {
-  if (line.text.size() > max_cached_line_size || shapes_.size() >= max_shapes) return;
-  const std::optional<Shape> shape = event ? shape_of(line.text, *event) : Shape{};
-  if (shape) shapes_.try_emplace(mask_, *shape);
+  shapes_.insert_or_assign(mask_, std::move(shape));
 }
 
 }  // namespace lockstep

@@ -1,56 +1,35 @@
 #pragma once
-// A cache of parsed lines. Lines that differ only in their digits have the same shape, so each
-// shape is parsed once and later lines only have their fields extracted.
+// A cache of matched lines. Lines that differ only in their digits have the same shape, so each
+// shape is matched once, and later lines only have their fields extracted.
 
-#include <optional>
+#include <array>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
-#include "formats/logs/lock_event.hpp"
-#include "formats/syntax/json_objects.hpp"
+#include "formats/logs/line_matcher.hpp"
 
 namespace lockstep {
 
 class LineShapeCache {
  public:
-  struct ParsedLine {
-    std::optional<LockEvent> event{};         // nullopt if the line is not about locks
-    std::optional<int> utc_offset_minutes{};  // UTC offset in minutes
-  };
+  /// Returns null on a miss. The result is valid until the next call.
+  const MatchedLine* lookup(std::string_view line);
 
-  /// Returns nullopt on a cache miss.
-  std::optional<ParsedLine> lookup(const PlacedText& line);
-
-  /// Caches the result for the line that was last passed to `lookup`. Does nothing unless all
-  /// fields of the event can be located in the line.
-  void insert(const PlacedText& line, const std::optional<LockEvent>& event);
+  /// Caches the result for the line that was last passed to `lookup`. Does nothing unless all its
+  /// fields can be found in the line.
+  void insert(std::string_view line, const MatchedLine& matched);
 
  private:
-  /// Either a range of the line, or a text without digits, which is constant for the shape.
-  struct Part {
-    std::size_t from = 0;
+  /// All the places that may be a field's source. A line is a hit only if they have the same text.
+  struct Places {
+    std::vector<std::size_t> starts{};
     std::size_t size = 0;
-    std::string text{};
-
-    std::string extract(std::string_view line) const {
-      return size == 0 ? text : std::string(line.substr(from, size));
-    }
   };
   struct Shape {
-    std::optional<LockAct> act{};
-    Part host{};
-    Part who{};
-    Part key{};
-    Part topic{};
-    Part thread{};
-    bool shared = false;
-    Part token{};
-    Part time{};
+    MatchedLine line;  // a text without digits is the same in all lines of the shape
+    std::array<Places, MatchedLine::texts + std::size_t{MatchedLine::times}> fields{};
   };
-
-  static std::optional<Part> locate(std::string_view line, const std::string& text);
-  static std::optional<Part> locate_time(std::string_view line, const LockEvent& event);
-  static std::optional<Shape> shape_of(std::string_view line, const LockEvent& event);
 
   std::unordered_map<std::string, Shape> shapes_;
   /// The last line with each digit replaced by 9. A lone 0 or 1 stays, because it may be a boolean.

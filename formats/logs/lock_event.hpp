@@ -1,8 +1,7 @@
 #pragma once
-// Lock events: the common form of all application and server logs, and its conversion to a history.
+// Lock events: the common form of the lines of all application and server logs.
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,7 +13,7 @@
 
 namespace lockstep {
 
-/// The order matters: the values before `other` are lock operations, and the rest are context.
+/// The order matters: the values before `ignored` are about one owner and one lock.
 enum class LockAct : std::uint8_t {
   requested,  // is about to acquire, or is waiting
   acquired,
@@ -22,9 +21,17 @@ enum class LockAct : std::uint8_t {
   released,   // has released, or knows that it lost the lock
   releasing,  // is about to release
   release_failed,
-  other,           // an unrelated line, which shows that the owner was still alive
-  maybe_released,  // LockEvent::topic has the unrecognized line, or a reason
-  restarted        // the owner no longer holds any of its locks
+  holding,  // holds the lock now
+  renewed,  // may have renewed this lock, or some other lease
+  dropped,  // releases the lock if it holds it
+  standby,  // does not hold the lock, and does not say since when
+  ignored,  // says nothing about the writer's own holds
+  // After each of the next four, a hold on this host that has no release line may be over.
+  mentioned,  // mentions a lock, and does not need a pattern
+  unknown,    // mentions a lock, and matches no pattern
+  restarted,
+  lines_missing,
+  other  // an unrelated line, which shows that its writer was still alive
 };
 
 struct LockEvent {
@@ -36,43 +43,29 @@ struct LockEvent {
   /// The subject of a message that names no lock: "Job mail" in "Job mail: lock acquired".
   std::string topic{};
   std::string thread{};  // the thread in the line's prefix; the message may name another `who`
-  bool shared = false;   // a read lock, which may have several holders
+  std::string process{};
+  bool shared = false;  // a read lock, which may have several holders
   std::uint64_t token = 0;
   Place at{};
-  TimestampAmbiguity open{};  // the parts that the timestamp lacks; see date_inference.hpp
+  TimestampAmbiguity open{};  // the parts that the timestamp lacks
 };
 
-/// The first line that was interpreted as one kind of operation, and the number of such lines.
-struct LineExample {
-  std::size_t count = 0;
-  std::size_t event = 0;  // index in LockLog::events
-  std::string text{};
-};
-
-/// The events of a whole log, in the order of its lines.
+/// The events of a log that has its own reader (log_kinds.hpp), in the order of its lines.
 struct LockLog {
   std::vector<LockEvent> events{};
-  std::map<LockAct, LineExample> examples{};  // only for logs that are read with heuristics
   std::vector<std::string> notes{};
-  std::vector<std::string> ambiguities{};   // copied to HistoryFile
-  std::vector<Unsettled> unsettled{};       // copied to HistoryFile
-  std::optional<int> utc_offset_minutes{};  // UTC offset in minutes
+  std::vector<std::string> ambiguities{};
+  std::vector<Unsettled> unsettled{};
+  std::optional<int> utc_offset_minutes{};
 };
 
-/// The Op::error of a release that no line reports: the owner stopped logging, or acquired the lock
-/// again. It may have released at any time after its last line, or never. If another owner acquired
-/// the lock later, that is an ambiguity.
+/// The Op::error of a release that no line reports. The owner may have released the lock at any
+/// later time, or never.
 constexpr std::string_view unlogged_release = "no line says so";
 
-/// Topics of LockAct::maybe_released that give a reason why the hold may have ended. The prefix
-/// distinguishes them from quoted log lines, which never start with it.
-constexpr char reason_prefix = '\t';
-constexpr std::string_view reason_lease_expired = "\tits lease ended";
-constexpr std::string_view reason_lines_missing = "\tlines of its host are missing";
-constexpr std::string_view reason_release_failed = "\tit failed to let go";
-
-/// Converts events to operations, each at the time of its line. Fails if two acquisitions of one
-/// lock overlap and neither names an owner.
-FileResult<HistoryFile> lock_history(LockLog log);
+inline std::string owner_of(const LockEvent& event) {
+  if (event.who.empty() || event.host.empty()) return event.who + event.host;
+  return event.host + " " + event.who;
+}
 
 }  // namespace lockstep

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 
 namespace lockstep {
 

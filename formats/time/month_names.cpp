@@ -15,7 +15,7 @@ constexpr std::array<std::string_view, 12> months = {
     "subat",
     "march marz maerz mars marzo marco maart mrt marca марта март mart",
     "april avril abril aprile kwietnia апреля апрель nisan",
-    "may mai mayo maio maggio mei maja мая май mayis",
+    "may mai mayo maio maggio mei maja мая маи mayis",
     "june juni juin junio junho giugno czerwca июня июнь haziran",
     "july juli juillet julio julho luglio lipca июля июль temmuz",
     "august aout agosto augustus sierpnia августа август agustos",

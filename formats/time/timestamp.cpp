@@ -22,6 +22,7 @@ struct Date {
   int day = 0;
   DateParts known = DateParts::without_year;
   DayOrder order = DayOrder::settled;
+  bool may_start_with_year = false;
 };
 
 class Cursor {
@@ -45,6 +46,17 @@ class Cursor {
     if (!text_.substr(at_).starts_with(word)) return false;
     at_ += word.size();
     return true;
+  }
+  /// Reads "PM" or "UTC", but not the start of a name such as "pmm-1", "am.example" or "UTC_sync".
+  bool eat_whole_word(std::string_view word) {
+    const std::size_t begin = at_;
+    if (!eat_word(word)) return false;
+    const char next = peek();
+    const bool dotted = next == '.' && at_ + 1 < text_.size() && text_[at_ + 1] != ' ';
+    const bool letter = (next | 0x20) >= 'a' && (next | 0x20) <= 'z';
+    if (!letter && !dotted && !is_digit(next) && next != '_' && next != '-') return true;
+    at_ = begin;
+    return false;
   }
   void skip_spaces() {
     while (eat(' ')) {
@@ -196,6 +208,7 @@ bool numeric_date(Cursor& in, Date& day) {
     const char between = in.peek();
     if (in.eat_any("/.-") && in.number(1, 2, second_part) && in.eat(between) &&
         in.number(2, 4, day.year)) {
+      day.may_start_with_year = day.year < 32 && first > 12 && second_part < 13;
       day.year = full_year(day.year);
       const bool day_first = second_part < 13 && (between != '/' || first > 12);
       day.day = day_first ? first : second_part;
@@ -253,10 +266,12 @@ bool month_name_day_date(Cursor& in, Date& day) {
 
 /// Reads AM or PM, which may come before or after the time, and returns the hours to add.
 std::optional<int> am_pm_hours(Cursor& in) {
-  for (const std::string_view morning : {"AM", "am", "a.m.", "a. m.", "上午", "午前", "오전"}) {
+  if (in.eat_whole_word("AM") || in.eat_whole_word("am")) return 0;
+  if (in.eat_whole_word("PM") || in.eat_whole_word("pm")) return 12;
+  for (const std::string_view morning : {"a.m.", "a. m.", "上午", "午前", "오전"}) {
     if (in.eat_word(morning)) return 0;
   }
-  for (const std::string_view evening : {"PM", "pm", "p.m.", "p. m.", "下午", "午後", "오후"}) {
+  for (const std::string_view evening : {"p.m.", "p. m.", "下午", "午後", "오후"}) {
     if (in.eat_word(evening)) return 12;
   }
   return std::nullopt;
@@ -287,8 +302,9 @@ bool compact_time(Cursor& in, int& hour, int& minute, int& seconds) {
   return true;
 }
 
-/// 10:15, 10:15:02.118, 10:00:00 AM, 上午10:15:02, and after a date also 10.15.02 and 101502
-bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
+/// 10:15, 10:15:02.118, 10:00:00 AM, 上午10:15:02, and after a date also 10.15.02 and 101502.
+/// `twelve_hour` says whether AM or PM may follow, and returns whether the time has one.
+bool time_of_day(Cursor& in, std::int64_t& ns, bool dated, bool& twelve_hour) {
   const std::size_t begin = in.at();
   const auto none = [&] {
     in.seek(begin);
@@ -318,9 +334,11 @@ bool time_of_day(Cursor& in, std::int64_t& ns, bool dated) {
   if (!in.eat_word("秒")) in.eat_word("초");
   end = in.at();
   in.skip_spaces();
-  const std::optional<int> after = half ? std::nullopt : am_pm_hours(in);
+  const std::optional<int> after =
+      half || hour > 12 || !twelve_hour ? std::nullopt : am_pm_hours(in);
   if (after) half = after;
   if (!after && !in.eat_word("Uhr")) in.seek(end);
+  twelve_hour = half.has_value();
   if (half && hour == 12) hour = 0;
   hour += half.value_or(0);
   if (hour > 24 || minute > 59 || seconds > 60) return none();
@@ -343,31 +361,56 @@ std::optional<int> named_zone(Cursor& in, std::string& unknown) {
   return std::nullopt;
 }
 
-/// Z, UTC, {GMT}, +01:00, +0100, +01, CET
-std::optional<int> zone(Cursor& in, std::string& unknown) {
+/// +01:00, +0100, +01, and +1 if `fewest_digits` is 1
+std::optional<int> numeric_offset(Cursor& in, std::size_t fewest_digits) {
   const std::size_t begin = in.at();
-  in.skip_spaces();
-  const bool braced = in.eat('{');
-  if (in.eat('Z') || in.eat_word("UTC") || in.eat_word("GMT")) {
-    if (braced) in.eat('}');
-    return 0;
-  }
-  if (!braced) {
-    const std::optional<int> named = named_zone(in, unknown);
-    if (named || !unknown.empty()) return named;
-  }
   const int sign = in.peek() == '-' ? -1 : 1;
   int hours = 0;
   int minutes = 0;
-  if (!braced && in.eat_any("+-")) {
+  if (in.eat_any("+-")) {
     if (in.number(4, 4, hours)) return sign * (hours / 100 * 60 + hours % 100);
-    if (in.number(2, 2, hours)) {
+    if (in.number(fewest_digits, 2, hours)) {
       if (in.eat(':')) in.number(2, 2, minutes);
       return sign * (hours * 60 + minutes);
     }
   }
   in.seek(begin);
   return std::nullopt;
+}
+
+/// Z, UTC, {GMT}, GMT+0100, +01:00, CET
+std::optional<int> zone(Cursor& in, std::string& unknown) {
+  const std::size_t begin = in.at();
+  if (in.eat('Z')) return 0;
+  in.skip_spaces();
+  const std::size_t word = in.at();
+  if (in.eat_word("{UTC}") || in.eat_word("{GMT}") || in.eat_whole_word("Z")) return 0;
+  for (const std::string_view name : {"UTC", "GMT"}) {
+    const std::optional<int> offset = in.eat_word(name) ? numeric_offset(in, 1) : std::nullopt;
+    if (offset) return offset;
+    in.seek(word);
+    if (in.eat_whole_word(name)) return 0;
+  }
+  const std::optional<int> named = named_zone(in, unknown);
+  if (named || !unknown.empty()) return named;
+  const std::optional<int> offset = numeric_offset(in, 2);
+  if (!offset) in.seek(begin);
+  return offset;
+}
+
+/// Skips what JavaScript and Go print after an offset: "(Central European Time)" and "CET".
+void skip_zone_name(Cursor& in, std::string_view text) {
+  const std::string_view rest = text.substr(in.at(), 60);
+  const std::size_t end = in.at();
+  if (const std::size_t close = rest.find(" Time)"); rest.starts_with(" (") && close != rest.npos) {
+    return in.seek(end + close + 6);
+  }
+  std::string unknown;
+  const bool follows_offset = Cursor::is_digit(text[end - 1]) && in.eat(' ');
+  if (!follows_offset ||
+      !(in.eat_whole_word("UTC") || named_zone(in, unknown) || !unknown.empty())) {
+    in.seek(end);
+  }
 }
 
 /// Reads a Unix time, in the unit that gives a date from 2001 to 2096.
@@ -459,22 +502,30 @@ std::optional<Timestamp> parse_timestamp(std::string_view text) {
   const bool named = !numbered && month_name_day_date(in, day);
   const bool dated = numbered || named;
   std::int64_t ns = 0;
+  bool twelve_hour = true;
   if (dated) {
     const std::optional<std::int64_t> begins = midnight(day.year, day.month, day.day);
     if (!begins) return std::nullopt;
     ns = *begins;
+    twelve_hour = in.peek() != 'T';  // ISO 8601 has no AM and PM
     if (!in.eat_any("T:-")) in.eat(',');
     in.skip_spaces();
     if (in.eat_word("um ") || in.eat_word("at ")) in.skip_spaces();
     if (in.eat('@')) in.skip_spaces();
   }
   std::int64_t since_midnight = 0;
-  if (!time_of_day(in, since_midnight, dated)) return dated ? std::nullopt : parse_unix_time(text);
-  TimestampAmbiguity open{.order = day.order};
+  if (!time_of_day(in, since_midnight, dated, twelve_hour)) {
+    return dated ? std::nullopt : parse_unix_time(text);
+  }
+  TimestampAmbiguity open{.order = day.order, .twelve_hour = twelve_hour};
+  if (day.may_start_with_year) {
+    open.year_swap = midnight(full_year(day.day), day.month, day.year % 100).value_or(ns) - ns;
+  }
   if (day.order == DayOrder::open) {
     open.swap = midnight(day.year, day.day, day.month).value_or(ns) - ns;
   }
   const std::optional<int> utc_offset_minutes = zone(in, open.zone);
+  if (utc_offset_minutes) skip_zone_name(in, text);
   if (dated && named && day.known == DateParts::without_year) trailing_year(in, day, ns);
   open.day = dated ? day.known : DateParts::none;
   open.zoned = utc_offset_minutes.has_value();

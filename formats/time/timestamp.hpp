@@ -21,7 +21,9 @@ struct TimestampAmbiguity {
   DayOrder order = DayOrder::settled;
   std::int64_t swap = 0;  // nanoseconds to add if the day turns out to come first
   bool zoned = true;
-  std::string zone{};  // the zone's name, if it is unknown or ambiguous
+  bool twelve_hour = false;
+  std::int64_t year_swap = 0;  // nanoseconds to add if 26/12/04 starts with the year; 0: it cannot
+  std::string zone{};          // the zone's name, if it is unknown or ambiguous
 };
 
 struct Timestamp {

@@ -136,6 +136,7 @@ std::vector<workers::ProtocolMessage> DeploymentCluster::translate(const program
     const auto parsed = pattern.read({line.text, {}});
     if (!parsed) continue;
     const LockEvent& event = parsed->event;
+    if (event.act == LockAct::ignored || event.act == LockAct::holding) return {};
     const Kind kind = event.act == LockAct::requested  ? Kind::wants
                       : event.act == LockAct::acquired ? Kind::holds
                       : event.act == LockAct::refused  ? Kind::failed

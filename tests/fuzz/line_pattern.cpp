@@ -1,7 +1,7 @@
 // Patterns for --line. The first line of the input is the pattern, and the rest is a log.
 #include "formats/logs/line_pattern.hpp"
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

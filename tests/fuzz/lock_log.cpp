@@ -1,5 +1,5 @@
 // Logs in any format: their lock events form a well-formed history.
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 
 #include "tests/fuzz/log_kind.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The check that all fuzzers of server logs share. It bypasses the detection of the format.
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/text/decoding.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "formats/logs/heuristics/handle_ids.hpp"
-#include "formats/logs/heuristics/lease_text.hpp"
 #include "formats/logs/heuristics/lock_acts.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
 #include "formats/logs/heuristics/name_boundaries.hpp"
@@ -357,18 +356,6 @@ bool is_shared(std::span<const LogToken> tokens) {
   return false;
 }
 
-/// Matches "user bob account locked after 5 failed logins".
-bool is_account_lockout(std::span<const LogToken> tokens) {
-  bool account = false;
-  bool login = false;
-  for (const LogToken& token : tokens) {
-    account = account || is_one_of(token.text, {"account", "Account"});
-    login =
-        login || is_one_of(token.text, {"user", "User", "login", "logins", "password", "admin"});
-  }
-  return account && login;
-}
-
 /// Matches "c.example.RedisLocks", but not "clock".
 bool is_lock_logger(std::string_view logger) {
   const std::size_t at = logger.find("ock");
@@ -434,40 +421,33 @@ bool has_no_lock_verb(std::string_view words) {
   });
 }
 
-bool may_be_unknown_release(std::string_view words) {
-  const std::vector<LogToken> tokens = tokenize_message(words);
-  const bool known = std::ranges::any_of(tokens, [](const LogToken& token) {
-    return token.kind >= LockWord::acquired && token.kind <= LockWord::renewal;
-  });
-  return !known && has_kind(tokens, LockWord::lock);
-}
-
 std::optional<LockEvent> parse_lock_event(const LogRecord& record, bool assume_lock) {
   std::vector<LogToken> tokens = tokenize_message(record.text);
   drop_while_holding_clause(tokens);
-  const std::string permit = extract_permit(tokens);
+  extract_permit(tokens);
   const bool about_locks = assume_lock || !record.key.empty() || is_lock_logger(record.logger) ||
                            std::ranges::any_of(tokens, mentions_lock);
-  if (!about_locks || is_account_lockout(tokens)) return std::nullopt;
-  std::optional<LockAct> act = classify_message(tokens);
-  const std::optional<Timestamp> scheduled = act ? std::nullopt : scheduled_release(record);
-  if (scheduled) act = LockAct::released;
+  const std::optional<LockAct> act = about_locks ? classify_message(tokens) : std::nullopt;
   if (!act) return std::nullopt;
   const auto reports_failure = [](const LogToken& token) {
     const std::size_t separator = token.text.find('=');
     return denies_success(token.text.substr(0, separator), token.text.substr(separator + 1));
   };
   const bool failed = record.failed || std::ranges::any_of(tokens, reports_failure);
-  LockEvent event{.act = failed && *act == LockAct::acquired ? LockAct::refused : *act,
+  return event_with_names(record, failed && *act == LockAct::acquired ? LockAct::refused : *act);
+}
+
+LockEvent event_with_names(const LogRecord& record, LockAct act) {
+  std::vector<LogToken> tokens = tokenize_message(record.text);
+  drop_while_holding_clause(tokens);
+  const std::string permit = extract_permit(tokens);
+  LockEvent event{.act = act,
                   .host = record.host,
                   .who = record.who,
                   .key = record.key,
+                  .process = record.process,
                   .token = record.token,
                   .at = record.at};
-  if (const std::optional<Timestamp>& time = scheduled ? scheduled : record.time) {
-    event.time = WorldTime(Duration(time->ns));
-    event.open = time->open;
-  }
   if (!record.is_owner) event.thread = record.who;
   if (event.key.empty()) event.key = resource_after_id(tokens);
   NameFinder names(record.text, tokens, event);

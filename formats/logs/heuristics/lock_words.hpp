@@ -23,7 +23,7 @@ bool may_mention_locks(std::string_view line);
 /// True for phrases such as "lock orders" and "nightly report".
 bool has_no_lock_verb(std::string_view words);
 
-/// Whether the message mentions a lock but has no known verb, as in "the lease is gone".
-bool may_be_unknown_release(std::string_view words);
+/// Returns an event with this operation, and the names that parse_lock_event would find.
+LockEvent event_with_names(const LogRecord& record, LockAct act);
 
 }  // namespace lockstep

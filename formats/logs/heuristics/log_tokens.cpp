@@ -145,6 +145,13 @@ std::vector<LogToken> tokenize_message(std::string_view text) {
       tokens.push_back({word, LockWord::name, ends_clause, ends_name});
     }
   }
+  for (std::size_t i = 1; i < tokens.size(); ++i) {  // "started waiting", "stopped trying"
+    if (tokens[i].kind != LockWord::waiting && tokens[i].kind != LockWord::trying) continue;
+    if (is_one_of(tokens[i - 1].text, {"started", "Started"}))
+      tokens[i - 1].kind = LockWord::filler;
+    if (is_one_of(tokens[i - 1].text, {"stopped", "Stopped"}))
+      tokens[i - 1].kind = LockWord::failure;
+  }
   return tokens;
 }
 

@@ -1,14 +1,8 @@
 #include "formats/logs/heuristics/name_boundaries.hpp"
 
-#include <fmt/core.h>
-
 #include <algorithm>
-#include <map>
-#include <set>
 
-#include "formats/logs/event_names.hpp"
 #include "formats/logs/heuristics/vocabulary.hpp"
-#include "formats/text/shell_word.hpp"
 #include "formats/text/unicode.hpp"
 
 namespace lockstep {
@@ -58,14 +52,10 @@ std::size_t shard_suffix_length(std::string_view rest) {
   return part ? std::min(rest.find_first_of(" ,;.", gap + 1), rest.size()) : 0;
 }
 
-std::string parent_of_key(std::string_view name) {
-  return std::string(name.substr(0, name.rfind('/')));
-}
-
 }  // namespace
 
 std::string full_lock_name(std::string_view name, std::string_view message) {
-  if (is_contender_node(name)) return parent_of_key(name);
+  if (is_contender_node(name)) return std::string(name.substr(0, name.rfind('/')));
   const std::size_t at = message.find(name);
   if (name.empty() || at == std::string_view::npos) return std::string(name);
   const std::string_view rest = message.substr(at + name.size());
@@ -87,33 +77,6 @@ bool may_end_in_a_lease(std::string_view name) {
   if (slash == 0 || slash == std::string_view::npos || name[slash] != '/') return false;
   const std::string_view id = name.substr(slash + 1);
   return id.size() >= 14 && id.size() <= 16 && id.find_first_of("abcdef") < id.size();
-}
-
-void merge_lease_keys(LockLog& log) {
-  std::map<std::string, std::string> owners;  // by key
-  std::set<std::string> not_leases;           // parents whose children are locks
-  for (const LockEvent& event : log.events) {
-    if (event.act != LockAct::acquired || !may_end_in_a_lease(event.key)) continue;
-    const std::string owner = owner_of(event);
-    if (owners.try_emplace(event.key, owner).first->second != owner)
-      not_leases.insert(parent_of_key(event.key));
-  }
-  if (owners.empty()) return;
-  std::set<std::string> reported;
-  for (LockEvent& event : log.events) {
-    if (!may_end_in_a_lease(event.key)) continue;
-    const std::string parent = parent_of_key(event.key);
-    if (not_leases.contains(parent)) continue;
-    if (reported.insert(parent).second) {
-      log.unsettled.push_back(
-          {.key = parent,
-           .why = fmt::format("{0} may be a lock of its own, or end in the lease of who asks for "
-                              "{1}, as etcd's keys do: if all are one lock, add --word "
-                              "{2}, else say where the name stands with --line",
-                              event.key, parent, shell_quoted(fmt::format("{0}/*={0}", parent)))});
-    }
-    event.key = parent;
-  }
 }
 
 }  // namespace lockstep

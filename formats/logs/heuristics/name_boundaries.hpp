@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "formats/logs/lock_event.hpp"
-
 namespace lockstep {
 
 /// Extends `name` to all of "Key(type=ORDER, id=7)" or "tenant acme, shard 7" in the message. For a
@@ -20,9 +18,5 @@ bool is_unrelated_field(std::string_view before, std::string_view word);
 /// Whether the name looks like an etcd key with a lease ID: /locks/a/694d7a1b101e75eb. An ordinary
 /// lock's name could look the same.
 bool may_end_in_a_lease(std::string_view name);
-
-/// Replaces such keys with their parent, unless two owners used the same key, which is impossible
-/// for a lease ID. An overlap on a merged lock is inconclusive.
-void merge_lease_keys(LockLog& log);
 
 }  // namespace lockstep

@@ -14,7 +14,7 @@ namespace lockstep {
 inline constexpr auto translated_words = std::to_array<std::pair<LockWord, std::string_view>>({
     {LockWord::lock,
      "sperre verrou bloqueo cerrojo candado bloqueio trava blocco lucchetto vergrendeling blokada "
-     "blokade blokady kilit kilidi kilidini блокировка блокировку блокировки блокировкой лок замок "
+     "blokade blokady kilit kilidi kilidini блокировка блокировку блокировки блокировкои лок замок "
      "锁 鎖 ロック 락 잠금"},
     {LockWord::acquired,
      "erworben erhalten bekommen geholt gesetzt gesperrt belegt ubernommen erlangt genommen "

@@ -65,6 +65,7 @@ std::optional<ExportColumns> ExportColumns::detect(std::string_view text) {
   for (; at.line <= max_preamble_lines && at.byte < text.size(); ++at.line) {
     const std::size_t end = std::min(text.find('\n', at.byte), text.size());
     const std::string_view line = text.substr(at.byte, end - at.byte);
+    if (line.starts_with("{\"")) break;
     if (line.find_first_of(",;\t|") != std::string_view::npos) {
       if (std::optional<ExportColumns> found = detect_at(text.substr(at.byte), at)) return found;
       if (line.size() > max_title_size || parse_timestamp(line)) return std::nullopt;
@@ -139,8 +140,6 @@ RecordFields ExportColumns::read(std::span<const Cell> row) const {
   for (std::size_t i = 0; i < std::min(names_.size(), row.size()); ++i) {
     fields.take(names_[i], row[i].text);
   }
-  const Place at = row.front().at;
-  fields.record().at = {at.line + header_.line - 1, at.column, at.byte + header_.byte};
   return fields;
 }
 

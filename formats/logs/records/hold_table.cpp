@@ -1,15 +1,20 @@
 // Reads an application's table with one row per hold: lock, owner, start time and end time.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <cmath>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/sorting.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/syntax/table_rows.hpp"
+#include "formats/syntax/text_lines.hpp"
 #include "formats/text/unicode.hpp"
 
 namespace lockstep {
@@ -19,20 +24,20 @@ struct HoldColumns {
   std::vector<std::string> names;
   std::size_t since = 0;
   std::size_t until = 0;
+  char separator = ',';
+  Place at{};
 };
 
-TableRows rows_of_holds(std::string_view text) {
-  return TableRows(text, detect_separator(text.substr(0, text.find('\n'))));
-}
-
-/// Reads the header row. "start" and "end" are not accepted, because they could describe a call.
+/// Reads a header row. "start" and "end" are not accepted, because they could describe a call.
 /// Expiry columns are not accepted, because an expiry is not a release.
-std::optional<HoldColumns> hold_columns(TableRows& rows) {
+std::optional<HoldColumns> hold_columns(const PlacedText& line) {
+  const char separator = detect_separator(line.text);
+  TableRows rows(line.text, separator);
   const FileResult<std::span<const Cell>> header = rows.next();
   if (!header) return std::nullopt;
-  HoldColumns columns{{}, header->size(), header->size()};
+  HoldColumns columns{{}, header->size(), header->size(), separator, line.at};
   for (const Cell& cell : *header) {
-    const std::string name = fold_word(cell.text);
+    const std::string name = fold_word(cell.text.substr(0, cell.text.find('(')));
     if (is_one_of(name, {"acquiredat", "acquiretime", "lockedat", "takenat", "heldfrom"})) {
       columns.since = columns.names.size();
     }
@@ -45,6 +50,31 @@ std::optional<HoldColumns> hold_columns(TableRows& rows) {
   return columns;
 }
 
+/// Titles, comments and Excel's "sep=;" may precede the header.
+std::optional<HoldColumns> find_header(std::string_view text) {
+  constexpr std::size_t last_header_line = 30;
+  TextLines lines(text);
+  while (const std::optional<PlacedText> line = lines.next()) {
+    if (line->at.line > last_header_line) break;
+    if (std::optional<HoldColumns> columns = hold_columns(*line)) return columns;
+  }
+  return std::nullopt;
+}
+
+/// Also reads a spreadsheet's serial date: the days since 1899-12-30, with a fraction.
+std::optional<Timestamp> parse_cell_time(std::string_view cell) {
+  constexpr double days_before_1970 = 25569;
+  std::string number(cell);
+  std::ranges::replace(number, ',', '.');
+  double days = 0;
+  const auto read = std::from_chars(number.data(), number.data() + number.size(), days);
+  const bool is_serial =
+      read.ptr == number.data() + number.size() && days > 30'000 && days < 80'000;
+  if (!is_serial) return parse_timestamp(cell);
+  const std::int64_t ms = std::llround((days - days_before_1970) * 86'400'000);
+  return Timestamp{.ns = ms * 1'000'000, .open = {.zoned = false}};
+}
+
 /// Returns the row's acquisition and release. An event's time is zero if it cannot be parsed.
 std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns& columns,
                                     LockLog& log) {
@@ -53,50 +83,64 @@ std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns
     fields.take(columns.names[i], row[i].text);
   }
   const LogRecord& record = fields.record();
+  const Place at = row.front().at;
   const auto event = [&](LockAct act, std::size_t column) {
     LockEvent one{.act = act,
                   .host = record.host,
                   .who = record.who,
                   .key = record.key,
                   .token = record.token,
-                  .at = row.front().at};
+                  .at = {at.line + columns.at.line - 1, at.column, at.byte + columns.at.byte}};
     if (one.key.empty()) one.key = record.name.empty() ? record.entity : record.name;
-    const auto time = column < row.size() ? parse_timestamp(row[column].text) : std::nullopt;
+    const std::string_view cell = column < row.size() ? row[column].text : "";
+    const std::optional<Timestamp> time = parse_cell_time(cell);
+    if (!time && (act == LockAct::acquired || has_digit(cell)) && log.ambiguities.empty()) {
+      log.ambiguities.push_back(fmt::format(
+          "the time \"{:.40}\" in line {} cannot be read; add --time-format", cell, one.at.line));
+    }
     if (!time) return one;
     one.time = WorldTime(Duration(time->ns));
     one.open = time->open;
-    if (!log.utc_offset_minutes) log.utc_offset_minutes = time->utc_offset_minutes.value_or(0);
+    if (!log.utc_offset_minutes) log.utc_offset_minutes = time->utc_offset_minutes;
     return one;
   };
   return {event(LockAct::acquired, columns.since), event(LockAct::released, columns.until)};
 }
 
+/// True for a comment, a note below the table, a row of totals, and a repeated header.
+bool is_remark(std::span<const Cell> row, const HoldColumns& columns) {
+  const auto has_time = [&](std::size_t column) {
+    return column < row.size() && has_digit(row[column].text);
+  };
+  const auto filled =
+      std::ranges::count_if(row, [](const Cell& cell) { return !cell.text.empty(); });
+  const bool is_header = row.front().text == columns.names.front();
+  return row.front().text.starts_with("# ") || filled < 2 ||
+         (!has_time(columns.since) && !has_time(columns.until) &&
+          (is_header || row.front().text.starts_with('#') ||
+           fold_word(row.front().text) == "total"));
+}
+
 }  // namespace
 
 bool is_hold_table(std::string_view text) {
-  TableRows rows = rows_of_holds(text);
-  return hold_columns(rows).has_value();
+  return find_header(text).has_value();
 }
 
 LockLog read_hold_table(std::string_view text) {
   LockLog log;
-  TableRows rows = rows_of_holds(text);
-  const std::optional<HoldColumns> columns = hold_columns(rows);
+  const std::optional<HoldColumns> columns = find_header(text);
   if (!columns) return log;
+  TableRows rows(text.substr(columns->at.byte), columns->separator);
   std::vector<std::array<LockEvent, 2>> holds;
-  bool complete = true;
   for (;;) {
     const FileResult<std::span<const Cell>> row = rows.next();
-    complete = complete && row.has_value();
+    if (!row) log.ambiguities.push_back("the table cannot be read to its end: " + row.error().text);
     if (!row || row->empty()) break;
-    if (std::ranges::all_of(*row, [](const Cell& cell) { return cell.text.empty(); })) continue;
+    if (is_remark(*row, *columns)) continue;
     std::array<LockEvent, 2> hold = parse_hold(*row, *columns, log);
-    const bool timed = hold[0].time != WorldTime{};
-    complete = complete && timed;
-    if (timed) holds.push_back(std::move(hold));
+    if (hold[0].time != WorldTime{}) holds.push_back(std::move(hold));
   }
-  if (!complete)
-    log.ambiguities.emplace_back("not every row of the table tells when its hold began");
   // Sort the holds first, so that a release precedes the next acquisition at the same time.
   sort_stably_by(holds, [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
   for (auto& hold : holds) {

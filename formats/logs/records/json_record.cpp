@@ -6,6 +6,7 @@
 
 #include "formats/logs/records/log_line.hpp"
 #include "formats/logs/records/record_fields.hpp"
+#include "formats/logs/records/wrappers.hpp"
 #include "formats/syntax/flat_object.hpp"
 #include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/lenient_json.hpp"
@@ -77,9 +78,10 @@ std::optional<LogRecord> read_json_record(const PlacedText& object) {
     std::string line = log->get<std::string>();
     while (line.ends_with('\n')) line.pop_back();
     LogRecord record = read_log_line(line, object.at);
-    if (!record.time && parsed.contains("time") && parsed["time"].is_string()) {
-      record.time = parse_timestamp(parsed["time"].get_ref<const std::string&>());
+    if (parsed.contains("time") && parsed["time"].is_string()) {
+      add_wrapper_time(record, parse_timestamp(parsed["time"].get_ref<const std::string&>()));
     }
+    if (record.line.empty()) record.line = std::move(line);
     return record;
   }
   RecordFields fields;
@@ -112,6 +114,8 @@ void add_json_fields(std::string_view object, LogRecord& record) {
   }
   if (!extra.key.empty()) record.key = extra.key;
   if (!extra.key.empty()) record.more_keys = extra.more_keys;
+  if (!extra.process.empty()) record.process = extra.process;
+  record.names_lock = record.names_lock || extra.names_lock;
   record.failed = record.failed || extra.failed;
   if (!extra.name.empty()) record.name = extra.name;
   if (!extra.entity.empty()) record.entity = extra.entity;

@@ -1,4 +1,4 @@
-// A prefix is parsed from left to right: the shipper's part, the timestamp, and the logger's part.
+// A prefix is parsed from left to right: the timestamp, and then the logger's part.
 #include "formats/logs/records/log_line.hpp"
 
 #include <algorithm>
@@ -7,7 +7,8 @@
 #include "formats/logs/heuristics/lock_words.hpp"
 #include "formats/logs/records/json_record.hpp"
 #include "formats/logs/records/record_fields.hpp"
-#include "formats/logs/records/user_fields.hpp"
+#include "formats/logs/records/wrappers.hpp"
+#include "formats/logs/rotated_logs.hpp"
 
 namespace lockstep {
 namespace {
@@ -35,7 +36,6 @@ class PrefixParser {
   PrefixParser(std::string_view line, LogRecord& record) : line_(line), record_(record) {}
 
   void read() {
-    read_shipper_prefix();
     read_timestamp();
     while (read_prefix_field()) {
     }
@@ -65,24 +65,6 @@ class PrefixParser {
     return line_.substr(from, line_.find_first_of(" \t", from) - from);
   }
 
-  /// Reads the host that `kubectl logs --prefix` and `docker compose logs` print.
-  void read_shipper_prefix() {
-    if (line_.starts_with("[pod/")) {
-      const std::size_t end = line_.find(']');
-      const std::size_t slash = line_.find('/', 5);
-      record_.host = line_.substr(5, std::min(slash, end) - 5);
-      pos_ = end == std::string_view::npos ? line_.size() : end + 1;
-      return;
-    }
-    const std::string_view first = word_at(0);
-    const std::size_t bar = line_.find_first_not_of(" \t", first.size());
-    if (!first.empty() && bar != std::string_view::npos && line_.substr(bar).starts_with("| ") &&
-        !parse_timestamp(first)) {
-      record_.host = first;
-      pos_ = bar + 2;
-    }
-  }
-
   void read_timestamp() {
     std::size_t end = std::min(line_.size(), pos_ + max_prefix_bytes);
     // winston puts the time in the fields after the message: info: Lock acquired {"timestamp":
@@ -94,12 +76,17 @@ class PrefixParser {
       if (!begins || line_[i] == ' ') continue;
       const std::optional<Timestamp> clock = parse_timestamp(line_.substr(i));
       if (!clock) continue;
+      if (parse_lock_act(line_.substr(0, i))) return;  // "locked orders until 10:25"
       const std::string_view before = word_at(pos_);
       if (i > pos_ && record_.host.empty() && line_[i - 1] == ' ' && !is_level(before) &&
           pos_ + before.size() + 1 == i && before.find_first_of("<[(") == std::string_view::npos) {
         record_.host = before;
       }
-      if (i > pos_ && record_.host.empty()) read_stern_pod(line_.substr(pos_, i - pos_));
+      const std::size_t open = line_.find('[');  // "INFO  [main] TIME"
+      if (const std::size_t close = line_.find(']', open); close < i) {
+        const std::string_view inside = line_.substr(open + 1, close - open - 1);
+        if (!is_level(inside)) record_.who = inside;
+      }
       record_.time = clock;
       pos_ = i + clock->length;
       while (pos_ < line_.size() &&
@@ -109,16 +96,6 @@ class PrefixParser {
       read_syslog_host(line_.substr(i));
       return;
     }
-  }
-
-  /// stern prints "pod container" before the line.
-  void read_stern_pod(std::string_view text) {
-    const std::size_t end = text.find(' ');
-    const std::string_view pod = text.substr(0, end);
-    const std::string_view rest = text.substr(std::min(end, text.size() - 1) + 1);
-    const bool two = rest.find(' ') + 1 == rest.size() && rest.size() > 1;
-    const bool plain = text.find_first_of("<[(=:,\"'") == std::string_view::npos;
-    if (two && plain && pod.find('-') != std::string_view::npos) record_.host = pod;
   }
 
   /// Reads a host name between the time and the program or level: "api-1 worker[99]: ...".
@@ -146,6 +123,7 @@ class PrefixParser {
       record_.logger = name;
     } else if (record_.who.empty()) {
       record_.who = name;
+      if (name.ends_with(']')) record_.process = name;
     }
   }
 
@@ -175,7 +153,7 @@ class PrefixParser {
       return;
     }
     const bool is_useful = !number.empty() && number != "1" && record_.who.empty();
-    if (is_useful && std::ranges::all_of(number, is_digit)) record_.who = number;
+    if (is_useful && std::ranges::all_of(number, is_digit)) record_.process = record_.who = number;
   }
 
   /// Reads one level, thread, process, logger or source location. Returns false at the message.
@@ -222,6 +200,7 @@ class PrefixParser {
     const bool level = is_level(word) && word != "error";  // "error retrieving lock orders"
     if (!number && !separator && !named && !is_location && !stream && !level) return false;
     read_process_id(word, next);
+    if (number && record_.process.empty()) record_.process = word;
     if (named) set_thread_or_logger(word);
     const std::size_t slash = word.find('/');  // Celery's INFO/ForkPoolWorker-1]
     if (word.ends_with(']') && slash != std::string_view::npos && is_level(word.substr(0, slash))) {
@@ -297,7 +276,11 @@ bool is_quoted_message(std::string_view text) {
 
 /// Fills the gaps in `outer` from `inner`. The inner thread wins over an outer stream name.
 LogRecord merge_records(LogRecord outer, LogRecord inner) {
-  if (!outer.time) outer.time = inner.time;
+  add_wrapper_time(inner, outer.time);
+  outer.time = inner.time;
+  outer.wrapper_time = inner.wrapper_time;
+  if (!inner.process.empty()) outer.process = std::move(inner.process);
+  outer.names_lock = outer.names_lock || inner.names_lock;
   if (outer.host.empty()) outer.host = std::move(inner.host);
   if (!inner.who.empty() && !outer.is_owner) {
     outer.who = std::move(inner.who);
@@ -315,24 +298,8 @@ LogRecord merge_records(LogRecord outer, LogRecord inner) {
   return outer;
 }
 
-/// Loki's logcli prints the stream's labels before each line: {app="pay", pod="pay-2"} ...
-LogRecord strip_loki_labels(LogRecord record) {
-  const std::size_t close = record.text.find("} ");
-  const bool labels = close != std::string::npos && (close == 1 || record.text[close - 1] == '"');
-  if (!labels || !record.time || record.text.starts_with("{\"")) return record;
-  for (const std::string_view name : {"container", "host", "hostname", "instance", "pod"}) {
-    const auto value = find_field_value(std::string_view(record.text).substr(0, close), name);
-    if (value) record.host = *value;
-  }
-  record.text.erase(0, close + 2);
-  // Labels occur only once. Unlimited nesting would overflow the stack.
-  const bool more_labels = record.text.find("} ") != std::string::npos;
-  return more_labels ? record : unwrap_message(std::move(record));
-}
-
-}  // namespace
-
-LogRecord read_log_line(std::string_view line, Place at) {
+/// Parses a line that has no wrapper.
+LogRecord read_own_line(std::string_view line, Place at) {
   if (line.starts_with('{')) {
     if (std::optional<LogRecord> object = read_json_record({line, at})) return std::move(*object);
   }
@@ -353,11 +320,29 @@ LogRecord read_log_line(std::string_view line, Place at) {
     return record;
   }
   std::optional<LogRecord> inside = read_json_record({record.text, at});
-  if (!inside) return strip_loki_labels(std::move(record));
-  if (!inside->time) inside->time = record.time;
+  if (!inside) return record;
+  add_wrapper_time(*inside, record.time);
   if (inside->host.empty()) inside->host = record.host;
   if (inside->who.empty()) inside->who = record.who;
   return std::move(*inside);
+}
+
+}  // namespace
+
+LogRecord read_log_line(std::string_view line, Place at) {
+  const UnwrappedLine unwrapped = remove_wrappers(line);
+  LogRecord record = read_own_line(unwrapped.line, at);
+  if (unwrapped.time && !record.time) {  // the wrapper's time may be the only part of a prefix
+    const std::optional<LogRecord> pairs = parse_logfmt(unwrapped.line, true);
+    if (pairs) record = merge_records(std::move(record), *pairs);
+  }
+  add_wrapper_time(record, unwrapped.time);
+  if (!unwrapped.host.empty()) record.host = unwrapped.host;
+  if (record.host.empty() && !unwrapped.file.empty()) {
+    record.host = name_before_rotation(std::string(unwrapped.file));
+  }
+  if (unwrapped.program.ends_with(']')) record.process = unwrapped.program;
+  return record;
 }
 
 LogRecord unwrap_message(LogRecord record) {
@@ -365,12 +350,13 @@ LogRecord unwrap_message(LogRecord record) {
   const std::size_t separator = std::min(text.find('='), text.size());
   if (separator < text.find(' ')) {  // level=info msg="acquired lock" lock=orders
     if (std::optional<LogRecord> pairs = parse_logfmt(text, true)) {
+      record.line = text;
       return merge_records(std::move(record), std::move(*pairs));
     }
   }
   const std::string_view first = std::string_view(text).substr(0, text.find_first_of(" \t"));
   const bool has_prefix =
-      text.starts_with('{') ||
+      text.starts_with('{') || (text.starts_with('[') && parse_timestamp(text.substr(1))) ||
       (first.size() < text.size() && is_level(first) && first != "error" && first != "Error") ||
       parse_timestamp(text);
   if (!has_prefix) {
@@ -378,6 +364,7 @@ LogRecord unwrap_message(LogRecord record) {
     return record;
   }
   LogRecord inner = read_log_line(text, record.at);
+  record.line = inner.line.empty() ? text : inner.line;
   return inner.text.empty() ? record : merge_records(std::move(record), std::move(inner));
 }
 

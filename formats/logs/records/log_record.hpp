@@ -23,9 +23,13 @@ struct LogRecord {
   std::string text{};       // the message
   std::string logger{};     // the component that wrote the entry
   Place at{};
-  bool failed = false;                   // a field says that the operation failed
-  std::vector<std::string> more_keys{};  // the other locks, if a field lists several
-  std::string entity_field{};            // the normalized field name of `entity`: "accountid"
+  bool failed = false;                      // a field says that the operation failed
+  std::vector<std::string> more_keys{};     // the other locks, if a field lists several
+  std::string entity_field{};               // the normalized field name of `entity`: "accountid"
+  std::optional<Timestamp> wrapper_time{};  // from a wrapper, if the line has its own time too
+  std::string process{};                    // the process ID
+  std::string line{};                       // the program's own line, if a wrapper encoded it
+  bool names_lock = false;                  // `key` is from a field such as "lock", and not "key"
 };
 
 }  // namespace lockstep

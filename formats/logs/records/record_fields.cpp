@@ -25,6 +25,7 @@ struct FieldName {
 };
 
 constexpr int max_owner_rank = 2;  // higher ranks are sessions, threads and processes
+constexpr int max_lock_rank = 2;   // higher ranks also name things that are not locks
 
 constexpr auto field_names = std::to_array<FieldName>({
     {"timestamp", FieldRole::time, 1},
@@ -35,6 +36,7 @@ constexpr auto field_names = std::to_array<FieldName>({
     {"eventtime", FieldRole::time, 2},
     {"date", FieldRole::time, 3},
     {"t", FieldRole::time, 3},
+    {"tdate", FieldRole::time, 3},  // MongoDB
     {"logtime", FieldRole::time, 2},
     {"realtimetimestamp", FieldRole::time, 2},  // journalctl -o json
     {"createdat", FieldRole::time, 3},
@@ -149,7 +151,7 @@ constexpr auto field_names = std::to_array<FieldName>({
 constexpr std::string_view translated_message_fields =
     " nachricht meldung ereignis aktion vorgang mensaje evento accion mensagem acao messaggio "
     "azione "
-    "evenement bericht wiadomosc zdarzenie mesaj olay сообщение событие действие 消息 信息 事件 "
+    "evenement bericht wiadomosc zdarzenie mesaj olay сообщение событие деиствие 消息 信息 事件 "
     "操作 "
     "动作 メッセージ イベント 動作 内容 메시지 이벤트 동작 작업 ";
 
@@ -288,6 +290,7 @@ void RecordFields::take(std::string_view name, std::string_view value) {
     return;
   }
   if (field->name == "lease" && is_duration_text(value)) return;
+  if (is_one_of(field->name, {"pid", "processid"})) record_.process = value;
   // A pod or container distinguishes the owners on one host, until a thread or worker field does.
   if (record_.who.empty() && is_one_of(field->name, {"pod", "containerid", "containername"})) {
     record_.who = clean_name(value, name_buffer_);
@@ -313,7 +316,10 @@ void RecordFields::take(std::string_view name, std::string_view value) {
       record_.is_owner = field->rank <= max_owner_rank;
       break;
     case FieldRole::key:
-      record_.key = clean_name(value, name_buffer_);
+      record_.key = value;
+      std::ranges::replace(record_.key, '\n', ' ');  // what follows it may tell two locks apart
+      record_.key = std::string(clean_name(record_.key, name_buffer_));
+      record_.names_lock = field->rank <= max_lock_rank;
       record_.more_keys.clear();
       break;
     case FieldRole::token: {

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "formats/logs/heuristics/lock_words.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/syntax/json_depth.hpp"
 

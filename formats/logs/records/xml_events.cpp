@@ -33,7 +33,11 @@ struct FieldCollector : pugi::xml_tree_walker {
   bool for_each(pugi::xml_node& node) override {
     if (node.type() != pugi::node_element) return true;
     std::string_view name = node.name();
-    name.remove_prefix(name.find(':') + 1);  // the namespace prefix; npos + 1 is 0
+    name.remove_prefix(name.find(':') + 1);           // the namespace prefix; npos + 1 is 0
+    if (name == "data" && node.attribute("value")) {  // <log4j:data name="lock" value="orders"/>
+      fields.take(node.attribute("name").value(), node.attribute("value").value());
+      return true;
+    }
     for (const pugi::xml_attribute attribute : node.attributes()) {
       const std::string_view key = attribute.name();
       if (key != "name" && key != "Name") {
@@ -42,7 +46,6 @@ struct FieldCollector : pugi::xml_tree_walker {
         name = attribute.value();  // <Data Name="lock">orders</Data>
       }
     }
-    if (name == "data") fields.take(name, node.last_attribute().value());
     const std::string_view text = node.child_value();
     if (find_non_blank(text) != text.npos) fields.take(name == "Data" ? "message" : name, text);
     return true;

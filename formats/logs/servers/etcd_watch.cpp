@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/syntax/json_depth.hpp"
 #include "formats/syntax/text_lines.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/syntax/text_lines.hpp"
 #include "formats/text/unicode.hpp"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/syntax/table_rows.hpp"
 #include "formats/syntax/text_lines.hpp"
 #include "formats/time/timestamp.hpp"

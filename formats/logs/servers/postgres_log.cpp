@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/sorting.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/logs/servers/postgres_calls.hpp"
 

@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/redis_commands.hpp"
 #include "formats/text/unicode.hpp"
 

@@ -7,7 +7,7 @@
 #include <array>
 #include <map>
 
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
 #include "formats/syntax/text_lines.hpp"
 #include "formats/time/timestamp.hpp"

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "core/random.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {

@@ -1,5 +1,5 @@
 // Tests server logs and exported logs in the formats that their products write.
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

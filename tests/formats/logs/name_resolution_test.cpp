@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "formats/logs/date_inference.hpp"
-#include "formats/logs/lock_log.hpp"
+#include "formats/logs/log_kinds.hpp"
 #include "tests/support/golden.hpp"
 
 namespace lockstep {

@@ -1,0 +1,25 @@
+#pragma once
+// Proposes a pattern for a message that no given pattern matches.
+
+#include <set>
+#include <string>
+
+#include "formats/logs/lock_event.hpp"
+#include "formats/logs/records/log_record.hpp"
+
+namespace lockstep {
+
+struct Guess {
+  /// The act is `unknown` if the message is about a lock and its words are not clear enough.
+  LockEvent event;
+  std::string pattern{};    // without its prefix; empty for a line that is not about locks
+  bool leadership = false;  // followers write such lines too, and they rarely name the election
+  bool tentative = false;   // "acquire orders" may be written before the attempt
+};
+
+/// `owners` are names that an unknown message may contain. Set `assume_lock` if the entry is known
+/// to be about a lock, whatever its words are.
+Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<>>& owners,
+                 bool assume_lock = false);
+
+}  // namespace lockstep

@@ -1,0 +1,211 @@
+#include "formats/logs/holds/doubts.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "formats/text/shell_word.hpp"
+
+namespace lockstep {
+namespace {
+
+bool is_guessed(const LineKind& kind) {
+  return kind.pattern->origin == EventPattern::Origin::guess;
+}
+
+/// Finds a hold by another owner on another lock among the newest ones.
+const Holder* find_other(const Holders& holds, const Holder& holder) {
+  int left = 8;
+  for (auto one = holds.rbegin(); one != holds.rend() && left > 0; ++one, --left) {
+    const Holder* const other = one->second;
+    if (other->owner != holder.owner && other->lock != holder.lock) return other;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+bool Doubts::is_first(const char* sort, const LockState& lock) {
+  return reported_.emplace(sort, &lock).second;
+}
+
+/// Omits the date or the year if the log has none.
+std::string Doubts::time_of(const LineMark& mark) const {
+  const std::string text =
+      format_timestamp(nanos(mark.time), log_.report.utc_offset_minutes.value_or(0));
+  if (text.starts_with("1970-")) return text.substr(text.find(' ') + 1);
+  return text.starts_with("197") ? text.substr(text.find('-') + 1) : text;
+}
+
+std::string Doubts::place_of(const LineMark& mark) const {
+  const auto file = std::ranges::find_if(
+      log_.files, [&](const LogFile& one) { return one.source == mark.at.file && !one.skipped; });
+  return fmt::format("{}:{}", file->path, mark.at.line);
+}
+
+/// If a guessed pattern gives inconsistent events, it may be wrong about the other lines too.
+void Doubts::inconsistent(const LineKind& kind, const std::string& why) {
+  log_.doubt(why, is_guessed(kind));
+  if (is_guessed(kind)) advice_.confirm(*kind.pattern);
+}
+
+void Doubts::acquired_twice(const Holder& holder, const MarkedLine& line) {
+  const EventPattern& first = *holder.begin.kind->pattern;
+  const bool are_alike = &first == line.kind->pattern || !is_guessed(*line.kind);
+  if (!are_alike)
+    advice_.suggest(first.tentative ? first : *line.kind->pattern,
+                    first.tentative ? LockAct::requested : LockAct::holding);
+  if (holder.hint.kind != nullptr && holder.hint.kind->first.act == LockAct::unknown) {
+    advice_.suggest(*holder.hint.kind->pattern, LockAct::released);
+  }
+  if (!is_first("twice", *holder.lock)) return;
+  inconsistent(
+      *line.kind,
+      fmt::format(
+          "{} acquires {} twice in a row, at {} and {}; {}", holder.name(), holder.lock->label(),
+          place_of(holder.begin.mark), place_of(line.mark),
+          are_alike
+              ? "if several processes write under this name, pass a file for each, or name the "
+                "owner "
+                "with --field NAME=owner; if the lock is reentrant, add --model reentrant-mutex"
+              : "the two lines may be about one acquisition"));
+}
+
+void Doubts::acquisition_is_missing(const Holder& holder, const MarkedLine& line) {
+  const MarkedLine& unknown = holder.owner->host->last_unknown;
+  if (unknown.kind != nullptr && unknown.mark.order > holder.last.mark.order) {
+    advice_.suggest(*unknown.kind->pattern, LockAct::acquired);
+  }
+  const bool is_start_of_log = holder.holds_at_release == 0 && holder.lock->holds == 0;
+  const bool is_uncontended =
+      holder.holds_at_release == holder.lock->holds && line.kind->first.act == LockAct::holding;
+  if (is_start_of_log && line.kind->first.act != LockAct::holding &&
+      is_first("start", *holder.lock) && log_.report.notes.size() < 10) {
+    log_.report.notes.push_back(fmt::format(
+        "no line says when {} acquired {}; it is assumed to have held it just before {}",
+        holder.name(), holder.lock->label(), place_of(line.mark)));
+  }
+  if (is_start_of_log || is_uncontended || !is_first("acquisition", *holder.lock)) return;
+  inconsistent(*line.kind,
+               fmt::format("{} holds {} at {}, but no line says since when, and it was held before",
+                           holder.name(), holder.lock->label(), place_of(line.mark)));
+}
+
+void Doubts::release_is_missing(const Holder& holder, const LineMark& end, bool lease_ended) {
+  if (reported_.emplace("assumed", nullptr).second) {
+    log_.report.notes.push_back(fmt::format(
+        "no line says when {} released {}; it is assumed to have held it until {}", holder.name(),
+        holder.lock->label(), lease_ended ? "its lease ended" : place_of(end)));
+  }
+  const LineKind* const hint = holder.hint.kind;
+  if (hint != nullptr && hint->first.act == LockAct::unknown)
+    advice_.suggest(*hint->pattern, LockAct::released);
+  const MarkedLine& next = holder.next_by_another;
+  if (next.kind == nullptr || !is_first("release", *holder.lock)) return;
+  std::string why = fmt::format("its last line is at {}", time_of(end));
+  if (lease_ended) {
+    why = fmt::format("its lease ended at {}", time_of(end));
+  } else if (hint != nullptr) {
+    const LockAct act = hint->first.act;
+    why = fmt::format("{} {}", place_of(holder.hint.mark),
+                      act == LockAct::lines_missing    ? "says that lines are missing"
+                      : act == LockAct::release_failed ? "says that the release failed"
+                      : act == LockAct::released       ? "releases a lock without naming it"
+                      : act == LockAct::mentioned || act == LockAct::unknown
+                          ? "may mean that it did"
+                          : "suggests that it restarted or no longer held it");
+    if (act == LockAct::mentioned && is_guessed(*hint))
+      advice_.suggest(*hint->pattern, LockAct::released);
+  } else if (!holder.lock->has_releases) {
+    why = "no line releases it at all (name such lines with --message 'release: TEXT')";
+  }
+  log_.doubt(fmt::format("no line says when {} released {}: {}, and {} acquired it at {}",
+                         holder.name(), holder.lock->label(), why, owner_of(next.kind->first),
+                         time_of(next.mark)));
+}
+
+void Doubts::renewed_by_another(const Holder& holder, const MarkedLine& line) {
+  advice_.suggest(*line.kind->pattern, LockAct::holding);
+  if (!is_first("renewal", *holder.lock)) return;
+  log_.doubt(fmt::format("{} seems to renew {} at {}, but no line says that it acquired it",
+                         holder.name(), holder.lock->label(), place_of(line.mark)));
+}
+
+void Doubts::never_acquired(const LockState& lock) {
+  log_.doubt(fmt::format(
+      "several owners use {}, but no line acquires it; name such lines with --message 'take: TEXT'",
+      lock.label()));
+}
+
+void Doubts::on_begin(Holder& holder) {
+  const LockState& lock = *holder.lock;
+  const bool is_vague = holder.begin.kind->has_vague_name;
+  const Holder* other = find_other(lock.name.empty() ? named_ : unnamed_, holder);
+  if (other == nullptr && is_vague) other = find_other(vague_, holder);
+  if (other != nullptr && reported_.emplace("names", nullptr).second) {
+    const std::string& name = other->lock->name;
+    log_.doubt(fmt::format(
+        "{} holds {} while {} holds {}, and these may be one lock; {}", holder.name(), lock.label(),
+        other->name(), other->lock->label(),
+        name.empty() || lock.name.empty()
+            ? fmt::format("if so, add --word {}",
+                          shell_quoted("lock acquired=acquired lock " + name + lock.name))
+            : fmt::format("if so, add --word {}, and otherwise put {{key}} in a --message pattern",
+                          shell_quoted(lock.name + "=" + name))));
+  }
+  LockState& exclusive = lock.exclusive != nullptr ? *lock.exclusive : *holder.lock;
+  if (lock.exclusive != nullptr) ++exclusive.readers;
+  if (exclusive.readers > 0 && (lock.exclusive == nullptr || !exclusive.holders.empty()) &&
+      is_first("shared", exclusive)) {
+    log_.doubt(fmt::format("a reader and a writer hold {} at {}, and only writers are compared",
+                           exclusive.label(), place_of(holder.begin.mark)));
+  }
+  if (!lock.holders.empty()) check_same_lock(holder, *lock.holders.rbegin()->second);
+  if (lock.exclusive != nullptr) return;
+  (lock.name.empty() ? unnamed_ : named_).emplace(holder.begin.mark.order, &holder);
+  if (is_vague) vague_.emplace(holder.begin.mark.order, &holder);
+}
+
+void Doubts::on_end(const Holder& holder) {
+  if (holder.lock->exclusive != nullptr) --holder.lock->exclusive->readers;
+  for (Holders* holds : {&unnamed_, &named_, &vague_}) holds->erase(holder.begin.mark.order);
+}
+
+/// Two lines that seem to overlap may be two reports of one acquisition.
+void Doubts::check_same_lock(const Holder& holder, const Holder& other) {
+  constexpr Duration same_moment = std::chrono::seconds(5);
+  const LineKind& a = *holder.begin.kind;
+  const LineKind& b = *other.begin.kind;
+  const bool same_host = a.first.host == b.first.host && a.first.process == b.first.process;
+  const bool is_close = holder.begin.mark.time - other.begin.mark.time < same_moment;
+  const bool are_guessed = is_guessed(a) && is_guessed(b);
+  const bool names_someone = !a.named_owner.empty() || !b.named_owner.empty();
+  const bool one_is_unnamed = same_host && a.first.who.empty() != b.first.who.empty();
+  const bool is_reworded =
+      are_guessed && same_host && is_close && a.pattern != b.pattern && !names_someone;
+  const bool same_name = names_someone && a.named_owner == b.named_owner;
+  const bool is_relayed =
+      are_guessed && !same_host &&
+      (a.pattern->leadership ? same_name || (names_someone && a.pattern != b.pattern)
+                             : same_name && is_close && reports_others(a));
+  if (!(one_is_unnamed || is_reworded || is_relayed) || !is_first("same", *holder.lock)) return;
+  log_.report.unsettled.push_back(
+      {.key = holder.lock->name,
+       .why = fmt::format("{} and {} may report the same owner's acquisition; if they do not, "
+                          "confirm their patterns with --message",
+                          place_of(other.begin.mark), place_of(holder.begin.mark))});
+  if (are_guessed) advice_.confirm(*a.pattern);
+  if (are_guessed) advice_.confirm(*b.pattern);
+}
+
+/// Whether the line's host names several owners of the lock, as if it relayed what others do.
+bool Doubts::reports_others(const LineKind& kind) {
+  const auto [known, is_new] = relays_.try_emplace(&kind);
+  if (!is_new) return known->second;
+  return known->second = std::ranges::any_of(log_.kinds, [&](const LineKind& other) {
+           return other.first.host == kind.first.host && other.first.key == kind.first.key &&
+                  !other.named_owner.empty() && other.named_owner != kind.named_owner;
+         });
+}
+
+}  // namespace lockstep

@@ -1,0 +1,11 @@
+#pragma once
+// Resolves what a single line leaves unclear about its lock, such as how many words the name has.
+
+#include "formats/logs/event_log.hpp"
+
+namespace lockstep {
+
+/// Adds a note for each assumption. The hosts must be resolved.
+void resolve_lock_names(EventLog& log);
+
+}  // namespace lockstep
