@@ -30,6 +30,7 @@ class TimeFormatter {
       return;
     }
     const History& history = checked.file().history;
+    if (history.empty()) return;
     const auto [first, last] = std::minmax_element(
         history.begin(), history.end(), [](const Op& a, const Op& b) { return a.time < b.time; });
     one_day_ = day_of(first->time) == day_of(last->time);

@@ -44,8 +44,9 @@ bool is_clear(Tokens tokens, const LogRecord& record) {
   if (verb == tokens.end()) return true;
   const auto is_name = [](const LogToken& token) { return token.kind == LockWord::name; };
   if (is_word(*verb, {"elected"})) {  // "b elected leader a" is a follower's line
-    return std::none_of(tokens.begin(), verb, is_name) || verb + 2 >= tokens.end() ||
-           !is_name(verb[2]);
+    if (tokens.end() - verb <= 2) return true;
+    return !is_word(verb[2], {"is"}) &&
+           (std::none_of(tokens.begin(), verb, is_name) || !is_name(verb[2]));
   }
   if (is_word(*verb, {"started", "stopped"})) {
     return verb + 1 != tokens.end() && is_word(verb[1], {"leading"});
@@ -118,11 +119,11 @@ void replace_name(std::string& text, std::string_view name, char mark) {
 
 /// Turns the first line of a message into a pattern. Words with digits vary from line to line.
 std::string pattern_of(std::string_view message, std::string_view key, std::string_view who) {
-  constexpr std::size_t longest = 160;
+  constexpr std::size_t longest = 200;
   constexpr char key_mark = '\1';
   constexpr char who_mark = '\2';
   std::string text(message.substr(0, message.find_first_of("\r\n\1\2")));
-  if (text.size() > longest) text.resize(std::min(text.rfind(' ', longest), longest));
+  text.resize(std::min<std::size_t>(text.size(), 1000));
   replace_name(text, key, key_mark);
   replace_name(text, who, who_mark);
   std::string pattern;
@@ -131,6 +132,7 @@ std::string pattern_of(std::string_view message, std::string_view key, std::stri
     end = std::min(text.find_first_of(" \t", at), text.size());
     const std::string_view word = std::string_view(text).substr(at, end - at);
     const bool varies = has_digit(word) && word.find_first_of("\1\2") == npos;
+    if (pattern.size() + (varies ? 0 : word.size()) > longest) break;
     if (varies && pattern.ends_with(".*")) continue;
     pattern += pattern.empty() ? "" : " ";
     if (varies) pattern += ".*";
@@ -157,7 +159,11 @@ std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
   if (record.text.find(names.key + '\'') == npos && record.text.find(names.key + '"') == npos) {
     key = key.substr(0, key.find(' '));
   }
-  if (plain_words < 2 && !has_digit(key)) key = {};
+  const bool is_election = has_word(tokens, {"leader", "leadership"});
+  const auto is_quoted = [&](const LogToken& token) { return token.quoted && token.text == key; };
+  if ((plain_words < 2 || is_election) && !has_digit(key) &&
+      std::ranges::none_of(tokens, is_quoted))
+    key = {};
   std::string_view who = has_digit(names.who) ? names.who : std::string_view();
   for (const LogToken& token : tokens) {
     if (who.empty() && owners.contains(token.text)) who = token.text;

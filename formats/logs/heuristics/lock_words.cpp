@@ -260,6 +260,7 @@ class NameFinder {
         best = std::min(best, after_lock);
       } else if (kind == LockWord::qualifier) {
         if (more && !is_verb(i + 1)) ++i;  // "after 12 ms"
+        i = last_token_of_time(i);
         while (i + 1 < tokens_.size() && is_number(tokens_[i].text)) ++i;
       } else if (more && (is_plain_name(i + 1) || is_owner_named_a(i + 1)) &&
                  (kind == LockWord::owner_label || (i > 0 && is_handover(tokens_, i - 1)))) {
@@ -289,6 +290,17 @@ class NameFinder {
       if (best != none) break;
       past_verb_clause = past_verb_clause || saw_verb;
     }
+  }
+
+  /// No word of "Fri Dec 04 12:41:10 UTC 2026" is a name.
+  std::size_t last_token_of_time(std::size_t i) const {
+    const std::string_view rest =
+        text_.substr(static_cast<std::size_t>(tokens_[i].text.data() - text_.data()));
+    const std::optional<Timestamp> time = parse_timestamp(rest);
+    while (time && i + 1 < tokens_.size() &&
+           tokens_[i + 1].text.data() < rest.data() + time->length)
+      ++i;
+    return i;
   }
 
   /// In "acquired by a", the "a" is a name because an article cannot end a clause.

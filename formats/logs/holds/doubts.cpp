@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "formats/text/shell_word.hpp"
 
@@ -49,15 +50,37 @@ void Doubts::inconsistent(const LineKind& kind, const std::string& why) {
   if (is_guessed(kind)) advice_.confirm(*kind.pattern);
 }
 
+/// A line that occurs once in a hold without an end, and in no hold that has one, may be its end.
+void Doubts::suggest_release(const Holder& holder) {
+  for (const auto& [pattern, count] : holder.unexplained) {
+    if (count > 1 || within_holds_.contains(pattern)) continue;
+    return advice_.suggest(*pattern, LockAct::dropped);
+  }
+}
+
+void Doubts::on_unexplained(Holder& holder, const LineKind& kind) {
+  constexpr std::size_t most = 8;
+  if (!is_guessed(kind) || kind.first.act > LockAct::unknown) return;
+  auto& lines = holder.unexplained;
+  const auto known =
+      std::ranges::find_if(lines, [&](const auto& one) { return one.first == kind.pattern; });
+  if (known != lines.end()) {
+    ++known->second;
+  } else if (lines.size() < most) {  // A line with a known verb is the last resort.
+    const auto is_mention = [](const auto& one) { return one.first->act == LockAct::mentioned; };
+    const bool is_unknown = kind.first.act == LockAct::unknown;
+    lines.emplace(is_unknown ? std::ranges::find_if(lines, is_mention) : lines.end(), kind.pattern,
+                  1);
+  }
+}
+
 void Doubts::acquired_twice(const Holder& holder, const MarkedLine& line) {
   const EventPattern& first = *holder.begin.kind->pattern;
   const bool are_alike = &first == line.kind->pattern || !is_guessed(*line.kind);
   if (!are_alike)
     advice_.suggest(first.tentative ? first : *line.kind->pattern,
                     first.tentative ? LockAct::requested : LockAct::holding);
-  if (holder.hint.kind != nullptr && holder.hint.kind->first.act == LockAct::unknown) {
-    advice_.suggest(*holder.hint.kind->pattern, LockAct::released);
-  }
+  suggest_release(holder);
   if (!is_first("twice", *holder.lock)) return;
   inconsistent(
       *line.kind,
@@ -98,9 +121,8 @@ void Doubts::release_is_missing(const Holder& holder, const LineMark& end, bool 
         holder.lock->label(), lease_ended ? "its lease ended" : place_of(end)));
   }
   const LineKind* const hint = holder.hint.kind;
-  if (hint != nullptr && hint->first.act == LockAct::unknown)
-    advice_.suggest(*hint->pattern, LockAct::released);
   const MarkedLine& next = holder.next_by_another;
+  if (next.kind != nullptr) suggest_release(holder);
   if (next.kind == nullptr || !is_first("release", *holder.lock)) return;
   std::string why = fmt::format("its last line is at {}", time_of(end));
   if (lease_ended) {
@@ -114,8 +136,7 @@ void Doubts::release_is_missing(const Holder& holder, const LineMark& end, bool 
                       : act == LockAct::mentioned || act == LockAct::unknown
                           ? "may mean that it did"
                           : "suggests that it restarted or no longer held it");
-    if (act == LockAct::mentioned && is_guessed(*hint))
-      advice_.suggest(*hint->pattern, LockAct::released);
+
   } else if (!holder.lock->has_releases) {
     why = "no line releases it at all (name such lines with --message 'release: TEXT')";
   }
@@ -166,7 +187,10 @@ void Doubts::on_begin(Holder& holder) {
   if (is_vague) vague_.emplace(holder.begin.mark.order, &holder);
 }
 
-void Doubts::on_end(const Holder& holder) {
+void Doubts::on_end(Holder& holder, bool is_inferred) {
+  for (const auto& [pattern, count] : std::exchange(holder.unexplained, {})) {
+    if (!is_inferred) within_holds_.insert(pattern);
+  }
   if (holder.lock->exclusive != nullptr) --holder.lock->exclusive->readers;
   for (Holders* holds : {&unnamed_, &named_, &vague_}) holds->erase(holder.begin.mark.order);
 }

@@ -26,12 +26,15 @@ class Doubts {
   /// Compares a hold that begins with the open holds of locks that may be the same lock, and with
   /// the newest open hold of its own lock.
   void on_begin(Holder& holder);
-  void on_end(const Holder& holder);
+  void on_end(Holder& holder, bool is_inferred);
+  /// The holder's host wrote a line about a lock that no pattern explains.
+  static void on_unexplained(Holder& holder, const LineKind& kind);
 
  private:
   /// Whether a doubt is the first of its sort about this lock, so that it is worth a sentence.
   bool is_first(const char* sort, const LockState& lock);
   void inconsistent(const LineKind& kind, const std::string& why);
+  void suggest_release(const Holder& holder);
   void check_same_lock(const Holder& holder, const Holder& other);
   std::string time_of(const LineMark& mark) const;
   std::string place_of(const LineMark& mark) const;
@@ -44,6 +47,7 @@ class Doubts {
   Holders vague_;
   std::set<std::pair<std::string, const LockState*>> reported_;
   std::map<const LineKind*, bool> relays_;
+  std::set<const EventPattern*> within_holds_;
 };
 
 }  // namespace lockstep

@@ -67,6 +67,10 @@ void HoldTracker::add(const StoredEvent& event) {
   } else if (act != LockAct::other && act != LockAct::ignored) {
     Holders& holds = owner->host->without_hint;
     while (!holds.empty()) add_hint(*holds.begin()->second, line);
+    for (const auto& [order, holder] :
+         owner->host->holds | std::views::take(max_compared_holders)) {
+      Doubts::on_unexplained(*holder, kind);
+    }
     if (act == LockAct::unknown) owner->host->last_unknown = line;
   }
   owner->last_line = line.mark;
@@ -202,16 +206,18 @@ void HoldTracker::begin_hold(Holder& holder, const MarkedLine& line) {
   keep_if_closest(holder);
   doubts_.on_begin(holder);
   ++lock.holds;
-  lock.holders.emplace(line.mark.order, &holder);
-  holder.owner->holds.emplace(line.mark.order, &holder);
+  for (Holders* holds : {&lock.holders, &holder.owner->holds, &holder.owner->host->holds}) {
+    holds->emplace(line.mark.order, &holder);
+  }
 }
 
 void HoldTracker::end_hold(Holder& holder, const LineMark& end, bool is_inferred) {
   LockState& lock = *holder.lock;
-  for (Holders* holds : {&lock.holders, &holder.owner->holds, &holder.owner->host->without_hint}) {
+  for (Holders* holds : {&lock.holders, &holder.owner->holds, &holder.owner->host->holds,
+                         &holder.owner->host->without_hint}) {
     holds->erase(holder.begin.mark.order);
   }
-  doubts_.on_end(holder);
+  doubts_.on_end(holder, is_inferred);
   mark_overlaps(holder, end);
   lock.previous = {process_of(holder), std::exchange(holder.request, std::nullopt),
                    holder.begin.mark,  end,
@@ -305,7 +311,7 @@ OmittedCounts HoldTracker::finish() {
   }
   for (const auto& [name, lock] : locks_) {
     const bool means_a_named_lock = name.empty() && locks_.size() > 1;  // as in "lock released"
-    if (!lock.has_acquisitions && lock.owners > 1 && !means_a_named_lock)
+    if (!lock.has_acquisitions && lock.has_releases && lock.owners > 1 && !means_a_named_lock)
       doubts_.never_acquired(lock);
   }
   report_.write(log_, has_overlap_);

@@ -6,6 +6,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "formats/logs/event_log.hpp"
 #include "formats/logs/holds/hold_history.hpp"
@@ -22,6 +24,7 @@ struct MarkedLine {
 };
 
 struct HostState {
+  Holders holds{};
   Holders without_hint{};
   MarkedLine last_unknown{};
 };
@@ -69,6 +72,7 @@ struct Holder {
   LineMark confirmed{};                 // the last line that shows that it holds the lock
   std::optional<LineMark> releasing{};  // the release, unless a later line says that it failed
   MarkedLine hint{};                    // the first line after which the hold may be over
+  std::vector<std::pair<const EventPattern*, std::size_t>> unexplained{};  // with their counts
   Duration lease{};
   MarkedLine next_by_another{};
   std::size_t overlaps = 0;

@@ -174,8 +174,11 @@ class PrefixParser {
       std::string_view inside = line_.substr(pos_ + 1, end - pos_ - 1);
       inside = inside.substr(std::min(inside.find_first_not_of(' '), inside.size()));
       inside = inside.substr(0, inside.find_last_not_of(' ') + 1);
-      if (parse_lock_act(inside) || inside == "LOCK") return false;  // part of the message
-      if (!inside.empty() && !is_level(inside)) record_.who = inside;
+      // TiDB's unified log format has the message in brackets too.
+      if (inside.starts_with('"') || parse_lock_act(inside) || inside == "LOCK") return false;
+      const bool is_location =
+          inside.find(".go:") != inside.npos || inside.find(".rs:") != inside.npos;
+      if (!inside.empty() && !is_level(inside) && !is_location) record_.who = inside;
       pos_ = end + 1;
       return true;
     }
@@ -198,7 +201,12 @@ class PrefixParser {
     const bool stream =
         word == "stdout" || word == "stderr" || (word == "F" && next.starts_with('{'));
     const bool level = is_level(word) && word != "error";  // "error retrieving lock orders"
-    if (!number && !separator && !named && !is_location && !stream && !level) return false;
+    const bool is_class = std::ranges::count(word, '.') > 1 && word.rfind('.') + 1 < word.size() &&
+                          word[word.rfind('.') + 1] >= 'A' && word[word.rfind('.') + 1] <= 'Z' &&
+                          record_.logger.empty() && !next.empty();
+    if (!number && !separator && !named && !is_location && !stream && !level && !is_class)
+      return false;
+    if (is_class) record_.logger = word;
     read_process_id(word, next);
     if (number && record_.process.empty()) record_.process = word;
     if (named) set_thread_or_logger(word);
