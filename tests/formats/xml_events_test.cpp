@@ -14,6 +14,12 @@ std::vector<LogRecord> xml_records(std::string_view text) {
   return records;
 }
 
+TEST(XmlEvents, ALog4jPropertyIsAField) {
+  const std::vector<LogRecord> records = xml_records(
+      R"(<log4j:event><log4j:properties><log4j:data name="lock" value="orders"/></log4j:properties></log4j:event>)");
+  EXPECT_EQ(records.at(0).key, "orders");
+}
+
 TEST(XmlEvents, ReadsLog4jEventsWithoutARootElement) {
   const std::vector<LogRecord> records = xml_records(
       "<log4j:event timestamp=\"1796379302118\" thread=\"w-1\">\n"

@@ -1,7 +1,7 @@
 // Patterns for --line. The first line of the input is the pattern, and the rest is a log.
 #include "formats/logs/line_pattern.hpp"
 
-#include "formats/logs/log_kinds.hpp"
+#include "tests/formats/logs/read_logs.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {
@@ -14,8 +14,8 @@ void line_pattern(std::string_view bytes) {
     return;
   }
   const std::string_view text = bytes.substr(std::min(end + 1, bytes.size()));
-  for (const LockEvent& event : read_lock_log(text, *patterns).events) {
-    ensure(event.at.byte < text.size(), "an event is inside the text");
+  for (const Place& at : read_logs({std::string(text)}, {.lines = *patterns}).places) {
+    ensure(at.byte < text.size(), "an event is inside the text");
   }
 }
 

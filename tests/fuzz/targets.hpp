@@ -18,6 +18,7 @@
   X(log)                         \
   X(recording)                   \
   X(lock_log)                    \
+  X(log_format)                  \
   X(trace_spans)                 \
   X(zookeeper_log)               \
   X(redis_monitor)               \

@@ -155,6 +155,25 @@ TEST_F(CheckKinds, AnEmptyLogOrOneFromAnotherHourIsUndecided) {
             ExitCode::met);
 }
 
+TEST_F(CheckKinds, ATableOfHoldsIsReadAsASpreadsheetSavesIt) {
+  EXPECT_THAT(overlaps("sep=;\n# exported by hand\nLocks of December;;;\n;;;\nLock;Owner;Acquired "
+                       "at (UTC);Released at\n"
+                       "orders;alpha;46360,4271064815;46360,4277199074\n# the odd one\n"
+                       "orders;beta;46360,4275462963;46360,4280092593\nTotal;2;;\n"),
+              ElementsAre("alpha|beta|orders"));
+  EXPECT_EQ(check("lock,owner,acquired_at,released_at\nx,a,2026-12-04 10:00:00,2026-12-04 "
+                  "10:01:00\nx,b,soon,later\n")
+                .code,
+            ExitCode::undecided);
+}
+
+TEST_F(CheckKinds, ALogThatCannotBeReadToItsEndIsUndecided) {
+  EXPECT_EQ(check("time,host,message\n2026-12-04 10:00:00,a,acquired lock x\n2026-12-04 "
+                  "10:00:01,b,\"acquired\" lock x\n")
+                .code,
+            ExitCode::undecided);
+}
+
 TEST_F(CheckKinds, AFileThatWasDownloadedTwiceCountsOnce) {
   const std::string text = at(0, "INFO Lock mail acquired") + at(5, "INFO Lock mail released");
   EXPECT_EQ(lockstep_with({"check", file("app.log", text), file("app (1).log", text)}).code,

@@ -4,14 +4,13 @@
 #include <array>
 
 #include "core/random.hpp"
-#include "formats/logs/log_kinds.hpp"
 #include "tests/cli/driver.hpp"
 
 namespace lockstep {
 namespace {
 
 // Smaller files are always read whole.
-constexpr std::size_t min_streamed_size = std::size_t{1} << 20;
+constexpr std::size_t min_streamed_size = (std::size_t{1} << 20) + 1000;
 
 /// Generates logs and histories of clients that use a few locks, and rarely misbehave.
 class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> {
@@ -66,9 +65,10 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
 
   void expect_same_as_whole(const std::string& path) {
     const Ran streamed = lockstep_with({"check", path});
-    const Ran whole = lockstep_with({"check", path, "--word", "nothing=nothing"});
+    const Ran whole =
+        lockstep_with({"check", path, "--encoding", "UTF-8", "--export", "edn=" + path + ".edn"});
     EXPECT_EQ(streamed.out, whole.out);
-    EXPECT_EQ(streamed.err, whole.err);
+    EXPECT_EQ(streamed.err, "");
     EXPECT_EQ(streamed.code, whole.code);
   }
 
@@ -115,9 +115,6 @@ TEST_P(CheckLong, AStreamedLogGivesTheSameOutput) {
 TEST_P(CheckLong, AStreamedCsvExportGivesTheSameOutput) {
   const std::string path =
       file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\"\n"));
-  if (GetParam() % 3 == 0) {
-    EXPECT_TRUE(read_long_log(path).has_value());
-  }
   expect_same_as_whole(path);
 }
 
@@ -128,15 +125,12 @@ TEST_P(CheckLong, AStreamedJsonExportGivesTheSameOutput) {
                                  "\"worker-{}\",\n    \"message\": \"{}\"\n  }},");
   list.back() = ']';
   const std::string path = file("export.json", list);
-  if (GetParam() % 3 == 0) {
-    EXPECT_TRUE(read_long_log(path).has_value());
-  }
   expect_same_as_whole(path);
 }
 
-TEST_P(CheckLong, ATableWhoseCellsHaveSeveralLinesIsReadAsAWhole) {
-  EXPECT_FALSE(read_long_log(
-      file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\nat last\"\n"))));
+TEST_P(CheckLong, AStreamedTableWhoseCellsHaveSeveralLinesGivesTheSameOutput) {
+  expect_same_as_whole(
+      file("export.csv", generate_log("time,host,message\n", "{},worker-{},\"{}\nat last\"\n")));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seed, CheckLong, testing::Range(1, 13));

@@ -100,6 +100,51 @@ TEST_F(CheckTimes, TheDatesOptionSetsTheOrderOfDayAndMonth) {
   EXPECT_EQ(lockstep_with({"check", slashes, "--dates", "dmy"}).code, ExitCode::usage);
 }
 
+TEST_F(CheckTimes, TheTimeZoneOptionPlacesAFileWithoutAZone) {
+  const std::string utc = held("utc", "2026-07-04T10:15:05Z", "2026-07-04T10:15:25Z");
+  const std::string local = held("local", "2026-07-04 12:15:02", "2026-07-04 12:15:20");
+  EXPECT_EQ(lockstep_with({"check", utc, local}).code, ExitCode::undecided);
+  for (const std::string& zone : {std::string("Europe/Berlin"), local + "=+02:00"}) {
+    EXPECT_EQ(lockstep_with({"check", utc, local, "--time-zone", zone}).code, ExitCode::violation)
+        << zone;
+  }
+  EXPECT_EQ(lockstep_with({"check", local, "--time-zone", "Mars/Olympus"}).code, ExitCode::usage);
+}
+
+TEST_F(CheckTimes, AHoldLastsThroughTheHourThatOccursTwice) {
+  const std::string local = held("local", "2026-10-25 02:50:00", "2026-10-25 02:10:00");
+  const std::string utc = held("utc", "2026-10-25T01:05:00Z", "2026-10-25T01:06:00Z");
+  EXPECT_EQ(lockstep_with({"check", local, utc, "--time-zone", "Europe/Berlin"}).code,
+            ExitCode::violation);
+}
+
+TEST_F(CheckTimes, TheTimeFormatOptionReadsAnyOrderOfFields) {
+  const std::string odd = held("odd", "10h15m02.5 on 04_12_2026", "10h15m20.5 on 04_12_2026");
+  EXPECT_EQ(lockstep_with({"check", odd, iso()}).code, ExitCode::undecided);
+  EXPECT_EQ(
+      lockstep_with({"check", odd, iso(), "--time-format", odd + "=%Hh%Mm%S.%f on %d_%m_%Y"}).code,
+      ExitCode::violation);
+  EXPECT_EQ(lockstep_with({"check", odd, "--time-format", "%Q"}).code, ExitCode::usage);
+}
+
+TEST_F(CheckTimes, AFileWithTwoFormatsIsUndecidedUntilTheOptionNamesOne) {
+  const std::string log = file(
+      "all.log",
+      "2026-12-04 12:00:00 am acquired lock orders\n2026-12-04 12:00:05 web acquired lock orders\n"
+      "2026-12-04 12:00:10 am released lock orders\n2026-12-04 12:00:15 web released lock "
+      "orders\n");
+  EXPECT_EQ(lockstep_with({"check", log}).code, ExitCode::undecided);
+  EXPECT_EQ(lockstep_with({"check", log, "--time-format", "%F %T"}).code, ExitCode::violation);
+}
+
+TEST_F(CheckTimes, ADateOfTwoDigitPartsMayStartWithTheYear) {
+  const std::string spark = held("spark", "26/12/04 10:15:02", "26/12/04 10:15:20");
+  EXPECT_THAT(lockstep_with({"check", spark}).out, HasSubstr("2026-12-04"));
+  EXPECT_EQ(lockstep_with({"check", spark, iso()}).code, ExitCode::violation);
+  EXPECT_THAT(lockstep_with({"check", held("eu", "31/03/26 10:15:02", "31/03/26 10:15:20")}).out,
+              HasSubstr("2026-03-31"));
+}
+
 TEST_F(CheckTimes, TheWordOptionDefinesUnknownKeywords) {
   const std::string log = file("own.log",
                                "2026-12-04 10:15:02 [a] zark orders\n"

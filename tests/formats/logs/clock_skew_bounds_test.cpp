@@ -3,12 +3,23 @@
 
 #include <gtest/gtest.h>
 
+#include <sstream>
+
+#include "formats/time/timestamp.hpp"
+
 namespace lockstep {
 namespace {
 
 std::optional<ClockSkewBound> bound_of(const std::string& a, const std::string& b) {
-  std::vector<MessageLine> lines = message_lines(a, "a");
-  for (const MessageLine& line : message_lines(b, "b")) lines.push_back(line);
+  std::vector<MessageLine> lines;
+  for (const auto& [host, text] : {std::pair("a", a), {"b", b}}) {
+    std::istringstream in(text);
+    for (std::string line; std::getline(in, line);) {
+      lines.push_back(parse_message_line(line));
+      lines.back().host = host;
+      lines.back().time = WorldTime(Duration(parse_timestamp(line).value_or(Timestamp()).ns));
+    }
+  }
   return clock_skew_bound(lines, {"a", "b"});
 }
 

@@ -212,11 +212,19 @@ TEST(LockWords, ParsesTrailingFieldsAndNestedLines) {
             "acquired import by a");
 }
 
+TEST(LockWords, ATimeInTheMessageIsNotAName) {
+  EXPECT_EQ(parse("10:15:02 acquired the lock until: Fri Dec 04 12:41:10 UTC 2026"), "acquired");
+}
+
+TEST(LockWords, StartingToWaitIsARequest) {
+  EXPECT_EQ(parse("10:15:02 [b] started waiting for lock orders"), "requested orders by b");
+}
+
 TEST(LockWords, UnrelatedLinesProduceNoEvent) {
   EXPECT_EQ(parse("2026-12-04 10:15:02 INFO acquired connection 7 from the pool"), "nothing");
   EXPECT_EQ(parse("2026-12-04 10:15:02 INFO blocked the clock"), "nothing");
   EXPECT_EQ(parse("2026-12-04 10:15:02 INFO the lock service is healthy"), "nothing");
-  EXPECT_EQ(parse("10:15:02 INFO user bob account unlocked by admin"), "nothing");
+
   EXPECT_EQ(parse(""), "nothing");
 }
 

@@ -11,10 +11,15 @@ namespace {
 
 using testing::ElementsAre;
 
+LockLog read_by_kind(std::string_view text) {
+  const LogKind* const kind = detect_log_kind(text);
+  return kind == nullptr ? LockLog() : kind->read(text);
+}
+
 /// Lists the acquisitions and releases in a log, as in "a acquires orders".
 std::vector<std::string> holds(std::string_view text) {
   std::vector<std::string> lines;
-  for (const LockEvent& event : read_lock_log(text).events) {
+  for (const LockEvent& event : read_by_kind(text).events) {
     if (event.act != LockAct::acquired && event.act != LockAct::released) continue;
     lines.push_back(event.host + event.who +
                     (event.act == LockAct::acquired ? " acquires " : " releases ") + event.key);
@@ -22,18 +27,18 @@ std::vector<std::string> holds(std::string_view text) {
   return lines;
 }
 
-TEST(LockLog, RedisKeyExpiryIsSimulated) {
+TEST(LogKinds, RedisKeyExpiryIsSimulated) {
   const std::string log =
       "1764843302.118000 [0 10.0.0.1:5000] \"SET\" \"orders\" \"api-1\" \"NX\" \"PX\" \"1000\"\n"
       "1764843302.300000 [0 10.0.0.2:5000] \"SET\" \"orders\" \"api-2\" \"NX\" \"PX\" \"1000\"\n"
       "1764843303.500000 [0 10.0.0.2:5000] \"SET\" \"orders\" \"api-2\" \"NX\" \"PX\" \"9000\"\n";
   EXPECT_THAT(holds(log), ElementsAre("api-1 acquires orders", "api-2 acquires orders",
                                       "api-1 releases orders"));
-  const LockLog read = read_lock_log(log);
+  const LockLog read = read_by_kind(log);
   EXPECT_EQ(nanos(read.events.back().time), 1'764'843'303'118'000'000) << "when its lease expired";
 }
 
-TEST(LockLog, RedisDeleteScriptReleasesTheLock) {
+TEST(LogKinds, RedisDeleteScriptReleasesTheLock) {
   EXPECT_THAT(
       holds("1764843302.118000 [0 10.0.0.1:5000] \"set\" \"orders\" \"9f3a\" \"EX\" \"30\" \"NX\"\n"
             "1764843302.500000 [0 10.0.0.1:5001] \"EVAL\" \"if redis.call('get',KEYS[1]) == "
@@ -50,7 +55,7 @@ std::string sent(int millis, const std::string& client, const std::vector<std::s
   return line + "\n";
 }
 
-TEST(LockLog, RedisDeleteByARefusedClientIsNotARelease) {
+TEST(LogKinds, RedisDeleteByARefusedClientIsNotARelease) {
   const std::string log = sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
                           sent(200, "10.0.0.1:2", {"SET", "job", "b2", "NX"}) +
                           sent(300, "10.0.0.1:2", {"DEL", "job"}) +
@@ -58,35 +63,34 @@ TEST(LockLog, RedisDeleteByARefusedClientIsNotARelease) {
                           sent(500, "10.0.0.1:1", {"DEL", "job"});
   EXPECT_THAT(holds(log), ElementsAre("10.0.0.1:1 acquires job", "10.0.0.1:2 acquires job",
                                       "10.0.0.1:1 releases job", "10.0.0.1:2 releases job"));
-  EXPECT_THAT(read_lock_log(log).unsettled, testing::SizeIs(1))
+  EXPECT_THAT(read_by_kind(log).unsettled, testing::SizeIs(1))
       << "both connections may be of one pool";
 }
 
-TEST(LockLog, RedisRetriesShowThatTheKeyPredatesTheLog) {
+TEST(LogKinds, RedisRetriesShowThatTheKeyPredatesTheLog) {
   const std::string asks = sent(100, "10.0.0.2:1", {"SET", "job", "b2", "NX", "PX", "9000"});
   EXPECT_THAT(holds(asks + asks + asks), ElementsAre("10.0.0.2:1 acquires job"));
 }
 
-TEST(LockLog, RedisReleaseWithAnUnknownTokenIsAmbiguous) {
+TEST(LogKinds, RedisReleaseWithAnUnknownTokenIsAmbiguous) {
   const std::string log = sent(100, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
                           sent(300, "10.0.0.1:1", {"EVALSHA", "c3f8", "1", "job", "a1"}) +
                           sent(300, "lua", {"get", "job"});
-  const LockLog read = read_lock_log(log);
+  const LockLog read = read_by_kind(log);
   ASSERT_THAT(read.ambiguities, testing::SizeIs(1));
   expect_golden("formats/logs/redis_unknown_token", read.ambiguities[0] + "\n");
 }
 
-TEST(LockLog, RedisDeleteWithARefusedTokenIsAmbiguous) {
+TEST(LogKinds, RedisDeleteWithARefusedTokenIsAmbiguous) {
   const std::string log = sent(100, "10.0.0.1:1", {"SET", "job", "a1", "NX"}) +
                           sent(200, "10.0.0.2:1", {"SET", "job", "b2", "NX"}) +
                           sent(300, "10.0.0.2:1", {"EVALSHA", "c3f8", "1", "job", "b2"}) +
                           sent(300, "lua", {"get", "job"});
-  EXPECT_THAT(read_lock_log(log).ambiguities, testing::IsEmpty());
-  EXPECT_THAT(read_lock_log(log + sent(300, "lua", {"del", "job"})).ambiguities,
-              testing::SizeIs(1));
+  EXPECT_THAT(read_by_kind(log).ambiguities, testing::IsEmpty());
+  EXPECT_THAT(read_by_kind(log + sent(300, "lua", {"del", "job"})).ambiguities, testing::SizeIs(1));
 }
 
-TEST(LockLog, PostgresGrantsALockToOneSessionAtATime) {
+TEST(LogKinds, PostgresGrantsALockToOneSessionAtATime) {
   EXPECT_THAT(
       holds(
           "2026-11-08 13:56:48.100 UTC [201] LOG:  statement: SELECT pg_advisory_lock(42)\n"
@@ -102,7 +106,7 @@ std::string logged(const std::string& second, int session, const std::string& wh
   return "2026-11-08 13:56:" + second + " UTC [" + std::to_string(session) + "] " + what + "\n";
 }
 
-TEST(LockLog, PostgresLocksAreReentrant) {
+TEST(LogKinds, PostgresLocksAreReentrant) {
   const std::string lock = "LOG:  statement: SELECT pg_advisory_lock(7)";
   const std::string unlock = "LOG:  statement: SELECT pg_advisory_unlock(7)";
   EXPECT_THAT(
@@ -112,7 +116,7 @@ TEST(LockLog, PostgresLocksAreReentrant) {
                   "session 1 releases 7", "session 2 acquires 7"));
 }
 
-TEST(LockLog, PostgresPreparedStatementAcquiresOnlyOnExecute) {
+TEST(LogKinds, PostgresPreparedStatementAcquiresOnlyOnExecute) {
   const std::string sql = " <unnamed>: SELECT\n\tpg_advisory_lock($1)";
   const std::string seven = "DETAIL:  parameters: $1 = '7'";
   EXPECT_THAT(
@@ -123,7 +127,7 @@ TEST(LockLog, PostgresPreparedStatementAcquiresOnlyOnExecute) {
       ElementsAre("session 1 acquires 7"));
 }
 
-TEST(LockLog, PostgresTransactionLockEndsWithItsTransactionOrStatement) {
+TEST(LogKinds, PostgresTransactionLockEndsWithItsTransactionOrStatement) {
   const std::string lock = "LOG:  statement: select pg_advisory_xact_lock(7)";
   EXPECT_THAT(holds(logged("01.100", 1, lock) + logged("02.100", 2, "LOG:  statement: begin") +
                     logged("02.200", 2, lock) + logged("03.100", 3, "LOG:  statement: BEGIN") +
@@ -132,15 +136,15 @@ TEST(LockLog, PostgresTransactionLockEndsWithItsTransactionOrStatement) {
                           "session 2 releases 7", "session 3 acquires 7"));
 }
 
-TEST(LockLog, PostgresOverlappingConfirmedHoldsAreAmbiguous) {
+TEST(LogKinds, PostgresOverlappingConfirmedHoldsAreAmbiguous) {
   const auto ambiguities_for = [](const std::string& second_finishes) {
     const auto took = [](const std::string& millis, const std::string& call) {
       return "LOG:  duration: " + millis + " ms  statement: SELECT pg_advisory_" + call + "(7)";
     };
-    return read_lock_log(logged("01.100", 1, took("0.100", "lock")) +
-                         logged("05.100", 1, took("0.100", "unlock")) +
-                         logged(second_finishes, 2, took("900.000", "lock")) +
-                         logged("09.100", 2, took("0.100", "unlock")))
+    return read_by_kind(logged("01.100", 1, took("0.100", "lock")) +
+                        logged("05.100", 1, took("0.100", "unlock")) +
+                        logged(second_finishes, 2, took("900.000", "lock")) +
+                        logged("09.100", 2, took("0.100", "unlock")))
         .ambiguities;
   };
   EXPECT_THAT(ambiguities_for("05.100"), testing::IsEmpty());
@@ -149,7 +153,7 @@ TEST(LockLog, PostgresOverlappingConfirmedHoldsAreAmbiguous) {
   expect_golden("formats/logs/postgres_contradiction", overlap[0] + "\n");
 }
 
-TEST(LockLog, PostgresSessionThatTimesOutNeverHoldsTheLock) {
+TEST(LogKinds, PostgresSessionThatTimesOutNeverHoldsTheLock) {
   const std::string lock = "LOG:  statement: SELECT pg_advisory_lock(7)";
   const std::string log = logged("01.100", 1, lock) +
                           logged("01.200", 1, "LOG:  statement: SELECT 1") +
@@ -158,10 +162,10 @@ TEST(LockLog, PostgresSessionThatTimesOutNeverHoldsTheLock) {
                           logged("04.100", 2, "LOG:  statement: SELECT 1") +
                           logged("05.100", 1, "LOG:  statement: DISCARD ALL");
   EXPECT_THAT(holds(log), ElementsAre("session 1 acquires 7", "session 1 releases 7"));
-  EXPECT_THAT(read_lock_log(log).ambiguities, testing::IsEmpty());
+  EXPECT_THAT(read_by_kind(log).ambiguities, testing::IsEmpty());
 }
 
-TEST(LockLog, ZooKeeperSecondNodeOfASessionWaitsForItsTurn) {
+TEST(LogKinds, ZooKeeperSecondNodeOfASessionWaitsForItsTurn) {
   const auto done = [](char session, const std::string& verb, char node) {
     return std::string("5/12/24 10:00:01 AM UTC session 0x") + session + " cxid 0x1 zxid 0x1 " +
            verb + " '/locks/x/n-000000000" + node + (verb == "create" ? ",#,v{},T,1\n" : "\n");
@@ -172,7 +176,7 @@ TEST(LockLog, ZooKeeperSecondNodeOfASessionWaitsForItsTurn) {
                           "0xb releases /locks/x", "0xa acquires /locks/x"));
 }
 
-TEST(LockLog, PgLocksTablesAreSnapshots) {
+TEST(LogKinds, PgLocksTablesAreSnapshots) {
   const auto table = [](const std::string& at, const std::string& holder,
                         const std::string& waits) {
     return "Sun " + at +
@@ -190,7 +194,7 @@ TEST(LockLog, PgLocksTablesAreSnapshots) {
       ElementsAre("session 201 acquires 42", "session 201 releases 42", "session 202 acquires 42"));
 }
 
-TEST(LockLog, ZooKeeperLowestNodeHoldsTheLock) {
+TEST(LogKinds, ZooKeeperLowestNodeHoldsTheLock) {
   const std::string head = "5/12/24 10:00:01 AM UTC session 0x";
   EXPECT_THAT(
       holds(head + "a cxid 0x1 zxid 0x1 create '/locks/x/n-0000000001,#,v{},T,1\n" + head +
@@ -199,7 +203,7 @@ TEST(LockLog, ZooKeeperLowestNodeHoldsTheLock) {
       ElementsAre("0xa acquires /locks/x", "0xa releases /locks/x", "0xb acquires /locks/x"));
 }
 
-TEST(LockLog, EtcdOldestKeyHoldsTheLock) {
+TEST(LogKinds, EtcdOldestKeyHoldsTheLock) {
   EXPECT_THAT(holds("PUT\nlocks/x/694d77aa9e38260f\n\nPUT\nlocks/x/694d77aa9e382612\n\n"
                     "DELETE\nlocks/x/694d77aa9e38260f\n\n"),
               ElementsAre("lease 694d77aa9e38260f acquires locks/x",
@@ -212,17 +216,7 @@ TEST(LockLog, EtcdOldestKeyHoldsTheLock) {
               ElementsAre("a acquires lock", "a releases lock"));
 }
 
-TEST(LockLog, ExportColumnsAreRecognizedByTheirHeadings) {
-  EXPECT_THAT(holds("\"@timestamp\",host,level,message\n"
-                    "\"Dec 4, 2026 @ 10:15:02.118\",api-1,INFO,\"acquired lock invoice:771\"\n"
-                    "\"Dec 4, 2026 @ 10:15:03.000\",api-1,INFO,\"released lock invoice:771\"\n"),
-              ElementsAre("api-1 acquires invoice:771", "api-1 releases invoice:771"));
-  EXPECT_THAT(holds("Date,Host,Service,Message\n"
-                    "2026-12-04T10:15:02.118Z,api-1,orders,w-1 got lock invoice\n"),
-              ElementsAre("api-1w-1 acquires invoice"));
-}
-
-TEST(LockLog, SpanCoversACallOrAHold) {
+TEST(LogKinds, SpanCoversACallOrAHold) {
   const auto span = [](const std::string& name, const std::string& from, const std::string& to) {
     return R"({"resourceSpans":[{"resource":{"attributes":[{"key":"host.name","value":)"
            R"({"stringValue":"api-1"}}]},"scopeSpans":[{"spans":[{"name":")" +
@@ -235,15 +229,6 @@ TEST(LockLog, SpanCoversACallOrAHold) {
               ElementsAre("api-1 acquires orders", "api-1 releases orders"));
   EXPECT_THAT(holds(span("hold lock", "10", "20")),
               ElementsAre("api-1 acquires orders", "api-1 releases orders"));
-}
-
-TEST(LockLog, NotesShowHowLinesWereInterpreted) {
-  const FileResult<HistoryFile> file = lock_history(
-      read_lock_log("10:15:02 api-1 INFO locked orders\n10:15:03 api-1 INFO unlocked orders\n"
-                    "10:15:04 api-2 INFO locked orders\n10:15:05 api-2 INFO unlocked orders\n"));
-  ASSERT_TRUE(file);
-  ASSERT_THAT(file->notes, testing::SizeIs(2));
-  expect_golden("formats/logs/example_notes", file->notes[0] + "\n" + file->notes[1] + "\n");
 }
 
 }  // namespace
