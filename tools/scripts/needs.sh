@@ -27,6 +27,7 @@ libcereal-dev        | program | serializes replicated logs and messages between
 libkainjow-mustache-dev | program | templates of HTML pages
 libmimalloc-dev      | program | a faster malloc for programs that run many scenarios
 liblua5.1-0-dev      | program | runs the EVAL scripts of the simulated Redis, as Redis does
+tzdata               | program | the zones of `lockstep check --time-zone`
 libgtest-dev         | tests   | the test framework
 libgmock-dev         | tests   | its matchers
 librapidcheck-dev    | tests   | property-based tests

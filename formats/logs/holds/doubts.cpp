@@ -100,8 +100,12 @@ void Doubts::acquisition_is_missing(const Holder& holder, const MarkedLine& line
     advice_.suggest(*unknown.kind->pattern, LockAct::acquired);
   }
   const bool is_start_of_log = holder.holds_at_release == 0 && holder.lock->holds == 0;
-  const bool is_uncontended =
-      holder.holds_at_release == holder.lock->holds && line.kind->first.act == LockAct::holding;
+  // The hold began after the owner's last line, and nobody else has held the lock since then.
+  const std::optional<LineMark>& free_since = holder.lock->previous.end;
+  const bool was_free =
+      holder.lock->holders.empty() && free_since && free_since->time < holder.last.mark.time;
+  const bool is_uncontended = (holder.holds_at_release == holder.lock->holds || was_free) &&
+                              line.kind->first.act == LockAct::holding;
   if (is_start_of_log && line.kind->first.act != LockAct::holding &&
       is_first("start", *holder.lock) && log_.report.notes.size() < 10) {
     log_.report.notes.push_back(fmt::format(

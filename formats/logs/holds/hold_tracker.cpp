@@ -16,6 +16,15 @@ bool is_release(LockAct act) {
   return act == LockAct::released || act == LockAct::releasing || act == LockAct::dropped;
 }
 
+/// Whether a known pattern says that the writer does not hold the lock, as after a restart.
+bool denies_holding(const LineKind* kind) {
+  if (kind == nullptr) return false;
+  const bool asks = kind->first.act == LockAct::requested || kind->first.act == LockAct::refused;
+  return kind->first.act == LockAct::standby ||
+         (asks && kind->pattern->origin == EventPattern::Origin::program &&
+          !kind->pattern->reentrant);
+}
+
 }  // namespace
 
 HoldTracker::HoldTracker(EventLog& log, const LogOptions& options) : log_(log), options_(options) {
@@ -107,6 +116,12 @@ Holder* HoldTracker::find_subject(Holder& named, const MarkedLine& line) {
 void HoldTracker::apply(Holder& holder, const MarkedLine& line, const StoredEvent& event) {
   const LockAct act = line.kind->first.act;
   if (holder.releasing && act != LockAct::release_failed) end_hold(holder, *holder.releasing);
+  // In a file without hosts, a line that denies the hold may be another process's.
+  const bool is_own_log = !line.kind->first.host.empty() && holder.hint.kind != nullptr &&
+                          holder.hint.kind->first.act == LockAct::standby;
+  const bool starts_anew = act == LockAct::dropped || (is_own_log && act == LockAct::holding);
+  if (holder.depth > 0 && denies_holding(holder.hint.kind) && starts_anew)
+    end_unreleased(holder, true);
   if (act == LockAct::acquired) {
     on_acquire(holder, line, event);
   } else if (act == LockAct::holding || act == LockAct::renewed) {
@@ -141,12 +156,10 @@ void HoldTracker::on_request(Holder& holder, const MarkedLine& line) {
 
 void HoldTracker::on_acquire(Holder& holder, const MarkedLine& line, const StoredEvent& event) {
   if (holder.depth > 0) {
-    const LockAct hint = holder.hint.kind == nullptr ? LockAct::other : holder.hint.kind->first.act;
-    // In a file without hosts, the line about a start may be another process's.
-    const bool restarted = (hint == LockAct::restarted || hint == LockAct::standby ||
-                            (hint == LockAct::requested &&
-                             line.kind->pattern->origin == EventPattern::Origin::program)) &&
-                           !line.kind->first.host.empty() && holder.balance > 0;
+    const LineKind* const hint = holder.hint.kind;
+    const bool restarted = hint != nullptr &&
+                           (hint->first.act == LockAct::restarted || denies_holding(hint)) &&
+                           !line.kind->first.host.empty() && holder.balance != 0;
     const bool is_reentrant = options_.reentrant || line.kind->pattern->reentrant;
     if (!is_reentrant && !restarted) doubts_.acquired_twice(holder, line);
     if (holder.balance == 0) {
@@ -262,7 +275,7 @@ void HoldTracker::confirm(Holder& holder, const LineMark& mark) {
 }
 
 void HoldTracker::add_hint(Holder& holder, const MarkedLine& line) {
-  if (holder.hint.kind == nullptr) holder.hint = line;
+  if (holder.hint.kind == nullptr || denies_holding(line.kind)) holder.hint = line;
   holder.owner->host->without_hint.erase(holder.begin.mark.order);
 }
 

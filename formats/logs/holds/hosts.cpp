@@ -95,15 +95,21 @@ std::vector<std::string> names_of_files(const EventLog& log) {
   return names;
 }
 
-/// An unrelated line may have another prefix than the lines about locks, as with --line.
-void align_unrelated_lines(EventLog& log) {
+/// A log of one host may name it only in some lines. An unrelated line may also have another prefix
+/// than the lines about locks, as with --line.
+void align_hosts(EventLog& log) {
   std::set<std::pair<std::size_t, std::string>> hosts;
   for (const LineKind& kind : log.kinds) {
     if (kind.is_operation()) hosts.emplace(log.files[kind.file].writer, kind.first.host);
   }
+  std::map<std::size_t, std::vector<std::string>> by_writer;
+  for (const auto& [writer, host] : hosts) by_writer[writer].push_back(host);
   for (LineKind& kind : log.kinds) {
     LockEvent& line = kind.first;
     const std::size_t writer = log.files[kind.file].writer;
+    const std::vector<std::string>& its_hosts = by_writer[writer];
+    if (line.host.empty() && its_hosts.size() == 2 && its_hosts.front().empty())
+      line.host = its_hosts.back();
     if (hosts.contains({writer, line.host})) continue;
     if (!line.who.empty() && hosts.contains({writer, line.who})) {
       line.host = line.who;
@@ -154,7 +160,7 @@ void check_common_period(EventLog& log) {
 
 std::vector<std::string> resolve_hosts(EventLog& log) {
   join_continued_files(log);
-  align_unrelated_lines(log);
+  align_hosts(log);
   std::set<std::size_t> writers;
   for (const LogFile& file : log.files) {
     if (!file.skipped) writers.insert(file.writer);

@@ -63,8 +63,8 @@ void drop_second_hand_lines(const Lines& lines) {
 
 /// The names that the lines about locks of one host have.
 struct Writer {
-  std::set<std::string> names{};
-  std::map<std::string, std::set<int>> processes{};  // with the changes in holds that each logs
+  std::map<std::string, std::set<std::string>> names{};  // with the processes that use each
+  std::map<std::string, std::set<int>> processes{};      // with the changes in holds that each logs
 
   /// A number in the prefix that never both acquires and releases is not a process ID.
   bool has_several_processes() const {
@@ -95,7 +95,7 @@ void resolve_owner_names(EventLog& log) {
     if (event.who != event.thread) kind.named_owner = event.who;
     if (is_host_of(event.host, event.who)) event.who.clear();  // "n1" on app-n1
     Writer& writer = writers[event.host];
-    if (!event.who.empty()) writer.names.insert(event.who);
+    if (!event.who.empty()) writer.names[event.who].insert(event.process);
     if (!event.process.empty()) writer.processes[event.process].insert(change_in_holds(event));
   }
   std::set<std::string_view> shared_hosts;
@@ -110,7 +110,10 @@ void resolve_owner_names(EventLog& log) {
     if (!kind.is_operation() && !writer.names.contains(event.who)) event.who = event.thread;
     if (!event.host.empty() && writer.names.size() < 2) event.who.clear();
     if (!shared_hosts.contains(event.host) && !is_stranger) event.process.clear();
-    if (event.process.empty() || event.who.find(event.process) != std::string::npos) continue;
+    const auto name = writer.names.find(event.who);
+    const bool is_unique = name != writer.names.end() && name->second.size() == 1 &&
+                           name->second.contains(event.process);
+    if (event.process.empty() || is_unique || event.who == event.process) continue;
     event.who = event.who.empty() ? event.process : event.process + " " + event.who;
   }
 }

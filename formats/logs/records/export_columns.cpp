@@ -62,13 +62,16 @@ bool may_be_host_column(const ColumnStats& column) {
 std::optional<ExportColumns> ExportColumns::detect(std::string_view text) {
   text = text.substr(0, sample_bytes);
   Place at{1, 1, 0};
+  std::size_t timed_lines = 0;
   for (; at.line <= max_preamble_lines && at.byte < text.size(); ++at.line) {
     const std::size_t end = std::min(text.find('\n', at.byte), text.size());
     const std::string_view line = text.substr(at.byte, end - at.byte);
-    if (line.starts_with("{\"")) break;
-    if (line.find_first_of(",;\t|") != std::string_view::npos) {
+    // A title may have a time, but a header has none, and two such lines are the start of a log.
+    const bool has_time = read_log_line(line.substr(0, max_title_size), {}).time.has_value();
+    if (line.starts_with("{\"") || (has_time && ++timed_lines > 1)) break;
+    if (!has_time && line.find_first_of(",;\t|") != std::string_view::npos) {
       if (std::optional<ExportColumns> found = detect_at(text.substr(at.byte), at)) return found;
-      if (line.size() > max_title_size || parse_timestamp(line)) return std::nullopt;
+      if (line.size() > max_title_size) return std::nullopt;
     }
     at.byte = end + 1;
   }
@@ -82,7 +85,7 @@ std::optional<ExportColumns> ExportColumns::detect_at(std::string_view text, Pla
   found.separator_ = detect_separator(line);
   TableRows rows(text, found.separator_);
   const FileResult<std::span<const Cell>> header = rows.next();
-  if (!header || header->size() < 2 || parse_timestamp(line)) return std::nullopt;
+  if (!header || header->size() < 2) return std::nullopt;
   RecordFields known;
   for (const Cell& cell : *header) {
     found.names_.emplace_back(cell.text);

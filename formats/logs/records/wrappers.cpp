@@ -120,7 +120,8 @@ bool remove_time(UnwrappedLine& one) {
 /// TIME ecs/app/0a1b LINE, from `aws logs tail`, and TIME app[worker.1]: LINE, from Heroku
 bool remove_stream_name(UnwrappedLine& one) {
   const std::string_view name = pop_word(one.line);
-  if (name.starts_with('[') || name.find_first_of("/-.0123456789") == npos) return false;
+  if (name.starts_with('[') || name.find('=') != npos) return false;
+  if (name.find_first_of("/-.0123456789") == npos) return false;
   if (!starts_own_line(one.line) || (one.line.starts_with('{') && name.find('/') == npos))
     return false;
   one.host = name.substr(0, name.find_last_not_of(':') + 1);

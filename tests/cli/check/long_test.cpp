@@ -4,7 +4,7 @@
 #include <array>
 
 #include "core/random.hpp"
-#include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
 
 namespace lockstep {
 namespace {
@@ -67,7 +67,8 @@ class CheckLong : public ScratchFolder, public testing::WithParamInterface<int> 
     const Ran streamed = lockstep_with({"check", path});
     const Ran whole =
         lockstep_with({"check", path, "--encoding", "UTF-8", "--export", "edn=" + path + ".edn"});
-    EXPECT_EQ(streamed.out, whole.out);
+    EXPECT_EQ(split_at(streamed.out, "lockstep check").front(),
+              split_at(whole.out, "lockstep check").front());
     EXPECT_EQ(streamed.err, "");
     EXPECT_EQ(streamed.code, whole.code);
   }

@@ -128,9 +128,9 @@ TEST(CheckEvents, RestartOrUnknownWordingMayEndAHold) {
   const std::string next = "10:01:00 INFO acquired lock mail\n10:01:50 INFO released lock mail\n";
   expect_ambiguity("restarted_owner",
                    read_logs({acquired + "10:03:00 INFO Starting MailApplication\n", next}));
-  expect_ambiguity(
-      "unknown_release_wording",
-      read_logs({acquired + "10:00:30 INFO lock mail is history\n10:05:00 INFO tick\n", next}));
+  const HistoryFile unknown =
+      read_logs({acquired + "10:00:30 INFO lock mail is history\n10:05:00 INFO tick\n", next});
+  EXPECT_THAT(unknown.advice, ElementsAre("--message", "drop: lock {key} is history"));
 }
 
 TEST(CheckEvents, AnAcquireCallSpansFromTheRequestToTheResult) {
@@ -175,6 +175,31 @@ TEST(CheckEvents, AHolderThatRestartsHoldsTheLockOnlyUntilItsLastLineAboutIt) {
               ElementsAre("a acquired Vault active node", "a may have released Vault active node",
                           "b acquired Vault active node", "b may have released Vault active node"));
   EXPECT_THAT(file.ambiguities, testing::SizeIs(1));
+}
+
+TEST(CheckEvents, AFollowersLineAfterARestartDoesNotEndTheOldHold) {
+  const HistoryFile file =
+      read_logs({"10:15:00 I | raft: 8e became leader at term 2\n10:30:00 I | etcdmain: etcd "
+                 "Version: 3.3.27\n"
+                 "10:30:01 I | raft: 8e became follower at term 2\n",
+                 "10:20:00 I | raft: c4 became leader at term 3\n10:40:00 I | raft: c4 became "
+                 "follower at term 4\n"});
+  EXPECT_EQ(operations(file).at(1), "a may have released etcd Raft leader");
+  EXPECT_THAT(file.ambiguities, testing::SizeIs(1));
+}
+
+TEST(CheckEvents, AHoldWithoutAnAcquisitionStartsAfterItsOwnersLastLineAsAFollower) {
+  const auto doubts = [](const std::string& second) {
+    const std::string leads = " INFO: no action. I am (x), the leader with the lock\n";
+    return read_logs({"10:00:00" + leads + "10:00:20 INFO: Demoting self (immediate-nolock)\n",
+                      "10:00:" + second +
+                          " INFO: no action. I am (y), a secondary, and following a leader "
+                          "(x)\n10:00:40" +
+                          leads})
+        .ambiguities.size();
+  };
+  EXPECT_EQ(doubts("30"), 0u);
+  EXPECT_EQ(doubts("10"), 1u);
 }
 
 TEST(CheckEvents, ARenewalByAnOwnerThatNeverAcquiredIsAmbiguous) {
