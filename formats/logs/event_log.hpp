@@ -24,8 +24,9 @@ struct EventPattern {
   std::string text{};  // with its prefix
   const KnownProgram* program = nullptr;
   bool reentrant = false;
-  bool leadership = false;  // these two are as in Guess
+  bool leadership = false;  // these three are as in Guess
   bool tentative = false;
+  LockAct likely = LockAct::ignored;
 
   /// Whether the names of the lock and the owner were found by their position in the message.
   bool guesses_names() const { return origin >= Origin::server; }

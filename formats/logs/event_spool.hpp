@@ -23,6 +23,7 @@ struct StoredEvent {
   std::uint32_t lease_ms = 0;
   std::int16_t day_first_days = 0;  // to add for these other readings of an ambiguous date
   std::int16_t year_first_days = 0;
+  std::uint16_t qualifier = 0;      // a hash of Guess::qualifier, or 0
   bool after_clock_change = false;  // daylight saving time has ended earlier in the log
 };
 

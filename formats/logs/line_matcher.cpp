@@ -180,6 +180,7 @@ void LineMatcher::guess(LogRecord record, MatchedLine& line) {
   const Guess guess = guess_line(record, owners_, replaced);
   const LockAct act = guess.event.act;
   set_names(guess.event, line);
+  line.text[MatchedLine::qualifier] = guess.qualifier;
   if (act == LockAct::released && record.text.find("will be released at ") != std::string::npos) {
     line.time[MatchedLine::until] = find_end_time(record.text);
   }
@@ -189,7 +190,8 @@ void LineMatcher::guess(LogRecord record, MatchedLine& line) {
               .origin = replaced ? Origin::word : Origin::guess,
               .text = guess.pattern.empty() ? "" : fmt::format("{}: {}", prefix, guess.pattern),
               .leadership = guess.leadership,
-              .tentative = guess.tentative});
+              .tentative = guess.tentative,
+              .likely = guess.likely});
 }
 
 }  // namespace lockstep

@@ -25,6 +25,7 @@ struct MatchedLine {
     topic,
     token,
     lease,
+    qualifier,
     message_id,
     texts
   };

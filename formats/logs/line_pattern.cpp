@@ -140,7 +140,10 @@ class LinePattern::Matcher {
     const std::string_view text = line_.substr(begin, end - begin);
     if (kind == Kind::host) parsed_.event.host = text;
     if (kind == Kind::who) parsed_.event.who = text;
-    if (kind == Kind::key) parsed_.event.key = text;
+    if (kind == Kind::key) {  // The parts of a name are captured from right to left.
+      parsed_.event.key =
+          std::string(text) + (parsed_.event.key.empty() ? "" : " ") + parsed_.event.key;
+    }
     if (kind != Kind::token) return true;
     return std::from_chars(text.data(), text.data() + text.size(), parsed_.event.token).ec ==
            std::errc();
@@ -168,6 +171,7 @@ tl::expected<LinePattern, std::string> LinePattern::parse(std::string_view text)
   LinePattern pattern;
   pattern.text_ = text;
   pattern.act_ = strip_act_prefix(text);
+  if (text.empty()) return tl::unexpected(std::string("the pattern is empty"));
   bool has_act = pattern.act_.has_value();
   const auto add = [&](char c) {
     if (pattern.elements_.empty() || pattern.elements_.back().kind != Kind::text) {

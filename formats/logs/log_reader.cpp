@@ -10,6 +10,7 @@
 #include "formats/logs/records/log_line.hpp"
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/logs/records/wrappers.hpp"
+#include "formats/logs/rotated_logs.hpp"
 
 namespace lockstep {
 namespace {
@@ -47,9 +48,14 @@ void LogReader::read(std::uint32_t file, const LogText& text) {
   const std::optional<TimeFormat> format =
       option_for_file(options_.time_formats, log_.files[file].path);
   next_byte_ = 0;
+  section_.clear();
   const FileResult<void> read =
       read_entries(text, !options_.lines.empty(), [&](const LogEntry& entry) {
-        if (entry.raw.at.byte >= next_byte_) read_entry(file, entry, format);
+        if (const std::string_view name = file_in_header(entry.raw.text); !name.empty()) {
+          section_ = name_before_rotation(std::string(name));
+        } else if (entry.raw.at.byte >= next_byte_) {
+          read_entry(file, entry, format);
+        }
       });
   if (read || log_.files[file].operations == 0) return;
   log_.doubt(fmt::format("{} cannot be read from line {} on: {}", log_.files[file].path,
@@ -147,6 +153,9 @@ void LogReader::add_line(std::uint32_t file, const MatchedLine& line, const std:
     event.lease_ms = static_cast<std::uint32_t>(
         std::min<std::int64_t>(lease / std::chrono::milliseconds(1), UINT32_MAX));
   }
+  for (const char c : line.text[MatchedLine::qualifier]) {
+    event.qualifier = static_cast<std::uint16_t>(event.qualifier * 31 + c);
+  }
   const std::string& token = line.text[MatchedLine::token];
   std::from_chars(token.data(), token.data() + token.size(), event.token);
   if (act != LockAct::other && act != LockAct::ignored) {
@@ -165,6 +174,7 @@ std::uint32_t LogReader::kind_of(std::uint32_t file, const MatchedLine& line,
   for (std::size_t i = 0; i < names.size(); ++i)
     names[i] = is_operation || i < MatchedLine::key ? &line.text[i] : &none;
   if (is_operation) names[MatchedLine::key] = &key;
+  if (names[MatchedLine::host]->empty()) names[MatchedLine::host] = &section_;
   if (!is_operation && unrelated_kinds_ >= max_unrelated_kinds) {  // They may be request IDs.
     for (const auto name : {MatchedLine::thread, MatchedLine::who}) {
       if (!owners_.contains(*names[name])) names[name] = &none;
@@ -204,6 +214,7 @@ std::uint32_t LogReader::kind_of(std::uint32_t file, const MatchedLine& line,
 }
 
 void LogReader::add(const LogKind& kind, LockLog events) {
+  section_.clear();
   std::map<LockAct, const EventPattern*> patterns;
   for (const LockEvent& event : events.events) {
     const EventPattern*& pattern = patterns[event.act];

@@ -45,6 +45,7 @@ class LogReader {
   std::unordered_set<std::string> owners_;
   std::size_t unrelated_kinds_ = 0;
   std::size_t next_byte_ = 0;  // the lines before it were fields of the last entry
+  std::string section_;        // the host of the lines below a header of `tail`
   std::string lookup_key_;     // reused to avoid allocations
 };
 

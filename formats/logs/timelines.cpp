@@ -184,7 +184,7 @@ void Timelines::check_formats(EventLog& log) {
   for (Format& format : formats_) {
     if (format.used && !format.timed && files.size() > 1) {
       log.doubt(fmt::format("{} has lines about locks without a time that can be read, and files "
-                            "are merged by time; add --time-format",
+                            "are merged by time; --time-format must match their times",
                             log.files[format.file].path),
                 true);
     }

@@ -48,11 +48,16 @@ class Timelines {
   /// what stays open. `day_first`, if set, decides the order of 5/12/24.
   void resolve(EventLog& log, std::optional<bool> day_first);
 
-  // These three need `resolve` first.
+  // The following need `resolve` first.
   WorldTime final_time(std::uint32_t timeline, const StoredEvent& event);
   /// Whether the file's lines about locks have this format, so that the times can be compared.
   bool is_used(std::uint32_t timeline) const { return formats_[timelines_[timeline].format].used; }
   TimeRange range_of_file(std::size_t file);
+  /// Whether the times are in some zone that neither the lines nor the user name.
+  bool is_local(std::uint32_t timeline) const {
+    const Format& format = formats_[timelines_[timeline].format];
+    return !format.form.zoned && format.zone == nullptr;
+  }
 
  private:
   enum Reading : std::uint8_t { as_parsed, day_first, year_first };

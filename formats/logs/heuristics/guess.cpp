@@ -14,6 +14,8 @@ namespace {
 
 using Tokens = std::span<const LogToken>;
 constexpr std::size_t npos = std::string_view::npos;
+constexpr char key_mark = '\1';
+constexpr char who_mark = '\2';
 
 bool is_word(const LogToken& token, std::initializer_list<std::string_view> words) {
   return !token.quoted && is_one_of(fold_word(token.text), words);
@@ -112,7 +114,11 @@ void replace_name(std::string& text, std::string_view name, char mark) {
   if (name.empty()) return;
   for (std::size_t at = text.find(name); at != npos; at = text.find(name, at + 1)) {
     if (is_in_word(at - 1) || is_in_word(at + name.size())) continue;
-    text.replace(at, name.size(), 1, mark);
+    std::string marks(1, mark);  // one for each word of a lock's name, unless it is in quotes
+    const bool is_enclosed = at > 0 && std::string_view("\"'`([{<").find(text[at - 1]) != npos;
+    for (const char c : mark == key_mark && !is_enclosed ? name : "")
+      marks += c == ' ' ? std::string{' ', mark} : "";
+    text.replace(at, name.size(), marks);
     return;
   }
 }
@@ -120,8 +126,7 @@ void replace_name(std::string& text, std::string_view name, char mark) {
 /// Turns the first line of a message into a pattern. Words with digits vary from line to line.
 std::string pattern_of(std::string_view message, std::string_view key, std::string_view who) {
   constexpr std::size_t longest = 200;
-  constexpr char key_mark = '\1';
-  constexpr char who_mark = '\2';
+
   std::string text(message.substr(0, message.find_first_of("\r\n\1\2")));
   text.resize(std::min<std::size_t>(text.size(), 1000));
   replace_name(text, key, key_mark);
@@ -131,6 +136,10 @@ std::string pattern_of(std::string_view message, std::string_view key, std::stri
        at = text.find_first_not_of(" \t", end)) {
     end = std::min(text.find_first_of(" \t", at), text.size());
     const std::string_view word = std::string_view(text).substr(at, end - at);
+    if (pattern.ends_with(':') && (word == "0" || word == "1")) {  // a result
+      pattern.append(" ").append(word);
+      continue;
+    }
     const bool varies = has_digit(word) && word.find_first_of("\1\2") == npos;
     if (pattern.size() + (varies ? 0 : word.size()) > longest) break;
     if (varies && pattern.ends_with(".*")) continue;
@@ -183,10 +192,48 @@ LockAct act_without_operation(const LogRecord& record, Tokens tokens) {
   return is_explained || !is_about_locks(tokens) ? LockAct::mentioned : LockAct::unknown;
 }
 
+/// Matches "acquired lock orders (previous holder timed out)".
+bool fails_only_in_a_remark(std::string_view text) {
+  const std::size_t remark = text.find(" (");
+  return remark != npos && parse_lock_act(text.substr(0, remark)) == LockAct::acquired;
+}
+
+/// What an unknown line probably means. It is only proposed to the user.
+LockAct likely_act(const LogRecord& record, Tokens tokens) {
+  if (has_word(tokens, {"longer", "anymore"})) return LockAct::dropped;
+  const bool claims =
+      has_word(tokens, {"now", "am", "ours", "mine", "own", "owns", "forcing", "stole"});
+  const bool is_take =
+      claims && !has_kind(tokens, LockWord::negation) && !has_word(tokens, {"follower"});
+  return is_take || fails_only_in_a_remark(record.text) ? LockAct::acquired : LockAct::ignored;
+}
+
+/// Returns the "customer 17" of "lock import for customer 17", and the like.
+std::string_view qualifier_of(std::string_view text, Tokens tokens, const LockEvent& event) {
+  const std::size_t key = event.key.empty() ? npos : text.find(event.key);
+  if (key == npos) return {};
+  const char* begin = nullptr;
+  const char* end = nullptr;
+  for (const LogToken& token : tokens) {
+    if (token.text.data() < text.data() + key + event.key.size()) continue;
+    if (is_verb(token) || token.kind == LockWord::filler || is_word(token, {"for", "in", "of"}))
+      continue;
+    // The rest names the holder, or is a property of the hold: "for web-1", "with token 7".
+    const bool is_instance = is_word_char(token.text.front()) && has_digit(token.text);
+    if (token.kind != LockWord::name || token.text.find_first_of("=:") != npos ||
+        token.text == event.who || is_instance || is_duration_text(token.text))
+      break;
+    if (begin == nullptr) begin = token.text.data();
+    end = token.text.data() + token.text.size();
+    if (token.ends_clause || token.ends_name || has_digit(token.text)) break;
+  }
+  return {begin, end};
+}
+
 /// Matches "user bob account locked after 5 failed logins".
 bool is_account_lockout(Tokens tokens) {
-  return !has_kind(tokens, LockWord::lock) && has_word(tokens, {"account"}) &&
-         has_word(tokens, {"login", "logins", "password", "admin"});
+  return !has_kind(tokens, LockWord::lock) && has_word(tokens, {"account", "user"}) &&
+         has_word(tokens, {"login", "logins", "password", "admin", "attempts"});
 }
 
 }  // namespace
@@ -207,6 +254,8 @@ Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<
   if ((!event || is_unclear) && !mentions_lock) return {context_event(record, tokens)};
   Guess guess{event ? *event : event_with_names(record, act_without_operation(record, tokens))};
   if (is_unclear) guess.event.act = is_about_locks(tokens) ? LockAct::unknown : LockAct::mentioned;
+  if (guess.event.act == LockAct::refused && fails_only_in_a_remark(record.text))
+    guess.event.act = LockAct::unknown;
   if (is_account_lockout(tokens)) guess.event.act = LockAct::mentioned;
   const std::string_view who =
       guess.event.who == record.who ? "" : std::string_view(guess.event.who);
@@ -216,6 +265,9 @@ Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<
   guess.leadership = has_word(tokens, {"leader", "leadership", "leading"}) && !record.names_lock;
   const auto verb = std::ranges::find_if(tokens, is_verb);
   guess.tentative = verb != tokens.end() && verb->kind == LockWord::acquire;
+  if (guess.event.act == LockAct::unknown) guess.likely = likely_act(record, tokens);
+  if (changes_holder && record.key.empty())
+    guess.qualifier = qualifier_of(record.text, tokens, guess.event);
   return guess;
 }
 

@@ -15,6 +15,8 @@ struct Guess {
   std::string pattern{};    // without its prefix; empty for a line that is not about locks
   bool leadership = false;  // followers write such lines too, and they rarely name the election
   bool tentative = false;   // "acquire orders" may be written before the attempt
+  LockAct likely = LockAct::ignored;  // for an unknown line
+  std::string qualifier{};            // the words after the lock's name, which may be part of it
 };
 
 /// `owners` are names that an unknown message may contain. Set `assume_lock` if the entry is known

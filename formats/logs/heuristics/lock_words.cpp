@@ -264,6 +264,10 @@ class NameFinder {
         while (i + 1 < tokens_.size() && is_number(tokens_[i].text)) ++i;
       } else if (more && (is_plain_name(i + 1) || is_owner_named_a(i + 1)) &&
                  (kind == LockWord::owner_label || (i > 0 && is_handover(tokens_, i - 1)))) {
+        // In "by instance ID 'a'", the name is the quoted part.
+        if (i + 2 < tokens_.size() && is_one_of(tokens_[i + 1].text, {"ID", "id", "Id"}) &&
+            is_plain_name(i + 2))
+          ++i;
         set_owner(tokens_[++i].text);
       } else if (is_plain_name(i)) {
         const std::size_t last = last_token_of_name(i);

@@ -145,7 +145,13 @@ std::vector<LogToken> tokenize_message(std::string_view text) {
       tokens.push_back({word, LockWord::name, ends_clause, ends_name});
     }
   }
-  for (std::size_t i = 1; i < tokens.size(); ++i) {  // "started waiting", "stopped trying"
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    // "acquired: 0"
+    if (tokens[i - 1].kind == LockWord::acquired && tokens[i - 1].ends_name &&
+        is_one_of(tokens[i].text, {"0", "None", "null", "nil"})) {
+      tokens[i].kind = LockWord::failure;
+    }
+    // "started waiting", "stopped trying"
     if (tokens[i].kind != LockWord::waiting && tokens[i].kind != LockWord::trying) continue;
     if (is_one_of(tokens[i - 1].text, {"started", "Started"}))
       tokens[i - 1].kind = LockWord::filler;

@@ -10,6 +10,7 @@
 #include "formats/logs/holds/hosts.hpp"
 #include "formats/logs/holds/lock_names.hpp"
 #include "formats/logs/holds/owner_names.hpp"
+#include "formats/text/shell_word.hpp"
 
 namespace lockstep {
 namespace {
@@ -89,10 +90,28 @@ std::optional<ClockSkewBound> bound_clock_skew(EventLog& log,
   return bound;
 }
 
+/// A pattern with a typing error would hide a whole lock.
+void report_unused_patterns(EventLog& log, const LogOptions& options) {
+  std::set<std::string_view> used;
+  for (const auto& [key, pattern] : log.patterns) used.insert(pattern.text);
+  for (const KnownProgram& program : options.programs) {
+    const auto is_used = [&](const LinePattern& one) { return used.contains(one.text()); };
+    if (!program.name.empty() && std::ranges::none_of(program.messages, is_used)) {
+      log.doubt(fmt::format("no line matches a message of {}", program.name));
+    }
+    for (const LinePattern& message : program.messages) {
+      if (!program.name.empty() || is_used(message)) continue;
+      const std::string why = "no line matches the pattern " + shell_quoted(message.text());
+      message.act() == LockAct::acquired ? log.doubt(why) : add_note(log.report, why);
+    }
+  }
+}
+
 }  // namespace
 
 CheckedEvents check_events(EventLog& log, const LogOptions& options) {
   withdraw_guesses(log);
+  report_unused_patterns(log, options);
   log.timelines.resolve(log, options.day_first);
   const std::vector<bool> reversed = find_reversed_files(log);
   const std::vector<std::string> file_hosts = resolve_hosts(log);

@@ -99,6 +99,11 @@ void Doubts::acquisition_is_missing(const Holder& holder, const MarkedLine& line
   if (unknown.kind != nullptr && unknown.mark.order > holder.last.mark.order) {
     advice_.suggest(*unknown.kind->pattern, LockAct::acquired);
   }
+  // The release may be a clean-up after a failed attempt, or the attempt may have succeeded.
+  const bool follows_refusal = holder.last.kind != nullptr &&
+                               holder.last.kind->first.act == LockAct::refused &&
+                               holder.lock->has_acquisitions;
+  if (follows_refusal) advice_.suggest(*holder.last.kind->pattern, LockAct::refused);
   const bool is_start_of_log = holder.holds_at_release == 0 && holder.lock->holds == 0;
   // The hold began after the owner's last line, and nobody else has held the lock since then.
   const std::optional<LineMark>& free_since = holder.lock->previous.end;
@@ -113,22 +118,29 @@ void Doubts::acquisition_is_missing(const Holder& holder, const MarkedLine& line
         holder.name(), holder.lock->label(), place_of(line.mark)));
   }
   if (is_start_of_log || is_uncontended || !is_first("acquisition", *holder.lock)) return;
-  inconsistent(*line.kind,
-               fmt::format("{} holds {} at {}, but no line says since when, and it was held before",
-                           holder.name(), holder.lock->label(), place_of(line.mark)));
+  inconsistent(*line.kind, fmt::format("no line says when {} acquired {}, which it holds at {}, so "
+                                       "an earlier hold may overlap with it",
+                                       holder.name(), holder.lock->label(), place_of(line.mark)));
 }
 
 void Doubts::release_is_missing(const Holder& holder, const LineMark& end, bool lease_ended) {
   if (reported_.emplace("assumed", nullptr).second) {
-    log_.report.notes.push_back(fmt::format(
-        "no line says when {} released {}; it is assumed to have held it until {}", holder.name(),
-        holder.lock->label(), lease_ended ? "its lease ended" : place_of(end)));
+    log_.report.notes.push_back(
+        fmt::format("no line says when {} released {}; its hold counts until {}", holder.name(),
+                    holder.lock->label(), lease_ended ? "its lease ended" : place_of(end)));
   }
   const LineKind* const hint = holder.hint.kind;
   const MarkedLine& next = holder.next_by_another;
   if (next.kind != nullptr) suggest_release(holder);
   if (next.kind == nullptr || !is_first("release", *holder.lock)) return;
-  std::string why = fmt::format("its last line is at {}", time_of(end));
+  const LineMark& last = holder.owner->last_line;
+  std::string why = fmt::format("its last line is at {}", time_of(last));
+  if (last.time > next.mark.time) {
+    why = fmt::format(
+        "it kept writing until {}, but may have finished or restarted (if a line shows that it had "
+        "not, add --message 'hold: TEXT')",
+        place_of(last));
+  }
   if (lease_ended) {
     why = fmt::format("its lease ended at {}", time_of(end));
   } else if (hint != nullptr) {
@@ -189,6 +201,36 @@ void Doubts::on_begin(Holder& holder) {
   if (lock.exclusive != nullptr) return;
   (lock.name.empty() ? unnamed_ : named_).emplace(holder.begin.mark.order, &holder);
   if (is_vague) vague_.emplace(holder.begin.mark.order, &holder);
+}
+
+void Doubts::on_release(const Holder& holder, const MarkedLine& line, std::uint16_t qualifier) {
+  const LockState& lock = *holder.lock;
+  const Holder* const other = lock.holders.begin()->second != &holder
+                                  ? lock.holders.begin()->second
+                                  : lock.holders.rbegin()->second;
+  const bool has_longer_name = qualifier != 0 && qualifier == holder.qualifier &&
+                               other->qualifier != 0 && other->qualifier != qualifier;
+  if (has_longer_name && is_first("qualifier", lock)) {
+    log_.report.unsettled.push_back(
+        {.key = lock.name,
+         .why =
+             fmt::format("the words after {} differ in {} and {}, so these may be two locks; put "
+                         "{{key}} in place of each part of the name in --message patterns",
+                         lock.label(), place_of(holder.begin.mark), place_of(other->begin.mark))});
+  }
+  const LoggedHold& previous = lock.previous;
+  const bool is_copy =
+      previous.begin && previous.end && previous.begin->time == holder.begin.mark.time &&
+      previous.end->time == line.mark.time && previous.end->at.file != line.mark.at.file &&
+      nanos(line.mark.time) % 1'000'000'000 != 0 &&
+      nanos(line.mark.time) % 1'000'000'000 != nanos(holder.begin.mark.time) % 1'000'000'000;
+  if (is_copy && is_first("copy", lock)) {
+    log_.report.unsettled.push_back(
+        {.key = lock.name,
+         .why = fmt::format("the holds that end at {} and {} have exactly the same times; if one "
+                            "process wrote both files, leave one out",
+                            place_of(*previous.end), place_of(line.mark))});
+  }
 }
 
 void Doubts::on_end(Holder& holder, bool is_inferred) {

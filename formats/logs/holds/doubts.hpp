@@ -26,6 +26,8 @@ class Doubts {
   /// Compares a hold that begins with the open holds of locks that may be the same lock, and with
   /// the newest open hold of its own lock.
   void on_begin(Holder& holder);
+  /// Compares a hold that a line ends with the holds that it overlaps.
+  void on_release(const Holder& holder, const MarkedLine& line, std::uint16_t qualifier);
   void on_end(Holder& holder, bool is_inferred);
   /// The holder's host wrote a line about a lock that no pattern explains.
   static void on_unexplained(Holder& holder, const LineKind& kind);

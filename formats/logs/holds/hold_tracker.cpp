@@ -58,8 +58,7 @@ Holder& HoldTracker::holder_of(const LineKind& kind, OwnerState& owner) {
     entry->second.balance -= count;
   lock.owners += is_new && kind.pattern->guesses_names() ? 1 : 0;
   lock.has_acquisitions |= line.act == LockAct::acquired || line.act == LockAct::holding;
-  lock.has_releases |=
-      is_release(line.act) || kind.pattern->origin == EventPattern::Origin::program;
+  lock.has_releases |= is_release(line.act);
   return entry->second;
 }
 
@@ -136,7 +135,7 @@ void HoldTracker::apply(Holder& holder, const MarkedLine& line, const StoredEven
       doubts_.renewed_by_another(holder, line);
     if (act == LockAct::renewed) return;
   } else if (is_release(act)) {
-    on_release(holder, line);
+    on_release(holder, line, event.qualifier);
   } else if (holder.depth >
              0) {  // A holder that asks again may be renewing, or may have restarted.
     if (std::exchange(holder.releasing, std::nullopt)) holder.hint = {};
@@ -171,10 +170,11 @@ void HoldTracker::on_acquire(Holder& holder, const MarkedLine& line, const Store
   }
   begin_hold(holder, line);
   holder.token = event.token;
+  holder.qualifier = event.qualifier;
   holder.lease = std::chrono::milliseconds(event.lease_ms);
 }
 
-void HoldTracker::on_release(Holder& holder, const MarkedLine& line) {
+void HoldTracker::on_release(Holder& holder, const MarkedLine& line, std::uint16_t qualifier) {
   const LockAct act = line.kind->first.act;
   if (holder.depth == 0) {
     const LineKind* const before = holder.last.kind;
@@ -187,13 +187,21 @@ void HoldTracker::on_release(Holder& holder, const MarkedLine& line) {
          holder.holds_at_release == holder.lock->holds);
     const bool is_cleanup =
         before != nullptr && holder.lock->has_acquisitions &&
-        (before->first.act == LockAct::refused || pattern.origin == EventPattern::Origin::server);
+        ((before->first.act == LockAct::refused && !before->pattern->guesses_names()) ||
+         pattern.origin == EventPattern::Origin::server);
     if (act == LockAct::dropped || is_second_line || is_cleanup) return;
     doubts_.acquisition_is_missing(holder, line);
     if (holder.lock->holds > 0) return;
     begin_hold(holder, line);  // The acquisition precedes the log. The hold lasted until now.
   }
-  if (holder.depth > 1) {
+  const bool follows_restart = holder.hint.kind != nullptr &&
+                               holder.hint.kind->first.act == LockAct::restarted &&
+                               holder.next_by_another.kind != nullptr &&
+                               line.kind->pattern->origin != EventPattern::Origin::program;
+  doubts_.on_release(holder, line, qualifier);
+  if (follows_restart) {  // The new process may only be cleaning up.
+    end_unreleased(holder, true);
+  } else if (holder.depth > 1) {
     --holder.depth;
   } else if (act == LockAct::releasing && holder.owner->may_fail_to_release) {
     holder.releasing = line.mark;
@@ -208,7 +216,7 @@ void HoldTracker::begin_hold(Holder& holder, const MarkedLine& line) {
   holder.depth = 1;
   holder.begin = line;
   holder.next_by_another = {};
-  holder.token = holder.overlaps = 0;
+  holder.token = holder.overlaps = holder.qualifier = 0;
   holder.lease = {};
   holder.matters = lock.holders.size() >= max_compared_holders;
   confirm(holder, line.mark);
@@ -242,24 +250,23 @@ void HoldTracker::end_hold(Holder& holder, const LineMark& end, bool is_inferred
   holder.holds_at_release = lock.holds;
 }
 
-/// A hold without a release line is certain until its lease ends, until a line suggests that it may
-/// be over, or else until the owner's last line on any subject.
-void HoldTracker::end_unreleased(Holder& holder, bool acquires_again) {
-  const auto unnamed = locks_.find("");
-  const bool logs_releases =
-      holder.lock->has_releases || (unnamed != locks_.end() && unnamed->second.has_releases);
+/// A hold without a release line is certain until its lease ends, or else until the owner's last
+/// line about the lock. Later lines on other subjects may be from after a restart. They count only
+/// for a known leader, because its file names the lines with which it starts and steps down.
+void HoldTracker::end_unreleased(Holder& holder, bool was_superseded) {
+  const KnownProgram* const program = holder.begin.kind->pattern->program;
+  const bool leads = program != nullptr && program->per_process && !was_superseded;
   const LineKind* const hint = holder.hint.kind;
-  const bool lease_ended = hint == nullptr && !acquires_again && holder.lease > Duration(0);
+  const bool lease_ended = hint == nullptr && !was_superseded && holder.lease > Duration(0);
   LineMark end = holder.confirmed;
   if (lease_ended) {
     end = {end.time + holder.lease, 0, end.at};
   } else if (hint != nullptr) {
-    // The lines before a restart may already be the new process's.
     const LockAct act = hint->first.act;
-    const bool is_about_end = is_release(act) || act == LockAct::release_failed ||
-                              act == LockAct::mentioned || act == LockAct::unknown;
-    if (is_about_end && !acquires_again) end = holder.hint.mark;
-  } else if (logs_releases && !acquires_again && holder.owner->last_line.order > end.order) {
+    const bool is_about_end = is_release(act) || act == LockAct::release_failed;
+    if ((is_about_end && !was_superseded) || (leads && act == LockAct::mentioned))
+      end = holder.hint.mark;
+  } else if (leads && holder.owner->last_line.order > end.order) {
     end = holder.owner->last_line;
   }
   // At equal times the hold ends first, so that a tie is no evidence of an overlap.

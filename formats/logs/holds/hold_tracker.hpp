@@ -27,10 +27,10 @@ class HoldTracker {
   void apply(Holder& holder, const MarkedLine& line, const StoredEvent& event);
   void on_request(Holder& holder, const MarkedLine& line);
   void on_acquire(Holder& holder, const MarkedLine& line, const StoredEvent& event);
-  void on_release(Holder& holder, const MarkedLine& line);
+  void on_release(Holder& holder, const MarkedLine& line, std::uint16_t qualifier);
   void begin_hold(Holder& holder, const MarkedLine& line);
   void end_hold(Holder& holder, const LineMark& end, bool is_inferred = false);
-  void end_unreleased(Holder& holder, bool acquires_again);
+  void end_unreleased(Holder& holder, bool was_superseded);
   void confirm(Holder& holder, const LineMark& mark);
   void add_hint(Holder& holder, const MarkedLine& line);
   void keep_if_closest(Holder& holder);

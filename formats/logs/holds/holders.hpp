@@ -69,6 +69,7 @@ struct Holder {
   std::size_t depth = 0;
   MarkedLine begin{};
   std::uint64_t token = 0;
+  std::uint16_t qualifier = 0;
   LineMark confirmed{};                 // the last line that shows that it holds the lock
   std::optional<LineMark> releasing{};  // the release, unless a later line says that it failed
   MarkedLine hint{};                    // the first line after which the hold may be over

@@ -126,6 +126,7 @@ void check_common_period(EventLog& log) {
   constexpr Duration max_gap = std::chrono::days(7);
   struct Host {
     std::size_t file;
+    bool is_local;
     TimeRange range{};
     std::set<std::string_view> locks{};
   };
@@ -135,7 +136,9 @@ void check_common_period(EventLog& log) {
     if (!kind.is_operation()) continue;
     const auto [file, is_new] = by_file.try_emplace(kind.file, kind.first.host);
     if (file->second != kind.first.host) return;
-    Host& host = hosts.try_emplace(kind.first.host, Host{kind.file}).first->second;
+    Host& host =
+        hosts.try_emplace(kind.first.host, Host{kind.file, log.timelines.is_local(kind.timeline)})
+            .first->second;
     if (is_new) host.range.add(log.timelines.range_of_file(kind.file));
     if (kind.first.act == LockAct::acquired) host.locks.insert(kind.first.key);
   }
@@ -146,12 +149,16 @@ void check_common_period(EventLog& log) {
       const auto is_shared = [&locks = other.locks](std::string_view lock) {
         return locks.contains(lock);
       };
-      if (gap <= min_gap || gap >= max_gap || std::ranges::none_of(host.locks, is_shared)) continue;
-      return log.doubt(
-          fmt::format("{} starts {} h after {} ends, so what {} did before is unknown; add its "
-                      "earlier log, or --time-zone if the zones differ",
-                      log.files[host.file].path, gap / std::chrono::hours(1),
-                      log.files[other.file].path, name));
+      const bool may_be_next_zone = host.is_local && gap > min_gap / 2 &&
+                                    host.range.shifted(-min_gap).gap_to(other.range) == Duration(0);
+      if ((gap <= min_gap && !may_be_next_zone) || gap >= max_gap ||
+          std::ranges::none_of(host.locks, is_shared))
+        continue;
+      return log.doubt(fmt::format(
+          "{} starts {} h after {} ends, so what {} did before is unknown; add its "
+          "earlier log, or --time-zone if the zones differ",
+          log.files[host.file].path, std::chrono::round<std::chrono::hours>(gap).count(),
+          log.files[other.file].path, name));
     }
   }
 }

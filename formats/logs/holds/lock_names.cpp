@@ -151,7 +151,7 @@ void resolve_name_lengths(const Lines& lines) {
   }
 }
 
-/// If no two owners use the same name, an ID in the names may stand for the hold and not the lock.
+/// If no two owners use the same name, an ID or a host in the names may stand for the holder.
 void mark_vague_names(const Lines& lines) {
   std::map<std::string_view, std::string> owners;
   bool is_contended = false;
@@ -162,7 +162,10 @@ void mark_vague_names(const Lines& lines) {
   }
   for (LineKind* line : lines) {
     const std::string_view key = line->first.key;
-    const bool has_id = looks_like_id(key.substr(key.find_last_of(" :/_=@") + 1));
+    const std::string_view last = key.substr(key.find_last_of(" :/_=@") + 1);
+    const bool has_id = looks_like_id(last) ||
+                        (has_digit(last) && last.size() > 2 &&
+                         (line->first.host.ends_with(last) || line->first.who.ends_with(last)));
     const bool is_from_message = line->pattern->text.find("{key}") != std::string::npos;
     line->has_vague_name |=
         line->pattern->leadership || (is_from_message && has_id && !is_contended);
@@ -188,7 +191,7 @@ void note_similar_names(EventLog& log) {
   }
   const auto other = std::ranges::find_if(
       hosts, [&](const auto& one) { return one.second != hosts.begin()->second; });
-  if (is_shared || other == hosts.end() || log.files.size() < 2) return;
+  if (is_shared || other == hosts.end() || log.files.size() < 2 || hosts.contains("")) return;
   log.report.notes.push_back(
       fmt::format("no lock was acquired on two hosts; if {} and {} are one lock, add --word {}",
                   hosts.begin()->first, other->first,

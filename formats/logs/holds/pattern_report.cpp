@@ -96,7 +96,8 @@ void PatternReport::report_unknown_lines(EventLog& log) {
     // With nothing else to go by, the first of two messages acquires and the second releases.
     if (!has_operations && unknown.size() == 2)
       suggest(*kind->pattern, i == 0 ? LockAct::acquired : LockAct::released);
-    if (!kind->pattern->text.empty()) votes_[kind->pattern->text][LockAct::ignored] += lines / 4;
+    if (!kind->pattern->text.empty())
+      votes_[kind->pattern->text][kind->pattern->likely] += lines / 4;
     if (i == max_listed)
       log.doubt(fmt::format("{} more kinds of lines match no pattern", unknown.size() - i), true);
     if (i >= max_listed) continue;
@@ -137,6 +138,7 @@ void PatternReport::write(EventLog& log, bool has_overlap) {
   sort_stably(patterns, [&](const std::string& a, const std::string& b) {
     return body(a).size() > body(b).size();
   });
+  patterns.erase(std::unique(patterns.begin(), patterns.end()), patterns.end());
   patterns.resize(std::min(patterns.size(), max_advised));
   for (std::string& pattern : patterns)
     log.report.advice.insert(log.report.advice.end(), {"--message", std::move(pattern)});

@@ -5,8 +5,10 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/sorting.hpp"
@@ -95,8 +97,10 @@ std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns
     const std::string_view cell = column < row.size() ? row[column].text : "";
     const std::optional<Timestamp> time = parse_cell_time(cell);
     if (!time && (act == LockAct::acquired || has_digit(cell)) && log.ambiguities.empty()) {
-      log.ambiguities.push_back(fmt::format(
-          "the time \"{:.40}\" in line {} cannot be read; add --time-format", cell, one.at.line));
+      log.ambiguities.push_back(
+          fmt::format("the time \"{:.40}\" in line {} cannot be read; correct it, or describe it "
+                      "with --time-format",
+                      cell, one.at.line));
     }
     if (!time) return one;
     one.time = WorldTime(Duration(time->ns));
@@ -121,6 +125,17 @@ bool is_remark(std::span<const Cell> row, const HoldColumns& columns) {
            fold_word(row.front().text) == "total"));
 }
 
+bool has_cell(std::span<const Cell> row, const HoldColumns& columns,
+              std::initializer_list<std::string_view> headings,
+              std::initializer_list<std::string_view> values) {
+  for (std::size_t i = 0; i < std::min(row.size(), columns.names.size()); ++i) {
+    if (is_one_of(fold_word(columns.names[i]), headings) &&
+        is_one_of(fold_word(row[i].text), values))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool is_hold_table(std::string_view text) {
@@ -139,11 +154,31 @@ LockLog read_hold_table(std::string_view text) {
     if (!row || row->empty()) break;
     if (is_remark(*row, *columns)) continue;
     std::array<LockEvent, 2> hold = parse_hold(*row, *columns, log);
+    hold[0].shared = hold[1].shared = has_cell(
+        *row, *columns, {"mode", "type", "locktype", "lockmode"}, {"shared", "share", "read", "s"});
+    const bool failed = has_cell(*row, *columns, {"status", "result", "outcome"},
+                                 {"timeout", "timedout", "denied", "refused", "busy", "skipped"});
+    if (failed)
+      log.unsettled.push_back(
+          {.key = hold[0].key,
+           .why = fmt::format(
+               "the row in line {} may be a failed attempt and not a hold; remove such rows",
+               hold[0].at.line)});
     if (hold[0].time != WorldTime{}) holds.push_back(std::move(hold));
   }
   // Sort the holds first, so that a release precedes the next acquisition at the same time.
   sort_stably_by(holds, [](const auto& hold) { return std::pair(hold[0].time, hold[1].time); });
+  std::map<std::string, std::pair<WorldTime, std::string>> starts;  // the last one, by lock
   for (auto& hold : holds) {
+    const auto [time, owner] =
+        std::exchange(starts[hold[0].key], {hold[0].time, owner_of(hold[0])});
+    if (time == hold[0].time && owner != owner_of(hold[0]) && !hold[0].shared &&
+        log.ambiguities.empty()) {
+      log.ambiguities.push_back(
+          fmt::format("the hold in line {} begins at the same time as another one, so the times "
+                      "are too coarse to order them",
+                      hold[0].at.line));
+    }
     for (LockEvent& event : hold) {
       if (event.time != WorldTime{}) log.events.push_back(std::move(event));
     }

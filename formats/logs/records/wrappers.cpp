@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 
+#include "core/time.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
 #include "formats/logs/records/user_fields.hpp"
 

@@ -19,6 +19,12 @@ struct UnwrappedLine {
 
 UnwrappedLine remove_wrappers(std::string_view line);
 
+/// Returns FILE for the line "==> FILE <==" that head and tail print, and nothing for other lines.
+inline std::string_view file_in_header(std::string_view line) {
+  const bool is_header = line.size() > 8 && line.starts_with("==> ") && line.ends_with(" <==");
+  return is_header ? line.substr(4, line.size() - 8) : std::string_view();
+}
+
 /// Gives the record this time, or keeps it beside the record's own.
 void add_wrapper_time(LogRecord& record, const std::optional<Timestamp>& time);
 

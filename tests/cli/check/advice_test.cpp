@@ -63,6 +63,9 @@ INSTANTIATE_TEST_SUITE_P(
         Wording{"VerbBeforeTheAttempt",
                 {"acquire lock mail", "acquired lock mail"},
                 {"released lock mail"}},
+        Wording{"Claims", {"I am the leader"}, {"I am no longer the leader"}},
+        Wording{
+            "Remark", {"acquired lock mail (previous holder timed out)"}, {"released lock mail"}},
         Wording{"Leadership",
                 {"monitoring leadership", "cluster leadership acquired"},
                 {"leadership is gone"}}),

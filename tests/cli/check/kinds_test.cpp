@@ -167,6 +167,15 @@ TEST_F(CheckKinds, ATableOfHoldsIsReadAsASpreadsheetSavesIt) {
             ExitCode::undecided);
 }
 
+TEST_F(CheckKinds, RowsThatBeginInOneMinuteAreUndecidedUnlessTheyAreShared) {
+  const auto rows = [](const std::string& mode) {
+    const std::string times = ",12/4/2026 10:15,12/4/2026 10:15," + mode + "\n";
+    return "lock,owner,acquired_at,released_at,mode\nx,a" + times + "x,b" + times;
+  };
+  EXPECT_EQ(check(rows("exclusive")).code, ExitCode::undecided);
+  EXPECT_EQ(check(rows("shared")).code, ExitCode::met);
+}
+
 TEST_F(CheckKinds, ALogThatCannotBeReadToItsEndIsUndecided) {
   EXPECT_EQ(check("time,host,message\n2026-12-04 10:00:00,a,acquired lock x\n2026-12-04 "
                   "10:00:01,b,\"acquired\" lock x\n")

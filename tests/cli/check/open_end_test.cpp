@@ -22,10 +22,21 @@ class CheckOpenEnd : public ScratchFolder {
   }
 };
 
-TEST_F(CheckOpenEnd, AHoldLastsUntilItsOwnersLastLineOfAnyKind) {
+TEST_F(CheckOpenEnd, AnUnrelatedLineExtendsAHoldOnlyIfAPatternSaysSo) {
   const Ran ran = lockstep_with({"check", hung("50"), next()});
-  EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
+  EXPECT_EQ(ran.code, ExitCode::undecided) << ran.err;
   expect_cli_golden("check/never_released", ran.out);
+  EXPECT_EQ(lockstep_with({"check", hung("50"), next(), "--message", "hold: orders are done"}).code,
+            ExitCode::violation);
+}
+
+TEST_F(CheckOpenEnd, AKnownLeaderLeadsUntilItsLastLineOfAnyKind) {
+  const auto log = [&](const std::string& name, const std::string& second) {
+    return file(name, "10:15:" + second +
+                          " core: acquired lock, enabling active operation\n10:16:00 core: idle\n");
+  };
+  EXPECT_EQ(lockstep_with({"check", log("a.log", "02"), log("b.log", "40")}).code,
+            ExitCode::violation);
 }
 
 TEST_F(CheckOpenEnd, AnAcquireAfterTheHoldersLastLineIsUndecided) {
