@@ -62,8 +62,8 @@ def timeline_of(finding: Any) -> str:
 
 def section(lockstep: str, output: Path, name: str, entry: Any) -> tuple[str, bool]:
     """Returns the finding's part of the page, and whether it was reproduced."""
-    words = ["test", "./" + entry["worker"], "--service", entry["service"], "--runs", "1"]
-    words += ["--budget", "20m"]
+    words = ["test", "./" + entry["worker"], "--service", entry["service"]]
+    words += ["--runs", str(entry.get("runs", 1)), "--budget", "20m"]
     report, cpu = run_test([lockstep, *words], output / name)
     finding = next((one for one in report["findings"] if one["id"] == entry["id"]), None)
     rows = {
