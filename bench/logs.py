@@ -32,7 +32,8 @@ def check(lockstep: Path, arguments: list[str]) -> tuple[float, int]:
     """Returns the CPU seconds and the peak memory in MB."""
     silence = [(os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)]
     command = [str(lockstep), "check", *arguments]
-    _, status, usage = os.wait4(os.posix_spawn(lockstep, command, {}, file_actions=silence), 0)
+    process = os.posix_spawn(lockstep, command, os.environ, file_actions=silence)
+    _, status, usage = os.wait4(process, 0)
     if status != 0:
         sys.exit(f"{' '.join(command)} did not pass")
     return usage.ru_utime + usage.ru_stime, usage.ru_maxrss // 1000

@@ -1,5 +1,7 @@
 #include "cli/check/log_options.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
@@ -24,7 +26,8 @@ Checked<std::vector<LinePattern>> patterns_of(const std::string& option,
   for (const std::string& value : values) {
     const FileResult<std::string> text =
         value.starts_with('@') ? read_text(value.substr(1)) : value;
-    if (!text) return wrong_usage("there is no such file of patterns", option + " " + value);
+    if (!text)
+      return wrong_usage("there is no such file of patterns", fmt::format("{} {}", option, value));
     std::istringstream lines(*text);
     for (std::string line; std::getline(lines, line);) {
       texts.push_back(line.substr(0, line.find('\r')));

@@ -376,8 +376,8 @@ Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context) {
     const std::optional<CheckCase> in_parts = check_in_parts(request, *model, *terms);
     if (in_parts) return check_and_report(*in_parts, *terms, *exports, *skew, context);
   }
-  Checked<CheckCase> checked = request.follow ? follow_check(request, **model, *terms)
-                                              : read_check_input(request, *model);
+  Checked<CheckCase> checked =
+      request.follow ? follow_check(request, **model, *terms) : read_check_input(request, *model);
   if (!checked) return complain(checked.error());
   if (const Checked<void> begun = apply_initial_state(*checked, *terms); !begun) {
     return complain(begun.error());

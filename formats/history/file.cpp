@@ -53,7 +53,9 @@ FileError other_key(const Op& op, const Op& call, const Place& at, const Place& 
 FileResult<void> append_event(HistoryFile& file, Op op, Place at) {
   // Two histories that were joined start again at 0.
   if (op.index > 0 && op.index < file.last_index && op.time == WorldTime{}) {
-    return misread(at, fmt::format("index {} follows index {}, and the events have no times", op.index, file.last_index),
+    return misread(at,
+                   fmt::format("index {} follows index {}, and the events have no times", op.index,
+                               file.last_index),
                    "sort the events by index, or remove that field if the lines are in order");
   }
   file.last_index = std::exchange(op.index, static_cast<std::int64_t>(file.history.size()));

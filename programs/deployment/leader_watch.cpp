@@ -78,10 +78,10 @@ void LeaderWatch::step_down(sim::Node& server) {
   server.world().observer()->on_note(server, Leadership{0, false});
 }
 
-void LeaderWatch::keep(sim::Node& server, std::string text, bool is_about_leadership) {
+void LeaderWatch::keep(sim::Node& server, const std::string& text, bool is_about_leadership) {
   if (lines_.size() >= most_server_lines && !is_about_leadership) return;
-  lines_.push_back({server.world().now(), server.name(), cut(std::move(text), longest_server_line),
-                    is_about_leadership});
+  lines_.push_back(
+      {server.world().now(), server.name(), cut(text, longest_server_line), is_about_leadership});
 }
 
 bool LeaderWatch::has_had_leader(const ServerGroup& group) const {

@@ -32,7 +32,7 @@ class LeaderWatch {
   const LedSpan* open_span_of(const std::string& server) const;
   void lead(sim::Node& server, std::uint64_t term);
   void step_down(sim::Node& server);
-  void keep(sim::Node& server, std::string text, bool is_about_leadership);
+  void keep(sim::Node& server, const std::string& text, bool is_about_leadership);
 
   const Record& record_;
   std::vector<ServerLine> lines_;

@@ -55,7 +55,8 @@ std::optional<LogRegex::Match> LogRegex::search(const std::string& line) const {
   // Most lines do not match, and finding that out is faster without the groups.
   if (::regexec(compiled_.get(), searched.c_str(), 0, nullptr, 0) != 0) return std::nullopt;
   std::array<regmatch_t, 2> groups{};
-  ::regexec(compiled_.get(), searched.c_str(), groups.size(), groups.data(), 0);
+  if (::regexec(compiled_.get(), searched.c_str(), groups.size(), groups.data(), 0) != 0)
+    return std::nullopt;
   Match match{.begin = static_cast<std::size_t>(groups[0].rm_so)};
   if (groups[1].rm_so >= 0) {
     match.first_group.assign(searched.begin() + groups[1].rm_so,

@@ -219,10 +219,10 @@ void Doubts::on_release(const Holder& holder, const MarkedLine& line, std::uint1
                          lock.label(), place_of(holder.begin.mark), place_of(other->begin.mark))});
   }
   const LoggedHold& previous = lock.previous;
+  if (!previous.begin || !previous.end) return;
   const bool is_copy =
-      previous.begin && previous.end && previous.begin->time == holder.begin.mark.time &&
-      previous.end->time == line.mark.time && previous.end->at.file != line.mark.at.file &&
-      nanos(line.mark.time) % 1'000'000'000 != 0 &&
+      previous.begin->time == holder.begin.mark.time && previous.end->time == line.mark.time &&
+      previous.end->at.file != line.mark.at.file && nanos(line.mark.time) % 1'000'000'000 != 0 &&
       nanos(line.mark.time) % 1'000'000'000 != nanos(holder.begin.mark.time) % 1'000'000'000;
   if (is_copy && is_first("copy", lock)) {
     log_.report.unsettled.push_back(

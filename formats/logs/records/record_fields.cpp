@@ -260,6 +260,23 @@ void RecordFields::take_list(std::string_view name, std::span<const std::string>
   if (record_.key != before) record_.more_keys.assign(values.begin() + 1, values.end());
 }
 
+/// `known_name` is the name of the field in `field_names`.
+void RecordFields::take_text(std::string_view known_name, std::string_view name,
+                             std::string_view value) {
+  if (known_name == "line" && value.find_first_not_of("0123456789") == std::string_view::npos) {
+    return;
+  }
+  if (known_name == "acquired") {  // more specific than a message such as "lock attempt"
+    record_.text.insert(0, yes_or_no(value) == true ? "acquired ; " : "not acquired ; ");
+    return;
+  }
+  if (known_name == "status" && is_status_level(name, value)) return;
+  value = value.substr(0, value.find_last_not_of(" \r\n") + 1);
+  const bool first = record_.text.empty() || record_.text.ends_with("; ");
+  record_.text += first ? "" : " ; ";
+  record_.text += has_tags(value) ? without_tags(value) : std::string(value);
+}
+
 void RecordFields::take(std::string_view name, std::string_view value) {
   logger_is_named_ = logger_is_named_ || implies_named_logger(name);
   if (name == "name" && value.find('.') == std::string_view::npos) record_.name = value;
@@ -274,21 +291,7 @@ void RecordFields::take(std::string_view name, std::string_view value) {
   if (denies_success(name.substr(name.rfind('.') + 1), value)) record_.failed = true;
   if (field == nullptr || field->role == FieldRole::ignored) return;
   if (!in_list_ && is_one_of(field->name, {"resources", "keys", "locks"})) return;  // a count
-  if (field->role == FieldRole::text) {
-    if (field->name == "line" && value.find_first_not_of("0123456789") == std::string_view::npos) {
-      return;
-    }
-    if (field->name == "acquired") {  // more specific than a message such as "lock attempt"
-      record_.text.insert(0, yes_or_no(value) == true ? "acquired ; " : "not acquired ; ");
-      return;
-    }
-    if (field->name == "status" && is_status_level(name, value)) return;
-    value = value.substr(0, value.find_last_not_of(" \r\n") + 1);
-    const bool first = record_.text.empty() || record_.text.ends_with("; ");
-    record_.text += first ? "" : " ; ";
-    record_.text += has_tags(value) ? without_tags(value) : std::string(value);
-    return;
-  }
+  if (field->role == FieldRole::text) return take_text(field->name, name, value);
   if (field->name == "lease" && is_duration_text(value)) return;
   if (is_one_of(field->name, {"pid", "processid"})) record_.process = value;
   // A pod or container distinguishes the owners on one host, until a thread or worker field does.

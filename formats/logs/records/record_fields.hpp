@@ -28,6 +28,7 @@ class RecordFields {
 
  private:
   void take_tags(std::string_view tags);
+  void take_text(std::string_view known_name, std::string_view name, std::string_view value);
 
   bool in_list_ = false;  // the current value is an array element
   LogRecord record_;

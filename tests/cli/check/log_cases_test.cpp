@@ -66,7 +66,7 @@ TEST_F(KnownPrograms, ASampleHasNoOverlapAloneAndOneBesideItsCopyFromAnotherHost
       EXPECT_THAT(alone.out, testing::Not(testing::HasSubstr("guessed")));
       std::string both;
       for (const std::string host : {"one  | ", "two  | "}) {
-        both += host + joined_by(split_at(log, "\n"), "\n" + host) + "\n";
+        both.append(host).append(joined_by(split_at(log, "\n"), "\n" + host)).append("\n");
       }
       const Ran twice = lockstep_with({"check", file("both.log", both)});
       EXPECT_EQ(twice.code, ExitCode::violation) << program.name << "\n" << twice.out << twice.err;
