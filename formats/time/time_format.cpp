@@ -50,7 +50,8 @@ std::optional<std::string> TimeFormat::normalize(std::string_view text) const {
       fraction = {end, std::strspn(end, "0123456789")};
       end = ::strptime(end + fraction.size(), after_fraction_->c_str(), &time);
     }
-    if (end == nullptr || fraction.empty() || (*end >= '0' && *end <= '9')) continue;
+    if (end == nullptr || end == start.c_str() + at) continue;
+    if (fraction.empty() || (*end >= '0' && *end <= '9')) continue;
     std::array<char, 64> plain{};
     const std::size_t size = std::strftime(plain.data(), plain.size(), output_, &time);
     const long minutes = std::labs(time.tm_gmtoff) / 60;
