@@ -16,7 +16,8 @@ namespace {
 /// Unlike std::tmpfile, this respects TMPDIR.
 std::shared_ptr<std::FILE> open_temporary_file() {
   std::error_code problem;
-  std::string path = std::filesystem::temp_directory_path(problem) / "lockstep-events-XXXXXX";
+  std::string path = std::filesystem::temp_directory_path(problem) / "lockstep-events-";
+  path.append(6, 'X');  // mkstemp replaces these
   const int descriptor = problem ? -1 : ::mkstemp(path.data());
   if (descriptor < 0) return nullptr;
   ::unlink(path.c_str());

@@ -27,13 +27,13 @@ struct MatchedLine {
     lease,
     qualifier,
     message_id,
-    texts
+    text_count
   };
-  enum Time : std::uint8_t { own, wrapper, until, times };
+  enum Time : std::uint8_t { own, wrapper, until, time_count };
 
   const EventPattern* pattern = nullptr;
-  std::array<std::string, texts> text{};
-  std::array<std::optional<Timestamp>, times> time{};
+  std::array<std::string, text_count> text{};
+  std::array<std::optional<Timestamp>, time_count> time{};
   bool shared = false;
   bool message_sent = false;
   bool cacheable = true;

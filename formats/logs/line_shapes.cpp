@@ -54,11 +54,11 @@ const MatchedLine* LineShapeCache::lookup(std::string_view line) {
     for (std::size_t other = 1; other < starts.size(); ++other) {
       if (line.substr(starts[other], size) != text) return nullptr;
     }
-    if (i < MatchedLine::texts) {
+    if (i < MatchedLine::text_count) {
       matched.text[i] = text;
       continue;
     }
-    std::optional<Timestamp>& time = matched.time[i - MatchedLine::texts];
+    std::optional<Timestamp>& time = matched.time[i - MatchedLine::text_count];
     time = parse_timestamp(text);
     if (!time || time->length != size) return nullptr;
   }
@@ -72,10 +72,10 @@ void LineShapeCache::insert(std::string_view line, const MatchedLine& matched) {
   Shape shape{matched};
   for (std::size_t i = 0; i < shape.fields.size(); ++i) {
     Places& places = shape.fields[i];
-    if (i < MatchedLine::texts) {
+    if (i < MatchedLine::text_count) {
       if (!has_digit(matched.text[i])) continue;
       places = {find_text(line, matched.text[i]), matched.text[i].size()};
-    } else if (const std::optional<Timestamp>& time = matched.time[i - MatchedLine::texts]) {
+    } else if (const std::optional<Timestamp>& time = matched.time[i - MatchedLine::text_count]) {
       places = {find_time(line, *time), time->length};
     } else {
       continue;

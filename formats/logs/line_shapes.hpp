@@ -28,7 +28,7 @@ class LineShapeCache {
   };
   struct Shape {
     MatchedLine line;  // a text without digits is the same in all lines of the shape
-    std::array<Places, MatchedLine::texts + std::size_t{MatchedLine::times}> fields{};
+    std::array<Places, MatchedLine::text_count + std::size_t{MatchedLine::time_count}> fields{};
   };
 
   std::unordered_map<std::string, Shape> shapes_;

@@ -15,8 +15,9 @@ std::vector<LogRecord> xml_records(std::string_view text) {
 }
 
 TEST(XmlEvents, ALog4jPropertyIsAField) {
-  const std::vector<LogRecord> records = xml_records(
-      R"(<log4j:event><log4j:properties><log4j:data name="lock" value="orders"/></log4j:properties></log4j:event>)");
+  const std::vector<LogRecord> records =
+      xml_records(R"(<log4j:event><log4j:properties>)"
+                  R"(<log4j:data name="lock" value="orders"/></log4j:properties></log4j:event>)");
   EXPECT_EQ(records.at(0).key, "orders");
 }
 
