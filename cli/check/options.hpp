@@ -29,7 +29,7 @@ inline void add_check_options(CLI::App& sub, CheckRequest& check) {
            "the zone of timestamps that have none: Europe/Berlin, +05:30 or UTC; repeatable");
   add_list("--line", check.lines, "PATTERN",
            "what the lines of a log look like: '{time} {host} .* locked {key}'; @FILE has "
-           "one a line; may be given again");
+           "one per line; repeatable");
   sub.add_option("--clock-skew", check.clock_skew,
                  "how far the clocks of several hosts may be apart (50ms): what hangs on less is "
                  "undecided")
@@ -50,10 +50,10 @@ inline void add_check_options(CLI::App& sub, CheckRequest& check) {
       ->take_last();
   add_list("--word", check.words, "OWN=KNOWN",
            "a name or a word of the files, and what it means: 'Aufruf=invoke', or "
-           "'ORDERS=orders' where both are one lock; may be given again");
+           "'ORDERS=orders' where both are one lock; repeatable");
   add_list("--field", check.fields, "NAME=MEANING",
            "a field or column of the logs, and what it tells: account_id=lock, "
-           "task=owner, vm=host; may be given again");
+           "task=owner, vm=host; repeatable");
   sub.add_flag("--keyed", check.keyed, "values are [key value], as jepsen.independent has it");
   sub.add_option("--key", check.key, "judge only this lock or register of the history");
   sub.add_option("--permits", check.permits,
