@@ -3,7 +3,7 @@
 # two, and prints their runs per second by wall-clock time and by CPU time.
 # Usage: bench/plugins.sh [BUILD [RUNS [ROUNDS]]]
 #
-# BUILD must contain the test plugins. The default is build/release, which `./dev test` builds.
+# BUILD must contain the test plugins. The default is build/release, which `./dev test --preset release` builds.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -20,9 +20,26 @@ function(lockstep_unity_group directory)
   endforeach()
 endfunction()
 
+# lockstep_compile_alone(<directory> <name>...): each of these files is a unit of its own.
+function(lockstep_compile_alone directory)
+  foreach(name IN LISTS ARGN)
+    lockstep_unity_group(${directory} ${name})
+  endforeach()
+endfunction()
+
 # gcc takes the members of a group for headers, in which a file-local type would be suspicious.
 target_compile_options(lockstep_compiler INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 
+# The target's sources that no group lists form one group for each top-level directory.
 function(lockstep_use_unity_groups target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${lockstep_unity} UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  foreach(source IN LISTS sources)
+    get_source_file_property(group ${source} UNITY_GROUP)
+    if(NOT group)
+      file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
+      string(REGEX MATCH "^[^/]+" directory ${path})
+      set_source_files_properties(${source} PROPERTIES UNITY_GROUP other_${directory})
+    endif()
+  endforeach()
 endfunction()

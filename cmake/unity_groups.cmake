@@ -1,10 +1,7 @@
-# Sources that a unity build compiles together (see LockstepUnity.cmake). A file that is not listed
-# here is compiled alone, so a new file needs no entry. The files of a group must not have file-local
-# names in common: if the compiler reports a redefinition, remove your file from its group.
+# Sources that a unity build compiles together (see LockstepUnity.cmake). A new file needs no entry:
+# the files of a library that are not listed here form one more group. The files of a group must not
+# have file-local names in common, so if the compiler reports a redefinition, rename yours.
 
-lockstep_unity_group(core claims history lock program_error scenario settings suggest time
-  violation)
-lockstep_unity_group(sim agenda channel clock disk keep_alive link node tcp_timeouts world)
 lockstep_unity_group(backends backend limits queue chubby/caches chubby/cell chubby/client_session
   chubby/messages consul/client consul/store consul/locks/api_lock consul/locks/entry etcd/calls
   etcd/client etcd/lessor etcd/machine etcd/store etcd/locks/mutex etcd/locks/semaphore raft/applier
@@ -57,7 +54,6 @@ lockstep_unity_group(backends redis/commands_string redis/replication redis/serv
 lockstep_unity_group(backends redis/redlock/key_shared_node redis/semaphores/semaphore
   redis/semaphores/zset_lua sql/locks/autoreconnect zookeeper/machine zookeeper/server
   zookeeper/locks/entry zookeeper/tutorial/lock)
-lockstep_unity_group(backends redis/semaphores/zset_fair zookeeper/locks/belief)
 lockstep_unity_group(workloads counter resource session several turns workload)
 lockstep_unity_group(checker by_key check_result core_of holds late_copy linearizable lock_input
   model operation order_cycle overlaps stuck models/kv models/leader models/lease models/mutex
@@ -112,7 +108,6 @@ lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds e
 lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)
-lockstep_unity_group(harness/campaign campaign_file error merge missing rows sqlite tables)
 lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder
   recorder_store run shrink analysis/counterfactual analysis/envelope injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
@@ -125,9 +120,6 @@ lockstep_unity_group(harness sweep analysis/odds matrix/expected_verdicts matrix
 lockstep_unity_group(harness analysis/compare matrix/scoreboard shrink/settings)
 lockstep_unity_group(harness analysis/no_return analysis/thresholds search/lock_states
   shrink/afresh)
-lockstep_unity_group(programs/workers command cpu_time_watch failure_log library lock_keys
-  output_tail protocol_reader redis_watch resource_log simulated_redis start_date waiters
-  worker_cluster worker_lock worker_session write_basis)
 lockstep_unity_group(programs host_support program files/dirty_pages files/file_times
   files/host_files files/journal files/location files/node_files files/proc_files files/record_locks
   files/system_files kernel/clocks kernel/cycle_counter kernel/kernel kernel/memory_map
@@ -169,5 +161,15 @@ lockstep_unity_group(cli grammar/command grammar/check_command grammar/compare_c
 lockstep_unity_group(cli catalog/catalog help/completion help/content help/layout help/man_page
   help/verb_help input/aliases input/unknown_name reference/catalog_pages reference/command_pages
   reference/file_formats_page reference/markdown reference/pages)
-lockstep_unity_group(sdk/testing judge_lock linked_plug_in scenario_builder)
-lockstep_unity_group(playground challenge change drag_handles page_json preview scenarios)
+
+# These files all use the same file-local names.
+lockstep_compile_alone(checker properties/document properties/effect_exclusion
+  properties/fenced_safety properties/job_once properties/lock_linearizability
+  properties/loss_detection properties/money properties/no_lost_update properties/no_overselling
+  properties/permits properties/release_rights properties/service_exclusion properties/token_order
+  properties/wait_cycle)
+lockstep_compile_alone(nemesis clock_jump crash delay gc_pause loss partition power_loss reorder)
+lockstep_compile_alone(workloads document election inventory job session_store throttled transfer)
+
+# CLI11 takes long to compile and defines many global names.
+lockstep_compile_alone(cli command_line)

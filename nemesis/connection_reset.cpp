@@ -45,18 +45,18 @@ class ReplyReset final : public sim::Interceptor {
   bool is_done_ = false;
 };
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_connection_reset(Random& random, const Cluster& cluster, Duration within) {
   return draw_node_fault("connection-reset", random, cluster.clients, within);
 }
 
-Undo inject(sim::World& world, const Fault&, const std::vector<sim::Node*>& targets,
+Undo inject_connection_reset(sim::World& world, const Fault&, const std::vector<sim::Node*>& targets,
             const Finish& finish) {
   const auto reset = std::make_shared<ReplyReset>(*targets.front(), finish);
   world.interceptors().push_back(reset);
   return [&world, reset] { std::erase(world.interceptors(), reset); };
 }
 
-std::string describe(const Fault&, const std::vector<sim::Node*>& targets) {
+std::string describe_connection_reset(const Fault&, const std::vector<sim::Node*>& targets) {
   return names_of(targets) + "'s connection was reset after its next command was executed";
 }
 
@@ -67,9 +67,9 @@ FaultKind faults::connection_reset() {
           .summary = "a client's next command is executed, but a TCP reset replaces the reply",
           .amount = "",
           .only_by_name = true,
-          .draw = draw,
-          .tell = describe,
-          .inject = inject};
+          .draw = draw_connection_reset,
+          .tell = describe_connection_reset,
+          .inject = inject_connection_reset};
 }
 
 }  // namespace lockstep

@@ -13,7 +13,7 @@ bool strikes_at(std::string_view step) {
 }
 
 /// Always targets the first client, so that the others can show the effect.
-Fault draw(Random& random, const Cluster& cluster, Duration) {
+Fault draw_dead_thread(Random& random, const Cluster& cluster, Duration) {
   Fault fault;
   fault.kind = "dead-thread";
   fault.targets = {"self"};
@@ -23,12 +23,12 @@ Fault draw(Random& random, const Cluster& cluster, Duration) {
   return fault;
 }
 
-Undo strike(sim::World&, const Fault&, const std::vector<sim::Node*>& targets) {
+Undo inject_dead_thread(sim::World&, const Fault&, const std::vector<sim::Node*>& targets) {
   targets.front()->end_thread();
   return {};
 }
 
-std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe_dead_thread(const Fault& fault, const std::vector<sim::Node*>& targets) {
   const std::string which = is_renewing_step(fault.when.step) ? "renewing" : "working";
   return "the " + which + " thread of " + names_of(targets) + " died";
 }
@@ -41,9 +41,9 @@ FaultKind faults::dead_thread() {
           .amount = "",
           .at_once = true,
           .only_by_name = true,
-          .draw = draw,
-          .strike = strike,
-          .tell = describe,
+          .draw = draw_dead_thread,
+          .strike = inject_dead_thread,
+          .tell = describe_dead_thread,
           .strikes_at = strikes_at};
 }
 

@@ -6,16 +6,16 @@
 namespace lockstep {
 namespace {
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_force_unlock(Random& random, const Cluster& cluster, Duration within) {
   return draw_node_fault("force-unlock", random, {cluster.servers.front()}, within);
 }
 
-Undo strike(sim::World& world, const Fault&, const std::vector<sim::Node*>&) {
+Undo inject_force_unlock(sim::World& world, const Fault&, const std::vector<sim::Node*>&) {
   world.call_operator();
   return {};
 }
 
-std::string describe(const Fault&, const std::vector<sim::Node*>& targets) {
+std::string describe_force_unlock(const Fault&, const std::vector<sim::Node*>& targets) {
   return "an operator force-released the locks that " + names_of(targets) + " had granted";
 }
 
@@ -29,9 +29,9 @@ FaultKind faults::force_unlock() {
           .amount = "",
           .at_once = true,
           .only_by_name = true,
-          .draw = draw,
-          .strike = strike,
-          .tell = describe};
+          .draw = draw_force_unlock,
+          .strike = inject_force_unlock,
+          .tell = describe_force_unlock};
 }
 
 }  // namespace lockstep

@@ -6,7 +6,7 @@
 namespace lockstep {
 namespace {
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_process_pause(Random& random, const Cluster& cluster, Duration within) {
   Fault fault = draw_node_fault("process-pause", random, cluster.servers, within);
   fault.lasts = random.between(cluster.lease / 4, cluster.lease * 2);
   return fault;
@@ -32,7 +32,7 @@ Undo pause(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targe
   };
 }
 
-std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe_process_pause(const Fault& fault, const std::vector<sim::Node*>& targets) {
   std::vector<sim::Node*> affected = targets;
   std::erase_if(affected, [&](const sim::Node* node) {
     if (is_whole_node(*node, fault.detail)) return false;
@@ -52,9 +52,9 @@ FaultKind faults::process_pause() {
           .amount = "",
           .only_by_name = true,
           .targets_max = 16,
-          .draw = draw,
+          .draw = draw_process_pause,
           .strike = pause,
-          .tell = describe};
+          .tell = describe_process_pause};
 }
 
 }  // namespace lockstep

@@ -15,7 +15,7 @@ RedisError error_of(const Fault& fault) {
                                                : RedisError::no_script;
 }
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_redis_error(Random& random, const Cluster& cluster, Duration within) {
   std::vector<std::string> servers = cluster.servers;
   std::erase_if(servers, [](const std::string& name) { return name.starts_with("sentinel-"); });
   Fault fault = draw_node_fault("redis-error", random, servers, within);
@@ -26,7 +26,7 @@ Fault draw(Random& random, const Cluster& cluster, Duration within) {
   return fault;
 }
 
-Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
+Undo inject_redis_error(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
             const Finish& finish) {
   sim::Node& server = *targets.front();
   const RedisError error = error_of(fault);
@@ -42,7 +42,7 @@ Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>
   };
 }
 
-std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe_redis_error(const Fault& fault, const std::vector<sim::Node*>& targets) {
   if (error_of(fault) == RedisError::no_script) {
     return names_of(targets) + " lost its script cache (NOSCRIPT)";
   }
@@ -57,9 +57,9 @@ FaultKind faults::redis_error() {
           .amount = "",
           .details = {redis_error_names.begin(), redis_error_names.end()},
           .only_by_name = true,
-          .draw = draw,
-          .tell = describe,
-          .inject = inject};
+          .draw = draw_redis_error,
+          .tell = describe_redis_error,
+          .inject = inject_redis_error};
 }
 
 }  // namespace lockstep

@@ -94,7 +94,7 @@ class ReleaseRace final : public sim::Interceptor {
 };
 
 /// Always starts at a grant, so that the default time limit ends before the lease does.
-Fault draw(Random& random, const Cluster&, Duration) {
+Fault draw_release_race(Random& random, const Cluster&, Duration) {
   Fault fault;
   fault.kind = "release-race";
   fault.targets = {"self"};
@@ -104,7 +104,7 @@ Fault draw(Random& random, const Cluster&, Duration) {
   return fault;
 }
 
-Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
+Undo inject_release_race(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
             const Finish& finish) {
   sim::Node& client = *targets.front();
   const auto race = std::make_shared<ReleaseRace>(client, fault.detail == slow_reply, finish);
@@ -118,7 +118,7 @@ Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>
   };
 }
 
-std::string describe(const Fault&, const std::vector<sim::Node*>& targets) {
+std::string describe_release_race(const Fault&, const std::vector<sim::Node*>& targets) {
   return names_of(targets) + "'s release was delayed until its next renewal";
 }
 
@@ -130,9 +130,9 @@ FaultKind faults::release_race() {
           .amount = "",
           .details = {"", slow_reply},
           .only_by_name = true,
-          .draw = draw,
-          .tell = describe,
-          .inject = inject};
+          .draw = draw_release_race,
+          .tell = describe_release_race,
+          .inject = inject_release_race};
 }
 
 }  // namespace lockstep

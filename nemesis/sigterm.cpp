@@ -19,7 +19,7 @@ Duration downtime_of(const Fault& fault) {
   return fault.lasts > Duration::zero() ? fault.lasts : default_downtime;
 }
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_sigterm(Random& random, const Cluster& cluster, Duration within) {
   return draw_node_fault("sigterm", random, cluster.clients, within);
 }
 
@@ -28,7 +28,7 @@ struct Shutdown {
   bool has_fault_ended = false;
 };
 
-Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
+Undo inject_sigterm(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
             const Finish& finish) {
   sim::Node& node = *targets.front();
   const auto shutdown = std::make_shared<Shutdown>();
@@ -52,7 +52,7 @@ Undo inject(sim::World& world, const Fault& fault, const std::vector<sim::Node*>
   };
 }
 
-std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe_sigterm(const Fault& fault, const std::vector<sim::Node*>& targets) {
   return names_of(targets) + " was sent SIGTERM with a " + to_text(grace_of(fault)) +
          " grace period";
 }
@@ -64,9 +64,9 @@ FaultKind faults::sigterm() {
           .summary = "a rolling deploy: SIGTERM, SIGKILL after a grace period, and a restart",
           .amount = "the grace period, in nanoseconds; 0 means 30 s",
           .only_by_name = true,
-          .draw = draw,
-          .tell = describe,
-          .inject = inject};
+          .draw = draw_sigterm,
+          .tell = describe_sigterm,
+          .inject = inject_sigterm};
 }
 
 }  // namespace lockstep

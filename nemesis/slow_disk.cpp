@@ -5,7 +5,7 @@
 namespace lockstep {
 namespace {
 
-Fault draw(Random& random, const Cluster& cluster, Duration within) {
+Fault draw_slow_disk(Random& random, const Cluster& cluster, Duration within) {
   Fault fault = draw_node_fault("slow-disk", random, cluster.servers, within);
   const Duration extra =
       random.scale_between(Duration(10ms), std::max<Duration>(cluster.lease, 1s));
@@ -22,7 +22,7 @@ Undo slow_down(sim::World&, const Fault& fault, const std::vector<sim::Node*>& t
   };
 }
 
-std::string describe(const Fault& fault, const std::vector<sim::Node*>& targets) {
+std::string describe_slow_disk(const Fault& fault, const std::vector<sim::Node*>& targets) {
   return "the disk of " + names_of(targets) + " took " + to_text(Duration(fault.amount)) +
          " per sync" + for_how_long(fault);
 }
@@ -35,9 +35,9 @@ FaultKind faults::slow_disk() {
           .amount = "the extra time of each sync, in nanoseconds",
           .only_by_name = true,
           .targets_max = 16,
-          .draw = draw,
+          .draw = draw_slow_disk,
           .strike = slow_down,
-          .tell = describe};
+          .tell = describe_slow_disk};
 }
 
 }  // namespace lockstep

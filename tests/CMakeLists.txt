@@ -35,6 +35,7 @@ function(lockstep_test name)
     target_compile_definitions(${target} PRIVATE ${macro}="$<TARGET_FILE:${executable}>")
     add_dependencies(${target} ${executable})
   endforeach()
+  target_compile_options(${target} PRIVATE -O0)  # Tests spend their time in the libraries.
   lockstep_fast_allocator(${target})
   lockstep_use_unity_groups(${target})
   lockstep_precompiled(${target} tests <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)

@@ -84,3 +84,12 @@ lockstep_unity_group(tests/sdk common_bugs_test gtest_macros_test manual_test ou
   plug_in_test traits_test)
 lockstep_unity_group(tests/docs code_test command_runner command_runner_test json_fields page
   page_test)
+
+# These files have file-local names in common with the unlisted files of their directories.
+lockstep_compile_alone(tests/backends raft/raft_service_machine_test raft/safety_checks
+  raft/safety_faults raft/safety_group raft/safety_plots raft/safety_run raft/safety_test
+  records/store_test sql/tables_test zookeeper/sessions_test zookeeper/tree_test)
+lockstep_compile_alone(tests/checker linearizable_test properties/deadlock_freedom_test
+  properties/exclusion_test properties/fencing_test properties/money_test properties/service_test)
+lockstep_compile_alone(tests/sim channel_test clock_test link_test node_test)
+lockstep_compile_alone(tests/workloads resource_test)

@@ -14,7 +14,7 @@ jobs:
       matrix:
         include:
           - name: full-suite
-            command: ./dev libraries && ./dev playground && ./dev test --long --real --browser
+            command: ./dev libraries && ./dev playground && ./dev test --preset release --long --real --browser
           - name: clang  # without unity builds and precompiled headers
             command: ./dev test --preset clang
           - name: clang-asan

@@ -60,7 +60,7 @@ FutilePeriod longest_futile_period(const Record& record, std::int64_t needed) {
   return longest;
 }
 
-Verdict judge(const Case& judged) {
+Verdict check_livelock(const Case& judged) {
   if (judged.record.beliefs.empty()) return not_tested(false, nobody_held);
   const FutilePeriod futile = longest_futile_period(judged.record, judged.locks_at_once);
   const std::int64_t times = futile.rounds(judged.locks_at_once);
@@ -78,7 +78,7 @@ Verdict judge(const Case& judged) {
                   {BreachKind::livelock});
 }
 
-bool applies(const Case& judged) {
+bool livelock_applies(const Case& judged) {
   return judged.locks_at_once > 1;
 }
 
@@ -90,8 +90,8 @@ Property properties::livelock() {
           .summary = "clients that need several locks eventually hold all of them",
           .question = Question::progress,
           .needs = "a workload that holds several locks at once",
-          .applies = applies,
-          .judge = judge};
+          .applies = livelock_applies,
+          .judge = check_livelock};
 }
 
 }  // namespace lockstep

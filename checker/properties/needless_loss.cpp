@@ -17,7 +17,7 @@ bool gave_up(const Belief& belief) {
   return belief.end == BeliefEnd::told || belief.end == BeliefEnd::deadline;
 }
 
-Verdict judge(const Case& judged) {
+Verdict check_needless_loss(const Case& judged) {
   const Record& record = judged.record;
   if (service_log_missing(record)) return without_service_log(judged, false);
   if (std::ranges::none_of(record.beliefs, gave_up)) {
@@ -54,7 +54,7 @@ Property properties::needless_loss() {
           .question = Question::belief,
           .figure = true,
           .applies = always,
-          .judge = judge};
+          .judge = check_needless_loss};
 }
 
 }  // namespace lockstep

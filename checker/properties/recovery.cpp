@@ -18,7 +18,7 @@ const Belief* next_after(const Record& record, const std::string& lock, WorldTim
   return found == record.beliefs.end() ? nullptr : &*found;
 }
 
-Verdict judge(const Case& judged) {
+Verdict check_recovery(const Case& judged) {
   const Record& record = judged.record;
   const Belief* died = nullptr;
   Duration longest{};
@@ -46,7 +46,7 @@ Property properties::recovery() {
           .question = Question::progress,
           .figure = true,
           .applies = always,
-          .judge = judge};
+          .judge = check_recovery};
 }
 
 }  // namespace lockstep

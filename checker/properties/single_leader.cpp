@@ -14,7 +14,7 @@ namespace {
 /// A leader that was replaced while it could not run needs some time to find that out.
 constexpr Duration time_to_step_down = 5s;
 
-bool applies(const Case& judged) {
+bool single_leader_applies(const Case& judged) {
   return judged.claims.one_leader_per_term || !judged.record.cluster.groups.empty();
 }
 
@@ -76,7 +76,7 @@ std::optional<Verdict> conflict(const Record& record, LeaderClaim claim, const L
                                  next.server, old.server, old.server, late));
 }
 
-Verdict judge(const Case& judged) {
+Verdict check_single_leader(const Case& judged) {
   const Record& record = judged.record;
   std::size_t elections = 0;
   for (auto next = record.leaders.begin(); next != record.leaders.end(); ++next) {
@@ -110,8 +110,8 @@ Property properties::single_leader() {
       .summary = "the servers have one leader per term, or one at a time if they guarantee that",
       .question = Question::service,
       .needs = "a cluster of real servers, or a lock on the generic Raft service",
-      .applies = applies,
-      .judge = judge};
+      .applies = single_leader_applies,
+      .judge = check_single_leader};
 }
 
 }  // namespace lockstep

@@ -14,7 +14,7 @@
 namespace lockstep {
 namespace {
 
-FileResult<std::string> read_text(const std::string& path) {
+FileResult<std::string> read_option_file(const std::string& path) {
   return read_file(path).map(
       [](const std::string& bytes) { return decode_text(bytes).value_or(bytes); });
 }
@@ -25,7 +25,7 @@ Checked<std::vector<LinePattern>> patterns_of(const std::string& option,
   std::vector<std::string> texts;
   for (const std::string& value : values) {
     const FileResult<std::string> text =
-        value.starts_with('@') ? read_text(value.substr(1)) : value;
+        value.starts_with('@') ? read_option_file(value.substr(1)) : value;
     if (!text)
       return wrong_usage("cannot read this pattern file", fmt::format("{} {}", option, value));
     std::istringstream lines(*text);
@@ -95,7 +95,7 @@ Checked<LogOptions> log_options_of(const CheckRequest& request) {
   if (!messages) return complain(messages.error());
   options.programs.push_back({.messages = std::move(*messages)});
   for (const std::string& path : request.log_formats) {
-    const FileResult<std::string> text = read_text(path);
+    const FileResult<std::string> text = read_option_file(path);
     FileResult<KnownProgram> program = text.and_then(read_known_program);
     if (!program) return bad_file(path, text.value_or(""), program.error());
     options.programs.push_back(std::move(*program));

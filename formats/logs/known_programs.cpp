@@ -12,23 +12,23 @@
 namespace lockstep {
 namespace {
 
-Place place_of(const toml::source_region& source) {
+Place start_of(const toml::source_region& source) {
   return {source.begin.line, source.begin.column, 0};
 }
 
 FileResult<void> read_list(const toml::node& node, bool is_messages, KnownProgram& program) {
   const toml::array* const list = node.as_array();
-  if (list == nullptr) return misread(place_of(node.source()), "expected a list of strings");
+  if (list == nullptr) return misread(start_of(node.source()), "expected a list of strings");
   for (const toml::node& item : *list) {
     const std::string text = item.value_or(std::string());
     if (text.empty())
-      return misread(place_of(item.source()), "expected a string that is not empty");
+      return misread(start_of(item.source()), "expected a string that is not empty");
     if (!is_messages) {
       program.markers.push_back(text);
       continue;
     }
     auto pattern = LinePattern::parse(text);
-    if (!pattern) return misread(place_of(item.source()), pattern.error());
+    if (!pattern) return misread(start_of(item.source()), pattern.error());
     program.messages.push_back(std::move(*pattern));
   }
   return {};
@@ -38,7 +38,7 @@ FileResult<void> read_key(std::string_view key, const toml::node& node, KnownPro
   const std::map<std::string_view, std::string*> texts = {
       {"name", &program.name}, {"source", &program.source}, {"versions", &program.versions},
       {"lock", &program.lock}, {"note", &program.note},     {"sample", &program.sample}};
-  const Place at = place_of(node.source());
+  const Place at = start_of(node.source());
   if (key == "messages" || key == "markers") return read_list(node, key == "messages", program);
   if (const auto text = texts.find(key); text != texts.end()) {
     if (!node.is_string()) return misread(at, fmt::format("{} must be a string", key));
@@ -67,7 +67,7 @@ FileResult<KnownProgram> read_known_program(std::string_view text) {
     return misread(depth.error());
   const toml::parse_result parsed = toml::parse(text);
   if (!parsed) {
-    return misread(place_of(parsed.error().source()), std::string(parsed.error().description()));
+    return misread(start_of(parsed.error().source()), std::string(parsed.error().description()));
   }
   KnownProgram program;
   for (const auto& [key, node] : parsed.table()) {

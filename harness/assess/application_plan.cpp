@@ -12,9 +12,8 @@
 namespace lockstep::assess {
 namespace {
 
-constexpr Condition contention{"contention", "contention"};
 
-constexpr std::uint64_t seeds_without_faults = 3;
+constexpr std::uint64_t seeds_per_round = 3;
 constexpr std::size_t studied_holds = 4;
 /// A run with a longer pause would take much of the budget.
 constexpr Duration longest_tested_lease = 60s;
@@ -107,7 +106,7 @@ std::string verb_of(const WireStatement& statement) {
   return command.substr(0, command.find(' '));
 }
 
-std::string signature_of(const WireStatement& statement) {
+std::string kind_of_statement(const WireStatement& statement) {
   std::string signature = verb_of(statement) + " " + statement.object;
   std::erase_if(signature, [](char c) { return c >= '0' && c <= '9'; });
   return signature;
@@ -125,7 +124,7 @@ std::vector<Command> commands_around(const ApplicationLog& log, const std::vecto
       if (one->kind == WireStatementKind::other || was_refused ||
           !is_during(*one, widened, time_after_hold))
         continue;
-      if (!seen.insert(signature_of(*one)).second) continue;
+      if (!seen.insert(kind_of_statement(*one)).second) continue;
       const auto next = std::find_if(
           one + 1, log.statements.end(),
           [&](const WireStatement& other) { return other.connection == one->connection; });
@@ -196,9 +195,9 @@ class ApplicationPlan final : public Plan {
  private:
   std::vector<Trial> runs_without_faults(std::uint64_t repetition) const {
     std::vector<Trial> trials;
-    for (std::uint64_t i = 0; i < seeds_without_faults; ++i) {
+    for (std::uint64_t i = 0; i < seeds_per_round; ++i) {
       trials.push_back({.scenario = base_, .conditions = {contention}, .is_probe = i == 0});
-      trials.back().scenario.seed += repetition * seeds_without_faults + i;
+      trials.back().scenario.seed += repetition * seeds_per_round + i;
     }
     return trials;
   }

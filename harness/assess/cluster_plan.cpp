@@ -6,7 +6,6 @@
 namespace lockstep::assess {
 namespace {
 
-constexpr Condition cluster_contention{"contention", "contention"};
 constexpr Duration cluster_probe_duration = 8s;
 constexpr std::size_t episodes_per_run = 3;
 constexpr std::uint64_t most_probes = 3;
@@ -57,7 +56,7 @@ class ClusterPlan final : public Plan {
   LockType type() const override { return type_; }
 
   std::vector<Condition> conditions() const override {
-    std::vector<Condition> all{cluster_contention};
+    std::vector<Condition> all{contention};
     for (const ClusterRecipe* recipe : recipes_) all.push_back(condition_of(*recipe));
     return all;
   }
@@ -80,7 +79,7 @@ class ClusterPlan final : public Plan {
   }
 
   Trial probe() {
-    Trial trial{.scenario = base_, .conditions = {cluster_contention}, .is_probe = true};
+    Trial trial{.scenario = base_, .conditions = {contention}, .is_probe = true};
     if (probes_ > 1) trial.scenario.seed = ++seed_;
     if (!has_duration_) trial.scenario.duration = cluster_probe_duration;
     return trial;

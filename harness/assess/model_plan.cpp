@@ -16,8 +16,6 @@ constexpr std::uint64_t seeds_per_fault = 8;  // in each round
 /// The rounds up to this one use the lock's own lease and one fault, so that they read easily.
 constexpr std::uint64_t last_plain_round = 3;
 
-constexpr Condition contention{"contention", "contention"};
-constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
 constexpr Condition acquire_timeouts{"contention", "acquire timeouts"};
 
 /// Clients often give up, and sometimes just when they are granted the lock.

@@ -11,6 +11,10 @@
 
 namespace lockstep::assess {
 
+constexpr Condition contention{"contention", "contention"};
+constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
+constexpr Condition client_crash{"client-crash", "client crashes"};
+
 /// A plan is deterministic: its rounds depend only on the options and on the probes' outcomes.
 class Plan {
  public:

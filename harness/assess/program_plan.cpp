@@ -10,9 +10,6 @@
 namespace lockstep::assess {
 namespace {
 
-constexpr Condition contention{"contention", "contention"};
-constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
-constexpr Condition client_crash{"client-crash", "client crashes"};
 
 constexpr Duration usual_lease = 10s;
 constexpr Duration probe_duration = 12s;

@@ -13,7 +13,6 @@ constexpr Allowance loses_grant = Allowance::grant_is_lost;
 
 constexpr Condition pause{"pause", "client pauses", expires};
 constexpr Condition brief_pause{"pause", "pauses between commands"};
-constexpr Condition client_crash{"client-crash", "client crashes"};
 constexpr Condition sigterm{"sigterm", "SIGTERM"};
 constexpr Condition release_race{"release-race", "a release racing with a renewal"};
 constexpr Condition long_work{"long-work", "work longer than the lease", expires};

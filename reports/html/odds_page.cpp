@@ -203,7 +203,7 @@ std::vector<TemplateData> charts_of(const OddsPage& odds) {
   return charts;
 }
 
-std::vector<TemplateData> rows_of(const OddsPage& odds) {
+std::vector<TemplateData> odds_rows(const OddsPage& odds) {
   std::vector<TemplateData> rows;
   for (std::size_t i = 0; i < odds.points.size(); ++i) {
     const OddsPoint& one = odds.points[i];
@@ -239,7 +239,7 @@ std::string odds_page(const OddsPage& odds) {
                       {"after_jump", lead.after},
                       {"method", how_of(odds)},
                       {"charts", charts_of(odds)},
-                      {"rows", rows_of(odds)},
+                      {"rows", odds_rows(odds)},
                       {"timeline", odds.timeline},
                       {"scenario", odds.scenario}});
 }

@@ -48,7 +48,8 @@ TEST(PublicHeaders, LeadToNothingPrivate) {
 }
 
 TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
-  std::istringstream interface(read_file(root + "tests/released/8b5370c/interface.txt"));
+  std::istringstream interface(read_file(root + "tests/released/8b5370c/interface.txt") +
+                               read_file(root + "tests/released/813cb53/interface.txt"));
   constexpr std::string_view prefix = "header lockstep/";
   const Names listed = listed_headers();
   std::size_t count = 0;
@@ -59,7 +60,7 @@ TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
                 testing::Contains(testing::AnyOf(path, "sdk/" + path, "include/lockstep/" + path)));
     ++count;
   }
-  EXPECT_EQ(count, 143u);
+  EXPECT_EQ(count, 143u + 149u);
 }
 
 TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {

@@ -16,13 +16,39 @@ configure() {
   fi
 }
 
+# Reads ninja's output. Its status lines become one line of progress, and all other lines pass through.
+show_progress() {
+  local line compiled=0 percent shown=-1
+  while IFS= read -r line; do
+    if [[ $line =~ ^@([0-9]+)/([0-9]+)\ (Building)? ]]; then
+      # Only compiling takes time, so the other steps that have finished do not count.
+      [[ -n ${BASH_REMATCH[3]} ]] || continue
+      compiled=$((compiled + 1))
+      percent=$((100 * compiled / (compiled + BASH_REMATCH[2] - BASH_REMATCH[1])))
+      if [[ -t 2 ]]; then
+        printf '\rCompiling: %d%%' "$percent"
+      elif ((shown < 0)); then
+        printf 'Compiling:'
+      elif ((percent / 10 > shown / 10)); then
+        printf ' %d%%' $((percent / 10 * 10))
+      fi
+      shown=$((percent > shown ? percent : shown))
+    elif [[ $line != 'ninja: no work to do.' ]]; then
+      ((shown < 0)) || echo
+      shown=-1
+      printf '%s\n' "$line"
+    fi
+  done
+  ((shown < 0)) || echo
+}
+
 # compile <preset> [target...]: builds everything if no target is named. Progress goes to stderr.
 compile() {
   local targets=()
   [[ $# == 1 ]] || targets=(--target "${@:2}")
   # Without these settings, ccache does not cache files that use a precompiled header.
-  CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros} \
-    cmake --build "$root/build/$1" --parallel "$jobs" "${targets[@]}" >&2
+  CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros} NINJA_STATUS='@%f/%t ' \
+    cmake --build "$root/build/$1" --parallel "$jobs" "${targets[@]}" | show_progress >&2
 }
 
 # The package sets that a preset's compiler needs.
@@ -35,7 +61,14 @@ compiler_of() {
 
 known_preset() {
   grep -q "\"name\": \"${1:-none}\"" "$root/CMakePresets.json" ||
-    die "unknown preset \"$1\". Choose from: release debug asan tsan clang clang-asan clang-tsan fuzz" 64
+    die "unknown preset \"$1\". Choose from: quick release debug asan tsan clang clang-asan clang-tsan fuzz" 64
+}
+
+# The CPU minutes are those of the table in bench/README.md. The longest unit takes about a minute.
+announce_first_build() {
+  local cpu_minutes=20
+  [[ $1 != quick ]] || cpu_minutes=9
+  say "Building Lockstep. The first build takes about $((cpu_minutes / jobs + 1)) min on $jobs cores."
 }
 
 # Builds only the program. A tree that was configured with tests keeps that setting.
@@ -45,6 +78,7 @@ program() {
   # shellcheck disable=SC2046  # The sets are separate arguments.
   need program $(compiler_of "$preset")
   [[ -f $root/build/$preset/build.ninja ]] || configure "$preset" LOCKSTEP_TESTS=OFF
+  [[ -x $root/build/$preset/lockstep ]] || announce_first_build "$preset"
   compile "$preset" lockstep
 }
 
@@ -53,9 +87,9 @@ do_build() {
 }
 
 do_run() {
-  program release
+  program quick
   [[ $# -gt 0 ]] || set -- demo
-  exec "$root/build/release/lockstep" "$@"
+  exec "$root/build/quick/lockstep" "$@"
 }
 
 # run_tests <tree> <ctest argument...>: an unexpected skip fails in CI, and is only listed elsewhere.
@@ -74,7 +108,7 @@ run_tests() {
 }
 
 do_test() {
-  local preset=release sets=(program tests) left_out=() choice=() label
+  local preset=quick sets=(program tests) left_out=() choice=() label
   while [[ $# -gt 0 ]]; do
     case $1 in
       --real) sets+=(real) && export LOCKSTEP_REAL_TESTS=1 ;;

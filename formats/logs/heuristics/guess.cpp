@@ -13,7 +13,6 @@ namespace lockstep {
 namespace {
 
 using Tokens = std::span<const LogToken>;
-constexpr std::size_t npos = std::string_view::npos;
 constexpr char key_mark = '\1';
 constexpr char who_mark = '\2';
 
@@ -29,7 +28,7 @@ bool has_word(Tokens tokens, std::initializer_list<std::string_view> words) {
 bool is_about_locks(Tokens tokens) {
   return std::ranges::any_of(tokens, [](const LogToken& token) {
     const std::size_t call = token.text.find_first_of("(=:");
-    if (call != npos) return classify_word(token.text.substr(0, call)) == LockWord::lock;
+    if (call != std::string_view::npos) return classify_word(token.text.substr(0, call)) == LockWord::lock;
     if (token.kind != LockWord::lock) return is_word(token, {"locked", "unlocked", "unlocking"});
     return !is_word(token, {"section", "lead", "leading", "campaign", "latch", "election"});
   });
@@ -81,7 +80,7 @@ bool mentions_startup(Tokens tokens) {
   };
   if (!tokens.empty() && is_word(tokens.front(), {"booting", "boot"})) return true;
   for (std::size_t i = 0; i < std::min<std::size_t>(tokens.size(), 6); ++i) {
-    if (tokens[i].text.find("tart") == npos) continue;
+    if (tokens[i].text.find("tart") == std::string_view::npos) continue;
     return i > 0 ? is_program(tokens[i - 1]) : tokens.size() > 1 && is_program(tokens[1]);
   }
   return false;
@@ -90,9 +89,9 @@ bool mentions_startup(Tokens tokens) {
 /// Matches journald's "Suppressed 342 messages from orders.service" and rsyslog's "imuxsock lost 97
 /// messages from pid 812 due to rate-limiting".
 bool mentions_missing_lines(std::string_view text) {
-  return text.find(" messages from ") != npos &&
-         (text.find("uppressed ") != npos || text.find("lost ") != npos ||
-          text.find("dropped ") != npos);
+  return text.find(" messages from ") != std::string_view::npos &&
+         (text.find("uppressed ") != std::string_view::npos || text.find("lost ") != std::string_view::npos ||
+          text.find("dropped ") != std::string_view::npos);
 }
 
 /// The event of a line that is not about locks. Its first word may name the writer: "worker-3 is
@@ -112,10 +111,10 @@ void replace_name(std::string& text, std::string_view name, char mark) {
     return at < text.size() && (is_word_char(text[at]) || (text[at] >= '0' && text[at] <= '9'));
   };
   if (name.empty()) return;
-  for (std::size_t at = text.find(name); at != npos; at = text.find(name, at + 1)) {
+  for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
     if (is_in_word(at - 1) || is_in_word(at + name.size())) continue;
     std::string marks(1, mark);  // one for each word of a lock's name, unless it is in quotes
-    const bool is_enclosed = at > 0 && std::string_view("\"'`([{<").find(text[at - 1]) != npos;
+    const bool is_enclosed = at > 0 && std::string_view("\"'`([{<").find(text[at - 1]) != std::string_view::npos;
     for (const char c : mark == key_mark && !is_enclosed ? name : "")
       marks += c == ' ' ? std::string{' ', mark} : "";
     text.replace(at, name.size(), marks);
@@ -140,7 +139,7 @@ std::string pattern_of(std::string_view message, std::string_view key, std::stri
       pattern.append(" ").append(word);
       continue;
     }
-    const bool varies = has_digit(word) && word.find_first_of("\1\2") == npos;
+    const bool varies = has_digit(word) && word.find_first_of("\1\2") == std::string_view::npos;
     if (pattern.size() + (varies ? 0 : word.size()) > longest) break;
     if (varies && pattern.ends_with(".*")) continue;
     pattern += pattern.empty() ? "" : " ";
@@ -165,7 +164,7 @@ std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
     return token.kind != LockWord::lock && token.kind != LockWord::filler && !has_digit(token.text);
   });
   std::string_view key = names.key;
-  if (record.text.find(names.key + '\'') == npos && record.text.find(names.key + '"') == npos) {
+  if (record.text.find(names.key + '\'') == std::string_view::npos && record.text.find(names.key + '"') == std::string_view::npos) {
     key = key.substr(0, key.find(' '));
   }
   const bool is_election = has_word(tokens, {"leader", "leadership"});
@@ -183,19 +182,19 @@ std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
 /// The act of a line about a lock that reports no operation.
 LockAct act_without_operation(const LogRecord& record, Tokens tokens) {
   if (has_kind(tokens, LockWord::renewal)) return LockAct::renewed;
-  if (record.text.find("will be released at ") != npos && find_end_time(record.text)) {
+  if (record.text.find("will be released at ") != std::string_view::npos && find_end_time(record.text)) {
     return LockAct::released;
   }
   // The verb is about the future, or about something else: "closed it while holding the lock".
   const bool is_explained =
-      std::ranges::any_of(tokens, is_verb) || record.text.find("while holding") != npos;
+      std::ranges::any_of(tokens, is_verb) || record.text.find("while holding") != std::string_view::npos;
   return is_explained || !is_about_locks(tokens) ? LockAct::mentioned : LockAct::unknown;
 }
 
 /// Matches "acquired lock orders (previous holder timed out)".
 bool fails_only_in_a_remark(std::string_view text) {
   const std::size_t remark = text.find(" (");
-  return remark != npos && parse_lock_act(text.substr(0, remark)) == LockAct::acquired;
+  return remark != std::string_view::npos && parse_lock_act(text.substr(0, remark)) == LockAct::acquired;
 }
 
 /// What an unknown line probably means. It is only proposed to the user.
@@ -210,8 +209,8 @@ LockAct likely_act(const LogRecord& record, Tokens tokens) {
 
 /// Returns the "customer 17" of "lock import for customer 17", and the like.
 std::string_view qualifier_of(std::string_view text, Tokens tokens, const LockEvent& event) {
-  const std::size_t key = event.key.empty() ? npos : text.find(event.key);
-  if (key == npos) return {};
+  const std::size_t key = event.key.empty() ? std::string_view::npos : text.find(event.key);
+  if (key == std::string_view::npos) return {};
   const char* begin = nullptr;
   const char* end = nullptr;
   for (const LogToken& token : tokens) {
@@ -220,7 +219,7 @@ std::string_view qualifier_of(std::string_view text, Tokens tokens, const LockEv
       continue;
     // The rest names the holder, or is a property of the hold: "for web-1", "with token 7".
     const bool is_instance = is_word_char(token.text.front()) && has_digit(token.text);
-    if (token.kind != LockWord::name || token.text.find_first_of("=:") != npos ||
+    if (token.kind != LockWord::name || token.text.find_first_of("=:") != std::string_view::npos ||
         token.text == event.who || is_instance || is_duration_text(token.text))
       break;
     if (begin == nullptr) begin = token.text.data();

@@ -9,7 +9,7 @@
 namespace lockstep {
 namespace {
 
-FileError error_of(std::string_view text) {
+FileError jsonl_error(std::string_view text) {
   const FileResult<HistoryFile> file = read_history_jsonl(text);
   return file ? FileError{} : file.error();
 }
@@ -41,7 +41,7 @@ TEST(HistoryJsonl, AListWithoutHeaderIsReadToo) {
 
 TEST(HistoryJsonl, ATypoIsNamedWithItsPlaceAndTheNearestName) {
   GoldenMessages messages;
-  const FileError error = error_of(R"({"process":0,"type":"invok","f":"read"})");
+  const FileError error = jsonl_error(R"({"process":0,"type":"invok","f":"read"})");
   EXPECT_EQ(to_text(error.at), "1:21");
   messages.add(error.text);
   messages.add(error.advice);
@@ -49,7 +49,7 @@ TEST(HistoryJsonl, ATypoIsNamedWithItsPlaceAndTheNearestName) {
 
 TEST(HistoryJsonl, AMissingFieldIsNamedWithTheOneThatIsNear) {
   GoldenMessages messages;
-  const FileError error = error_of("{\"porcess\":0,\"type\":\"invoke\",\"f\":\"read\"}");
+  const FileError error = jsonl_error("{\"porcess\":0,\"type\":\"invoke\",\"f\":\"read\"}");
   EXPECT_EQ(to_text(error.at), "1:2");
   messages.add(error.advice);
 }
@@ -74,21 +74,21 @@ TEST(HistoryJsonl, OtherFieldsArePassedOverAndTold) {
 
 TEST(HistoryJsonl, WrongTypesAndMissingFieldsArePlaced) {
   GoldenMessages messages;
-  EXPECT_EQ(to_text(error_of("{\"process\":0,\"type\":\"invok\",\"f\":\"r\"}").at), "1:21");
-  EXPECT_EQ(to_text(error_of("{\"process\":0,\"type\":\"ok\",\"f\":\"r\",\"token\":-1}").at),
+  EXPECT_EQ(to_text(jsonl_error("{\"process\":0,\"type\":\"invok\",\"f\":\"r\"}").at), "1:21");
+  EXPECT_EQ(to_text(jsonl_error("{\"process\":0,\"type\":\"ok\",\"f\":\"r\",\"token\":-1}").at),
             "1:42");
-  messages.add(error_of("{\"process\":0,\"type\":\"ok\"}").text);
+  messages.add(jsonl_error("{\"process\":0,\"type\":\"ok\"}").text);
 }
 
 TEST(HistoryJsonl, ABrokenLineIsNamedByLineAndColumn) {
   const FileError error =
-      error_of("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":0,]\n");
+      jsonl_error("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":0,]\n");
   EXPECT_EQ(to_text(error.at), "2:14");
 }
 
 TEST(HistoryJsonl, AnotherSchemaVersionIsRefused) {
   GoldenMessages messages;
-  messages.add(error_of("{\"format\":\"lockstep-history\",\"schema_version\":2}").text);
+  messages.add(jsonl_error("{\"format\":\"lockstep-history\",\"schema_version\":2}").text);
 }
 
 TEST(HistoryJsonl, DeepNestingIsRefusedAndNotFollowed) {
@@ -96,7 +96,7 @@ TEST(HistoryJsonl, DeepNestingIsRefusedAndNotFollowed) {
   const std::string deep =
       "{\"process\":0,\"type\":\"ok\",\"f\":\"r\",\"value\":" + std::string(100'000, '[') +
       std::string(100'000, ']') + "}";
-  messages.add(error_of(deep).text);
+  messages.add(jsonl_error(deep).text);
 }
 
 TEST(HistoryJsonl, BytesThatAreNotUtf8AreReplacedWhenWritten) {

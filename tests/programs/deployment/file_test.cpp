@@ -16,7 +16,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Pair;
 
-FileResult<std::shared_ptr<const Deployment>> load(const std::string& text) {
+FileResult<std::shared_ptr<const Deployment>> load_text(const std::string& text) {
   return load_deployment({text, LOCKSTEP_SOURCE_DIR});
 }
 
@@ -33,7 +33,7 @@ TEST(DeploymentFile, AMistakeGetsItsLineAndASuggestion) {
       {app + "env_file = \"absent.env\"\n", 3, "relative to"},
       {app + "[nodes.worker]\ncommand = \"true\"\ndepends_on = \"ap\"\n", 3, "app"}};
   for (const auto& [text, line, advice] : mistakes) {
-    const auto loaded = load(text);
+    const auto loaded = load_text(text);
     ASSERT_FALSE(loaded) << text;
     EXPECT_EQ(loaded.error().at.line, line) << text;
     EXPECT_THAT(loaded.error().advice, HasSubstr(advice)) << text;
@@ -41,7 +41,7 @@ TEST(DeploymentFile, AMistakeGetsItsLineAndASuggestion) {
 }
 
 TEST(DeploymentFile, AServiceIsSetUpForTheUrlOfTheApplication) {
-  const auto loaded = load(
+  const auto loaded = load_text(
       app + "env.URL = \"redis://ann:p%40ss@cache.internal:7000/2\"\n[services]\nr = \"redis\"\n");
   ASSERT_TRUE(loaded) << loaded.error().text;
   const Access& access = (*loaded)->services.at(0).access;
@@ -70,7 +70,7 @@ TEST(DeploymentFile, TheSchemaHasTheKeysThatTheReaderAccepts) {
       {"/$defs/load", app + "[[load]]\nzzzzzzzz = 1\n"},
       {"/$defs/invariant", app + "[[invariant]]\nzzzzzzzz = 1\n"}};
   for (const auto& [pointer, text] : tables) {
-    const std::string known = load(text).error().advice + ",";
+    const std::string known = load_text(text).error().advice + ",";
     const nlohmann::json& keys = schema.at(nlohmann::json::json_pointer(pointer + "/properties"));
     EXPECT_EQ(std::ranges::count(known, ','), keys.size()) << known;
     for (const auto& key : keys.items()) EXPECT_THAT(known, HasSubstr(" " + key.key() + ","));

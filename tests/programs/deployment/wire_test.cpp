@@ -12,7 +12,7 @@ using namespace std::string_literals;
 using testing::ElementsAre;
 using Action = LockCall::Action;
 
-std::string postgres(char type, const std::string& body) {
+std::string pg_message(char type, const std::string& body) {
   return type + "\0\0\0"s + static_cast<char>(body.size() + 4) + body;
 }
 
@@ -41,13 +41,13 @@ TEST(Wire, RedisRepliesSkipPushMessages) {
 }
 
 TEST(Wire, PostgresParametersArePutIntoTheirStatement) {
-  const std::string sent = "\0\0\0\x08\0\3\0\0"s + postgres('P', "\0SELECT $1\0\0\0"s) +
-                           postgres('B', "\0\0\0\0\0\1\0\0\0\3a'b\0\0"s) +
-                           postgres('E', "\0\0\0\0\0"s) + postgres('S', "") +
-                           postgres('Q', "SELECT ';'; COMMIT\0"s);
-  const std::string received = postgres('D', "\0\1\0\0\0\3a'b"s) + postgres('C', "SELECT 1\0"s) +
-                               postgres('Z', "I") + postgres('E', "SERROR\0Mno\0\0"s) +
-                               postgres('Z', "I");
+  const std::string sent = "\0\0\0\x08\0\3\0\0"s + pg_message('P', "\0SELECT $1\0\0\0"s) +
+                           pg_message('B', "\0\0\0\0\0\1\0\0\0\3a'b\0\0"s) +
+                           pg_message('E', "\0\0\0\0\0"s) + pg_message('S', "") +
+                           pg_message('Q', "SELECT ';'; COMMIT\0"s);
+  const std::string received = pg_message('D', "\0\1\0\0\0\3a'b"s) + pg_message('C', "SELECT 1\0"s) +
+                               pg_message('Z', "I") + pg_message('E', "SERROR\0Mno\0\0"s) +
+                               pg_message('Z', "I");
   EXPECT_THAT(
       decoded(*make_postgres_decoder(), sent, received),
       ElementsAre("SELECT 'a''b'", "SELECT ';'", "COMMIT", "a'b", "no", "skipped after an error"));

@@ -109,6 +109,39 @@ TEST_P(Examples, AreDeterministic) {
 INSTANTIATE_TEST_SUITE_P(In, Examples, testing::ValuesIn(examples),
                          [](const auto& each) { return std::string(each.param.language); });
 
+/// Go's runtime seeds the order of maps, `select` and math/rand in ways that change between releases.
+TEST_F(Workers, AGoProgramReplaysWithTheToolchainInPath) {
+  const std::string program = own_file();
+  std::ofstream(program + ".go") << R"(package main
+import ("crypto/rand"; "fmt"; "io"; mrand "math/rand"; "net/http"; "runtime"; "strings"; "time")
+func main() {
+  done := make(chan bool)
+  for name := range map[string]int{"a": 0, "b": 0, "c": 0, "d": 0} {
+    go func(name string) {
+      token := make([]byte, 8)
+      rand.Read(token)
+      time.Sleep(time.Duration(mrand.Intn(1000)) * time.Millisecond)
+      url := fmt.Sprintf("http://resource/%s%x", name, token)
+      fmt.Printf("{\"holds\": \"%s%x\"}\n", name, token)
+      request, _ := http.NewRequest("PUT", url, strings.NewReader(fmt.Sprint(mrand.Int31())))
+      if reply, err := http.DefaultClient.Do(request); err == nil { io.ReadAll(reply.Body) }
+      runtime.GC()
+      fmt.Printf("{\"releases\": \"%s%x\"}\n", name, token)
+      done <- true
+    }(name)
+  }
+  for i := 0; i < 4; i++ { <-done }
+})";
+  const std::string build = "GOCACHE=${GOCACHE:-" + testing::TempDir() +
+                            "go-cache} CGO_ENABLED=0 go build -o " + program + " " + program + ".go";
+  if (std::system("command -v go >/dev/null") != 0) GTEST_SKIP() << "needs Debian's golang-go";
+  ASSERT_EQ(std::system(build.c_str()), 0);
+  const Outcome first = run_program(program);
+  EXPECT_EQ(first.gave_up, "");
+  EXPECT_EQ(first.record.beliefs.size(), 8u);
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(run_program(program).digest, first.digest);
+}
+
 /// Shrinking takes many runs, so it is tested in one language only.
 class ShrunkExample : public Examples {};
 
