@@ -14,6 +14,7 @@ struct Gist {
     leads,     // the sender acts as the leader of term `number`
     proposes,  // the message passes a command to the leader
     promises,  // lease `number` is valid for `lasts` from now
+    promotes,  // the message makes a replica the primary
   };
   Kind kind = Kind::nothing;
   std::uint64_t number = 0;

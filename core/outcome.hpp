@@ -2,6 +2,7 @@
 // What run() gives back: plain data, from which every report is made.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ struct ProgramError {
   WorldTime at{};           // the first time
   std::uint64_t count = 1;  // on all nodes together
   bool fatal = false;       // it makes the run inconclusive, and Outcome::gave_up quotes it
+  int signal = 0;           // the signal that killed the program; 0 if it exited
 };
 
 /// The likely reason why two runs of real programs differ.
@@ -57,6 +59,7 @@ struct Counterfactual {
   std::string left_out{};                // the one fault that it lacks; empty: none
   std::string fix{};                     // what its sibling does better; empty: it is none
   bool calm = false;                     // it lacks all of several faults
+  std::optional<std::size_t> left_out_fault{};  // the index of `left_out` in Scenario::faults
 };
 
 struct Outcome {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +17,8 @@
 #include "core/note.hpp"
 
 namespace lockstep {
+
+struct EventLog;
 
 constexpr WorldTime never = WorldTime::max();
 
@@ -168,6 +171,7 @@ struct Record {
   Duration grant_timeout{};
   ApplicationLog application{};  // empty unless the run is of a deployment
   ClusterLog cluster{};
+  std::shared_ptr<const EventLog> events{};  // what real programs did; null if the run has none
 };
 
 }  // namespace lockstep

@@ -9,6 +9,7 @@
 #include "backends/redis/persistence.hpp"
 #include "backends/redis/reply.hpp"
 #include "backends/redis/session.hpp"
+#include "backends/redis/text.hpp"
 #include "core/message.hpp"
 
 namespace lockstep::redis {
@@ -22,6 +23,11 @@ struct CommandMessage {
     for (const std::string& word : words) digest.fold(std::string_view(word));
   }
   std::string describe() const { return as_typed(words); }
+  Gist gist() const {
+    const bool promotes = words.size() == 3 && equal_ignoring_case(words[0], "replicaof") &&
+                          equal_ignoring_case(words[1], "no");
+    return {promotes ? Gist::Kind::promotes : Gist::Kind::nothing};
+  }
 };
 
 /// Receives the name of a feature that a real program used and the simulated Redis lacks.

@@ -111,6 +111,7 @@ class FaultReduction {
 
   void record(std::size_t fault, Counterfactual result) {
     const auto span = std::ranges::find(outcome_.record.faults, fault, &FaultSpan::fault);
+    result.left_out_fault = span->fault;
     result.left_out = reports::fault_label(outcome_, *span);
     result.change = "without \"" + result.left_out + "\"";
     found_.push_back(std::move(result));

@@ -55,7 +55,7 @@ bool is_crash(const ProgramError& error, const Outcome& outcome, const Trial& tr
               const LockType& type) {
   const Record& record = outcome.record;
   // A bare exit code is how a script says that the lock was busy.
-  if (error.text.empty() && error.ending.starts_with("exited with")) return false;
+  if (error.text.empty() && error.signal == 0) return false;
   const bool acquiring = was_acquiring(record, error.node, error.at);
   if (acquiring && trial.prolongs_waits) return false;
   // A real server refuses connections while it starts.

@@ -28,8 +28,8 @@ void serialize(Archive& archive, Verdict& verdict) {
 
 template <class Archive>
 void serialize(Archive& archive, ProgramError& error) {
-  auto& [node, server, ending, text, at, count, fatal] = error;
-  archive(node, server, ending, text, at, count, fatal);
+  auto& [node, server, ending, text, at, count, fatal, signal] = error;
+  archive(node, server, ending, text, at, count, fatal, signal);
 }
 
 template <class Archive>

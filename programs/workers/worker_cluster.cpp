@@ -193,7 +193,8 @@ void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& end
                     .server = !clients_.contains(env.id()),
                     .ending = ending.describe(),
                     .text = tails_[env.id()].error_message(),
-                    .at = now()});
+                    .at = now(),
+                    .signal = ending.signal});
   tails_.erase(env.id());
 }
 

@@ -107,8 +107,7 @@ std::string fault_label(const Outcome& outcome, const FaultSpan& fault) {
 const Counterfactual* Blame::run_without(const FaultSpan& fault) const {
   const std::vector<Counterfactual>& runs = outcome_.counterfactuals;
   if (runs.empty()) return nullptr;
-  const auto found =
-      std::ranges::find(runs, fault_label(outcome_, fault), &Counterfactual::left_out);
+  const auto found = std::ranges::find(runs, fault.fault, &Counterfactual::left_out_fault);
   if (found != runs.end()) return &*found;
   const Counterfactual* calm = run_without_faults();
   return calm != nullptr && !prevents_failure(*calm) ? calm : nullptr;

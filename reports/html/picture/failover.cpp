@@ -8,16 +8,12 @@
 namespace lockstep::reports {
 namespace {
 
-/// The command that promotes a Redis replica to master
-/// (https://redis.io/docs/latest/commands/replicaof).
-constexpr std::string_view promotion = "REPLICAOF NO ONE";
-
 /// Returns the time of the promotion. If the trace lacks it, assumes a time just before `grant`.
 WorldTime promoted_at(const Outcome& outcome, const ServiceEvent& grant, WorldTime since) {
   for (const TraceEntry& entry : outcome.trace.entries) {
     if (entry.at > grant.at) break;
     const bool heard = entry.kind == TraceKind::receive && entry.at >= since &&
-                       entry.text.starts_with(promotion) &&  // house: a command of Redis
+                       entry.gist.kind == Gist::Kind::promotes &&
                        outcome.trace.nodes[entry.node] == grant.server;
     if (heard) return entry.at;
   }

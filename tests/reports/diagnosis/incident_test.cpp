@@ -69,7 +69,7 @@ TEST(Incident, IsNotFoundForAnInterruptedSectionOrAWaitCycle) {
 /// The pause scenario with a run that shows whether the failure needs its pause.
 Outcome pause_scenario(bool fails_without_pause) {
   Outcome outcome = StoryFixture().outcome();
-  Counterfactual other{.change = {}, .left_out = fault_label(outcome, outcome.record.faults[0])};
+  Counterfactual other{.change = {}, .left_out_fault = 0};
   (fails_without_pause ? other.violated : other.prevented) = violated_by(outcome);
   outcome.counterfactuals = {other};
   return outcome;

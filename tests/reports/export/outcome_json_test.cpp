@@ -83,7 +83,8 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   outcome.record.leaders = {{"db-1", 1}};
   outcome.counterfactuals = {{.change = {},
                               .prevented = violated_by(outcome),
-                              .left_out = fault_label(outcome, outcome.record.faults[0])}};
+                              .left_out = fault_label(outcome, outcome.record.faults[0]),
+                              .left_out_fault = 0}};
   const json document = json::parse(outcome_json(outcome, 12ms));
   std::vector<std::string> differences;
   compare(root, root, document, "", differences);
