@@ -61,6 +61,7 @@ find_package(pugixml REQUIRED)
 find_package(simdjson REQUIRED)
 find_library(UCHARDET_LIBRARY uchardet REQUIRED)
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_path(MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp REQUIRED)
@@ -75,8 +76,10 @@ target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
 
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE
-  ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY})
-lockstep_uses_headers(lockstep_formats nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
+  ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY}
+  ${PG_QUERY_LIBRARY})
+lockstep_uses_headers(lockstep_formats Boost::headers nlohmann_json::nlohmann_json
+  tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)
 lockstep_embed(lockstep_formats log_format_files lockstep::log_format_files data/logs/*.toml)
 
@@ -90,14 +93,15 @@ lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplu
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 
-lockstep_library(programs EXCEPT arch deployment workers DEPENDS lockstep::core lockstep::sim)
+lockstep_library(programs EXCEPT arch deployment events workers DEPENDS lockstep::core lockstep::sim)
 if(EXISTS ${PROJECT_SOURCE_DIR}/programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   target_sources(lockstep_programs PRIVATE programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   include(LockstepVdso)
 else()
   target_sources(lockstep_programs PRIVATE programs/arch/unsupported.cpp)
 endif()
-lockstep_library(programs/workers DEPENDS lockstep::programs lockstep::backends lockstep::workloads)
+lockstep_library(programs/events DEPENDS lockstep::programs lockstep::backends lockstep::formats)
+lockstep_library(programs/workers DEPENDS lockstep::events lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus

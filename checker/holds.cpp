@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 
 #include "checker/linearizable.hpp"
@@ -27,6 +28,7 @@ bool same_owner(const Operation& a, const Operation& b) {
 void end_hold(Owner& owner, std::uint64_t at, std::optional<std::size_t> release) {
   if (!owner.holding) return;
   owner.holding = false;
+  assert(!owner.holds.empty());
   CertainHold& hold = owner.holds.back();
   hold.to = std::min(at, owner.doubtful_from);
   hold.release = at < owner.doubtful_from ? release : owner.doubtful;

@@ -2,6 +2,7 @@
 #include "checker/linearizable.hpp"
 
 #include <algorithm>
+#include <cassert>
 
 #include "core/sorting.hpp"
 
@@ -20,6 +21,7 @@ std::vector<Partition> partitions_of(const Operations& operations) {
       last = places.try_emplace(key, partitions.size()).first->second;
       if (last == partitions.size()) partitions.push_back({key, {}});
     }
+    assert(partitions[last].first == key);
     partitions[last].second.push_back(i);
   }
   return partitions;
@@ -40,6 +42,7 @@ std::string after(std::size_t operations) {
 
 void explain_stuck(Finding& finding, const Operations& operations, const std::string& state) {
   const Operation& last = operations[*finding.stuck];
+  assert(std::ranges::count(finding.order, *finding.stuck) == 0 && "it found no place");
   // What was open at the same time and found no place either says what the choices were.
   for (const auto i : finding.order) {
     const bool concurrent = operations[i].ret > last.call;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <boost/graph/adjacency_list.hpp>
 #include <boost/graph/breadth_first_search.hpp>
+#include <cassert>
 
 #include "checker/holds.hpp"
 #include "checker/linearizable.hpp"
@@ -36,6 +37,7 @@ class OrderGraph {
     std::vector<OrderStep> steps;
     for (std::size_t i = 0; i < best.size(); ++i) {
       const std::size_t next = best[(i + 1) % best.size()];
+      assert(best[i] != next && edge(best[i], next, graph_).second && "the path is a cycle");
       steps.push_back({point(best[i]), point(next), graph_[edge(best[i], next, graph_).first]});
     }
     return steps;

@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <cassert>
+
 namespace lockstep {
 
 const std::vector<Property>& all_properties() {
@@ -39,6 +41,10 @@ std::vector<Verdict> judge_all(const Case& judged) {
     if (!property.applies(judged)) continue;
     verdicts.push_back(property.judge(judged));
     verdicts.back().property = property.name;
+    [[maybe_unused]] const Verdict& verdict = verdicts.back();
+    assert((verdict.tested || verdict.status == Status::unknown) && "no result without a test");
+    assert((verdict.status == Status::holds || !verdict.explanation.empty()) && "it says why");
+    assert((verdict.status != Status::holds || verdict.witness.empty()) && "a pass has no witness");
   }
   return verdicts;
 }

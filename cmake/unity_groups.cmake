@@ -81,9 +81,8 @@ lockstep_unity_group(formats history/json_operation import/initial_state
   logs/heuristics/vocabulary logs/records/export_columns logs/records/hold_table
   logs/records/json_record logs/records/log_line logs/records/query_results
   logs/records/record_fields logs/records/trace_spans logs/records/user_fields
-  logs/records/xml_events logs/servers/lock_queue logs/servers/mysql_log logs/servers/postgres_calls
-  logs/servers/postgres_entries logs/servers/postgres_locks logs/servers/redis_commands
-  logs/servers/redis_monitor logs/servers/zookeeper_log scenario/fields scenario/lesson
+  logs/records/xml_events logs/servers/lock_queue
+  logs/servers/postgres_entries logs/servers/postgres_locks logs/servers/zookeeper_log scenario/fields scenario/lesson
   scenario/write)
 lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   logs/servers/etcd_watch logs/servers/postgres_log
@@ -173,3 +172,6 @@ lockstep_compile_alone(workloads document election inventory job session_store t
 
 # CLI11 takes long to compile and defines many global names.
 lockstep_compile_alone(cli command_line)
+
+# It defines TOML_IMPLEMENTATION, which must precede every include of toml++.
+lockstep_compile_alone(formats syntax/toml_parser)

@@ -49,8 +49,8 @@ Fault draw_connection_reset(Random& random, const Cluster& cluster, Duration wit
   return draw_node_fault("connection-reset", random, cluster.clients, within);
 }
 
-Undo inject_connection_reset(sim::World& world, const Fault&, const std::vector<sim::Node*>& targets,
-            const Finish& finish) {
+Undo inject_connection_reset(sim::World& world, const Fault&,
+                             const std::vector<sim::Node*>& targets, const Finish& finish) {
   const auto reset = std::make_shared<ReplyReset>(*targets.front(), finish);
   world.interceptors().push_back(reset);
   return [&world, reset] { std::erase(world.interceptors(), reset); };

@@ -26,8 +26,8 @@ Fault draw_redis_error(Random& random, const Cluster& cluster, Duration within) 
   return fault;
 }
 
-Undo inject_redis_error(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
-            const Finish& finish) {
+Undo inject_redis_error(sim::World& world, const Fault& fault,
+                        const std::vector<sim::Node*>& targets, const Finish& finish) {
   sim::Node& server = *targets.front();
   const RedisError error = error_of(fault);
   server.deliver_datagram({server.id(), make_frame(RedisFault{error, true})});

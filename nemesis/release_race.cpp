@@ -104,8 +104,8 @@ Fault draw_release_race(Random& random, const Cluster&, Duration) {
   return fault;
 }
 
-Undo inject_release_race(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
-            const Finish& finish) {
+Undo inject_release_race(sim::World& world, const Fault& fault,
+                         const std::vector<sim::Node*>& targets, const Finish& finish) {
   sim::Node& client = *targets.front();
   const auto race = std::make_shared<ReleaseRace>(client, fault.detail == slow_reply, finish);
   world.interceptors().push_back(race);

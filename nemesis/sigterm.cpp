@@ -29,7 +29,7 @@ struct Shutdown {
 };
 
 Undo inject_sigterm(sim::World& world, const Fault& fault, const std::vector<sim::Node*>& targets,
-            const Finish& finish) {
+                    const Finish& finish) {
   sim::Node& node = *targets.front();
   const auto shutdown = std::make_shared<Shutdown>();
   const auto on_exit = [&world, &node, shutdown, finish, downtime = downtime_of(fault)] {

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/env.hpp"
+#include "core/events.hpp"
 #include "programs/files/host_files.hpp"
 
 namespace lockstep::programs {
@@ -67,12 +68,22 @@ class Codec {
   virtual bool is_over() const { return false; }
 };
 
-/// Sees the bytes of one connection, on the side that opened it. It is destroyed with the socket.
+/// Sees the bytes at one end of a connection. It is destroyed with the socket.
 class Tap {
  public:
   virtual ~Tap() = default;
-  virtual void sent(std::string_view bytes) = 0;
+  /// Returns the text that the trace shows for these bytes.
+  virtual std::string sent(std::string_view bytes, const ThreadId& thread) = 0;
+  /// The bytes are in the socket's buffer. None mean that the peer will send no more.
   virtual void received(std::string_view bytes) = 0;
+  /// A thread takes bytes from that buffer.
+  virtual void read_by(const ThreadId& thread) = 0;
+};
+
+struct ConnectionEnd {
+  NodeId peer{};
+  Ports ports{};  // as the client sees them
+  bool is_server = false;
 };
 
 /// Connections to this port of localhost reach `node`, unless a local program listens on it.
@@ -134,15 +145,13 @@ class Run {
   std::function<void(const Line&)> on_line;
   /// Called when a process other than a node's first one has ended.
   std::function<void(Env& env, int pid)> on_child_ended;
-  /// Called after each call on the shared directory, and before the program's next one. The text is
-  /// like "unlink(job.lock) = ENOENT". Set it before the first program starts.
-  std::function<void(Env& env, const std::string& call)> on_shared_file_call;
+  /// Called after each call on the shared directory, and before the program's next one. Set it
+  /// before the first program starts.
+  std::function<void(Env& env, Event call)> on_shared_file_call;
 
-  /// Formats the bytes that programs send, for the World's trace. If unset, they appear unchanged.
-  std::function<std::string(std::string_view)> describe_bytes;
-
-  /// Called when a program connects to another node. It may return null.
-  std::function<std::unique_ptr<Tap>(Env& client, NodeId to)> tap;
+  /// Called when a program connects, and when a connection to a program arrives. It may return
+  /// null.
+  std::function<std::unique_ptr<Tap>(Env& env, const ConnectionEnd& end)> tap;
   std::vector<Forward> forwards;
   /// Connections from these nodes also reach a program that listens only on localhost, as those of
   /// a reverse proxy on its machine do.
@@ -190,7 +199,8 @@ class Run {
 Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program);
 
 /// Lets simulated code talk to a real program on a connection. No bytes mean the end of the stream.
-Frame frame_of_bytes(const Run& run, std::string bytes);
+/// `text` is for the trace.
+Frame frame_of_bytes(std::string bytes, std::string text);
 /// Null if the frame is not from a real program.
 const std::string* bytes_in(const Frame& frame);
 

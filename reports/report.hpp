@@ -33,7 +33,8 @@ struct Report {
   X(perfetto)               \
   X(shiviz)                 \
   X(edn)                    \
-  X(graphviz)
+  X(graphviz)               \
+  X(events)
 
 namespace reports {
 #define LOCKSTEP_DECLARE(name) Report name();

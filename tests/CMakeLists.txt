@@ -73,13 +73,14 @@ lockstep_test(formats DEPENDS lockstep::formats ZLIB::ZLIB)
 lockstep_test(reports DEPENDS lockstep::reports)
 lockstep_test(harness EXCEPT campaign DEPENDS lockstep::harness)
 lockstep_test(campaign IN harness/campaign DEPENDS lockstep::campaign)
-lockstep_test(programs EXCEPT deployment workers DEPENDS lockstep::programs lockstep::backends
+lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::programs lockstep::backends
   RUNS lockstep_witness)
 lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 600
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
+lockstep_test(events IN programs/events DEPENDS lockstep::events)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::workers lockstep::harness
   RUNS lockstep_witness)
-lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli)
+lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
   programs/deployment/services.sh $<TARGET_FILE:lockstep>)
 foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_worker
@@ -111,6 +112,7 @@ target_link_libraries(lockstep_clock_shim PRIVATE lockstep_compiler)
 lockstep_test(real IN conformance/servers DEPENDS lockstep::backends lockstep::sim CURL::libcurl
   RUNS lockstep lockstep_clock_shim)
 lockstep_test(redis_conformance IN conformance/redis DEPENDS lockstep::backends lockstep::sim
+  lockstep::formats
   RUNS lockstep_clock_shim)
 target_sources(redis_conformance_tests PRIVATE conformance/servers/process.cpp
   conformance/servers/redis_process.cpp conformance/servers/shifted_clock.cpp)

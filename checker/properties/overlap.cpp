@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 
 #include "checker/properties/verdicts.hpp"
 #include "core/sorting.hpp"
@@ -99,6 +100,10 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
   const Belief* late = first_too_many(beliefs, judged.claims.permits, active);
   if (late == nullptr) return std::nullopt;
 
+  assert(std::ssize(active) >= judged.claims.permits);
+  assert(std::ranges::all_of(active, [late](const Belief* other) {
+    return other->lock == late->lock && other->from <= late->from && late->from < other->to;
+  }));
   Story story(judged);
   const Ledger ledger(record);
   const Belief& first = **std::min_element(

@@ -33,6 +33,7 @@ struct SignaturePattern {
 constexpr auto signature_patterns = std::to_array<SignaturePattern>({
     {Signature::data, "{\n  \"schema_version\": 1,\n  \"verb\": *", "*\n}\n"},
     {Signature::data, R"({"format":"lockstep-history",*)", "*}\n"},
+    {Signature::report, R"({"format":"lockstep-events",*)", "*}\n"},
     {Signature::data, "???lockstep-history*", "*"},
     {Signature::report, "{\n  \"schema_version\": 1,*\n  \"verdicts\": *", "*\n}\n"},
     {Signature::page, "<!doctype html>\n*base-uri 'none'; form-action 'none'\">\n*", "*</html>\n"},

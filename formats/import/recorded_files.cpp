@@ -394,11 +394,11 @@ class FilesReader {
   const ImportOptions& options_;
   std::vector<SourceFile> sources_;
   std::vector<SourceHistory> histories_;
-  EventLog log_;
+  LogEvents log_;
   LogReader reader_{options_.logs, log_};
   bool has_logs_ = false;
   std::map<std::string, std::size_t> files_per_base_name_;
-  /// The indexes in EventLog::files for each base name and kind.
+  /// The indexes in LogEvents::files for each base name and kind.
   std::map<std::pair<std::string, const LogKind*>, std::vector<std::size_t>> rotated_;
   std::vector<std::pair<SourceFile, FileError>> quiet_;  // named files without a line about a lock
   std::vector<std::string> notes_;

@@ -37,7 +37,7 @@ struct EventPattern {
 struct LineKind {
   LockEvent first;
   const EventPattern* pattern = nullptr;
-  std::uint32_t file = 0;  // index in EventLog::files
+  std::uint32_t file = 0;  // index in LogEvents::files
   std::uint32_t timeline = 0;
   std::size_t count = 0;
   std::string example{};        // the first message, if it matches no pattern
@@ -58,7 +58,7 @@ struct LogFile {
   std::vector<MessageLine> messages{};
 };
 
-struct EventLog {
+struct LogEvents {
   std::vector<LogFile> files{};
   std::map<std::string, EventPattern> patterns{};
   std::deque<LineKind> kinds{};

@@ -17,7 +17,7 @@ struct StoredEvent {
   WorldTime time{};
   std::uint64_t byte = 0;
   std::uint64_t token = 0;
-  std::uint32_t kind = 0;  // index in EventLog::kinds
+  std::uint32_t kind = 0;  // index in LogEvents::kinds
   std::uint32_t line = 0;
   std::uint32_t column = 0;
   std::uint32_t lease_ms = 0;

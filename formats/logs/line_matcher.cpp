@@ -20,7 +20,7 @@ constexpr std::size_t max_owners = 10'000;
 
 }  // namespace
 
-LineMatcher::LineMatcher(const LogOptions& options, EventLog& log) : options_(options), log_(log) {
+LineMatcher::LineMatcher(const LogOptions& options, LogEvents& log) : options_(options), log_(log) {
   for (const std::vector<KnownProgram>* programs : {&options.programs, &known_programs()}) {
     for (const KnownProgram& program : *programs) {
       for (const LinePattern& pattern : program.messages) {

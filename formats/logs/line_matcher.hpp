@@ -43,7 +43,7 @@ struct MatchedLine {
 
 class LineMatcher {
  public:
-  LineMatcher(const LogOptions& options, EventLog& log);
+  LineMatcher(const LogOptions& options, LogEvents& log);
 
   /// `text` is the entry's raw text, with its timestamps rewritten if there is a --time-format.
   MatchedLine match(const LogEntry& entry, std::string_view text, LogRecord record);
@@ -61,7 +61,7 @@ class LineMatcher {
   std::vector<std::size_t> candidates(std::string_view message, std::string_view text) const;
 
   const LogOptions& options_;
-  EventLog& log_;
+  LogEvents& log_;
   std::vector<Message> messages_;
   std::unordered_map<std::string_view, std::vector<std::size_t>> by_keyword_;
   std::set<std::string, std::less<>> owners_;

@@ -1,5 +1,5 @@
 #pragma once
-// The first stage of reading logs: adds the events of each file to an EventLog.
+// The first stage of reading logs: adds the events of each file to an LogEvents.
 
 #include <deque>
 #include <optional>
@@ -15,16 +15,16 @@ namespace lockstep {
 class LogReader {
  public:
   /// The options and the reader must live as long as the log is used.
-  LogReader(const LogOptions& options, EventLog& log)
+  LogReader(const LogOptions& options, LogEvents& log)
       : options_(options), log_(log), matcher_(options, log) {}
 
-  /// Returns the file's index in EventLog::files.
+  /// Returns the file's index in LogEvents::files.
   std::uint32_t add_file(const std::string& path, std::size_t source);
 
   /// Reads the log of an application.
   void read(std::uint32_t file, const LogText& text);
 
-  /// Adds what a kind's own reader found. The events' Place::file is an index in EventLog::files.
+  /// Adds what a kind's own reader found. The events' Place::file is an index in LogEvents::files.
   void add(const LogKind& kind, LockLog events);
 
  private:
@@ -37,7 +37,7 @@ class LogReader {
                         const std::optional<Timestamp>& time, const Place& at);
 
   const LogOptions& options_;
-  EventLog& log_;
+  LogEvents& log_;
   LineMatcher matcher_;
   LineShapeCache shapes_;
   std::deque<std::optional<TimeZone>> zones_;  // by file

@@ -141,7 +141,7 @@ TimeRange Timelines::range_where(bool (*wanted)(const Format&)) {
   return range;
 }
 
-void Timelines::resolve(EventLog& log, std::optional<bool> chosen_day_first) {
+void Timelines::resolve(LogEvents& log, std::optional<bool> chosen_day_first) {
   check_formats(log);
   resolve_date_order(log, chosen_day_first);
   resolve_years(log);
@@ -162,7 +162,7 @@ void Timelines::resolve(EventLog& log, std::optional<bool> chosen_day_first) {
 }
 
 /// The lines with which one writer acquires and releases locks must have one format of time.
-void Timelines::check_formats(EventLog& log) {
+void Timelines::check_formats(LogEvents& log) {
   std::map<std::pair<std::uint32_t, std::string_view>, const LineKind*> writers;
   std::set<std::uint32_t> files;
   for (const LineKind& kind : log.kinds) {
@@ -217,7 +217,7 @@ std::optional<bool> Timelines::common_day_first() {
          ranges[as_parsed].last - ranges[as_parsed].first;
 }
 
-void Timelines::resolve_date_order(EventLog& log, std::optional<bool> chosen) {
+void Timelines::resolve_date_order(LogEvents& log, std::optional<bool> chosen) {
   constexpr int recent_year = 2026;  // 26/12/04 is more likely in 2026 than in 2004
   const std::optional<bool> common = common_day_first();
   TimeRange others = range_where([](const Format& one) { return one.is_certain(); });
@@ -263,7 +263,7 @@ void Timelines::resolve_date_order(EventLog& log, std::optional<bool> chosen) {
   }
 }
 
-void Timelines::resolve_years(EventLog& log) {
+void Timelines::resolve_years(LogEvents& log) {
   TimeRange others =
       range_where([](const Format& one) { return one.form.day == DateParts::whole; });
   const bool is_dated = !others.is_empty();
@@ -285,7 +285,7 @@ void Timelines::resolve_years(EventLog& log) {
   }
 }
 
-void Timelines::resolve_days(EventLog& log) {
+void Timelines::resolve_days(LogEvents& log) {
   TimeRange others = range_where([](const Format& one) { return one.form.day != DateParts::none; });
   const bool is_dated = !others.is_empty();
   for (Format* format : used_formats()) {
@@ -317,7 +317,7 @@ void Timelines::resolve_days(EventLog& log) {
   }
 }
 
-void Timelines::check_zones(EventLog& log) {
+void Timelines::check_zones(LogEvents& log) {
   const std::vector<Format*> used = used_formats();
   const TimeRange zoned =
       range_where([](const Format& one) { return one.form.zoned || one.zone != nullptr; });

@@ -18,7 +18,7 @@
 
 namespace lockstep {
 
-struct EventLog;
+struct LogEvents;
 
 struct TimeRange {
   WorldTime first = WorldTime::max();
@@ -46,7 +46,7 @@ class Timelines {
 
   /// Completes the dates from the other files. Adds a note for each assumption, and a doubt for
   /// what stays open. `day_first`, if set, decides the order of 5/12/24.
-  void resolve(EventLog& log, std::optional<bool> day_first);
+  void resolve(LogEvents& log, std::optional<bool> day_first);
 
   // The following need `resolve` first.
   WorldTime final_time(std::uint32_t timeline, const StoredEvent& event);
@@ -92,12 +92,12 @@ class Timelines {
   static TimeRange range_of(const Format& format);
   std::vector<Format*> used_formats();
   TimeRange range_where(bool (*wanted)(const Format&));
-  void check_formats(EventLog& log);
+  void check_formats(LogEvents& log);
   std::optional<bool> common_day_first();
-  void resolve_date_order(EventLog& log, std::optional<bool> chosen);
-  void resolve_years(EventLog& log);
-  void resolve_days(EventLog& log);
-  void check_zones(EventLog& log);
+  void resolve_date_order(LogEvents& log, std::optional<bool> chosen);
+  void resolve_years(LogEvents& log);
+  void resolve_days(LogEvents& log);
+  void check_zones(LogEvents& log);
 
   std::map<std::tuple<std::uint32_t, bool, DateParts, bool, bool, std::string>, std::uint32_t>
       format_numbers_;

@@ -12,7 +12,6 @@
 namespace lockstep::assess {
 namespace {
 
-
 constexpr std::uint64_t seeds_per_round = 3;
 constexpr std::size_t studied_holds = 4;
 /// A run with a longer pause would take much of the budget.
@@ -36,10 +35,9 @@ struct StudiedHold {
 using Writes = std::vector<const WireStatement*>;
 
 /// The writes that matter: to what the invariants name, and not those of the start.
-Writes writes_of_the_work(const ApplicationLog& log) {
-  std::string queries;
-  for (const InvariantResult& invariant : log.invariants) queries += invariant.queries + " ";
-  Writes writes = reports::writes_behind(log, queries);
+Writes writes_of_the_work(const Record& record) {
+  const ApplicationLog& log = record.application;
+  Writes writes = reports::writes_behind_invariants(record);
   const WorldTime busy = log.requests.empty() ? WorldTime{} : log.requests.front().sent;
   std::erase_if(writes, [busy](const WireStatement* write) { return write->sent < busy; });
   return writes;
@@ -87,7 +85,7 @@ Hold work_before(const ApplicationLog& log, const WireStatement& write) {
 /// there are none, the work that leads to each write stands for a hold.
 std::vector<StudiedHold> holds_to_study(const Record& record) {
   constexpr std::size_t most_candidates = 64;
-  const Writes writes = writes_of_the_work(record.application);
+  const Writes writes = writes_of_the_work(record);
   std::vector<StudiedHold> all;
   for (std::size_t i = 0; i < std::min(record.beliefs.size(), most_candidates); ++i) {
     all.push_back(study(record, i, writes));
@@ -101,19 +99,9 @@ std::vector<StudiedHold> holds_to_study(const Record& record) {
   return all;
 }
 
-std::string verb_of(const WireStatement& statement) {
-  const std::string& command = statement.text;  // as it was sent, not a sentence
-  return command.substr(0, command.find(' '));
-}
-
-std::string kind_of_statement(const WireStatement& statement) {
-  std::string signature = verb_of(statement) + " " + statement.object;
-  std::erase_if(signature, [](char c) { return c >= '0' && c <= '9'; });
-  return signature;
-}
-
 /// One statement of each sort, from the acquire to the last commit.
-std::vector<Command> commands_around(const ApplicationLog& log, const std::vector<Hold>& holds) {
+std::vector<Command> commands_around(const Record& record, const std::vector<Hold>& holds) {
+  const ApplicationLog& log = record.application;
   constexpr Duration acquire_time = 10ms;
   std::vector<Command> commands;
   std::set<std::string> seen;
@@ -124,15 +112,15 @@ std::vector<Command> commands_around(const ApplicationLog& log, const std::vecto
       if (one->kind == WireStatementKind::other || was_refused ||
           !is_during(*one, widened, time_after_hold))
         continue;
-      if (!seen.insert(kind_of_statement(*one)).second) continue;
+      const Event& event = reports::event_of(record, *one);
+      if (!seen.insert(event.shape).second) continue;
       const auto next = std::find_if(
           one + 1, log.statements.end(),
           [&](const WireStatement& other) { return other.connection == one->connection; });
-      const bool checks_owner = one->kind == WireStatementKind::lock && verb_of(*one) == "GET" &&
-                                next != log.statements.end() && verb_of(*next) == "DEL" &&
-                                next->object == one->object;
+      const bool is_check = one->kind == WireStatementKind::lock && next != log.statements.end() &&
+                            checks_owner(event, reports::event_of(record, *next));
       commands.push_back(
-          {{one->client, one->sent}, true, one->sent >= hold.to || checks_owner, checks_owner});
+          {{one->client, event.sent_fully}, true, one->sent >= hold.to || is_check, is_check});
     }
   }
   return commands;
@@ -176,7 +164,7 @@ class ApplicationPlan final : public Plan {
                 .uses_service = !record.application.statements.empty()};
     profile_.scenario.lock_settings.put("lease", type_.lease);
     for (const StudiedHold& one : studied) profile_.holds.push_back(one.hold);
-    profile_.commands = commands_around(record.application, profile_.holds);
+    profile_.commands = commands_around(record, profile_.holds);
   }
 
   LockType type() const override { return type_; }

@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/events.hpp"
 #include "core/sorting.hpp"
 #include "harness/run.hpp"
 
@@ -16,82 +17,35 @@ constexpr Duration shortest_lease = 1500ms;
 /// Commands within this time after a hold belong to its release.
 constexpr Duration release_time = 100ms;
 constexpr Duration longest_gap_in_request = 1ms;
-/// Commands are distinguished by this much of their text, without digits.
-constexpr std::size_t signature_length = 40;
 
+/// One or more requests that a client sent together.
 struct Sent {
-  const TraceEntry* entry;
-  bool is_request;
-  WorldTime complete;  // A request may take several writes, as in PostgreSQL's extended protocol.
+  const Event* event;
+  WorldTime complete;
 };
 
 std::vector<Sent> commands_of(const Outcome& outcome, const std::string& client) {
-  const std::vector<std::string> servers = node_names(outcome.scenario).servers;
-  const Trace& trace = outcome.trace;
   std::vector<Sent> sent;
-  bool awaits_reply = false;
-  for (const TraceEntry& entry : trace.entries) {
-    if (trace.nodes[entry.node] != client) continue;
-    if (entry.kind == TraceKind::receive) awaits_reply = false;
-    const bool is_handshake = entry.text == "SYN" || entry.text == "FIN" || entry.text == "RST";
-    const bool is_request = entry.kind == TraceKind::send && !is_handshake &&
-                            std::ranges::count(servers, trace.nodes[entry.peer]) > 0;
-    if (is_request && awaits_reply && sent.back().entry->peer == entry.peer &&
-        entry.at - sent.back().complete < longest_gap_in_request) {
-      sent.back().complete = entry.at;
-    } else if (is_request || entry.kind == TraceKind::disk) {
-      sent.push_back({&entry, is_request, entry.at});
-      awaits_reply = is_request;
-    }
+  if (!outcome.record.events) return sent;
+  const std::vector<std::string> servers = node_names(outcome.scenario).servers;
+  for (const Event& event : outcome.record.events->events) {
+    const bool is_request =
+        std::ranges::count(servers, event.server) > 0 && event.action != Event::Action::received;
+    if (event.client != client || (!is_request && event.protocol != Protocol::file)) continue;
+    const bool continues = is_request && !sent.empty() &&
+                           sent.back().event->server == event.server &&
+                           sent.back().event->answered > event.sent &&
+                           event.sent - sent.back().complete < longest_gap_in_request;
+    if (!continues) sent.push_back({&event, {}});
+    sent.back().complete = event.sent_fully;
   }
   return sent;
 }
 
-std::string upper_case(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::toupper(c); });
-  return text;
-}
-
-bool contains(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
-}
-
-std::string word_of(const std::string& text, std::size_t index) {
-  std::size_t start = 0;
-  for (; index > 0 && start != std::string::npos; --index) {
-    start = text.find(' ', start);
-    if (start != std::string::npos) ++start;
-  }
-  if (start == std::string::npos) return {};
-  return upper_case(text.substr(start, text.find(' ', start) - start));
-}
-
-/// Redis commands carry random tokens, so only their name and first argument count.
-std::string signature_of(const Sent& sent) {
-  const std::string& text = sent.entry->text;
-  const std::string name = word_of(text, 0);
-  const bool is_redis = sent.is_request && text.starts_with(name) &&
-                        std::ranges::all_of(name, [](char c) { return c >= 'A' && c <= 'Z'; });
-  if (is_redis) return name + word_of(text, 1).substr(0, signature_length);
-  std::string signature = text;
-  std::erase_if(signature, [](unsigned char c) { return std::isdigit(c) != 0; });
-  return signature.substr(0, sent.is_request ? 2 * signature_length : std::string::npos);
-}
-
-bool checks_owner(const std::string& text, const std::string& next) {
-  static const std::set<std::string> changes{"DEL", "UNLINK", "EXPIRE", "PEXPIRE"};
-  return word_of(text, 0) == "GET" && changes.contains(word_of(next, 0)) &&
-         word_of(text, 1) == word_of(next, 1);
-}
-
 /// Whether a query is followed by a statement that changes data, as in "insert if there is no row".
-bool checks_before_writing(const std::string& text, const std::string& next) {
-  const auto writes = [](const std::string& statement) {
-    return contains(statement, "INSERT ") || contains(statement, "DELETE FROM ") ||
-           (contains(statement, "UPDATE ") && contains(statement, " SET "));
-  };
-  return contains(upper_case(text), "SELECT ") && !writes(upper_case(text)) &&
-         writes(upper_case(next));
+bool checks_before_writing(const Event& event, const Event& next) {
+  return is_data_store(event.protocol) && event.protocol != Protocol::redis &&
+         event.action == Event::Action::read && next.action == Event::Action::write;
 }
 
 Duration retry_interval_of(const Outcome& outcome, const Hold& first) {
@@ -99,8 +53,8 @@ Duration retry_interval_of(const Outcome& outcome, const Hold& first) {
   for (const std::string& client : node_names(outcome.scenario).clients) {
     if (client == first.working.client) continue;
     const std::vector<Sent> sent = commands_of(outcome, client);
-    for (std::size_t i = 1; i < sent.size() && sent[i].entry->at < first.to; ++i) {
-      longest = std::max(longest, sent[i].entry->at - sent[i - 1].entry->at);
+    for (std::size_t i = 1; i < sent.size() && sent[i].event->sent < first.to; ++i) {
+      longest = std::max(longest, sent[i].event->sent - sent[i - 1].event->sent);
     }
   }
   return longest;
@@ -133,27 +87,37 @@ void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string
   const std::vector<Sent> sent = commands_of(outcome, hold.working.client);
   const auto count_until = [&](WorldTime at) {
     return static_cast<std::size_t>(
-        std::ranges::count_if(sent, [at](const Sent& one) { return one.entry->at < at; }));
+        std::ranges::count_if(sent, [at](const Sent& one) { return one.event->sent < at; }));
   };
   const std::size_t granted = count_until(hold.from);
   const std::size_t released = count_until(hold.to);
   // Going backwards keeps the successful attempt out of a waiter's many equal ones.
   for (std::size_t i = count_until(hold.to + release_time); i-- > 0;) {
     const bool after_work = i >= released;
-    const std::string& next = i + 1 < sent.size() ? sent[i + 1].entry->text : std::string();
-    const bool is_check = checks_before_writing(sent[i].entry->text, next);
+    const Event& event = *sent[i].event;
+    const Event* const next = i + 1 < sent.size() ? sent[i + 1].event : nullptr;
+    const bool is_check = next != nullptr && checks_before_writing(event, *next);
     const char* role = is_check ? "check " : after_work ? "release " : "";
-    if (!seen.insert(role + signature_of(sent[i])).second) continue;
+    if (!seen.insert(role + event.shape).second) continue;
     const std::size_t distance = i < granted ? granted - 1 - i : after_work ? i - released : 0;
     ranked.push_back({is_check ? 0 : distance + 1,
                       {{hold.working.client, sent[i].complete},
-                       sent[i].is_request,
+                       event.connection.has_value(),
                        after_work,
-                       checks_owner(sent[i].entry->text, next)}});
+                       next != nullptr && checks_owner(event, *next)}});
   }
 }
 
 }  // namespace
+
+bool checks_owner(const Event& event, const Event& next) {
+  if (event.protocol != Protocol::redis || event.action != Event::Action::read) return false;
+  if (!event.script.empty() || !next.script.empty()) return false;
+  return std::ranges::any_of(next.accesses, [&](const DataAccess& change) {
+    return (change.kind == DataAccess::Kind::remove || change.kind == DataAccess::Kind::expire) &&
+           std::ranges::count(event.accesses, change.object, &DataAccess::object) > 0;
+  });
+}
 
 Profile profile_of(const Outcome& traced) {
   Profile profile{.scenario = traced.scenario, .uses_resource = !traced.record.resource.empty()};

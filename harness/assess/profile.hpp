@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/events.hpp"
 #include "core/outcome.hpp"
 
 namespace lockstep::assess {
@@ -42,6 +43,9 @@ struct Profile {
   bool uses_service = false;
   bool has_simulated_redis = false;  // and uses it
 };
+
+/// Whether the event reads a Redis key that the client's next command deletes or renews.
+bool checks_owner(const Event& event, const Event& next);
 
 Profile profile_of(const Outcome& traced);
 

@@ -10,7 +10,6 @@
 namespace lockstep::assess {
 namespace {
 
-
 constexpr Duration usual_lease = 10s;
 constexpr Duration probe_duration = 12s;
 /// Simulated time costs nothing while the only client is dead.

@@ -96,9 +96,20 @@ bool overlap_is_allowed(const Outcome& outcome, const Verdict& overlap, const Tr
 }
 
 bool lost_a_grant(const Outcome& outcome, GrantLoss loss) {
-  return std::ranges::any_of(outcome.record.application.holds, [loss](const InferredHold& hold) {
-    return hold.loss == loss && hold.release;
-  });
+  const Record& record = outcome.record;
+  const std::vector<InferredHold>& holds = record.application.holds;
+  for (std::size_t i = 0; i < holds.size(); ++i) {
+    if (holds[i].loss != loss || !holds[i].release) continue;
+    // A lock that nobody else uses excludes nobody, so losing it explains nothing.
+    const Belief& hold = record.beliefs[i];
+    if (std::ranges::any_of(record.beliefs, [&](const Belief& other) {
+          return &other != &hold && other.lock == hold.lock &&
+                 (other.process != hold.process || (other.from < hold.to && hold.from < other.to));
+        })) {
+      return true;
+    }
+  }
+  return false;
 }
 
 bool program_crashed(const Outcome& outcome, const Trial& trial, Allowance allowance,

@@ -139,28 +139,28 @@ bool names_process(const ServerGroup& group) {
   return !group.process.empty();
 }
 
-using Aim = ClusterRecipe::Aim;
+using Target = ClusterRecipe::Aim;
 const ClusterRecipe all_recipes[] = {
-    {"a paused leader", "gc-pause", Aim::leader, pause_leader},
-    {"a failover to a lagging follower", "partition", Aim::leader, fail_over_with_lag, has_nodes<2>,
-     true},
-    {"a crash of the leader", "crash", Aim::leader, crash_leader},
-    {"an isolated leader", "partition", Aim::leader, isolate_leader},
-    {"power loss of all servers", "power-loss", Aim::servers, cut_power_of_all},
-    {"a slow disk", "slow-disk", Aim::servers, slow_down_disk},
-    {"one-way partitions", "partition", Aim::servers, cut_one_way},
-    {"client pauses", "gc-pause", Aim::client, pause_holder},
-    {"a paused process", "process-pause", Aim::servers, pause_process, names_process},
-    {"a partition into halves", "partition", Aim::servers, cut_into_halves, has_nodes<2>},
-    {"a partition with a bridge", "partition", Aim::servers, cut_with_bridge, has_nodes<3>},
-    {"a partition into a ring", "partition", Aim::servers, cut_into_ring, has_nodes<4>},
-    {"power loss of one server", "power-loss", Aim::servers, cut_power_of_one},
-    {"a paused follower", "gc-pause", Aim::servers, disturb_follower, has_nodes<2>},
-    {"message delay", "delay", Aim::servers, delay_links},
-    {"packet loss", "loss", Aim::servers, lose_packets},
-    {"clock drift", "clock-drift", Aim::servers, drift_clock},
-    {"clock jumps", "clock-jump", Aim::servers, jump_clock},
-    {"client crashes", "crash", Aim::client, crash_holder},
+    {"a paused leader", "gc-pause", Target::leader, pause_leader},
+    {"a failover to a lagging follower", "partition", Target::leader, fail_over_with_lag,
+     has_nodes<2>, true},
+    {"a crash of the leader", "crash", Target::leader, crash_leader},
+    {"an isolated leader", "partition", Target::leader, isolate_leader},
+    {"power loss of all servers", "power-loss", Target::servers, cut_power_of_all},
+    {"a slow disk", "slow-disk", Target::servers, slow_down_disk},
+    {"one-way partitions", "partition", Target::servers, cut_one_way},
+    {"client pauses", "gc-pause", Target::client, pause_holder},
+    {"a paused process", "process-pause", Target::servers, pause_process, names_process},
+    {"a partition into halves", "partition", Target::servers, cut_into_halves, has_nodes<2>},
+    {"a partition with a bridge", "partition", Target::servers, cut_with_bridge, has_nodes<3>},
+    {"a partition into a ring", "partition", Target::servers, cut_into_ring, has_nodes<4>},
+    {"power loss of one server", "power-loss", Target::servers, cut_power_of_one},
+    {"a paused follower", "gc-pause", Target::servers, disturb_follower, has_nodes<2>},
+    {"message delay", "delay", Target::servers, delay_links},
+    {"packet loss", "loss", Target::servers, lose_packets},
+    {"clock drift", "clock-drift", Target::servers, drift_clock},
+    {"clock jumps", "clock-jump", Target::servers, jump_clock},
+    {"client crashes", "crash", Target::client, crash_holder},
 };
 
 /// An auxiliary group gets its turn in every fourth episode that is not about the leader.
@@ -171,7 +171,7 @@ const ServerGroup& choose_group(const ClusterFacts& facts, const ClusterRecipe& 
     if (recipe.fits == nullptr || recipe.fits(group)) fitting.push_back(&group);
   }
   const bool has_main = std::ranges::count(fitting, false, &ServerGroup::is_auxiliary) > 0;
-  if (has_main && (recipe.aim != Aim::servers || random.below(4) != 0)) {
+  if (has_main && (recipe.aim != Target::servers || random.below(4) != 0)) {
     std::erase_if(fitting, [](const ServerGroup* group) { return group->is_auxiliary; });
   }
   return *random.pick(fitting);
@@ -253,7 +253,7 @@ std::vector<std::string> draw_episodes(Scenario& scenario, std::span<const std::
     if (recipe->must_be_first && std::ranges::count(kinds, "power-loss") == 0) continue;
     std::erase(left, recipe->kind);
     // Most published failures of clusters need a change of the leader.
-    recipes.insert(recipes.end(), recipe->aim == Aim::leader ? 3 : 1, recipe);
+    recipes.insert(recipes.end(), recipe->aim == Target::leader ? 3 : 1, recipe);
   }
   Episodes episodes(scenario, facts);
   while (!recipes.empty() && (episodes.end() == 0s || episodes.end() + 2s < scenario.duration)) {

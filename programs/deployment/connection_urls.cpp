@@ -126,6 +126,9 @@ std::optional<ServiceUrl> find_service_url(std::string_view text) {
 }
 
 void complete_access(Deployment& deployment) {
+  for (NodeGroup& service : deployment.services) {
+    service.names_database = !service.access.database.empty();
+  }
   for (const NodeGroup& program : deployment.programs) {
     for (const auto& [name, value] : program.environment) {
       if (const auto url = find_service_url(value)) apply_url(deployment, *url);

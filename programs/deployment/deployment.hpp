@@ -69,6 +69,7 @@ struct NodeGroup {
   std::vector<std::string> init_files{};  // SQL for a service
   std::vector<std::string> prepare{};     // commands that run once, before all runs
   Access access{};
+  bool names_database = false;                   // The file does, and not only a URL.
   RestartPolicy restart = RestartPolicy::never;  // of a service
   std::optional<ClusterTraits> cluster{};
 
@@ -94,6 +95,7 @@ struct Probe {
   Kind kind = Kind::constant;
   std::string text{};
   std::string service{};
+  std::string database{};  // of Redis; if empty, the one in which the application uses the key
 };
 
 struct Comparison {

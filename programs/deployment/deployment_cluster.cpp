@@ -9,6 +9,7 @@
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/prepared_data.hpp"
+#include "programs/deployment/statement_view.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -20,12 +21,13 @@ constexpr Duration longest_check = 10min;
 
 }  // namespace
 
-DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run, const Record& record)
+DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run, const Record& record,
+                                const EventLog& events)
     : deployment(loaded),
       nodes(loaded),
       tools(run),
       load(loaded, nodes, run, tools),
-      checker(loaded, tools, load.requests()),
+      checker(loaded, tools, load, events),
       leaders(record) {}
 
 void DeploymentCluster::introduce_services() {
@@ -34,7 +36,7 @@ void DeploymentCluster::introduce_services() {
   const Result<std::string> data = prepared_data(**loaded, start_date().value_or(0s));
   if (!data) return programs().give_up(data.error().text);
   data_ = *data;
-  parts_ = std::make_unique<Parts>(**loaded, programs(), host().record);
+  parts_ = std::make_unique<Parts>(**loaded, programs(), host().record, recorder().log());
   for (const auto* places : {&host().servers, &host().clients}) {
     for (const Place& place : *places) parts_->nodes.add(place.name, place.node, programs());
   }
@@ -46,23 +48,28 @@ void DeploymentCluster::introduce_services() {
 }
 
 void DeploymentCluster::watch_wire() {
-  programs().describe_bytes = describe_message;
-  programs().tap = [this](Env& client, NodeId to) -> std::unique_ptr<programs::Tap> {
-    const Nodes::Member* const from = parts_->nodes.find(client.id());
-    const Nodes::Member* const server = parts_->nodes.find(to);
-    if (from == nullptr || from->is_service || server == nullptr) return nullptr;
-    const NodeGroup& service = *server->group;
-    if (service.kind != nullptr) return wire_.tap(client, server->name, service.kind->protocol);
-    if (!service.cluster || service.cluster->protocol.empty()) return nullptr;
-    return wire_.tap(client, server->name, service.cluster->protocol);
+  recorder().on_request = [this, of_workers = recorder().on_request](const Event& event,
+                                                                     Env& client) {
+    of_workers(event, client);
+    locks_.on_request(event, client);
   };
-  wire_.on_step = [this](Env& client, std::string_view step) {
+  recorder().on_answer = [this](const Event& event, Env& client) {
+    locks_.on_answer(event, client);
+  };
+  locks_.on_step = [this](Env& client, std::string_view step) {
     active_.insert(client.id());
     note_activity(client.id());
     const bool is_about_lock = step == "acquiring" || step == "granted" || step == "releasing";
     if (is_about_lock && (has_protocol_holds() || !parts_->deployment.infers_holds)) return;
     host().reached(client, step);
   };
+}
+
+events::NodeRole DeploymentCluster::role_of(NodeId node) const {
+  events::NodeRole role = WorkerCluster::role_of(node);
+  const Nodes::Member* const member = parts_ ? parts_->nodes.find(node) : nullptr;
+  if (member != nullptr && member->group->cluster) role.cluster = member->group->name;
+  return role;
 }
 
 void DeploymentCluster::give_up(const std::string& why) {
@@ -195,7 +202,8 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
     const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
     return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
            awaits_cluster_progress(healed) ||
-           (!has_protocol_holds() && !wire_.stuck_attempts(healed, now()).empty());
+           (!has_protocol_holds() &&
+            !locks_.stuck_attempts(recorder().log(), healed, now()).empty());
   };
   if (!run_while(is_recovering, liveness_bound + 1ms)) return true;
   recovery_ = load.recovery();
@@ -239,15 +247,23 @@ Task<void> DeploymentCluster::check_at_end(Env& env) {
   is_checking_ = false;
 }
 
-void DeploymentCluster::complete_record(Record& record) {
+void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   ApplicationLog& log = record.application;
   log.is_deployment = true;
   if (!parts_) return;
-  log.statements = wire_.statements();
   log.requests = parts_->load.requests();
   log.invariants = invariants_;
   log.recovery = recovery_;
-  if (!record.beliefs.empty() || parts_->deployment.infers_holds) infer_holds(wire_, now(), record);
+  const bool has_reported_holds = !record.beliefs.empty();
+  const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
+  events::InferredLocks inferred;
+  if (tracks) inferred = events::track_grants(event_log, record, now());
+  add_statements(inferred, event_log, log);
+  if (tracks) {
+    add_holds(inferred.grants, locks_.stuck_attempts(event_log, record.healed_at, now()), event_log,
+              record);
+  }
+  if (!has_reported_holds) inferred_ = std::move(inferred);
   parts_->leaders.complete(record);
   grant_warning_ = parts_->grants.complete(record);
 }
@@ -267,6 +283,9 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
     problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
   }
+  if (!inferred_.undecided.empty()) problems.distrust = inferred_.undecided;
+  problems.warnings.insert(problems.warnings.end(), inferred_.left_out.begin(),
+                           inferred_.left_out.end());
   if (!grant_warning_.empty()) problems.warnings.push_back(grant_warning_);
   return problems;
 }

@@ -8,8 +8,9 @@
 #include "programs/deployment/invariant_checker.hpp"
 #include "programs/deployment/leader_watch.hpp"
 #include "programs/deployment/load_generator.hpp"
+#include "programs/deployment/lock_watch.hpp"
 #include "programs/deployment/reported_grants.hpp"
-#include "programs/deployment/wire_log.hpp"
+#include "programs/events/grants.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::deployment {
@@ -25,7 +26,8 @@ class DeploymentCluster final : public workers::WorkerCluster {
  private:
   /// What exists only if the deployment could be loaded.
   struct Parts {
-    Parts(const Deployment& deployment, programs::Run& run, const Record& record);
+    Parts(const Deployment& deployment, programs::Run& run, const Record& record,
+          const EventLog& events);
 
     const Deployment& deployment;
     Nodes nodes;
@@ -42,7 +44,8 @@ class DeploymentCluster final : public workers::WorkerCluster {
   void handle_line(const programs::Line& line) override;
   void note_failure(const Env& env, const programs::ExitStatus& ending) override;
   bool on_server_exit(Env& server, const programs::ExitStatus& ending) override;
-  void complete_record(Record& record) override;
+  void complete_record(Record& record, EventLog& event_log) override;
+  events::NodeRole role_of(NodeId node) const override;
 
   void watch_wire();
   Task<bool> wait_for_turn(Env& env);
@@ -59,7 +62,8 @@ class DeploymentCluster final : public workers::WorkerCluster {
 
   std::unique_ptr<Parts> parts_;
   std::string data_;
-  WireLog wire_;
+  LockWatch locks_;
+  events::InferredLocks inferred_;
   std::set<NodeId> launched_;
   std::set<NodeId> active_;  // have had a reply from a service, or printed a hold
   std::map<NodeId, int> failed_starts_;

@@ -3,85 +3,122 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <boost/asio/buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 
+#include "formats/protocols/conversation.hpp"
+#include "formats/protocols/values.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 namespace {
 
-namespace http = boost::beast::http;
-using ResponseParser = http::response_parser<http::string_body>;
+constexpr int most_redirects = 10;
 
-/// Returns false if the bytes are no HTTP response.
-bool parse_some(ResponseParser& parser, std::string& buffer) {
-  while (!buffer.empty() && !parser.is_done()) {
-    boost::beast::error_code error;
-    buffer.erase(0, parser.put(boost::asio::buffer(buffer), error));
-    if (error) return error == http::error::need_more;
+std::string request_bytes(const HttpCall& call) {
+  std::string bytes = fmt::format("{} {} HTTP/1.1\r\n", call.method, call.target);
+  for (const auto& [name, value] : call.headers) bytes += fmt::format("{}: {}\r\n", name, value);
+  if (call.method != "GET" || !call.body.empty()) {
+    bytes += fmt::format("Content-Length: {}\r\n", call.body.size());
   }
-  return true;
+  return bytes + "\r\n" + call.body;
 }
 
-HttpAnswer answer_of(const ResponseParser& parser) {
-  const unsigned status = parser.get().result_int();
-  const auto reason = parser.get().reason();
-  const RequestResult result = status < 400   ? RequestResult::succeeded
-                               : status < 500 ? RequestResult::failed
-                                              : RequestResult::unknown;
-  return {result, fmt::format("{} {}", status, std::string(reason)), status < 500};
+/// A result without a code says why there was no response.
+Task<EventResult> exchange(Env& env, HttpCall call, Deadline until) {
+  const Ports ports{call.port, static_cast<std::uint16_t>(env.random().between(32768, 60999))};
+  const Result<ConnectionPtr> connection = co_await env.connect(call.node, ports, until);
+  EventResult failure{EventResult::Status::skipped, "", "no connection"};
+  if (!connection) co_return failure;
+  protocols::EventList list;
+  protocols::Conversation conversation(list);
+  std::string request = request_bytes(call);
+  conversation.from_client(request);
+  (void)(*connection)->send(programs::frame_of_bytes(std::move(request), list.events.at(0).text));
+  const EventResult& result = list.events.at(0).result;
+  failure = {EventResult::Status::pending, "", "the connection was closed"};
+  while (result.code.empty() && conversation.is_readable()) {
+    const Result<Frame> frame = co_await (*connection)->receive(until);
+    if (!frame && frame.error().code == ErrorCode::timeout) {
+      failure.text = "no answer within " + to_text(call.timeout);
+    }
+    const std::string* const bytes = frame ? programs::bytes_in(*frame) : nullptr;
+    if (bytes == nullptr || bytes->empty()) break;
+    conversation.from_server(*bytes);
+  }
+  conversation.end();
+  if (!conversation.is_readable()) failure.text = "the answer is not HTTP";
+  co_return result.code.empty() ? failure : result;
+}
+
+/// The target on the same server that a redirect leads to, or else an empty string.
+std::string redirect_target(const HttpCall& call, const EventResult& response) {
+  const auto header = std::ranges::find(response.headers, "location", &Field::name);
+  if (header == response.headers.end()) return {};
+  std::string location = header->value.bytes.substr(0, header->value.bytes.find('#'));
+  if (location.starts_with("//")) location.insert(0, "http:");
+  if (const std::size_t scheme = location.find("://"); scheme < location.find_first_of("/?")) {
+    const std::size_t path = std::min(location.find_first_of("/?", scheme + 3), location.size());
+    const std::string origin = protocols::to_lower(location.substr(0, path));
+    const bool is_same = std::ranges::any_of(call.headers, [&](const auto& one) {
+      const std::string host = "http://" + protocols::to_lower(one.second);
+      return in_upper_case(one.first) == "HOST" &&
+             (origin == host || origin == host.substr(0, host.rfind(':')));
+    });
+    if (!is_same) return {};
+    location = (location[path] == '/' ? "" : "/") + location.substr(path);
+  }
+  if (location.starts_with('/')) return location;
+  const std::string path = call.target.substr(0, call.target.find('?'));
+  return (location.starts_with('?') ? path : path.substr(0, path.rfind('/') + 1)) + location;
 }
 
 }  // namespace
 
-std::string http_request_of(const Load& load, const Variables& values, std::uint16_t port) {
-  const std::string body = fill_in(load.body, values);
+HttpCall http_call_of(const Load& load, const Variables& values, NodeId node, std::uint16_t port) {
+  HttpCall call{node, port, load.method, fill_in(load.path, values)};
+  call.body = fill_in(load.body, values);
+  call.timeout = load.timeout;
   // Frameworks such as Django and Rails accept this host by default, and refuse others.
-  Variables headers{{"Host", fmt::format("localhost:{}", port)}, {"Connection", "close"}};
-  if (!body.empty()) {
-    const bool is_json = has_part("{[", stripped(body).substr(0, 1));
-    headers.emplace_back("Content-Type",
-                         is_json ? "application/json" : "application/x-www-form-urlencoded");
+  call.headers = {{"Host", fmt::format("localhost:{}", port)}, {"Connection", "close"}};
+  if (!call.body.empty()) {
+    const bool is_json = has_part("{[", stripped(call.body).substr(0, 1));
+    call.headers.emplace_back("Content-Type",
+                              is_json ? "application/json" : "application/x-www-form-urlencoded");
   }
   for (const auto& header : load.headers) {
-    std::erase_if(headers, [&](const auto& old) {
+    std::erase_if(call.headers, [&](const auto& old) {
       return in_upper_case(old.first) == in_upper_case(header.first);
     });
-    headers.emplace_back(header.first, fill_in(header.second, values));
+    call.headers.emplace_back(header.first, fill_in(header.second, values));
   }
-  std::string bytes = fmt::format("{} {} HTTP/1.1\r\n", load.method, fill_in(load.path, values));
-  for (const auto& [name, value] : headers) bytes += fmt::format("{}: {}\r\n", name, value);
-  if (load.method != "GET" || !body.empty())
-    bytes += fmt::format("Content-Length: {}\r\n", body.size());
-  return bytes + "\r\n" + body;
+  return call;
 }
 
-Task<HttpAnswer> send_http(Env& env, programs::Run& run, HttpCall call) {
+/// RFC 9110, section 15.4: 307 and 308 repeat the request, and the others lead to a GET.
+Task<HttpAnswer> send_http(Env& env, HttpCall call) {
   const Deadline until = env.steady_now() + call.timeout;
-  const Ports ports{call.port, static_cast<std::uint16_t>(env.random().between(32768, 60999))};
-  const Result<ConnectionPtr> connection = co_await env.connect(call.node, ports, until);
-  HttpAnswer answer{RequestResult::failed, "no connection"};
-  if (!connection) co_return answer;
-  (void)(*connection)->send(programs::frame_of_bytes(run, std::move(call.bytes)));
-  answer = {RequestResult::unknown, "the connection was closed"};
-  ResponseParser parser;
-  parser.body_limit(programs::Limits().output);
-  std::string buffer;
-  while (!parser.is_done()) {
-    const Result<Frame> frame = co_await (*connection)->receive(until);
-    if (!frame && frame.error().code == ErrorCode::timeout)
-      answer.text = "no answer within " + to_text(call.timeout);
-    const std::string* const bytes = frame ? programs::bytes_in(*frame) : nullptr;
-    if (bytes == nullptr || bytes->empty()) break;
-    buffer += *bytes;
-    if (!parse_some(parser, buffer)) {
-      answer.text = "the answer is not HTTP";
-      break;
+  HttpAnswer answer;
+  // After a redirect to a page, the request itself may have had its effect already.
+  bool may_have_effect = false;
+  for (int redirects = 0; redirects <= most_redirects; ++redirects) {
+    const EventResult response = co_await exchange(env, call, until);
+    const int status = number_in<int>(response.code).value_or(0);
+    const bool is_refused =
+        response.status == EventResult::Status::skipped || (status >= 400 && status < 500);
+    answer.text = response.text;
+    answer.was_served = answer.was_served || (status != 0 && status < 500);
+    if (is_refused && !may_have_effect) answer.result = RequestResult::failed;
+    if ((status >= 200 && status < 300) || status == 304) answer.result = RequestResult::succeeded;
+    if (status < 300 || status >= 400 || status == 304) break;
+    const std::string target = redirect_target(call, response);
+    if (target.empty() || has_part(target, " ")) break;
+    const bool repeats = status == 307 || status == 308;
+    if (!repeats && call.method != "GET") {
+      may_have_effect = true;
+      call.method = "GET";
+      call.body.clear();
     }
+    call.target = target;
   }
-  if (parser.is_header_done()) answer = answer_of(parser);
   co_return answer;
 }
 

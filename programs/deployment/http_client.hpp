@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/application_log.hpp"
+#include "core/events.hpp"
 #include "programs/deployment/deployment.hpp"
 #include "programs/program.hpp"
 
@@ -12,7 +12,10 @@ namespace lockstep::deployment {
 struct HttpCall {
   NodeId node{};
   std::uint16_t port = 0;
-  std::string bytes{};
+  std::string method{};
+  std::string target{};
+  Variables headers{};
+  std::string body{};
   Duration timeout{};
 };
 
@@ -22,10 +25,11 @@ struct HttpAnswer {
   bool was_served = false;  // It has a status below 500.
 };
 
-/// The bytes of the load's request, with its placeholders filled in.
-std::string http_request_of(const Load& load, const Variables& values, std::uint16_t port);
+/// The load's request, with its placeholders filled in.
+HttpCall http_call_of(const Load& load, const Variables& values, NodeId node, std::uint16_t port);
 
-/// A status below 400 has succeeded. One below 500 has failed, and so has a refused connection.
-Task<HttpAnswer> send_http(Env& env, programs::Run& run, HttpCall call);
+/// Follows redirects on the same replica, as a browser does, and the last response decides. A
+/// status below 300 has succeeded. One from 400 to 499 has failed, and so has a refused connection.
+Task<HttpAnswer> send_http(Env& env, HttpCall call);
 
 }  // namespace lockstep::deployment

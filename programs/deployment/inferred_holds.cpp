@@ -8,51 +8,66 @@
 
 #include "core/cut.hpp"
 #include "core/sorting.hpp"
-#include "programs/deployment/lock_history.hpp"
+#include "formats/protocols/values.hpp"
+#include "programs/deployment/statement_view.hpp"
 
 namespace lockstep::deployment {
 namespace {
 
-constexpr std::size_t most_described_locks = 5;
+using events::Grant;
 
-/// Locks such as wallet:1 and wallet:2 are described once.
-std::string shape_of(std::string name) {
-  std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
-  return name;
-}
+constexpr std::size_t most_described_locks = 5;
 
 class HoldWriter {
  public:
-  HoldWriter(const WireLog& wire, Record& record) : wire_(wire), record_(record) {}
+  HoldWriter(const EventLog& log, Record& record) : log_(log), record_(record) {}
 
-  void add_hold(const std::string& lock, const Grant& grant) {
-    const WireStatement& acquire = wire_.statements()[grant.hold.acquire];
+  void add_hold(const Grant& grant) {
     const std::string owner = fmt::format("#{}", record_.beliefs.size() + 1);
-    const std::int64_t process = process_of(acquire.client);
+    const std::int64_t process = process_of(log_.events[grant.hold.acquire].client);
+    beliefs_[owner] = record_.beliefs.size();
     record_.beliefs.push_back({.process = process,
-                               .lock = lock,
+                               .lock = grant.lock,
                                .owner = owner,
                                .section = record_.beliefs.size() + 1,
                                .from = grant.from,
                                .to = grant.to,
                                .end = grant.end,
                                .holder = owner});
-    record_.application.holds.push_back(grant.hold);
-    add_operation(
-        {.time = grant.from, .process = process, .f = "acquire", .key = lock, .owner = owner},
-        OpType::ok);
+    record_.application.holds.push_back(hold_in_statements(grant.hold, log_));
+    Op op{
+        .time = grant.from, .process = process, .f = "acquire", .key = grant.lock, .owner = owner};
+    add_operation(op, OpType::ok);
     if (grant.end == BeliefEnd::released) {
-      add_operation(
-          {.time = grant.to, .process = process, .f = "release", .key = lock, .owner = owner},
-          OpType::ok);
+      op.time = grant.to;
+      op.f = "release";
+      add_operation(op, OpType::ok);
     }
-    describe(lock, grant);
+    names_[{log_.events[grant.hold.acquire].database, grant.key}] = grant.lock;
+    describe(grant);
   }
 
-  void add_attempt(std::size_t index) {
-    const WireStatement& attempt = wire_.statements()[index];
-    Op op{.time = attempt.sent, .f = "acquire", .key = wire_.calls()[index].lock};
-    if (attempt.answered != never || wire_.closed().contains(attempt.connection)) {
+  /// One refusal for each client shows that it competed. Later ones would count as waiting.
+  void add_first_refusals() {
+    std::set<std::pair<std::string, std::string>> refused;
+    for (const std::size_t index : log_.statements) {
+      const Event& event = log_.events[index];
+      for (const LockOperation& lock : event.locks) {
+        const auto name = names_.find({event.database, lock.lock});
+        const bool is_refusal = lock.kind == LockOperation::Kind::acquire && !lock.succeeded &&
+                                event.answered < record_.healed_at && name != names_.end();
+        if (is_refusal && refused.emplace(name->second, event.client).second) {
+          add_attempt(event, lock.lock);
+        }
+      }
+    }
+  }
+
+  void add_attempt(const Event& attempt, const std::string& key) {
+    const auto name = names_.find({attempt.database, key});
+    Op op{.time = attempt.sent, .f = "acquire", .key = name == names_.end() ? key : name->second};
+    if (attempt.answered != never ||
+        log_.connections[attempt.connection.value_or(0)].closed != never) {
       op.process = process_of(attempt.client);
       return add_operation(op, OpType::fail);
     }
@@ -67,7 +82,7 @@ class HoldWriter {
       Op& op = history[i];
       op.index = static_cast<std::int64_t>(i);
       if (op.f != "acquire" || op.type != OpType::ok) continue;
-      record_.beliefs.at(std::stoul(op.owner.substr(1)) - 1).op = op.index;
+      record_.beliefs.at(beliefs_.at(op.owner)).op = op.index;
     }
   }
 
@@ -90,33 +105,36 @@ class HoldWriter {
     return known->second;
   }
 
-  void describe(const std::string& lock, const Grant& grant) {
-    if (shapes_.size() == most_described_locks || !shapes_.insert(shape_of(lock)).second) return;
+  /// Locks such as wallet:1 and wallet:2 are described once.
+  void describe(const Grant& grant) {
+    if (shapes_.size() == most_described_locks) return;
+    if (!shapes_.insert(protocols::without_ids(grant.key)).second) return;
     const Duration lease = grant.hold.lease;
-    record_.application.inferred.push_back(fmt::format(
-        "{} on {} ({}{})", cut(lock, 60), wire_.statements()[grant.hold.acquire].server,
-        wire_.calls()[grant.hold.acquire].method, lease > 0s ? ", lease " + to_text(lease) : ""));
+    record_.application.inferred.push_back(
+        fmt::format("{} on {} ({}{})", cut(grant.key, 60), log_.events[grant.hold.acquire].server,
+                    grant.method, lease > 0s ? ", lease " + to_text(lease) : ""));
   }
 
-  const WireLog& wire_;
+  const EventLog& log_;
   Record& record_;
   std::map<std::string, std::int64_t> processes_;
+  std::map<std::string, std::size_t> beliefs_;                        // by owner
+  std::map<std::pair<std::string, std::string>, std::string> names_;  // by database and key
   std::set<std::string> shapes_;
 };
 
-using NamedGrants = std::vector<std::pair<const std::string*, const Grant*>>;
-
 /// The newest grant of its client before each belief. Returns none unless each has one.
-std::vector<InferredHold> grants_of_beliefs(const Record& record, const NamedGrants& grants) {
+std::vector<InferredHold> grants_of_beliefs(const Record& record, const EventLog& log,
+                                            const std::vector<Grant>& grants) {
   std::vector<InferredHold> holds;
   for (const Belief& belief : record.beliefs) {
     const std::string& client = record.processes.at(static_cast<std::size_t>(belief.process));
-    const auto found = std::find_if(grants.rbegin(), grants.rend(), [&](const auto& one) {
-      return one.second->from <= belief.from && one.second->to >= belief.from &&
-             record.application.statements[one.second->hold.acquire].client == client;
+    const auto found = std::find_if(grants.rbegin(), grants.rend(), [&](const Grant& one) {
+      return one.from <= belief.from && one.to >= belief.from &&
+             log.events[one.hold.acquire].client == client;
     });
     if (found == grants.rend()) return {};
-    holds.push_back(found->second->hold);
+    holds.push_back(hold_in_statements(found->hold, log));
     if (holds.back().lost_at >= belief.to) holds.back().loss = GrantLoss::none;
   }
   return holds;
@@ -124,35 +142,16 @@ std::vector<InferredHold> grants_of_beliefs(const Record& record, const NamedGra
 
 }  // namespace
 
-void infer_holds(const WireLog& wire, WorldTime now, Record& record) {
-  const std::map<std::string, std::vector<Grant>> locks = grants_by_lock(wire, record, now);
-  NamedGrants all;
-  for (const auto& [lock, grants] : locks) {
-    for (const Grant& grant : grants) all.emplace_back(&lock, &grant);
-  }
-  sort_stably_by(all, [](const auto& one) { return one.second->from; });
-  for (WireStatement& statement : record.application.statements) {
-    if (locks.contains(statement.object)) statement.kind = WireStatementKind::lock;
-  }
+void add_holds(const std::vector<Grant>& grants, const std::vector<LockAttempt>& stuck,
+               const EventLog& log, Record& record) {
   if (!record.beliefs.empty()) {
-    record.application.holds = grants_of_beliefs(record, all);
+    record.application.holds = grants_of_beliefs(record, log, grants);
     return;
   }
-  HoldWriter writer(wire, record);
-  for (const auto& [lock, grant] : all) writer.add_hold(*lock, *grant);
-  std::set<std::pair<std::string, std::string>> refused;
-  for (std::size_t i = 0; i < wire.calls().size(); ++i) {
-    const LockCall& call = wire.calls()[i];
-    const WireStatement& statement = wire.statements()[i];
-    if (!locks.contains(call.lock)) continue;
-    // One refusal for each client shows that it competed. Later ones would count as waiting.
-    const bool is_refusal = call.action == LockCall::Action::acquire && !call.succeeded &&
-                            statement.answered < record.healed_at;
-    if (is_refusal && refused.emplace(call.lock, statement.client).second) writer.add_attempt(i);
-  }
-  for (const std::size_t attempt : wire.stuck_attempts(record.healed_at, now)) {
-    writer.add_attempt(attempt);
-  }
+  HoldWriter writer(log, record);
+  for (const Grant& grant : grants) writer.add_hold(grant);
+  writer.add_first_refusals();
+  for (const LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
   writer.finish();
 }
 

@@ -6,8 +6,8 @@
 #include <map>
 
 #include "core/cut.hpp"
-#include "programs/deployment/launch.hpp"
-#include "programs/deployment/sql_text.hpp"
+#include "formats/protocols/sql_statement.hpp"
+#include "formats/protocols/values.hpp"
 #include "programs/deployment/text.hpp"
 #include "sim/world.hpp"
 
@@ -20,73 +20,88 @@ InvariantResult found(Status status, std::string values) {
   return {.name = {}, .status = status, .values = std::move(values)};
 }
 
-std::string first_column(const std::string& row) {
-  return row.substr(0, row.find('\t'));
+std::string shown_row(const Row& row) {
+  std::string text = cut(protocols::row_text(row), longest_value);
+  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return text.empty() ? "empty" : text;
 }
 
-std::string shown_value(const std::string& value) {
-  return value.empty() ? "empty" : cut(value, longest_value);
+/// Redis, MySQL and commands have no booleans, so 1 and 0 count too.
+std::optional<bool> truth_of(const Datum& value) {
+  if (is_any_of(value.bytes, {"t", "true", "1"})) return true;
+  if (is_any_of(value.bytes, {"f", "false", "0"})) return false;
+  return std::nullopt;
 }
 
-/// A constant may be a sum, such as "{succeeded} + {unknown}".
-std::string constant_value(const std::string& text) {
-  double sum = 0;
-  for (const std::string& term : SqlText(text).split("+")) {
-    const std::optional<double> number = number_in<double>(term);
-    if (!number || !has_part(text, "+")) return text;
-    sum += *number;
-  }
-  return text.empty() ? text : fmt::format("{}", sum);
-}
-
-/// Beside a number, a missing Redis key and the NULL of an empty sum count as zero.
-Status compare(const std::string& left, Comparison::Kind kind, const std::string& right) {
-  const auto number = [](const std::string& text) {
-    return text.empty() || text == "NULL" ? std::optional<long double>(0)
-                                          : number_in<long double>(text);
-  };
-  const auto a = number(left);
-  const auto b = number(right);
-  bool holds = left == right;
+/// Redis stores numbers as strings, so those are compared as numbers.
+Status compare(const Datum& left, Comparison::Kind kind, const Datum& right) {
+  const std::optional<long double> a = number_in<long double>(left.bytes);
+  const std::optional<long double> b = number_in<long double>(right.bytes);
+  bool holds = left.bytes == right.bytes;
   if (a && b) {
     holds = *a == *b ||
             (*a > *b ? kind == Comparison::Kind::at_least : kind == Comparison::Kind::at_most);
   } else if (kind != Comparison::Kind::equals) {
     return Status::unknown;
+  } else if (truth_of(left) && truth_of(right)) {
+    holds = truth_of(left) == truth_of(right);
+  } else if (left.type == Datum::Type::boolean || right.type == Datum::Type::boolean) {
+    return Status::unknown;
   }
   return holds ? Status::holds : Status::violated;
 }
 
-std::string describe_comparison(const Probe& probe, const std::string& left,
-                                const Comparison& comparison, const std::string& right) {
+/// The first value, or why there is none.
+Result<Datum> first_value(const Result<Rows>& rows) {
+  if (!rows) return fail(rows.error());
+  if (rows->empty() || rows->front().empty()) {
+    return fail(ErrorCode::refused, "its query returned no row");
+  }
+  if (rows->front().front().is_null()) return fail(ErrorCode::refused, "its query returned NULL");
+  return rows->front().front();
+}
+
+std::string describe_comparison(const Probe& probe, const Datum& left, const Comparison& comparison,
+                                const Datum& right) {
   const std::string subject =
-      fmt::format("{} is {}", cut(probe.text, longest_value), shown_value(left));
+      fmt::format("{} is {}", cut(probe.text, longest_value), shown_row({left}));
   const Probe& other = comparison.other;
-  if (other.text != right) {
+  if (other.text != right.bytes) {
     return fmt::format("{}, but {} is {}", subject, cut(other.text, longest_value),
-                       shown_value(right));
+                       shown_row({right}));
   }
   const char* const relation = comparison.kind == Comparison::Kind::at_least  ? "at least "
                                : comparison.kind == Comparison::Kind::at_most ? "at most "
                                                                               : "";
-  return fmt::format("{}, but it must be {}{}", subject, relation, shown_value(right));
+  return fmt::format("{}, but it must be {}{}", subject, relation, shown_row({right}));
 }
 
-InvariantResult compare_items(const Invariant& invariant, const std::vector<std::string>& rows,
-                              const std::vector<std::string>& expected) {
-  std::map<std::string, std::size_t> counts;
-  for (const std::string& row : rows) {
-    if (row.empty() || ++counts[row] < 2 || !invariant.at_most_once) continue;
+/// Rows from different stores are equal if their values print alike.
+std::vector<std::optional<std::string>> item_of(const Row& row) {
+  std::vector<std::optional<std::string>> item;
+  for (const Datum& value : row) {
+    item.push_back(value.is_null() ? std::nullopt : std::optional(value.bytes));
+  }
+  return item;
+}
+
+InvariantResult compare_items(const Invariant& invariant, const Rows& rows, const Rows& expected) {
+  std::map<std::vector<std::optional<std::string>>, std::size_t> counts;
+  for (const Row& row : rows) {
+    if (!std::ranges::all_of(row, &Datum::is_null)) ++counts[item_of(row)];
+  }
+  for (const Row& row : rows) {
+    const auto count = counts.find(item_of(row));
+    if (!invariant.at_most_once || count == counts.end() || count->second < 2) continue;
     InvariantResult result =
-        found(Status::violated,
-              fmt::format("{} occurs {} times", shown_value(row), std::ranges::count(rows, row)));
-    result.duplicate = row;
+        found(Status::violated, fmt::format("{} occurs {} times", shown_row(row), count->second));
+    result.duplicate = row.front().bytes.empty() ? shown_row(row) : row.front().bytes;
     return result;
   }
   std::vector<std::string> missing;
-  std::ranges::copy_if(expected, std::back_inserter(missing), [&](const std::string& item) {
-    return !item.empty() && !counts.contains(item);
-  });
+  for (const Row& row : expected) {
+    if (!counts.contains(item_of(row))) missing.push_back(shown_row(row));
+  }
   if (!missing.empty()) {
     return found(Status::violated,
                  fmt::format("{} of {} items never occurred: {}", missing.size(), expected.size(),
@@ -96,121 +111,109 @@ InvariantResult compare_items(const Invariant& invariant, const std::vector<std:
   return found(Status::holds, fmt::format("{} items", counts.size()));
 }
 
+/// The application can know a request's number only if the request contains it.
+bool sends_its_number(const Load& load) {
+  std::string all = load.path + load.body + load.command;
+  for (const auto& [name, value] : load.headers) all += value;
+  return has_part(all, "{n}");
+}
+
 }  // namespace
 
 Variables InvariantChecker::counts() const {
   const auto count = [this](RequestResult result) {
-    return std::to_string(std::ranges::count(requests_, result, &LoadRequest::result));
+    return std::to_string(std::ranges::count(load_.requests(), result, &LoadRequest::result));
   };
   return {{"succeeded", count(RequestResult::succeeded)},
           {"failed", count(RequestResult::failed)},
           {"unknown", count(RequestResult::unknown)}};
 }
 
-programs::Program InvariantChecker::program_of(const Probe& probe, const Variables& counts) const {
-  const std::string text = fill_in(probe.text, counts);
-  if (probe.kind != Probe::Kind::command) {
-    const NodeGroup& service = *deployment_.find(probe.service);
-    return client_program(service, service.node_name(1), service.kind->query, {{"query", text}});
-  }
-  programs::Program program = program_in(deployment_.programs.front(), text);
-  for (const auto& [name, count] : counts) {
-    program.environment.push_back(fmt::format("LOCKSTEP_{}={}", in_upper_case(name), count));
-  }
-  return program;
-}
-
-Task<Result<InvariantChecker::Rows>> InvariantChecker::rows_of(Env& env, Probe probe,
-                                                               Variables counts) {
-  if (probe.kind == Probe::Kind::constant)
-    co_return Rows(1, constant_value(fill_in(probe.text, counts)));
-  programs::Program program = program_of(probe, counts);
-  Result<ToolResult> result = co_await tools_.run(env, std::move(program));
-  if (!result) co_return fail(result.error());
-  if (!result->succeeded()) co_return fail(ErrorCode::refused, "its query " + result->describe());
-  co_return std::move(result->lines);
-}
-
 Task<InvariantResult> InvariantChecker::check_exit_code(Env& env, Invariant invariant) {
-  programs::Program program = program_of(invariant.probe, counts());
-  const Result<ToolResult> result = co_await tools_.run(env, std::move(program));
+  const Variables values = counts();
+  const Result<ToolResult> result = co_await probes_.run_command(env, invariant.probe, values);
   if (!result) co_return found(Status::unknown, result.error().text);
-  // A shell exits with 126 or 127 if it cannot run a command.
-  const bool has_run = result->ending.status != 126 && result->ending.status != 127;
   const Status status = result->succeeded() ? Status::holds : Status::violated;
-  co_return found(has_run ? status : Status::unknown, "its command " + result->describe());
+  co_return found(result->has_started() ? status : Status::unknown,
+                  "its command " + result->describe());
 }
 
 Task<InvariantResult> InvariantChecker::check_truth(Env& env, Invariant invariant) {
   const Variables values = counts();
-  const Result<Rows> rows = co_await rows_of(env, invariant.probe, values);
+  const Result<Rows> rows = co_await probes_.rows_of(env, invariant.probe, values);
   if (!rows) co_return found(Status::unknown, rows.error().text);
-  const auto is_false = [](const std::string& row) {
-    return is_any_of(first_column(row), {"f", "0"});
-  };
-  const auto wrong = std::ranges::find_if(*rows, is_false);
+  const auto truth = [](const Row& row) { return row.empty() ? std::nullopt : truth_of(row[0]); };
+  const auto wrong = std::ranges::find(*rows, std::optional(false), truth);
   if (wrong == rows->end()) {
-    const auto is_true = [](const std::string& row) {
-      return is_any_of(first_column(row), {"t", "1"});
-    };
-    if (std::ranges::any_of(*rows, is_true)) co_return found(Status::holds, "");
+    if (std::ranges::count(*rows, std::optional(true), truth) > 0) {
+      co_return found(Status::holds, "");
+    }
     co_return found(Status::unknown,
                     fmt::format("its query returned {} instead of true or false",
-                                rows->empty() ? "no row" : shown_value(rows->front())));
+                                rows->empty() ? "no row" : shown_row(rows->front())));
   }
-  std::string text = *wrong;
-  std::ranges::replace(text, '\t', ' ');
-  text = "its query returned " + shown_value(text);
-  const std::optional<ComparisonQuery> sides = sides_of_comparison(invariant.probe.text);
+  std::string text = "its query returned " + shown_row(*wrong);
+  const std::optional<protocols::ComparisonQuery> sides =
+      protocols::sides_of_comparison(invariant.probe.text, probes_.protocol_of(invariant.probe));
   if (!sides) co_return found(Status::violated, text);
   Probe both = invariant.probe;
   both.text = sides->query;
-  const Result<Rows> pairs = co_await rows_of(env, both, values);
-  if (pairs && pairs->size() == rows->size()) {
-    const std::string& pair = (*pairs)[static_cast<std::size_t>(wrong - rows->begin())];
-    text = fmt::format("{} is {}, but {} is {}", cut(sides->left, longest_value),
-                       shown_value(first_column(pair)), cut(sides->right, longest_value),
-                       shown_value(pair.substr(pair.find('\t') + 1)));
+  const Result<Rows> pairs = co_await probes_.rows_of(env, both, values);
+  if (pairs && pairs->size() == rows->size() && pairs->front().size() == 2) {
+    const Row& pair = (*pairs)[static_cast<std::size_t>(wrong - rows->begin())];
+    text =
+        fmt::format("{} is {}, but {} is {}", cut(sides->left, longest_value), shown_row({pair[0]}),
+                    cut(sides->right, longest_value), shown_row({pair[1]}));
   }
   co_return found(Status::violated, text);
 }
 
 Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, Invariant invariant) {
   const Variables values = counts();
-  const auto value_of = [](const Rows& rows) {
-    return rows.empty() ? "" : first_column(rows.front());
-  };
-  const Result<Rows> left = co_await rows_of(env, invariant.probe, values);
+  const Result<Rows> rows = co_await probes_.rows_of(env, invariant.probe, values);
+  const Result<Datum> left = first_value(rows);
   if (!left) co_return found(Status::unknown, left.error().text);
   for (const Comparison& comparison : invariant.comparisons) {
-    const Result<Rows> right = co_await rows_of(env, comparison.other, values);
+    const Result<Rows> other = co_await probes_.rows_of(env, comparison.other, values);
+    const Result<Datum> right = first_value(other);
     if (!right) co_return found(Status::unknown, right.error().text);
-    const Status status = compare(value_of(*left), comparison.kind, value_of(*right));
+    const Status status = compare(*left, comparison.kind, *right);
     if (status == Status::holds) continue;
     // Two queries are not one snapshot, and the application is still running.
-    const Result<Rows> again = co_await rows_of(env, invariant.probe, values);
-    if (!again || *again != *left || values != counts()) {
+    const Result<Rows> again = co_await probes_.rows_of(env, invariant.probe, values);
+    if (!again || *again != *rows || values != counts()) {
       co_return found(Status::unknown, "its values changed while they were compared");
     }
-    co_return found(status, describe_comparison(invariant.probe, value_of(*left), comparison,
-                                                value_of(*right)));
+    co_return found(status, describe_comparison(invariant.probe, *left, comparison, *right));
   }
-  co_return found(Status::holds, value_of(*left));
+  co_return found(Status::holds, left->bytes);
+}
+
+/// Requests that only read leave no item, unless no load does anything else.
+Rows InvariantChecker::numbers_of_succeeded_requests() const {
+  const auto rank = [](const Load& load) {
+    return (sends_its_number(load) ? 2 : 0) + (load.method != "GET" ? 1 : 0);
+  };
+  const int highest = rank(*std::ranges::max_element(deployment_.loads, {}, rank));
+  Rows numbers;
+  for (std::size_t i = 0; i < load_.requests().size(); ++i) {
+    const bool is_expected = load_.requests()[i].result == RequestResult::succeeded &&
+                             rank(deployment_.loads[load_.loads()[i]]) == highest;
+    if (is_expected) numbers.push_back({protocols::number_value(std::to_string(i + 1))});
+  }
+  return numbers;
 }
 
 Task<InvariantResult> InvariantChecker::check_items(Env& env, Invariant invariant) {
   const Variables values = counts();
   Result<Rows> expected = Rows();
   if (invariant.at_least_once && invariant.expected) {
-    expected = co_await rows_of(env, *invariant.expected, values);
+    expected = co_await probes_.rows_of(env, *invariant.expected, values);
   } else if (invariant.at_least_once) {
-    for (std::size_t i = 0; i < requests_.size(); ++i) {
-      if (requests_[i].result == RequestResult::succeeded)
-        expected->push_back(std::to_string(i + 1));
-    }
+    expected = numbers_of_succeeded_requests();
   }
   if (!expected) co_return found(Status::unknown, expected.error().text);
-  const Result<Rows> rows = co_await rows_of(env, invariant.probe, values);
+  const Result<Rows> rows = co_await probes_.rows_of(env, invariant.probe, values);
   co_return rows ? compare_items(invariant, *rows, *expected)
                  : found(Status::unknown, rows.error().text);
 }
@@ -220,7 +223,18 @@ Task<InvariantResult> InvariantChecker::check(Env& env, Invariant invariant) {
                                                           : &InvariantChecker::check_truth;
   if (!invariant.comparisons.empty()) how = &InvariantChecker::check_comparisons;
   if (invariant.at_most_once || invariant.at_least_once) how = &InvariantChecker::check_items;
-  InvariantResult result = co_await (this->*how)(env, invariant);
+  const std::vector<std::string> databases = probes_.databases_of(invariant.probe);
+  InvariantResult result;
+  for (const std::string& database : databases) {
+    Invariant in_database = invariant;
+    in_database.probe.database = database;
+    result = co_await (this->*how)(env, in_database);
+    if (result.status != Status::holds) break;
+  }
+  // The invariant may be about another of the databases, or about their sum.
+  if (databases.size() > 1 && result.status != Status::holds && result.duplicate.empty()) {
+    result = found(Status::unknown, probes_.ask_for_database(invariant.probe));
+  }
   result.name = invariant.name;
   result.at = static_cast<sim::Node&>(env).world().now();
   result.queries = invariant.probe.text;

@@ -60,6 +60,7 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number) {
     co_await env.sleep_for(env.random().between(Duration(), 2 * load.interval));
     if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
     ++counts_[number];
+    loads_.push_back(number);
     const NodeId replica = next_replica(load);
     Task<void> request =
         load.command.empty() ? send_request(env, load, replica) : run_command(env, load, replica);
@@ -84,8 +85,8 @@ Task<void> LoadGenerator::send_request(Env& env, Load load, NodeId replica) {
   requests_.push_back({world_->now(), world_->node(replica).name(),
                        load.method + " " + fill_in(load.path, values)});
   const std::uint16_t port = deployment_.find(load.group)->ready.port;
-  HttpCall call{replica, port, http_request_of(load, values, port), load.timeout};
-  const HttpAnswer answer = co_await send_http(env, run_, std::move(call));
+  HttpCall call = http_call_of(load, values, replica, port);
+  const HttpAnswer answer = co_await send_http(env, std::move(call));
   requests_[index].result = answer.result;
   requests_[index].reply = answer.text;
   const auto waiting = unrecovered_.find(replica);

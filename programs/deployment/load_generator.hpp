@@ -33,6 +33,8 @@ class LoadGenerator {
   bool is_finished() const { return has_begun_ && senders_ == 0; }
   bool has_begun() const { return has_begun_; }
   const std::vector<LoadRequest>& requests() const { return requests_; }
+  /// For each request, the index of its load.
+  const std::vector<std::size_t>& loads() const { return loads_; }
   /// Call it when the time for the recovery is over.
   ReplicaRecovery recovery() const;
 
@@ -56,6 +58,7 @@ class LoadGenerator {
   std::vector<NodeId> own_nodes_;
   std::vector<std::int64_t> counts_;  // of each load's requests
   std::vector<LoadRequest> requests_;
+  std::vector<std::size_t> loads_;
   std::map<NodeId, Unrecovered> unrecovered_;
   WorldTime healed_ = WorldTime::max();
   std::size_t turn_ = 0;

@@ -17,6 +17,7 @@
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/preparation.hpp"
+#include "programs/deployment/text.hpp"
 #include "programs/descriptor.hpp"
 
 namespace lockstep::deployment {
@@ -25,7 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Change it when the same inputs lead to other data.
-constexpr std::uint64_t cache_version = 1;
+constexpr std::uint64_t cache_version = 2;
 
 fs::path cache_directory() {
   std::vector<fs::path> candidates;
@@ -97,30 +98,57 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
     fold_content(digest, service.access.key);
   }
   for (const NodeGroup& program : deployment.programs) {
-    for (const std::string& command : program.prepare)
+    for (const std::string& command : program.prepare) {
       fold_program(digest, program_in(program, command));
+      // Files outside the application's directory are listed by their absolute paths.
+      if (program.directory != deployment.directory) digest.fold(program.directory);
+    }
   }
   return fmt::format("{:016x}", digest.value());
 }
 
-/// `inputs` has a path on each line, relative to the application's directory.
+/// Reading every library of every server would take longer than the preparation. A package manager
+/// changes the time of a file that it replaces.
+void fold_installed_file(Digest& digest, const fs::path& path) {
+  struct stat status{};
+  if (::stat(path.c_str(), &status) != 0) return;
+  digest.fold(static_cast<std::uint64_t>(status.st_size));
+  digest.fold(static_cast<std::uint64_t>(status.st_mtime));
+}
+
+bool is_installed_file(const fs::path& path) {
+  return path.is_absolute() && std::distance(path.begin(), path.end()) > 1 &&
+         is_any_of(std::next(path.begin())->native(), {"usr", "lib", "lib64", "bin", "sbin"});
+}
+
+/// `inputs` has a path on each line. Those in the application's directory are relative to it.
 std::string hash_of_inputs(const std::string& inputs, const fs::path& directory) {
   Digest digest;
   std::istringstream lines(inputs);
   for (std::string path; std::getline(lines, path);) {
     digest.fold(path);
-    fold_content(digest, directory / path);
+    is_installed_file(path) ? fold_installed_file(digest, path)
+                            : fold_content(digest, directory / path);
   }
   return fmt::format("{:016x}", digest.value());
 }
 
+/// Every file of the host that the preparation has read. A directory that it has listed is among
+/// them, so a new migration is noticed.
 std::string inputs_among(const std::set<std::string>& opened, const fs::path& directory) {
   std::set<std::string> inputs;
-  for (const std::string& file : opened) {
-    const fs::path path = fs::path(file).lexically_normal().lexically_relative(directory);
-    if (path.empty() || *path.begin() == "..") continue;
-    inputs.insert(path);
-    if (path.has_parent_path()) inputs.insert(path.parent_path());
+  for (const std::string& name : opened) {
+    const fs::path file = fs::path(name).lexically_normal();
+    const fs::path relative = file.lexically_relative(directory);
+    const bool is_inside = !relative.empty() && *relative.begin() != "..";
+    std::error_code absent;
+    const bool is_of_kernel = name.starts_with("/proc") || name.starts_with("/sys") ||
+                              (name.starts_with("/dev") && !is_inside);
+    const bool is_above = fs::is_directory(file, absent) && !is_inside &&
+                          *directory.lexically_relative(file).begin() != "..";
+    if (is_of_kernel || is_above || name.starts_with(programs::data_dir)) continue;
+    inputs.insert(is_inside ? relative : file);
+    if (is_inside && relative.has_parent_path()) inputs.insert(relative.parent_path());
   }
   return fmt::format("{}", fmt::join(inputs, "\n"));
 }

@@ -1,8 +1,15 @@
 #include "programs/deployment/tool_runner.hpp"
 
+#include "programs/workers/failure_log.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
+
+bool ToolResult::has_started() const {
+  // A shell exits with 126 or 127 if it cannot run a command.
+  return succeeded() || (ending.status != 126 && ending.status != 127 &&
+                         !workers::reports_missing_dependency(last_words));
+}
 
 std::string ToolResult::describe() const {
   return ending.describe() + (last_words.empty() ? "" : ": " + last_words);

@@ -16,6 +16,8 @@ struct ToolResult {
   std::string last_words{};          // the lines that best say why it failed
 
   bool succeeded() const { return ending.status == 0 && ending.signal == 0; }
+  /// False if the command, or a module that it needs, does not exist.
+  bool has_started() const;
   /// "exited with code 1: no such table".
   std::string describe() const;
 };

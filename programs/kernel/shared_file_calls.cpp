@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cerrno>
 #include <cstring>
 #include <span>
@@ -18,6 +19,7 @@ namespace lockstep::programs {
 namespace {
 
 using Call = SharedFileCalls::Call;
+using FileAccess = DataAccess::Kind;
 
 struct NamedValue {
   int value;
@@ -57,6 +59,19 @@ std::string short_name(const std::string& path) {
   return path.starts_with(prefix) && path != prefix ? path.substr(prefix.size()) : path;
 }
 
+/// Creating a file only if it is absent is how a lock file is acquired.
+Event file_event(std::string_view call, const std::string& path, FileAccess kind) {
+  Event event{.protocol = Protocol::file,
+              .action = kind == FileAccess::read ? Event::Action::read : Event::Action::write,
+              .name = std::string(call),
+              .accesses = {{.kind = kind, .object = path}}};
+  for (char& c : event.name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  event.shape = event.name + " " + path;
+  std::erase_if(event.shape, [](char c) { return c >= '0' && c <= '9'; });
+  if (kind == FileAccess::create) event.locks = {{.lock = path, .method = std::string(call)}};
+  return event;
+}
+
 /// Builds the `Call` for the syscall that a thread is in. Variants of a call, such as unlinkat and
 /// fstat, get the name of the plain call.
 class CallReader {
@@ -64,7 +79,14 @@ class CallReader {
   CallReader(Kernel& kernel, const Thread& thread, bool is_left_to_linux)
       : kernel_(kernel), thread_(thread), is_left_to_linux_(is_left_to_linux) {}
 
-  Call read() const {
+  Call read() {
+    Call call = read_call();
+    call.event = std::move(event_);
+    return call;
+  }
+
+ private:
+  Call read_call() {
     switch (thread_.number()) {
       case SYS_open: return open(path(0), thread_.integer(1));
       case SYS_openat: return open(path_at(1), thread_.integer(2));
@@ -109,11 +131,26 @@ class CallReader {
       case SYS_lsetxattr:
       case SYS_removexattr:
       case SYS_lremovexattr: return use(own_name(), path(0));
-      default: return {fmt::format("{}({})", own_name(), name(descriptor())), ""};
+      default:
+        note(own_name(), descriptor(), FileAccess::overwrite);
+        return {fmt::format("{}({})", own_name(), name(descriptor())), ""};
     }
   }
 
- private:
+  void note(std::string_view call, const FileName& file, FileAccess kind) {
+    event_ = file_event(call, name(file), kind);
+  }
+  void note_lock(std::string_view call, bool unlocks, bool is_shared) {
+    note(call, descriptor(), FileAccess::read);
+    event_.action = Event::Action::lock;
+    event_.shape += unlocks ? " unlock" : " lock";
+    event_.locks = {{.kind = unlocks ? LockOperation::Kind::release : LockOperation::Kind::acquire,
+                     .scope = LockOperation::Scope::session,
+                     .lock = name(descriptor()),
+                     .method = std::string(call),
+                     .is_shared = is_shared}};
+  }
+
   FileName path(int argument) const { return named_by(thread_, argument, false); }
   FileName path_at(int argument) const { return named_at(thread_, argument, false); }
   FileName descriptor() const { return named_by_descriptor(thread_); }
@@ -123,18 +160,23 @@ class CallReader {
   Location find(const FileName& file) const { return locate(kernel_, thread_, file); }
   std::string_view own_name() const { return find_syscall(thread_.number())->name; }
 
-  Call use(std::string_view call, const FileName& file) const {
+  Call use(std::string_view call, const FileName& file) {
+    const bool reads = call == "stat" || call == "access" || call == "readlink";
+    note(call, file, reads ? FileAccess::read : FileAccess::overwrite);
     return {fmt::format("{}({})", call, name(file)), find(file).exists() ? "0" : "ENOENT"};
   }
 
   /// The result is empty if the call is expected to succeed.
-  Call open(FileName file, int flags) const {
+  Call open(FileName file, int flags) {
     std::string names = name_in(access_modes, flags & O_ACCMODE);
     for (const NamedValue& flag : open_flags) {
       if ((flags & flag.value) != 0) names += fmt::format("|{}", flag.name);
     }
     const bool is_exclusive = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
     file.follows_symlink = !is_exclusive && (flags & O_NOFOLLOW) == 0;
+    note("open", file, is_exclusive ? FileAccess::create : FileAccess::read);
+    event_.action = Event::Action::open;
+    event_.shape += " " + names;
     const Location entry = find(file);
     Call call{fmt::format("open({}, {})", name(file), names), ""};
     if (entry.exists() && is_exclusive) call.result = "EEXIST";
@@ -142,14 +184,16 @@ class CallReader {
     return call;
   }
 
-  Call create(std::string_view call, const std::string& source, const FileName& file) const {
+  Call create(std::string_view call, const std::string& source, const FileName& file) {
+    note(call, file, FileAccess::create);
     std::string text = fmt::format("{}({}{})", call, source, name(file));
     Location entry = find(file);
     if (entry.exists()) return {std::move(text), "EEXIST"};
     return {std::move(text), "0", std::move(entry), "ENOENT"};
   }
 
-  Call remove(const FileName& file, bool is_rmdir) const {
+  Call remove(const FileName& file, bool is_rmdir) {
+    note(is_rmdir ? "rmdir" : "unlink", file, FileAccess::remove);
     std::string text = fmt::format("{}({})", is_rmdir ? "rmdir" : "unlink", name(file));
     Location entry = find(file);
     if (!entry.exists()) return {std::move(text), "ENOENT"};
@@ -158,7 +202,9 @@ class CallReader {
     return {std::move(text), "0", std::move(entry), is_rmdir ? of_rmdir : of_unlink};
   }
 
-  Call rename(const FileName& from, const FileName& to) const {
+  Call rename(const FileName& from, const FileName& to) {
+    note("rename", from, FileAccess::remove);
+    event_.accesses.push_back({.kind = FileAccess::overwrite, .object = name(to)});
     std::string text = fmt::format("rename({}, {})", name(from), name(to));
     Location source = find(from);
     const Location target = find(to);
@@ -174,8 +220,9 @@ class CallReader {
 
   /// Lockstep shares the open file description, so it can make the call first. The program's own
   /// call then has the same result, and no further effect.
-  Call flock() const {
+  Call flock() {
     const int operation = thread_.integer(1);
+    note_lock("flock", (operation & LOCK_UN) != 0, (operation & LOCK_SH) != 0);
     Call call{fmt::format("flock({}, {}{})", name(descriptor()),
                           name_in(flock_operations, operation & ~LOCK_NB),
                           (operation & LOCK_NB) != 0 ? "|LOCK_NB" : ""),
@@ -187,9 +234,14 @@ class CallReader {
     return call;
   }
 
-  Call fcntl() const {
+  Call fcntl() {
     const int command = thread_.integer(1);
     auto wanted = thread_.peek<struct flock>(thread_.argument(2));
+    if (command == F_GETLK || command == F_OFD_GETLK) {
+      note("fcntl", descriptor(), FileAccess::read);
+    } else {
+      note_lock("fcntl", wanted.l_type == F_UNLCK, wanted.l_type == F_RDLCK);
+    }
     Call call{fmt::format("fcntl({}, {}, {})", name(descriptor()), name_in(fcntl_commands, command),
                           name_in(record_lock_types, wanted.l_type)),
               "0"};
@@ -206,6 +258,7 @@ class CallReader {
   Kernel& kernel_;
   const Thread& thread_;
   bool is_left_to_linux_;
+  Event event_;
 };
 
 bool opens_file(const Thread& thread) {
@@ -266,7 +319,7 @@ void SharedFileCalls::after_turn() {
       call->entry->refresh();
       if (call->entry->exists() == existed) call->result = call->error;
     }
-    report(call->result.empty() ? call->text : call->text + " = " + call->result);
+    report(std::move(*call));
   }
   if (const Process* const opener = std::exchange(opener_, nullptr)) {
     track(*opener, opened_number_, false);
@@ -297,12 +350,23 @@ void SharedFileCalls::report_closed_files() {
     const bool was_locked = std::ranges::any_of(before, [&file](const OpenFile& other) {
       return other.is_locked && other.process == file.process && other.id == file.id;
     });
-    if (was_locked && !file.process->exited) report(fmt::format("close({}) = 0", file.name));
+    if (!was_locked || file.process->exited) continue;
+    Call close{fmt::format("close({})", file.name), "0"};
+    close.event = file_event("close", file.name, FileAccess::read);
+    close.event.action = Event::Action::setup;
+    report(std::move(close));
   }
 }
 
-void SharedFileCalls::report(const std::string& text) const {
-  kernel_.shared_run().on_shared_file_call(kernel_.env(), text);
+void SharedFileCalls::report(Call call) const {
+  Event& event = call.event;
+  const bool is_error = call.result.starts_with('E');
+  event.text = std::move(call.text);
+  event.result = {is_error ? EventResult::Status::error : EventResult::Status::ok,
+                  is_error ? call.result : "", call.result};
+  for (DataAccess& access : event.accesses) access.has_effect = !is_error;
+  for (LockOperation& lock : event.locks) lock.succeeded = !is_error;
+  kernel_.shared_run().on_shared_file_call(kernel_.env(), std::move(event));
 }
 
 }  // namespace lockstep::programs

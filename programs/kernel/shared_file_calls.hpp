@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/events.hpp"
 #include "programs/files/location.hpp"
 #include "programs/kernel/thread.hpp"
 
@@ -25,6 +26,7 @@ class SharedFileCalls {
     /// Set if the call has failed when this entry still exists, or is still missing, afterwards.
     std::optional<Location> entry{};
     const char* error = "";  // the result in that case
+    Event event{};           // without its text and result
   };
 
   explicit SharedFileCalls(Kernel& kernel) : kernel_(kernel) {}
@@ -48,7 +50,7 @@ class SharedFileCalls {
 
   void track(const Process& process, int number, bool is_locked);
   void report_closed_files();
-  void report(const std::string& text) const;
+  void report(Call call) const;
 
   Kernel& kernel_;
   std::optional<Call> call_;

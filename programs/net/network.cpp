@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "core/cut.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/net/interfaces.hpp"
 #include "programs/net/resolver.hpp"
@@ -25,21 +26,18 @@ constexpr unsigned max_listen_backlog = 4096;  // net.core.somaxconn
 constexpr std::uint16_t first_ephemeral_port = 40'000;
 constexpr std::uint16_t last_ephemeral_port = 60'999;
 
-std::string describe_bytes(const Run& run, const std::string& bytes) {
-  return run.describe_bytes && !bytes.empty() ? run.describe_bytes(bytes) : bytes;
-}
+constexpr std::size_t longest_traced_bytes = 300;
 
 /// Bytes between two real programs. None: the sender will send no more (shutdown).
 struct Bytes {
-  const Run& run;
   std::string bytes;
+  std::string text{};  // from the tap, if there is one
   void fold(Digest& digest) const { digest.fold(std::string_view(bytes)); }
-  std::string describe() const { return describe_bytes(run, bytes); }
+  std::string describe() const { return text.empty() ? cut(bytes, longest_traced_bytes) : text; }
 };
 
 /// A datagram between two real programs.
 struct Packet {
-  const Run& run;
   Ports ports;
   Address to;
   std::string bytes;
@@ -47,7 +45,7 @@ struct Packet {
     digest.fold(std::uint64_t{ports.to} << 16 | ports.from);
     digest.fold(std::string_view(bytes));
   }
-  std::string describe() const { return describe_bytes(run, bytes); }
+  std::string describe() const { return cut(bytes, longest_traced_bytes); }
 };
 
 void set_buffer(int file, int size) {
@@ -69,8 +67,8 @@ void watch_socket(const Descriptor& wires, Socket& socket, std::uint32_t events)
 
 }  // namespace
 
-Frame frame_of_bytes(const Run& run, std::string bytes) {
-  return make_frame(Bytes{run, std::move(bytes)});
+Frame frame_of_bytes(std::string bytes, std::string text) {
+  return make_frame(Bytes{std::move(bytes), std::move(text)});
 }
 
 const std::string* bytes_in(const Frame& frame) {
@@ -212,6 +210,10 @@ Task<void> Network::welcome(std::uint16_t port) {
     Socket& socket = make(theirs);
     socket.unaccepted = std::move(theirs);
     socket.connection = std::move(connection);
+    if (const auto& tap = kernel_.shared_run().tap) {
+      socket.tap =
+          tap(kernel_.env(), {socket.connection->peer(), socket.connection->ports(), true});
+    }
     socket.own = ends.own;
     socket.peer = ends.peer;
     socket.family = listener->family;
@@ -255,7 +257,9 @@ int Network::connect(Socket& socket, const Address& to, const Descriptor& own, b
     }
   }
   const NodeId target = to_itself ? node_behind_localhost(peer) : host->node;
-  if (kernel_.shared_run().tap) socket.tap = kernel_.shared_run().tap(kernel_.env(), target);
+  if (const auto& tap = kernel_.shared_run().tap) {
+    socket.tap = tap(kernel_.env(), {target, {peer.port, socket.own.port}});
+  }
   socket.task = dial(socket, target);
   socket.task.frame().resume();
   return EINPROGRESS;
@@ -318,7 +322,7 @@ Task<void> Network::pump(Socket& socket) {
     const Bytes* const plain = content_of<Bytes>(*frame);
     if (!plain && !socket.codec) continue;  // not for a real program
     const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
-    if (socket.tap) socket.tap->received(bytes);
+    if (socket.tap && (plain || !bytes.empty())) socket.tap->received(bytes);
     if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
     for (std::size_t sent = 0; sent < bytes.size();) {
       const ssize_t some = ::send(wire, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
@@ -357,8 +361,7 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
   for (const Host& host : kernel_.shared_run().hosts()) {
     const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
     if (!is_meant) continue;
-    return kernel_.env().post(
-        host.node, make_frame(Packet{kernel_.shared_run(), ports, to, std::move(bytes)}));
+    return kernel_.env().post(host.node, make_frame(Packet{ports, to, std::move(bytes)}));
   }
 }
 
@@ -392,18 +395,19 @@ void Network::send_datagrams(Socket& socket) {
 
 void Network::send_written(Socket& socket, bool ended) {
   if (!socket.connection) return;
-  if (socket.tap && !socket.codec) socket.tap->sent(socket.written);
+  const std::string_view fresh = std::string_view(socket.written).substr(socket.tapped);
+  std::string text = socket.tap && !fresh.empty() ? socket.tap->sent(fresh, socket.writer) : "";
   bool is_refused = false;
   if (socket.codec) {
     while (Frame frame = socket.codec->take(socket.written)) {
       is_refused |= !socket.connection->send(std::move(frame));
     }
   } else if (!socket.written.empty()) {
-    const Frame bytes = make_frame(Bytes{kernel_.shared_run(), std::exchange(socket.written, {})});
+    const Frame bytes = make_frame(Bytes{std::exchange(socket.written, {}), std::move(text)});
     is_refused = !socket.connection->send(bytes);
   }
-  if (ended && !socket.codec)
-    (void)socket.connection->send(make_frame(Bytes{kernel_.shared_run(), {}}));
+  socket.tapped = socket.written.size();
+  if (ended && !socket.codec) (void)socket.connection->send(make_frame(Bytes{}));
   // A peer that has closed its socket answers data with a reset, and later writes fail with EPIPE.
   // While the pump still has data to deliver, it reports the end of the connection itself.
   if (is_refused && socket.task.frame().done()) break_connection(socket, 0);

@@ -50,6 +50,8 @@ struct Socket {
   std::deque<Socket*> backlog;  // The listener's end has one byte to read for each.
   std::deque<Address> senders;  // one for each datagram in the program's buffer
   std::string written;          // an incomplete message for the codec
+  std::size_t tapped = 0;       // how much of it the tap has seen
+  ThreadId writer;              // of the last bytes
   std::unique_ptr<Codec> codec;
   std::unique_ptr<Tap> tap;
   ConnectionPtr connection;

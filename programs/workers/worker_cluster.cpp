@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "backends/redis/as_typed.hpp"
 #include "core/cut.hpp"
 #include "core/program_error.hpp"
 #include "core/signal.hpp"
 #include "core/sorting.hpp"
+#include "formats/protocols/output_line.hpp"
 #include "programs/workers/command.hpp"
 #include "programs/workers/http_resource.hpp"
 #include "programs/workers/lock_keys.hpp"
@@ -33,11 +33,6 @@ void trace(const programs::Line& line, bool is_protocol) {
   if (!node.world().tracing() || line.text.empty()) return;
   const TraceKind kind = is_protocol ? TraceKind::step : TraceKind::note;
   node.world().trace(kind, node, node.id(), cut(line.text, longest_text));
-}
-
-/// What programs send each other: Redis's protocol as people write it, and of others the beginning.
-std::string describe_bytes(std::string_view bytes) {
-  return cut(redis::as_typed(bytes).value_or(std::string(bytes)), longest_text);
 }
 
 bool is_terminating(Env& env) {
@@ -66,7 +61,7 @@ void WorkerCluster::arrive(Host host) {
   const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
   if (!date) return programs_.give_up(date.error().text);
   start_date_ = *date;
-  programs_.describe_bytes = describe_bytes;
+  record_events();
   programs_.on_line = [this](const programs::Line& line) { handle_line(line); };
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
@@ -88,14 +83,27 @@ void WorkerCluster::introduce_services() {
   const auto introduce = [this](const std::string& name, NodeId node) {
     programs::Host known{name, node};
     if (service_.command.empty()) {
-      known.codec = [this](Env& client) {
-        return redis_.watch(make_redis_codec(programs_, client), client);
-      };
+      known.codec = [this](Env& client) { return make_redis_codec(programs_, client); };
     }
     programs_.add_host(std::move(known));
   };
   for (const Place& place : host_->servers) introduce(place.name, place.node);
   if (!host_->servers.empty()) introduce(service_.name, host_->servers.front().node);
+}
+
+void WorkerCluster::record_events() {
+  events_.role_of = [this](NodeId node) { return role_of(node); };
+  events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
+  programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
+    return events_.tap(env, end);
+  };
+}
+
+events::NodeRole WorkerCluster::role_of(NodeId node) const {
+  using Origin = ObservedConnection::Origin;
+  if (clients_.contains(node)) return {Origin::application};
+  return {std::ranges::count(host_->servers, node, &Place::node) > 0 ? Origin::server
+                                                                     : Origin::tool};
 }
 
 /// A client's call on a shared file counts as a command, like a message to a lock server.
@@ -104,10 +112,13 @@ void WorkerCluster::watch_shared_files() {
   const bool counts = std::ranges::any_of(
       host_->scenario.faults, [](const Fault& fault) { return fault.when.step == command_step; });
   if (!counts && !world_->tracing()) return;
-  programs_.on_shared_file_call = [this, counts](Env& env, const std::string& call) {
+  programs_.on_shared_file_call = [this, counts](Env& env, Event call) {
     if (world_->tracing()) {
-      world_->trace(TraceKind::disk, world_->node(env.id()), env.id(), cut(call, longest_text));
+      const std::string result = call.result.text.empty() ? "" : " = " + call.result.text;
+      world_->trace(TraceKind::disk, world_->node(env.id()), env.id(),
+                    cut(call.text + result, longest_text));
     }
+    if (clients_.contains(env.id())) events_.add(env, std::move(call));
     if (counts && clients_.contains(env.id())) host_->reached(env, command_step);
   };
 }
@@ -207,6 +218,9 @@ void WorkerCluster::handle_line(const programs::Line& line) {
       has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
   if (has_session && messages.empty()) messages = translate(line);
   trace(line, !messages.empty());
+  if (world_->tracing() && clients_.contains(node) && !line.text.empty()) {
+    events_.add(line.env, protocols::output_event(line.text, !messages.empty()));
+  }
   for (const ProtocolMessage& message : messages) apply(clients_.at(node), message, line.pid);
   if (!messages.empty()) return;
   tails_[node].add(output);
@@ -310,7 +324,9 @@ void WorkerCluster::leave(Record& record) {
   }
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
-  complete_record(record);
+  const std::shared_ptr<EventLog> log = events_.finish();
+  record.events = log;
+  complete_record(record, *log);
   collect_problems(record);
   problems_.cpu_time_as_pauses =
       cpu_times_.equivalent_pauses(record, host_->scenario.lock_settings.duration("lease"));

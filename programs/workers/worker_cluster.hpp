@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/guests.hpp"
+#include "programs/events/recorder.hpp"
 #include "programs/program.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
@@ -45,7 +46,8 @@ class WorkerCluster : public Guests {
   /// Called when a server has ended by itself. Returns true to start it again.
   virtual bool on_server_exit(Env&, const programs::ExitStatus&) { return false; }
   /// Adds what was observed besides the protocol lines, before the run's problems are collected.
-  virtual void complete_record(Record&) {}
+  virtual void complete_record(Record&, EventLog&) {}
+  virtual events::NodeRole role_of(NodeId node) const;
 
   /// Runs the program of a server until it ends.
   Task<void> run_server(Env& server, programs::Program program);
@@ -62,6 +64,7 @@ class WorkerCluster : public Guests {
   bool has_world() const { return world_ != nullptr; }
   const Host& host() const { return *host_; }
   programs::Run& programs() { return programs_; }
+  events::EventRecorder& recorder() { return events_; }
 
  private:
   struct Client {
@@ -73,6 +76,7 @@ class WorkerCluster : public Guests {
   };
 
   void apply(Client& client, const ProtocolMessage& message, int pid);
+  void record_events();
   void watch_shared_files();
   WorkerSession* session_of(NodeId client) const;
   std::vector<UnfinishedClient> unfinished_clients() const;
@@ -82,13 +86,14 @@ class WorkerCluster : public Guests {
   void warn_about_waiting(const Record& record);
   void warn_about_output();
 
+  events::EventRecorder events_;  // It must outlive the programs' sockets.
   programs::Run programs_;
   std::unique_ptr<Host> host_;
   sim::World* world_ = nullptr;  // known once the first node has started
   Service service_;
   std::map<NodeId, Client> clients_;
   std::map<NodeId, OutputTail> tails_;
-  RedisWatch redis_;
+  RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;
   CpuTimeWatch cpu_times_;

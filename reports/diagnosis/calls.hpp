@@ -1,11 +1,11 @@
 #pragma once
-// What real programs did, from the trace: their commands with the replies, their operations on
-// shared files, and their output.
+// What real programs did, as the diagnosis needs it: their commands with the replies, their
+// operations on shared files, and their output.
 
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "core/events.hpp"
 #include "core/outcome.hpp"
 #include "reports/diagnosis/story.hpp"
 
@@ -13,32 +13,30 @@ namespace lockstep::reports {
 
 /// A command to a server of the lock, or a system call on a shared file.
 struct Call {
+  const Event* event = nullptr;
   WorldTime at{};         // when it was executed
   std::size_t entry = 0;  // index into Trace::entries
   std::string client{};
-  std::string server{};              // empty for a file operation
-  std::string request{};             // "SET job a1 NX", "flock(job.lock, LOCK_UN)"
-  std::vector<std::string> words{};  // of the request; never empty, and the first is upper case
-  std::string reply{};               // empty if there was none
 
-  const std::string& verb() const { return words.front(); }
-  /// The Redis key or the file name.
+  /// The Redis key, the table, the file or the lock.
   std::string key() const;
-  bool has_word(std::string_view upper_case) const;
-
-  bool is_read() const;
-  bool is_script() const;
-  bool is_removal() const;
+  bool is_on_file() const { return event->protocol == Protocol::file; }
+  bool is_read() const { return event->action == Event::Action::read; }
+  bool is_error() const { return event->result.is_error(); }
+  bool has_access(DataAccess::Kind kind) const;
+  bool sets_expiry() const;
+  /// Its first lock operation of this kind, or null.
+  const LockOperation* lock_operation(LockOperation::Kind kind) const;
   /// It takes a lock only if the lock is free: SET NX, flock, an exclusive create.
   bool is_conditional() const;
-  bool is_error() const;
   /// The reply is an error, or says that nothing was found or done.
   bool is_negative() const;
-  /// "NOSCRIPT", "EAGAIN"; empty unless the reply is an error.
-  std::string error_code() const;
+  bool has_same_request(const Call& other) const;
+  bool has_same_reply(const Call& other) const;
 };
 
-/// In order of time. Omits requests to the protected resource, and connection setup.
+/// In order of time. Omits requests to the protected resource, and connection setup. The outcome
+/// must have a trace.
 std::vector<Call> calls_in(const Outcome& outcome);
 
 /// A line of evidence: "GET job -> (nil)".

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
+#include <tuple>
 
 namespace lockstep::reports {
 namespace {
@@ -34,54 +36,91 @@ std::map<const WireStatement*, Reads> reads_before_writes(const ApplicationLog& 
 }
 
 /// `count = count + 1` does not depend on what the client has read.
-bool is_atomic_update(const WireStatement& write) {
-  const std::string& text = write.text;
-  const bool is_relative =
-      text.find(" + ") != std::string::npos || text.find(" - ") != std::string::npos;
-  return is_relative || text.find("INCR") < 2 || text.find("DECR") < 2;
+bool is_atomic_update(const Event& write) {
+  return std::ranges::all_of(write.accesses, [](const DataAccess& access) {
+    return !access.writes() || access.kind == DataAccess::Kind::take ||
+           (access.kind == DataAccess::Kind::adjust &&
+            (access.values.empty() || std::ranges::any_of(access.values, &Field::is_relative)));
+  });
+}
+
+std::set<std::string> objects_of_invariants(const EventLog& log) {
+  std::set<std::string> objects;
+  for (const Event& event : log.events) {
+    const bool is_query =
+        is_data_store(event.protocol) && event.action == Event::Action::read &&
+        log.connections[event.connection.value_or(0)].origin == ObservedConnection::Origin::tool;
+    for (const DataAccess& access : event.accesses) {
+      if (is_query) objects.insert(access.object);
+    }
+  }
+  return objects;
+}
+
+bool got_same_answer(const Event& one, const Event& other) {
+  return std::tie(one.name, one.statement, one.parameters, one.database, one.result.rows) ==
+         std::tie(other.name, other.statement, other.parameters, other.database, other.result.rows);
 }
 
 }  // namespace
 
-bool has_whole_word(std::string_view text, std::string_view word) {
-  const auto is_in_name = [&](std::size_t at) {
+const Event& event_of(const Record& record, const WireStatement& statement) {
+  const auto index = static_cast<std::size_t>(&statement - record.application.statements.data());
+  return record.events->events[record.events->statements.at(index)];
+}
+
+bool writes_item(const Event& write, std::string_view item) {
+  const auto is_in_name = [](std::string_view text, std::size_t at) {
     return at < text.size() &&
            (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
   };
-  for (std::size_t at = text.find(word); !word.empty() && at != text.npos;
-       at = text.find(word, at + 1)) {
-    if ((at == 0 || !is_in_name(at - 1)) && !is_in_name(at + word.size())) return true;
-  }
-  return false;
+  const auto has_item = [&](const Field& field) {
+    const std::string_view text = field.value.bytes;
+    for (std::size_t at = text.find(item); at != text.npos; at = text.find(item, at + 1)) {
+      if (!is_in_name(text, at - 1) && !is_in_name(text, at + item.size())) return true;
+    }
+    return false;
+  };
+  return !item.empty() && std::ranges::any_of(write.accesses, [&](const DataAccess& access) {
+    return std::ranges::any_of(access.values, has_item) ||
+           std::ranges::any_of(access.where, has_item);
+  });
 }
 
-std::vector<const WireStatement*> writes_behind(const ApplicationLog& log,
-                                                const std::string& queries) {
-  std::vector<const WireStatement*> all;
-  std::vector<const WireStatement*> named;
-  for (const WireStatement& statement : log.statements) {
-    if (statement.kind != WireStatementKind::write || statement.committed == WorldTime::max())
-      continue;
-    all.push_back(&statement);
-    if (has_whole_word(queries, statement.object)) named.push_back(&statement);
+std::vector<const WireStatement*> committed_writes(const Record& record) {
+  std::vector<const WireStatement*> writes;
+  for (const WireStatement& statement : record.application.statements) {
+    if (statement.kind == WireStatementKind::write && statement.committed != never) {
+      writes.push_back(&statement);
+    }
   }
+  return writes;
+}
+
+std::vector<const WireStatement*> writes_behind_invariants(const Record& record) {
+  const std::vector<const WireStatement*> all = committed_writes(record);
+  if (all.empty()) return {};
+  const std::set<std::string> objects = objects_of_invariants(*record.events);
+  std::vector<const WireStatement*> named;
+  std::ranges::copy_if(all, std::back_inserter(named),
+                       [&](const WireStatement* write) { return objects.contains(write->object); });
   return named.empty() ? all : named;
 }
 
-std::optional<DataRace> find_data_race(const ApplicationLog& log,
+std::optional<DataRace> find_data_race(const Record& record,
                                        const std::vector<const WireStatement*>& writes) {
-  const std::map<const WireStatement*, Reads> reads = reads_before_writes(log);
+  const std::map<const WireStatement*, Reads> reads = reads_before_writes(record.application);
   for (std::size_t later = 0; later < writes.size(); ++later) {
     const WireStatement* const second = writes[later];
-    if (reads.at(second).empty() || is_atomic_update(*second)) continue;
+    if (reads.at(second).empty() || is_atomic_update(event_of(record, *second))) continue;
     const WireStatement* const second_read = reads.at(second).front();
     for (std::size_t earlier = later; earlier-- > 0 && later - earlier <= most_rivals;) {
       const WireStatement* const first = writes[earlier];
       if (first->object != second->object || first->committed < second_read->sent) continue;
       const Reads& candidates = reads.at(first);
       const auto first_read = std::ranges::find_if(candidates, [&](const WireStatement* read) {
-        return read != second_read && read->text == second_read->text &&
-               read->reply == second_read->reply;
+        return read != second_read &&
+               got_same_answer(event_of(record, *read), event_of(record, *second_read));
       });
       if (first_read != candidates.end()) return DataRace{*first_read, first, second_read, second};
     }

@@ -2,9 +2,10 @@
 // Finds the statements of an application that explain damaged data.
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
-#include "core/application_log.hpp"
+#include "core/events.hpp"
 
 namespace lockstep::reports {
 
@@ -16,15 +17,18 @@ struct DataRace {
   const WireStatement* second_write;
 };
 
-/// The committed writes to the tables and keys that `queries` names, or all if it names none.
-std::vector<const WireStatement*> writes_behind(const ApplicationLog& log,
-                                                const std::string& queries);
+/// `statement` must be one of the record's.
+const Event& event_of(const Record& record, const WireStatement& statement);
+
+std::vector<const WireStatement*> committed_writes(const Record& record);
+/// Those to the tables and keys that the invariants have read, or all if there are none.
+std::vector<const WireStatement*> writes_behind_invariants(const Record& record);
 
 /// The earliest race among these writes.
-std::optional<DataRace> find_data_race(const ApplicationLog& log,
+std::optional<DataRace> find_data_race(const Record& record,
                                        const std::vector<const WireStatement*>& writes);
 
-/// Whether `word` occurs in `text`, and not as a part of a longer name or number.
-bool has_whole_word(std::string_view text, std::string_view word);
+/// Whether a value of the write has the item, and not as a part of a longer name or number.
+bool writes_item(const Event& write, std::string_view item);
 
 }  // namespace lockstep::reports

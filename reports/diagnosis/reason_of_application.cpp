@@ -218,14 +218,14 @@ class ApplicationFailure {
   Reason failed_invariant() const {
     const InvariantResult& result =
         *std::ranges::find(log_.invariants, Status::violated, &InvariantResult::status);
-    const std::vector<const WireStatement*> writes = writes_behind(log_, result.queries);
+    const std::vector<const WireStatement*> writes = writes_behind_invariants(record_);
     std::vector<const WireStatement*> repeated;
     std::ranges::copy_if(writes, std::back_inserter(repeated), [&](const WireStatement* write) {
-      return has_whole_word(write->text, result.duplicate);
+      return writes_item(event_of(record_, *write), result.duplicate);
     });
-    std::optional<DataRace> race = find_data_race(log_, repeated.size() < 2 ? writes : repeated);
+    std::optional<DataRace> race = find_data_race(record_, repeated.size() < 2 ? writes : repeated);
     // The value that went wrong may be derived from one in another table.
-    if (!race && repeated.size() < 2) race = find_data_race(log_, writes_behind(log_, ""));
+    if (!race && repeated.size() < 2) race = find_data_race(record_, committed_writes(record_));
     if (race) {
       Reason reason = gap_in_locking(*race);
       show(reason, *race->first_read);

@@ -129,18 +129,21 @@ class OverlappingPrograms {
     const Call& last = *attempt.calls.back();
     // Some scripts return nil for success, so only the service's record can decide for those.
     const bool is_refused = last.is_negative() && !last.is_read() &&
-                            (last.is_conditional() || (last.is_error() && !last.server.empty()) ||
+                            (last.is_conditional() || (last.is_error() && !last.is_on_file()) ||
                              recorded_.assumption == Assumption::granted_first);
     const Call* accepted = last_where(attempt.calls, [](const Call& call) {
       return call.is_conditional() && !call.is_negative();
     });
     if (!is_refused || accepted != nullptr) return std::nullopt;
-    const std::string command = last.verb() + (last.has_word("NX") ? " NX" : "");
+    const Event& event = *last.event;
+    const LockOperation* const acquire = last.lock_operation(LockOperation::Kind::acquire);
+    const bool has_method = acquire != nullptr && event.script.empty() && !last.is_on_file();
+    const std::string& command = has_method ? acquire->method : event.name;
     Reason reason{
         Assumption::granted_first,
         overlap_,
         fmt::format("{}'s {} {}, but it entered the critical section anyway", attempt.client,
-                    command, last.is_error() ? "failed with " + last.error_code() : "was refused"),
+                    command, last.is_error() ? "failed with " + event.result.code : "was refused"),
         {},
         "Check the result of the acquire call. Do not enter the critical section if it "
         "failed or timed out."};
@@ -162,15 +165,16 @@ class OverlappingPrograms {
     const auto [read, write] = read_and_write(first_);
     const auto [other_read, other_write] = read_and_write(second_);
     if (read == nullptr || other_read == nullptr) return std::nullopt;
-    const bool is_race = read->request == other_read->request && read->reply == other_read->reply &&
+    const bool is_race = read->has_same_request(*other_read) && read->has_same_reply(*other_read) &&
                          std::max(read, other_read) < std::min(write, other_write);
     if (!is_race || other_write->is_conditional()) return std::nullopt;
-    Reason reason{Assumption::found_and_taken_at_once, overlap_,
-                  fmt::format("{} and {} both saw {} before either wrote: {} returned {} to both",
-                              first_.client, second_.client,
-                              read->is_negative() ? "a free lock" : "the same state", read->verb(),
-                              shortened(read->reply, longest_evidence_quote))};
-    if (read->server.empty()) reason.fix = "Use flock, or create the lock file with O_EXCL.";
+    Reason reason{
+        Assumption::found_and_taken_at_once, overlap_,
+        fmt::format("{} and {} both saw {} before either wrote: {} returned {} to both",
+                    first_.client, second_.client,
+                    read->is_negative() ? "a free lock" : "the same state", read->event->name,
+                    shortened(read->event->result.text, longest_evidence_quote))};
+    if (read->is_on_file()) reason.fix = "Use flock, or create the lock file with O_EXCL.";
     for (const Call* call : {read, other_read, write, other_write}) show(reason, call);
     return reason;
   }
@@ -186,7 +190,7 @@ class OverlappingPrograms {
     if (incident_.ended != nullptr) return std::nullopt;  // the record explains it
     // A lock on a file belongs to the file that was opened, even if that has lost its name since.
     const auto opens = [&](const Call& call) {
-      return call.verb().starts_with("OPEN") && call.key() == one->key();
+      return call.event->action == Event::Action::open && call.key() == one->key();
     };
     const Call* since = last_where(first_.calls, opens);
     const Call* until = last_where(second_.calls, opens);
@@ -194,8 +198,8 @@ class OverlappingPrograms {
     if (!is_file_lock) std::tie(since, until) = std::pair(one, other);
     if (since > until) std::swap(since, until);
     const Calls removals = calls_where(calls_, [&](const Call& call) {
-      return &call > since && &call < until && call.is_removal() && !call.is_negative() &&
-             call.key() == one->key();
+      return &call > since && &call < until && call.has_access(DataAccess::Kind::remove) &&
+             !call.is_negative() && call.key() == one->key();
     });
     if (removals.empty()) return std::nullopt;
     const Call& removal = *removals.front();
@@ -211,7 +215,7 @@ class OverlappingPrograms {
       reason.fix = "Do not delete the lock file. Unlock and close it, and leave it in place.";
       const auto unlocks = [&](const Call& call) {
         return &call < &removal && call.client == removal.client &&
-               (call.has_word("LOCK_UN") || call.has_word("F_UNLCK"));
+               call.lock_operation(LockOperation::Kind::release) != nullptr;
       };
       show_last(reason, calls_where(calls_, unlocks), 1, Importance::essential);
     }
@@ -225,20 +229,24 @@ class OverlappingPrograms {
   Calls renewals() const {
     constexpr std::size_t shortest_token = 8;
     std::set<std::string> tokens;
-    for (const Call* call : first_.calls) tokens.insert(call->words.begin(), call->words.end());
+    for (const Call* call : first_.calls) {
+      for (const Datum& word : call->event->parameters) tokens.insert(word.bytes);
+    }
     for (const Call* call : second_.calls) {
-      for (const std::string& word : call->words) tokens.erase(word);
+      for (const Datum& word : call->event->parameters) tokens.erase(word.bytes);
     }
     return calls_where(calls_, [&](const Call& call) {
       const bool is_in_hold = call.client == first_.client && call.at > incident_.first->from &&
                               call.at < std::min(incident_.second->from, incident_.first->to);
-      if (!is_in_hold || call.is_read() || call.server.empty()) return false;
-      // The first argument of a script is its text or hash.
-      return call.verb().ends_with("EXPIRE") ||
-             std::any_of(call.words.begin() + std::min<std::ptrdiff_t>(2, std::ssize(call.words)),
-                         call.words.end(), [&](const std::string& word) {
-                           return word.size() >= shortest_token && tokens.contains(word);
-                         });
+      if (!is_in_hold || call.is_on_file()) return false;
+      if (call.is_read() && call.event->script.empty()) return false;
+      // The first parameter is a key, or the text or hash of a script.
+      const std::vector<Datum>& words = call.event->parameters;
+      return call.has_access(DataAccess::Kind::expire) ||
+             std::any_of(
+                 words.begin() + (words.empty() ? 0 : 1), words.end(), [&](const Datum& word) {
+                   return word.bytes.size() >= shortest_token && tokens.contains(word.bytes);
+                 });
     });
   }
 
@@ -250,7 +258,7 @@ class OverlappingPrograms {
     Reason reason{Assumption::holder_learns_in_time, recorded_.decisive};
     if (!sent.empty() && sent.back()->is_error()) {
       reason.clause = fmt::format("{}'s renewal failed with {}, but it continued to work",
-                                  first_.client, sent.back()->error_code());
+                                  first_.client, sent.back()->event->result.code);
       reason.title = "Failed renewal was ignored";
       reason.fix = "Retry a failed renewal, and stop the work before the lease expires.";
     } else if (is_unexplained && (!sent.empty() || was_asked_to_stop())) {
@@ -303,24 +311,27 @@ class OverlappingPrograms {
 /// The server answers the waiting clients with the same error until the run ends.
 bool explain_lasting_error(Reason& reason, const Calls& waiting) {
   const Call* last =
-      last_where(waiting, [](const Call& call) { return call.is_error() && !call.server.empty(); });
+      last_where(waiting, [](const Call& call) { return call.is_error() && !call.is_on_file(); });
   if (last == nullptr) return false;
   Calls errors;
   for (const Call* call : waiting) {
-    if (call->verb() != last->verb() || call->reply.empty()) continue;
-    if (call->error_code() == last->error_code()) {
+    const EventResult& result = call->event->result;
+    if (call->event->name != last->event->name) continue;
+    if (result.status == EventResult::Status::pending) continue;
+    if (result.code == last->event->result.code) {
       errors.push_back(call);
     } else {
       errors.clear();
     }
   }
   if (errors.size() < 2) return false;
-  const std::string code = last->error_code();
-  const bool is_code =
-      code.size() > 3 && std::ranges::all_of(code, [](char c) { return c <= 'Z'; });
-  const std::string error = last->reply.substr(last->reply.find(' ') + 1);
+  const Event& event = *last->event;
+  const std::string& code = event.result.code;
+  // Most errors of Redis have the code ERR, and those of SQL have only a number.
+  const bool is_code = event.protocol == Protocol::redis && code != "ERR";
+  const std::string& error = event.result.text;
   reason = {Assumption::somebody_succeeds, reason.decisive,
-            fmt::format("{} answered every later {} with {}", last->server, last->verb(),
+            fmt::format("{} answered every later {} with {}", event.server, event.name,
                         is_code ? code : '"' + shortened(error, longest_quote) + '"'),
             "Clients never recover from an error reply",
             code == "NOSCRIPT"
@@ -334,7 +345,7 @@ bool explain_lasting_error(Reason& reason, const Calls& waiting) {
 /// A key that was set without an expiry keeps the waiting clients out.
 bool explain_missing_expiry(Reason& reason, const std::vector<Call>& calls, const Calls& waiting) {
   const Call* refused = last_where(waiting, [](const Call& call) {
-    return call.is_conditional() && call.is_negative() && !call.server.empty();
+    return call.is_conditional() && call.is_negative() && call.event->protocol == Protocol::redis;
   });
   if (refused == nullptr) return false;
   const Calls changes = calls_where(calls, [&](const Call& call) {
@@ -342,10 +353,7 @@ bool explain_missing_expiry(Reason& reason, const std::vector<Call>& calls, cons
   });
   if (changes.empty()) return false;
   const Call& set = *changes.back();
-  const bool has_expiry =
-      std::ranges::any_of(std::vector<std::string_view>{"PX", "EX", "PXAT", "EXAT"},
-                          [&](std::string_view word) { return set.has_word(word); });
-  if (!set.is_conditional() || has_expiry) return false;
+  if (!set.is_conditional() || set.sets_expiry()) return false;
   reason = {Assumption::left_behind_ends, reason.decisive,
             fmt::format("{} left the key {} without an expiry", set.client, set.key())};
   show(reason, &set, Importance::essential, "no expiry");
@@ -364,17 +372,18 @@ std::string show_double_insert(Reason& reason, const std::vector<Call>& calls) {
   std::vector<Insert> inserts;
   for (const Call& call : calls) {
     const Call* query = std::exchange(previous[call.client], &call);
-    if (call.verb() != "INSERT" || call.is_error() || call.reply == "INSERT 0 0") continue;
+    const bool is_sql =
+        is_data_store(call.event->protocol) && call.event->protocol != Protocol::redis;
+    if (!is_sql || !call.has_access(DataAccess::Kind::create) || call.is_negative()) continue;
     if (query == nullptr || !query->is_read() || !query->is_negative()) continue;
     for (const Insert& other : inserts) {
-      const bool is_race = other.query->request == query->request && query < other.write &&
-                           other.write->request == call.request;
+      const bool is_race = other.query->has_same_request(*query) && query < other.write &&
+                           other.write->has_same_request(call);
       if (!is_race) continue;
       for (const Call* one : {other.query, query, other.write}) show(reason, one);
       show(reason, &call, Importance::essential, "second row");
-      const std::string table = call.words.size() > 2 ? call.words[2] : "a table";
       return fmt::format("{} and {} both found no row in {}, and both inserted one",
-                         other.write->client, call.client, table);
+                         other.write->client, call.client, call.event->accesses.front().object);
     }
     inserts.push_back({query, &call});
   }

@@ -1,6 +1,6 @@
 #pragma once
 // Finds the lease of one hold. A simulated lock has it in its settings. For a real program, it is
-// parsed from the commands in the trace.
+// the TTL that the program asked for.
 
 #include "core/outcome.hpp"
 

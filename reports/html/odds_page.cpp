@@ -14,8 +14,8 @@
 namespace lockstep::reports {
 namespace {
 
-constexpr int left = 56;
-constexpr int right = 24;
+constexpr int plot_left = 56;
+constexpr int plot_right = 24;
 constexpr int top = 30;
 constexpr int wide = 860;
 constexpr int high = 240;
@@ -32,8 +32,9 @@ class Chart {
       : odds_(odds), first_(first), last_(last) {}
 
   std::string draw() const {
-    std::string svg = fmt::format("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n",
-                                  left + wide + right, top + high + 46, escaped(described()));
+    std::string svg =
+        fmt::format("<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n",
+                    plot_left + wide + plot_right, top + high + 46, escaped(described()));
     svg += grid() + band() + mark_of_jump() + "<path class=\"chance\" d=\"";
     for (std::size_t i = first_; i <= last_; ++i) {
       svg += fmt::format("{}{:.1f} {:.1f} ", i == first_ ? "M" : "L", x(i), y(share(i)));
@@ -49,7 +50,7 @@ class Chart {
   double x(std::size_t i) const {
     const double whole =
         static_cast<double>(std::max<std::int64_t>((at(last_) - at(first_)).count(), 1));
-    return left + wide * static_cast<double>((at(i) - at(first_)).count()) / whole;
+    return plot_left + wide * static_cast<double>((at(i) - at(first_)).count()) / whole;
   }
   static double y(double share) { return top + high * (1 - share); }
   bool has_jump() const { return odds_.jump > first_ && odds_.jump <= last_; }
@@ -71,10 +72,10 @@ class Chart {
       svg += fmt::format(
           "<line class=\"grid\" x1=\"{0}\" x2=\"{1}\" y1=\"{2:.1f}\" y2=\"{2:.1f}\"/>"
           "<text x=\"{3}\" y=\"{4:.1f}\" text-anchor=\"end\">{5}%</text>\n",
-          left, left + wide, height, left - 8, height + 4, 100 * i / ticks);
+          plot_left, plot_left + wide, height, plot_left - 8, height + 4, 100 * i / ticks);
       const WorldTime time = at(first_) + (at(last_) - at(first_)) / ticks * i;
       svg += fmt::format("<text x=\"{}\" y=\"{}\" text-anchor=\"{}\">{} s</text>\n",
-                         left + wide * i / ticks, top + high + 20,
+                         plot_left + wide * i / ticks, top + high + 20,
                          i == 0       ? "start"
                          : i == ticks ? "end"
                                       : "middle",
@@ -82,7 +83,7 @@ class Chart {
     }
     return svg +
            fmt::format("<text x=\"{}\" y=\"{}\" text-anchor=\"middle\">simulated time</text>\n",
-                       left + wide / 2, top + high + 40);
+                       plot_left + wide / 2, top + high + 40);
   }
 
   /// The intervals, from point to point.
@@ -100,7 +101,7 @@ class Chart {
   std::string mark_of_jump() const {
     if (!has_jump()) return {};
     const double place = x(odds_.jump);
-    const bool near_end = place > left + wide * 0.5;
+    const bool near_end = place > plot_left + wide * 0.5;
     std::string event = odds_.points[odds_.jump].event;
     constexpr std::size_t most = 70;
     if (event.size() > most) event = event.substr(0, most) + "...";

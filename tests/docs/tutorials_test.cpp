@@ -18,13 +18,13 @@ namespace fs = std::filesystem;
 
 /// The README, and the pages that the manual's index lists as tutorials.
 std::vector<fs::path> introductory_pages() {
-  const fs::path root = LOCKSTEP_SOURCE_DIR;
-  const std::string index = read_file(root / "docs/README.md");
+  const fs::path directory = LOCKSTEP_SOURCE_DIR;
+  const std::string index = read_file(directory / "docs/README.md");
   const std::size_t begin = index.find("\n## Tutorials");
   const std::size_t end = index.find("\n## ", begin + 1);
-  std::vector<fs::path> pages = {root / "README.md"};
+  std::vector<fs::path> pages = {directory / "README.md"};
   for (std::size_t at = index.find("](", begin); at < end; at = index.find("](", at + 1)) {
-    pages.push_back(root / "docs" / index.substr(at + 2, index.find(')', at) - at - 2));
+    pages.push_back(directory / "docs" / index.substr(at + 2, index.find(')', at) - at - 2));
   }
   return pages;
 }

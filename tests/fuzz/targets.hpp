@@ -27,6 +27,7 @@
   X(postgres_log)                \
   X(hold_table)                  \
   X(mysql_log)                   \
+  X(connection)                  \
   X(rotated_logs)                \
   X(user_fields)                 \
   X(query_results)               \

@@ -21,6 +21,7 @@ libpugixml-dev       | program | logs in XML
 libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
+libpg-query-dev      | program | parses the SQL statements of programs under test
 libsqlite3-dev       | program | campaign files
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | serializes replicated logs and messages between processes

@@ -28,7 +28,8 @@ bool has_word(Tokens tokens, std::initializer_list<std::string_view> words) {
 bool is_about_locks(Tokens tokens) {
   return std::ranges::any_of(tokens, [](const LogToken& token) {
     const std::size_t call = token.text.find_first_of("(=:");
-    if (call != std::string_view::npos) return classify_word(token.text.substr(0, call)) == LockWord::lock;
+    if (call != std::string_view::npos)
+      return classify_word(token.text.substr(0, call)) == LockWord::lock;
     if (token.kind != LockWord::lock) return is_word(token, {"locked", "unlocked", "unlocking"});
     return !is_word(token, {"section", "lead", "leading", "campaign", "latch", "election"});
   });
@@ -90,7 +91,8 @@ bool mentions_startup(Tokens tokens) {
 /// messages from pid 812 due to rate-limiting".
 bool mentions_missing_lines(std::string_view text) {
   return text.find(" messages from ") != std::string_view::npos &&
-         (text.find("uppressed ") != std::string_view::npos || text.find("lost ") != std::string_view::npos ||
+         (text.find("uppressed ") != std::string_view::npos ||
+          text.find("lost ") != std::string_view::npos ||
           text.find("dropped ") != std::string_view::npos);
 }
 
@@ -111,10 +113,12 @@ void replace_name(std::string& text, std::string_view name, char mark) {
     return at < text.size() && (is_word_char(text[at]) || (text[at] >= '0' && text[at] <= '9'));
   };
   if (name.empty()) return;
-  for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+  for (std::size_t at = text.find(name); at != std::string_view::npos;
+       at = text.find(name, at + 1)) {
     if (is_in_word(at - 1) || is_in_word(at + name.size())) continue;
     std::string marks(1, mark);  // one for each word of a lock's name, unless it is in quotes
-    const bool is_enclosed = at > 0 && std::string_view("\"'`([{<").find(text[at - 1]) != std::string_view::npos;
+    const bool is_enclosed =
+        at > 0 && std::string_view("\"'`([{<").find(text[at - 1]) != std::string_view::npos;
     for (const char c : mark == key_mark && !is_enclosed ? name : "")
       marks += c == ' ' ? std::string{' ', mark} : "";
     text.replace(at, name.size(), marks);
@@ -164,7 +168,8 @@ std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
     return token.kind != LockWord::lock && token.kind != LockWord::filler && !has_digit(token.text);
   });
   std::string_view key = names.key;
-  if (record.text.find(names.key + '\'') == std::string_view::npos && record.text.find(names.key + '"') == std::string_view::npos) {
+  if (record.text.find(names.key + '\'') == std::string_view::npos &&
+      record.text.find(names.key + '"') == std::string_view::npos) {
     key = key.substr(0, key.find(' '));
   }
   const bool is_election = has_word(tokens, {"leader", "leadership"});
@@ -182,19 +187,21 @@ std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
 /// The act of a line about a lock that reports no operation.
 LockAct act_without_operation(const LogRecord& record, Tokens tokens) {
   if (has_kind(tokens, LockWord::renewal)) return LockAct::renewed;
-  if (record.text.find("will be released at ") != std::string_view::npos && find_end_time(record.text)) {
+  if (record.text.find("will be released at ") != std::string_view::npos &&
+      find_end_time(record.text)) {
     return LockAct::released;
   }
   // The verb is about the future, or about something else: "closed it while holding the lock".
-  const bool is_explained =
-      std::ranges::any_of(tokens, is_verb) || record.text.find("while holding") != std::string_view::npos;
+  const bool is_explained = std::ranges::any_of(tokens, is_verb) ||
+                            record.text.find("while holding") != std::string_view::npos;
   return is_explained || !is_about_locks(tokens) ? LockAct::mentioned : LockAct::unknown;
 }
 
 /// Matches "acquired lock orders (previous holder timed out)".
 bool fails_only_in_a_remark(std::string_view text) {
   const std::size_t remark = text.find(" (");
-  return remark != std::string_view::npos && parse_lock_act(text.substr(0, remark)) == LockAct::acquired;
+  return remark != std::string_view::npos &&
+         parse_lock_act(text.substr(0, remark)) == LockAct::acquired;
 }
 
 /// What an unknown line probably means. It is only proposed to the user.

@@ -17,7 +17,7 @@ namespace {
 
 /// The log of a server such as Kafka has many lines about other leaders and locks. They are not
 /// guessed at, but one of them may be a release that the program's file does not know.
-void withdraw_guesses(EventLog& log) {
+void withdraw_guesses(LogEvents& log) {
   static const EventPattern no_pattern{LockAct::mentioned, EventPattern::Origin::program};
   std::set<std::pair<std::size_t, std::string_view>> servers;
   for (const LineKind& kind : log.kinds) {
@@ -37,7 +37,7 @@ void withdraw_guesses(EventLog& log) {
 
 /// In a file that lists the newest line first, the lower of two lines with one time came first. A
 /// viewer that sorts by time may have left such lines in their original order, though.
-std::vector<bool> find_reversed_files(EventLog& log) {
+std::vector<bool> find_reversed_files(LogEvents& log) {
   struct Order {
     std::optional<WorldTime> previous{};
     std::map<std::uint32_t, WorldTime> by_timeline{};
@@ -66,7 +66,7 @@ std::vector<bool> find_reversed_files(EventLog& log) {
   return reversed;
 }
 
-std::optional<ClockSkewBound> bound_clock_skew(EventLog& log,
+std::optional<ClockSkewBound> bound_clock_skew(LogEvents& log,
                                                const std::vector<std::string>& file_hosts) {
   constexpr std::size_t most_hosts = 50;
   std::set<std::string> hosts;
@@ -91,7 +91,7 @@ std::optional<ClockSkewBound> bound_clock_skew(EventLog& log,
 }
 
 /// A pattern with a typing error would hide a whole lock.
-void report_unused_patterns(EventLog& log, const LogOptions& options) {
+void report_unused_patterns(LogEvents& log, const LogOptions& options) {
   std::set<std::string_view> used;
   for (const auto& [key, pattern] : log.patterns) used.insert(pattern.text);
   for (const KnownProgram& program : options.programs) {
@@ -109,7 +109,7 @@ void report_unused_patterns(EventLog& log, const LogOptions& options) {
 
 }  // namespace
 
-CheckedEvents check_events(EventLog& log, const LogOptions& options) {
+CheckedEvents check_events(LogEvents& log, const LogOptions& options) {
   withdraw_guesses(log);
   report_unused_patterns(log, options);
   log.timelines.resolve(log, options.day_first);

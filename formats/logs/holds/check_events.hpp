@@ -17,6 +17,6 @@ struct CheckedEvents {
   std::size_t continued_files = 0;             // those that continue a rotated log
 };
 
-CheckedEvents check_events(EventLog& log, const LogOptions& options);
+CheckedEvents check_events(LogEvents& log, const LogOptions& options);
 
 }  // namespace lockstep

@@ -13,7 +13,7 @@ namespace lockstep {
 
 class Doubts {
  public:
-  Doubts(EventLog& log, PatternReport& advice) : log_(log), advice_(advice) {}
+  Doubts(LogEvents& log, PatternReport& advice) : log_(log), advice_(advice) {}
 
   void acquired_twice(const Holder& holder, const MarkedLine& line);
   /// The line releases or uses a lock, and no line acquired it.
@@ -42,7 +42,7 @@ class Doubts {
   std::string place_of(const LineMark& mark) const;
   bool reports_others(const LineKind& kind);
 
-  EventLog& log_;
+  LogEvents& log_;
   PatternReport& advice_;
   Holders unnamed_;
   Holders named_;

@@ -27,7 +27,7 @@ bool denies_holding(const LineKind* kind) {
 
 }  // namespace
 
-HoldTracker::HoldTracker(EventLog& log, const LogOptions& options) : log_(log), options_(options) {
+HoldTracker::HoldTracker(LogEvents& log, const LogOptions& options) : log_(log), options_(options) {
   for (const LineKind& kind : log.kinds) {
     const LockEvent& line = kind.first;
     OwnerState& owner = owners_[{line.host, line.who}];

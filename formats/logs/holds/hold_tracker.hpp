@@ -14,11 +14,11 @@ namespace lockstep {
 class HoldTracker {
  public:
   /// The names in the log must be resolved.
-  HoldTracker(EventLog& log, const LogOptions& options);
+  HoldTracker(LogEvents& log, const LogOptions& options);
 
   /// Takes the events in the order of their final times.
   void add(const StoredEvent& event);
-  /// Completes EventLog::report.
+  /// Completes LogEvents::report.
   OmittedCounts finish();
 
  private:
@@ -37,7 +37,7 @@ class HoldTracker {
   void mark_overlaps(Holder& holder, const LineMark& end);
   std::int64_t process_of(Holder& holder);
 
-  EventLog& log_;
+  LogEvents& log_;
   const LogOptions& options_;
   PatternReport report_;
   Doubts doubts_{log_, report_};

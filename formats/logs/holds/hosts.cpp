@@ -22,7 +22,7 @@ struct FileEnds {
   std::set<std::pair<std::string, std::string>> released_first{};
 };
 
-std::vector<FileEnds> ends_of_files(EventLog& log) {
+std::vector<FileEnds> ends_of_files(LogEvents& log) {
   std::vector<FileEnds> files;
   for (std::size_t file = 0; file < log.files.size(); ++file) {
     files.push_back({file, log.timelines.range_of_file(file)});
@@ -43,7 +43,7 @@ std::vector<FileEnds> ends_of_files(EventLog& log) {
 
 /// A file continues a log if it starts after the log ends, and either has its base name or releases
 /// a lock that a named owner holds there.
-void join_continued_files(EventLog& log) {
+void join_continued_files(LogEvents& log) {
   std::vector<FileEnds> logs;
   std::map<std::size_t, std::vector<std::size_t>> parts;
   for (FileEnds& next : ends_of_files(log)) {
@@ -72,7 +72,7 @@ void join_continued_files(EventLog& log) {
 
 /// Uses the shortest part of the paths that tells the logs apart: "app-1" for logs/app-1.log.gz,
 /// and "web-1" for web-1/logs/app.log.
-std::vector<std::string> names_of_files(const EventLog& log) {
+std::vector<std::string> names_of_files(const LogEvents& log) {
   const auto name_of = [&](const LogFile& file, int choice) -> std::string {
     fs::path path = log.files[file.writer].path;
     if (choice == 0) return fs::path(name_before_rotation(path)).filename();
@@ -97,7 +97,7 @@ std::vector<std::string> names_of_files(const EventLog& log) {
 
 /// A log of one host may name it only in some lines. An unrelated line may also have another prefix
 /// than the lines about locks, as with --line.
-void align_hosts(EventLog& log) {
+void align_hosts(LogEvents& log) {
   std::set<std::pair<std::size_t, std::string>> hosts;
   for (const LineKind& kind : log.kinds) {
     if (kind.is_operation()) hosts.emplace(log.files[kind.file].writer, kind.first.host);
@@ -121,7 +121,7 @@ void align_hosts(EventLog& log) {
 }
 
 /// Neither of two such logs shows what its host did while the other held the lock.
-void check_common_period(EventLog& log) {
+void check_common_period(LogEvents& log) {
   constexpr Duration min_gap = std::chrono::hours(1);  // hosts that take turns follow sooner
   constexpr Duration max_gap = std::chrono::days(7);
   struct Host {
@@ -165,7 +165,7 @@ void check_common_period(EventLog& log) {
 
 }  // namespace
 
-std::vector<std::string> resolve_hosts(EventLog& log) {
+std::vector<std::string> resolve_hosts(LogEvents& log) {
   join_continued_files(log);
   align_hosts(log);
   std::set<std::size_t> writers;

@@ -11,6 +11,6 @@ namespace lockstep {
 /// Joins the files of a rotated or split log. If there are several logs, a line without a host gets
 /// its file's name as the host. Adds a doubt if two hosts' logs cover different hours. Returns the
 /// host's name for each file. The timelines must be resolved.
-std::vector<std::string> resolve_hosts(EventLog& log);
+std::vector<std::string> resolve_hosts(LogEvents& log);
 
 }  // namespace lockstep

@@ -63,7 +63,7 @@ void resolve_databases(const Lines& lines) {
 
 /// Replaces keys that end as etcd's do with their parent, unless two owners used the same key,
 /// which is impossible for a lease ID. An overlap on such a lock is inconclusive.
-void merge_lease_keys(EventLog& log, const Lines& lines) {
+void merge_lease_keys(LogEvents& log, const Lines& lines) {
   const auto parent_of = [](const std::string& key) { return key.substr(0, key.rfind('/')); };
   std::map<std::string, std::string> owners;
   std::set<std::string> parents_of_locks;
@@ -173,7 +173,7 @@ void mark_vague_names(const Lines& lines) {
 }
 
 /// Notes names that may mean one lock, although the result treats them as two.
-void note_similar_names(EventLog& log) {
+void note_similar_names(LogEvents& log) {
   std::map<std::string, std::string_view> names;
   std::map<std::string_view, std::string_view> hosts;
   bool is_shared = false;
@@ -199,7 +199,7 @@ void note_similar_names(EventLog& log) {
 }
 
 /// A semaphore may have as many holders as permits, and the log does not give that number.
-void report_semaphores(EventLog& log, const Lines& lines) {
+void report_semaphores(LogEvents& log, const Lines& lines) {
   std::set<std::string_view> reported;
   for (const LineKind* line : lines) {
     const std::string& key = line->first.key;
@@ -216,7 +216,7 @@ void report_semaphores(EventLog& log, const Lines& lines) {
 
 }  // namespace
 
-void resolve_lock_names(EventLog& log) {
+void resolve_lock_names(LogEvents& log) {
   Lines guessed;
   for (LineKind& kind : log.kinds) {
     if (kind.is_operation() && kind.pattern->guesses_names()) guessed.push_back(&kind);

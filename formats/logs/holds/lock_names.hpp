@@ -6,6 +6,6 @@
 namespace lockstep {
 
 /// Adds a note for each assumption. The hosts must be resolved.
-void resolve_lock_names(EventLog& log);
+void resolve_lock_names(LogEvents& log);
 
 }  // namespace lockstep

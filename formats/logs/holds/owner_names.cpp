@@ -79,7 +79,7 @@ struct Writer {
 
 }  // namespace
 
-void resolve_owner_names(EventLog& log) {
+void resolve_owner_names(LogEvents& log) {
   std::map<std::string_view, Lines> by_lock;
   for (LineKind& kind : log.kinds) {
     if (kind.is_operation()) by_lock[kind.first.key].push_back(&kind);

@@ -7,6 +7,6 @@ namespace lockstep {
 
 /// Afterward, a line's owner is its `host` and `who`. Its `process` is empty unless the host has
 /// several that use locks. The hosts and the names of the locks must be resolved.
-void resolve_owner_names(EventLog& log);
+void resolve_owner_names(LogEvents& log);
 
 }  // namespace lockstep

@@ -20,7 +20,7 @@ struct Usage {
 
 /// Counts the lines by a name for each kind, in the order of first use. An empty name is skipped.
 template <class Name>
-std::vector<Usage> count_lines(const EventLog& log, const Name& name_of) {
+std::vector<Usage> count_lines(const LogEvents& log, const Name& name_of) {
   std::vector<Usage> all;
   std::map<std::string_view, std::size_t> numbers;
   for (const LineKind& kind : log.kinds) {
@@ -37,7 +37,7 @@ std::string lines_of(std::size_t count) {
   return fmt::format("{} line{}", count, count == 1 ? "" : "s");
 }
 
-void list_patterns(EventLog& log, bool has_overlap) {
+void list_patterns(LogEvents& log, bool has_overlap) {
   std::vector<std::string>& notes = log.report.notes;
   for (const auto& [first, lines] : count_lines(log, [](const LineKind& kind) {
          return kind.pattern->program == nullptr ? ""
@@ -82,7 +82,7 @@ void PatternReport::suggest(const EventPattern& pattern, LockAct act) {
     ++votes_[pattern.text][act];
 }
 
-void PatternReport::report_unknown_lines(EventLog& log) {
+void PatternReport::report_unknown_lines(LogEvents& log) {
   const std::vector<Usage> unknown = count_lines(log, [](const LineKind& kind) -> std::string_view {
     if (kind.first.act != LockAct::unknown) return "";
     return kind.pattern->text.empty() ? "ignore: " : std::string_view(kind.pattern->text);
@@ -110,7 +110,7 @@ void PatternReport::report_unknown_lines(EventLog& log) {
   std::ranges::move(unsettled, std::back_inserter(log.report.unsettled));
 }
 
-void PatternReport::write(EventLog& log, bool has_overlap) {
+void PatternReport::write(LogEvents& log, bool has_overlap) {
   list_patterns(log, has_overlap);
   report_unknown_lines(log);
   std::vector<std::string> patterns;

@@ -18,10 +18,10 @@ class PatternReport {
   void confirm(const EventPattern& pattern) { to_confirm_.insert(pattern.text); }
 
   /// Adds the notes, the advice, and a doubt if some lines match no pattern.
-  void write(EventLog& log, bool has_overlap);
+  void write(LogEvents& log, bool has_overlap);
 
  private:
-  void report_unknown_lines(EventLog& log);
+  void report_unknown_lines(LogEvents& log);
 
   std::map<std::string, std::map<LockAct, std::size_t>> votes_;  // by EventPattern::text
   std::set<std::string> to_confirm_;

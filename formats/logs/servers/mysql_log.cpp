@@ -4,13 +4,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 #include <vector>
 
 #include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/lock_queue.hpp"
+#include "formats/protocols/sql_statement.hpp"
 #include "formats/syntax/text_lines.hpp"
 #include "formats/text/unicode.hpp"
 #include "formats/time/timestamp.hpp"
@@ -29,16 +29,6 @@ std::optional<Timestamp> entry_timestamp(std::string_view line) {
                   line[7] == ' ' ? '0' : line[7], line.substr(8, 7)));
   if (clock) clock->length = length;
   return clock;
-}
-
-/// Returns the first quoted string after the function's name. `upper` is `line` in upper case.
-std::optional<std::string_view> quoted_argument(std::string_view line, const std::string& upper,
-                                                std::string_view function) {
-  const std::size_t at = upper.find(function);
-  if (at == std::string::npos) return std::nullopt;
-  const std::size_t open = line.find_first_of("'\"", at);
-  if (open == std::string_view::npos) return std::nullopt;
-  return line.substr(open + 1, line.find(line[open], open + 1) - open - 1);
 }
 
 class MysqlReader {
@@ -78,27 +68,35 @@ class MysqlReader {
     WorldTime deadline;
   };
 
-  void apply_statement(LockEvent event, std::string_view statement) {
-    const std::string upper = ascii_upper(std::string(statement));
-    if (upper.find("PREPARE") < 10) return;  // the execution is logged separately
-    if (upper.find("QUIT") < 3 || upper.find("RELEASE_ALL_LOCKS(") != std::string::npos) {
-      queue_.remove_all(event);
-    } else if (const auto released = quoted_argument(statement, upper, "RELEASE_LOCK(")) {
-      event.key = *released;
-      queue_.remove(event);
-    } else if (const auto requested = quoted_argument(statement, upper, "GET_LOCK(")) {
-      event.key = *requested;
-      const char* const name = requested->data() + requested->size();
-      const std::string_view rest(name, static_cast<std::size_t>(statement.end() - name));
-      const std::size_t digit = std::min(rest.find_first_of("-0123456789"), rest.size());
-      int seconds = -1;  // no timeout
-      std::from_chars(rest.data() + digit, rest.data() + rest.size(), seconds);
-      if (seconds == 0) {
-        queue_.try_acquire(event);
-        return;
+  /// `entry` is the kind of command, a tab, and its SQL. A prepared statement is logged again
+  /// with its parameters when it is executed.
+  void apply_statement(LockEvent event, std::string_view entry) {
+    entry.remove_prefix(std::min(entry.find_first_not_of(" \t"), entry.size()));
+    const std::string_view command = entry.substr(0, entry.find_first_of(" \t"));
+    if (command == "Quit") queue_.remove_all(event);
+    if (command != "Query" && command != "Execute") return;
+    for (const protocols::SharedStatement& statement :
+         protocols::parse_statements(entry.substr(command.size()), Protocol::mysql)) {
+      for (const LockOperation& lock : statement->event({}, {}).locks) {
+        event.key = lock.lock;
+        if (lock.scope == LockOperation::Scope::session) apply_lock(event, lock);
       }
-      if (seconds > 0) waiters_.push_back({event, event.time + std::chrono::seconds(seconds)});
-      queue_.enqueue(std::move(event));
+    }
+  }
+
+  void apply_lock(const LockEvent& event, const LockOperation& lock) {
+    if (lock.kind == LockOperation::Kind::release_all) return queue_.remove_all(event);
+    if (!lock.is_identified) {
+      if (!log_.ambiguities.empty()) return;
+      log_.ambiguities.push_back(
+          fmt::format("no line says which lock {} meant by {}", event.who, event.key));
+    } else if (lock.kind == LockOperation::Kind::release) {
+      queue_.remove(event);
+    } else if (lock.timeout == 0s) {
+      queue_.try_acquire(event);
+    } else {
+      if (lock.timeout) waiters_.push_back({event, event.time + *lock.timeout});
+      queue_.enqueue(event);
     }
   }
 

@@ -11,29 +11,13 @@
 #include <utility>
 
 #include "formats/logs/servers/postgres_entries.hpp"
+#include "formats/protocols/sql_statement.hpp"
 
 namespace lockstep {
 namespace {
 
 using CallKind = PostgresCall::Kind;
 using CallScope = PostgresCall::Scope;
-
-struct AdvisoryFunction {
-  std::string_view name;
-  CallKind kind;
-};
-
-constexpr auto advisory_functions = std::to_array<AdvisoryFunction>({
-    {"pg_advisory_lock(", CallKind::lock},
-    {"pg_advisory_xact_lock(", CallKind::lock},
-    {"pg_advisory_lock_shared(", CallKind::lock},
-    {"pg_try_advisory_lock(", CallKind::try_lock},
-    {"pg_try_advisory_xact_lock(", CallKind::try_lock},
-    {"pg_try_advisory_lock_shared(", CallKind::try_lock},
-    {"pg_advisory_unlock(", CallKind::unlock},
-    {"pg_advisory_unlock_shared(", CallKind::unlock},
-    {"pg_advisory_unlock_all(", CallKind::unlock_all},
-});
 
 bool contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
@@ -45,22 +29,30 @@ std::optional<std::string_view> text_after(std::string_view text, std::string_vi
   return text.substr(at + mark.size());
 }
 
-std::string to_ascii_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
+/// The arguments without spaces and quotes, as a report of lock waits would have them: "42,7".
+std::string key_of_call(const LockOperation& lock) {
+  std::string key;
+  for (const std::string& argument : lock.arguments) key += (key.empty() ? "" : ",") + argument;
+  std::erase_if(key, [](char c) { return c == ' ' || c == '\''; });
+  return key;
 }
 
-/// Returns the text up to the closing parenthesis, without spaces, quotes and casts.
-std::string parse_lock_argument(std::string_view text) {
-  std::string inside;
-  int depth = 1;
-  for (const char c : text) {
-    if (c == '(') ++depth;
-    if (c == ')' && --depth == 0) break;
-    if (c != ' ' && c != '\'') inside += c;
+/// Parses "DETAIL:  parameters: $1 = '42', $2 = NULL".
+std::vector<Datum> parse_parameters(std::string_view text) {
+  const auto tokens =
+      protocols::sql_tokens(text.substr(text.find("arameters: ")), Protocol::postgres);
+  std::vector<Datum> values;
+  for (std::size_t i = 0; i + 2 < tokens.size(); ++i) {
+    if (tokens[i].parameter != values.size() + 1) continue;
+    const std::string_view quoted = tokens[i + 2].source;
+    Datum& value = values.emplace_back();
+    if (!quoted.starts_with('\'')) continue;
+    value.type = Datum::Type::string;
+    for (std::size_t at = 1; at + 1 < quoted.size(); at += quoted[at] == '\'' ? 2 : 1) {
+      value.bytes += quoted[at];
+    }
   }
-  return inside.substr(0, inside.find("::"));
+  return values;
 }
 
 /// Returns "42" for "advisory lock [16384,0,42,1]". The fields are the database, the high half, the
@@ -100,15 +92,6 @@ std::optional<std::string_view> executed_sql(std::string_view entry) {
   if (const auto simple = text_after(entry, "statement: ")) return simple;
   if (const auto prepared = text_after(entry, "execute ")) return text_after(*prepared, ": ");
   return contains(entry, "_advisory_") ? std::optional(entry) : std::nullopt;
-}
-
-/// Skips whitespace and the leading comment that some frameworks add.
-std::string_view first_keyword(std::string_view read_command) {
-  constexpr std::string_view blanks = " \t\r\n";
-  read_command.remove_prefix(std::min(read_command.find_first_not_of(blanks), read_command.size()));
-  if (read_command.starts_with("/*")) read_command = text_after(read_command, "*/").value_or("");
-  read_command.remove_prefix(std::min(read_command.find_first_not_of(blanks), read_command.size()));
-  return read_command.substr(0, read_command.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
 }
 
 class SessionsReader {
@@ -153,6 +136,7 @@ class SessionsReader {
  private:
   struct Session {
     std::vector<std::size_t> last_calls{};  // indexes of the last statement's calls
+    protocols::SharedStatement last_statement{};
     WorldTime last_seen{};
     bool in_transaction = false;
   };
@@ -169,38 +153,30 @@ class SessionsReader {
       began.time = std::max(now.time - *duration, session.last_seen);
     complete_calls(session, began);
     session.last_calls.clear();
-    const std::string lower = to_ascii_lower(*sql);
-    for (std::size_t at = 0, end = 0; at < lower.size(); at = end + 1) {
-      end = std::min(lower.find(';', at), lower.size());
-      read_command(session, began, std::string_view(lower).substr(at, end - at), sql->substr(at));
+    for (protocols::SharedStatement& statement :
+         protocols::parse_statements(*sql, Protocol::postgres)) {
+      read_command(session, began, statement->event({}, {}));
+      session.last_statement = std::move(statement);
     }
     if (duration) complete_calls(session, now);
   }
 
-  /// `as_written` starts where `lower` does. It is needed because lock names are case-sensitive.
-  void read_command(Session& session, const LockEvent& began, std::string_view lower,
-                    std::string_view as_written) {
-    const std::string_view word = first_keyword(lower);
-    if (word == "begin" || word == "start") {
-      saw_begin_ = session.in_transaction = true;
-    } else if (word == "commit" || word == "end" || word == "abort" ||
-               (word == "rollback" && !contains(lower, " to "))) {
+  void read_command(Session& session, const LockEvent& began, const Event& command) {
+    if (command.action == Event::Action::begin) saw_begin_ = session.in_transaction = true;
+    if (command.action == Event::Action::commit || command.action == Event::Action::rollback) {
       saw_commit_ = true;
       end_transaction(session, began);
-    } else if (word == "discard" && contains(lower, " all")) {  // how pgbouncer resets a session
-      result_.calls.push_back({.kind = CallKind::unlock_all, .event = began});
     }
-    for (std::size_t at = 0; (at = lower.find("pg_", at)) != std::string_view::npos; ++at) {
-      const auto function = std::ranges::find_if(advisory_functions, [&](const auto& one) {
-        return lower.substr(at).starts_with(one.name);
-      });
-      if (function == advisory_functions.end()) continue;
-      PostgresCall call{.kind = function->kind, .event = began};
-      const std::string_view arguments =
-          as_written.substr(at + function->name.size(), max_key_size);
-      call.event.key = parse_lock_argument(arguments) + database_suffix_;
-      call.event.shared = contains(function->name, "_shared");
-      if (contains(function->name, "_xact_")) {
+    for (const LockOperation& lock : command.locks) {
+      if (lock.kind == LockOperation::Kind::release_all) {
+        result_.calls.push_back({.kind = CallKind::unlock_all, .event = began});
+      }
+      if (lock.arguments.empty()) continue;  // a row lock
+      PostgresCall call{.kind = lock.timeout ? CallKind::try_lock : CallKind::lock, .event = began};
+      if (lock.kind == LockOperation::Kind::release) call.kind = CallKind::unlock;
+      call.event.key = key_of_call(lock) + database_suffix_;
+      call.event.shared = lock.is_shared;
+      if (lock.scope == LockOperation::Scope::transaction) {
         call.scope = session.in_transaction ? CallScope::transaction : CallScope::statement;
       }
       add(session, std::move(call));
@@ -212,17 +188,14 @@ class SessionsReader {
     result_.calls.push_back(std::move(call));
   }
 
-  /// Substitutes the values of "DETAIL:  parameters: $1 = '42', $2 = '7'" into lock names.
+  /// The parameters follow their statement in an entry of their own.
   void bind_parameters(const Session& session, std::string_view text) {
-    for (const std::size_t call : session.last_calls) {
-      std::string& key = result_.calls[call].event.key;
-      for (int i = 9; i > 0; --i) {
-        const std::string name = "$" + std::to_string(i);
-        const std::size_t used = key.find(name);
-        const auto value =
-            used == std::string::npos ? std::nullopt : text_after(text, name + " = '");
-        if (value) key.replace(used, name.size(), value->substr(0, value->find('\'')));
-      }
+    if (!session.last_statement) return;
+    std::vector<LockOperation> locks =
+        session.last_statement->event(parse_parameters(text), {}).locks;
+    std::erase_if(locks, [](const LockOperation& lock) { return lock.arguments.empty(); });
+    for (std::size_t i = 0; i < std::min(locks.size(), session.last_calls.size()); ++i) {
+      result_.calls[session.last_calls[i]].event.key = key_of_call(locks[i]) + database_suffix_;
     }
   }
 
@@ -252,8 +225,6 @@ class SessionsReader {
     session.in_transaction = false;
     result_.calls.push_back({.kind = CallKind::end_transaction, .event = now});
   }
-
-  static constexpr std::size_t max_key_size = 256;
 
   PostgresCalls result_;
   std::map<std::string, Session> sessions_;

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "formats/text/unicode.hpp"
+#include "formats/protocols/redis_commands.hpp"
 #include "formats/time/timestamp.hpp"
 
 namespace lockstep {
@@ -15,29 +15,11 @@ using Purpose = MonitoredCommand::Purpose;
 /// Returns nullopt if the script changed nothing: the token did not match, or the server did not
 /// have the script.
 std::optional<Purpose> observed_purpose(const MonitoredCommand& command) {
-  std::optional<Purpose> purpose;
-  for (const MonitoredCommand& step : command.script) {
-    const std::string& verb = step.words.front();
-    if (verb == "DEL" || verb == "UNLINK") return Purpose::release;
-    if (verb == "SET" || verb.ends_with("EXPIRE")) purpose = Purpose::renew;
-  }
-  return purpose;
-}
-
-/// Guesses from the source of an EVAL. An EVALSHA counts as a renewal if a duration follows the
-/// token.
-Purpose guess_purpose(const MonitoredCommand& command) {
-  const std::string text = ascii_upper(command.words[1]);
-  if (command.words.front() == "EVAL") {
-    const bool deletes =
-        text.find("DEL") != std::string::npos || text.find("UNLINK") != std::string::npos;
-    const bool extends =
-        text.find("EXPIRE") != std::string::npos || text.find("PX") != std::string::npos;
-    return extends && !deletes ? Purpose::renew : Purpose::release;
-  }
-  constexpr std::size_t with_key_and_token = 5;
-  const bool number = command.words.back().find_first_not_of("0123456789") == std::string::npos;
-  return number && command.words.size() > with_key_and_token ? Purpose::renew : Purpose::release;
+  if (command.does(DataAccess::Kind::remove)) return Purpose::release;
+  const bool renews = command.does(DataAccess::Kind::expire) ||
+                      command.does(DataAccess::Kind::overwrite) ||
+                      command.does(DataAccess::Kind::create);
+  return renews ? std::optional(Purpose::renew) : std::nullopt;
 }
 
 /// A call that changed nothing gets the purpose that the same script showed in other calls.
@@ -46,22 +28,24 @@ void infer_purposes(std::vector<MonitoredCommand>& commands) {
   for (const MonitoredCommand& command : commands) {
     const std::optional<Purpose> purpose = observed_purpose(command);
     if (!purpose) continue;
-    Purpose& known = observed.try_emplace(command.words[1], *purpose).first->second;
+    Purpose& known = observed.try_emplace(command.event.script, *purpose).first->second;
     // Redisson's unlock script renews the key while reentrant holds remain, so `release` wins.
     known = std::min(known, *purpose);
   }
   for (MonitoredCommand& command : commands) {
     if (!command.runs_script()) continue;
-    const auto known = observed.find(command.words[1]);
-    command.purpose = observed_purpose(command).value_or(
-        known == observed.end() ? guess_purpose(command) : known->second);
+    const auto known = observed.find(command.event.script);
+    command.purpose = observed_purpose(command).value_or(known == observed.end() ? Purpose::unknown
+                                                                                 : known->second);
   }
 }
 
 }  // namespace
 
-bool MonitoredCommand::runs_script() const {
-  return (words.front() == "EVAL" || words.front() == "EVALSHA") && words.size() > 2;
+bool MonitoredCommand::does(DataAccess::Kind kind) const {
+  return std::ranges::count(event.accesses, kind, &DataAccess::kind) > 0 ||
+         std::ranges::any_of(script,
+                             [kind](const MonitoredCommand& step) { return step.does(kind); });
 }
 
 std::optional<MonitoredCommand> monitored_command(const PlacedText& placed) {
@@ -75,14 +59,15 @@ std::optional<MonitoredCommand> monitored_command(const PlacedText& placed) {
   const std::string_view who = line.substr(open + 1, close - open - 1);
   command.client = who.substr(who.find(' ') + 1);
   command.database = who.substr(0, who.find(' '));
+  protocols::RedisWords words;
   for (std::size_t at = close + 2; at < line.size() && line[at] == '"'; at += 2) {
-    std::string& word = command.words.emplace_back();
+    std::string& word = words.emplace_back();
     for (++at; at < line.size() && line[at] != '"'; ++at) {
       if (line[at] == '\\' && at + 1 < line.size()) ++at;
       word += line[at];
     }
   }
-  command.words.front() = ascii_upper(command.words.front());
+  command.event = protocols::redis_event(words, WallTime(Duration(time->ns)));
   return command;
 }
 

@@ -6,30 +6,25 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <vector>
 
 #include "formats/logs/log_kinds.hpp"
 #include "formats/logs/servers/redis_commands.hpp"
-#include "formats/text/unicode.hpp"
+#include "formats/protocols/redis_commands.hpp"
 
 namespace lockstep {
 namespace {
 
-constexpr std::int64_t never = INT64_MAX;
+using AccessEffect = DataAccess::Kind;
+using ScriptPurpose = MonitoredCommand::Purpose;
 
-/// Adds a TTL in seconds or milliseconds to `now`, and saturates on overflow.
-std::int64_t expiry_after(std::int64_t now, const std::string& count, bool in_seconds) {
-  constexpr std::int64_t max_ms = 1'000'000'000'000;
-  std::int64_t number = 0;
-  std::from_chars(count.data(), count.data() + count.size(), number);
-  const std::int64_t ms = std::clamp<std::int64_t>(number, 0, max_ms) * (in_seconds ? 1000 : 1);
-  const std::int64_t ns = std::min(ms, max_ms) * 1'000'000;
-  return now > never - ns ? never : now + ns;
+constexpr std::int64_t no_expiry = INT64_MAX;
+
+std::int64_t expiry_after(std::int64_t now, Duration ttl) {
+  return ttl == 0s || now > no_expiry - ttl.count() ? no_expiry : now + ttl.count();
 }
 
 std::string_view host_of_client(std::string_view client) {
@@ -44,11 +39,10 @@ class MonitoredKeys {
 
   void apply(const MonitoredCommand& command) {
     current_ = &command;
-    if (!command.runs_script()) return execute(command.words, nullptr);
+    if (!command.runs_script()) return execute(command.event, nullptr);
     const bool by_token = apply_token_script(command);
     for (const MonitoredCommand& step : command.script) {
-      const bool deletes = step.words.front() == "DEL" || step.words.front() == "UNLINK";
-      if (!deletes || !by_token) execute(step.words, &command);
+      if (!step.does(AccessEffect::remove) || !by_token) execute(step.event, &command);
     }
   }
 
@@ -71,7 +65,7 @@ class MonitoredKeys {
     std::string who;
     std::string client;
     std::string value;
-    std::int64_t until = never;
+    std::int64_t until = no_expiry;
     std::size_t event = 0;  // index of the acquisition in LockLog::events
     /// Set if another connection from the same host deleted the key. That counts as the release,
     /// unless a later release follows.
@@ -83,9 +77,8 @@ class MonitoredKeys {
     bool seen_absent = false;                      // until then, the key may predate the log
     std::vector<Hold> holds{};                     // oldest first
     std::map<std::string, std::string> refused{};  // by client: the value it last tried to set
-    std::set<std::string_view> tokens{};           // every value that a client tried to set
+    std::set<std::string, std::less<>> tokens{};   // every value that a client tried to set
   };
-  using Words = std::vector<std::string>;
 
   bool exists(const Key& key) const { return key.until > current_->time; }
   bool is_current_hold(const Key& key, const Hold& hold) const {
@@ -102,42 +95,36 @@ class MonitoredKeys {
     if (log_.ambiguities.empty()) log_.ambiguities.push_back(std::move(why));
   }
 
-  void execute(const Words& words, const MonitoredCommand* script) {
-    const std::string& verb = words.front();
-    if (words.size() < 2) return;
-    if (verb == "SET" && words.size() > 2) {
-      set(words, script);
-    } else if (verb == "SETNX" && words.size() > 2) {
-      set_if_absent(words[1], words[2], never);
-    } else if (verb == "DEL" || verb == "UNLINK") {
-      for (const std::string& name : std::span(words).subspan(1)) erase(name);
-    } else if ((verb == "PEXPIRE" || verb == "EXPIRE") && words.size() > 2) {
-      set_expiry(words[1], expiry_after(current_->time, words[2], verb == "EXPIRE"));
-    } else if (verb == "HINCRBY" && script != nullptr && words.size() > 3 && words[3] == "1") {
-      // Redisson stores a lock as a hash from the owner to its reentrancy count.
-      const Key& key = keys_[words[1]];
-      if (!exists(key) || key.value != words[2]) set_if_absent(words[1], words[2], never);
-    } else if (verb == "GET" && script == nullptr) {
-      check_get(words[1]);
+  void execute(const Event& command, const MonitoredCommand* script) {
+    for (const DataAccess& access : command.accesses) {
+      const std::int64_t until = expiry_after(current_->time, access.ttl);
+      if (access.kind == AccessEffect::remove) {
+        erase(access.object);
+      } else if (access.kind == AccessEffect::expire) {
+        set_expiry(access.object, until);
+      } else if (access.kind == AccessEffect::read) {
+        if (script == nullptr && command.name == "GET") check_get(access.object);
+      } else {
+        write(access, until, script);
+      }
     }
   }
 
-  void set(const Words& words, const MonitoredCommand* script) {
-    // npm's redlock checks with EXISTS in the same script.
-    bool only_if_absent = script != nullptr && script->script.front().words.front() == "EXISTS";
-    std::int64_t until = never;
-    for (std::size_t i = 3; i < words.size(); ++i) {
-      const std::string option = ascii_upper(words[i]);
-      only_if_absent = only_if_absent || option == "NX";
-      if ((option == "PX" || option == "EX") && i + 1 < words.size()) {
-        until = expiry_after(current_->time, words[i + 1], option == "EX");
-      }
-    }
-    const auto known = keys_.find(words[1]);
-    if (only_if_absent) {
-      set_if_absent(words[1], words[2], until);
-    } else if (known != keys_.end() && known->second.value == words[2]) {
-      set_expiry(words[1], until);
+  /// A lock stores its owner as the value of a key, or as the only field of a hash.
+  void write(const DataAccess& access, std::int64_t until, const MonitoredCommand* script) {
+    const bool is_hash = access.where.size() == 1;
+    if (!is_hash && (access.values.size() != 1 || access.kind == AccessEffect::adjust)) return;
+    const std::string& value = is_hash ? access.where[0].name : access.values[0].value.bytes;
+    const auto known = keys_.find(access.object);
+    const bool is_own = known != keys_.end() && known->second.value == value;
+    // A script that tests the key's existence first is as good as NX.
+    const bool has_tested = script != nullptr && script->script.front().event.name == "EXISTS" &&
+                            std::ranges::count(script->event.parameters, value, &Datum::bytes) > 0;
+    if (is_hash ? has_tested && !(is_own && exists(known->second))
+                : has_tested || access.kind == AccessEffect::create) {
+      set_if_absent(access.object, value, until);
+    } else if (is_own && !is_hash) {
+      set_expiry(access.object, until);
     }
   }
 
@@ -274,14 +261,11 @@ class MonitoredKeys {
 
   /// Handles `EVAL script numkeys key... arg...`. Returns true if an argument is a holder's token.
   bool apply_token_script(const MonitoredCommand& command) {
-    std::size_t count = 0;
-    std::from_chars(command.words[2].data(), command.words[2].data() + command.words[2].size(),
-                    count);
-    const std::span<const std::string> arguments = std::span(command.words).subspan(3);
-    const std::span<const std::string> names = arguments.first(std::min(count, arguments.size()));
-    const std::set<std::string_view> tokens(arguments.begin() + std::ssize(names), arguments.end());
+    const std::vector<std::string> arguments = protocols::script_arguments(command.event);
+    const std::set<std::string_view> tokens(arguments.begin(), arguments.end());
     bool matched = false;
-    for (const std::string& name : names) {
+    for (const DataAccess& declared : command.event.accesses) {
+      const std::string& name = declared.object;
       const auto known = keys_.find(name);
       if (known == keys_.end()) continue;
       Key& key = known->second;
@@ -290,12 +274,12 @@ class MonitoredKeys {
       if (own == nullptr) {
         check_refused_token(name, key, tokens);
         check_unknown_token(name, key, tokens);
-        const bool may_acquire = command.purpose != MonitoredCommand::Purpose::release;
-        if (may_acquire) key.tokens.insert(tokens.begin(), tokens.end());
+        const bool may_acquire = command.purpose != ScriptPurpose::release;
+        if (may_acquire) key.tokens.insert(arguments.begin(), arguments.end());
         continue;
       }
       matched = true;
-      const bool releases = command.purpose == MonitoredCommand::Purpose::release;
+      const bool releases = command.purpose == ScriptPurpose::release;
       const bool is_current = is_current_hold(key, *own);
       if (releases && is_current) remove_key(key);
       // A failed renewal also shows the client that it has lost the lock.
@@ -309,8 +293,7 @@ class MonitoredKeys {
   void check_refused_token(const std::string& name, const Key& key,
                            const std::set<std::string_view>& tokens) {
     const auto refused = key.refused.find(current_->client);
-    const bool deleted =
-        !current_->script.empty() && current_->script.back().words.front() == "DEL";
+    const bool deleted = current_->does(AccessEffect::remove);
     if (!deleted || refused == key.refused.end() || !tokens.contains(refused->second)) return;
     report_ambiguity(
         fmt::format("{} held {} before another client's key was due to expire. Either the server "
@@ -321,9 +304,8 @@ class MonitoredKeys {
   /// A client that releases with an unknown token acquired the lock before the log began.
   void check_unknown_token(const std::string& name, const Key& key,
                            const std::set<std::string_view>& tokens) {
-    const bool release_failed = current_->purpose == MonitoredCommand::Purpose::release &&
-                                !current_->script.empty() &&
-                                current_->script.back().words.front() != "DEL";
+    const bool release_failed = current_->purpose != ScriptPurpose::renew &&
+                                !current_->script.empty() && !current_->does(AccessEffect::remove);
     const auto is_known = [&](std::string_view word) {
       const bool number = word.find_first_not_of("0123456789") == std::string_view::npos;
       return !number && key.tokens.contains(word);
@@ -367,9 +349,9 @@ LockLog read_redis_monitor(std::string_view text) {
   for (const MonitoredCommand& command : commands) {
     MonitoredKeys& keys =
         databases.try_emplace(command.database, log, command.database).first->second;
-    if (command.words.front() == "FLUSHALL") {
+    if (command.event.name == "FLUSHALL") {
       for (auto& [name, each] : databases) each.flush(command);
-    } else if (command.words.front() == "FLUSHDB") {
+    } else if (command.event.name == "FLUSHDB") {
       keys.flush(command);
     } else {
       keys.apply(command);

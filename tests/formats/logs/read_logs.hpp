@@ -12,7 +12,7 @@ namespace lockstep {
 /// Reads the logs of the hosts "a", "b" and so on.
 inline HistoryFile read_logs(const std::vector<std::string>& texts,
                              const LogOptions& options = {}) {
-  EventLog log;
+  LogEvents log;
   LogReader reader(options, log);
   for (std::size_t i = 0; i < texts.size(); ++i) {
     reader.read(reader.add_file(std::string(1, static_cast<char>('a' + i)), i), {texts[i]});
@@ -22,7 +22,7 @@ inline HistoryFile read_logs(const std::vector<std::string>& texts,
 
 inline HistoryFile read_server_log(const LogKind& kind, std::string_view text) {
   const LogOptions options;
-  EventLog log;
+  LogEvents log;
   LogReader reader(options, log);
   reader.add_file("server", 0);
   reader.add(kind, kind.read(text));

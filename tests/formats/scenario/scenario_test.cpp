@@ -24,8 +24,8 @@ std::string error_of(std::string_view text) {
 }
 
 /// The error of a scenario that is right up to its last lines.
-std::string error_after_lock(const std::string& lines) {
-  return error_of("lock = \"redis-setpx\"\n" + lines);
+std::string error_after_lock(const std::string& more) {
+  return error_of("lock = \"redis-setpx\"\n" + more);
 }
 
 std::string setting_error(const std::string& line) {

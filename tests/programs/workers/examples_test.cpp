@@ -109,7 +109,8 @@ TEST_P(Examples, AreDeterministic) {
 INSTANTIATE_TEST_SUITE_P(In, Examples, testing::ValuesIn(examples),
                          [](const auto& each) { return std::string(each.param.language); });
 
-/// Go's runtime seeds the order of maps, `select` and math/rand in ways that change between releases.
+/// Go's runtime seeds the order of maps, `select` and math/rand in ways that change between
+/// releases.
 TEST_F(Workers, AGoProgramReplaysWithTheToolchainInPath) {
   const std::string program = own_file();
   std::ofstream(program + ".go") << R"(package main
@@ -133,7 +134,8 @@ func main() {
   for i := 0; i < 4; i++ { <-done }
 })";
   const std::string build = "GOCACHE=${GOCACHE:-" + testing::TempDir() +
-                            "go-cache} CGO_ENABLED=0 go build -o " + program + " " + program + ".go";
+                            "go-cache} CGO_ENABLED=0 go build -o " + program + " " + program +
+                            ".go";
   if (std::system("command -v go >/dev/null") != 0) GTEST_SKIP() << "needs Debian's golang-go";
   ASSERT_EQ(std::system(build.c_str()), 0);
   const Outcome first = run_program(program);

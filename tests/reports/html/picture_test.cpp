@@ -24,11 +24,10 @@ using testing::HasSubstr;
 /// counts as needed.
 std::string narration(Outcome outcome) {
   for (const FaultSpan& fault : outcome.record.faults) {
-    outcome.counterfactuals.push_back(
-        {.change = {},
-         .prevented = violated_by(outcome),
-         .left_out = fault_label(outcome, fault),
-         .left_out_fault = fault.fault});
+    outcome.counterfactuals.push_back({.change = {},
+                                       .prevented = violated_by(outcome),
+                                       .left_out = fault_label(outcome, fault),
+                                       .left_out_fault = fault.fault});
   }
   const Summary summary = summarize(outcome);
   std::string text = summary.title + "\n" + summary.text + "\n\n";

@@ -1,0 +1,224 @@
+#pragma once
+// What real programs did, as typed events. formats/protocols/ decodes them from bytes, and all
+// other code reads their fields. The members named `text` are for people, and no decision may use
+// them.
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/record.hpp"
+
+namespace lockstep {
+
+/// `file` is a system call on the shared directory, and `output` is a line that a program printed.
+enum class Protocol : std::uint8_t { unknown, redis, postgres, mysql, http, file, output };
+
+constexpr bool is_data_store(Protocol protocol) {
+  return protocol == Protocol::redis || protocol == Protocol::postgres ||
+         protocol == Protocol::mysql;
+}
+
+/// A parameter, a column of a row, or a Redis reply.
+struct Datum {
+  /// `status` and `error` are the replies of Redis that start with + and -.
+  enum class Type : std::uint8_t { null, boolean, number, string, list, status, error };
+
+  Type type = Type::null;
+  std::string bytes{};  // as the server prints the value; a boolean is "t" or "f"
+  std::vector<Datum> items{};
+
+  bool is_null() const { return type == Type::null; }
+  bool operator==(const Datum&) const = default;
+};
+
+/// A column of a table, a field of a Redis hash, or an HTTP header.
+struct Field {
+  std::string name{};
+  Datum value{};                   // null also if the server computes it
+  std::optional<WallTime> time{};  // set if the value is a time within a year of the client's clock
+  bool is_relative = false;        // the new value depends on the old one, as in `n = n + 1`
+};
+
+/// What an event did to one table, key or file.
+struct DataAccess {
+  enum class Kind : std::uint8_t {
+    read,
+    create,     // only if it does not exist: SET NX, INSERT, mkdir
+    overwrite,  // with values that the client chose
+    adjust,     // relative to the current value: INCR, RPUSH, `n = n + 1`
+    take,       // removes an item and returns it: LPOP
+    expire,     // sets only the TTL
+    remove
+  };
+
+  Kind kind = Kind::read;
+  std::string object{};         // empty for all keys, as in FLUSHDB
+  bool has_effect = false;      // a read found something, or a write matched something
+  bool is_conditional = false;  // it depends on the object's state, or returns that state
+  std::vector<Field> where{};   // the equalities that select rows, or the fields of a hash
+  std::vector<Field> values{};  // what it writes
+  Duration ttl{};               // zero if it sets none
+  /// Set if it selects rows whose column is earlier than a time, as a lease's takeover does.
+  std::optional<Field> earlier_than{};
+  bool server_picks_rows = false;  // by a subquery or LIMIT, so `where` does not identify them
+
+  bool writes() const { return kind != Kind::read; }
+};
+
+struct LockOperation {
+  enum class Kind : std::uint8_t {
+    acquire,
+    release,  // of the caller's own grant
+    renew,
+    remove,       // of anybody's grant; of all locks if `lock` is empty
+    check,        // reads who owns the lock
+    release_all,  // of the connection's session locks
+  };
+  /// What ends a grant besides a release: a key's TTL, a row's deadline, or the server.
+  enum class Scope : std::uint8_t { key, row, session, transaction };
+
+  Kind kind = Kind::acquire;
+  Scope scope = Scope::key;
+  std::string lock{};
+  std::string method{};  // for people: "SET NX", "pg_advisory_lock"
+  bool succeeded = false;
+  bool is_shared = false;
+  bool is_identified = true;             // false if only the server knows which lock is meant
+  std::string owner{};                   // the token that an acquire stores
+  std::vector<std::string> arguments{};  // of a function or script; one may be the caller's token
+  Duration lease{};
+  std::optional<Duration> timeout{};  // of a lock function; none if it waits without a limit
+};
+
+struct EventResult {
+  /// A statement is `skipped` after an error in its message, or if its MULTI was aborted.
+  enum class Status : std::uint8_t { pending, ok, error, skipped };
+
+  Status status = Status::pending;
+  std::string code{};  // "23505", "NOSCRIPT", "1213", "EEXIST", or an HTTP status
+  std::string text{};  // the value, the first row, "UPDATE 1", or the error message
+  std::vector<std::string> columns{};
+  std::vector<std::vector<Datum>> rows{};       // A Redis reply is one row with one value.
+  std::optional<std::uint64_t> row_count{};     // the rows that it returned or matched
+  std::optional<std::uint64_t> changed_rows{};  // MySQL leaves out rows that had the value already
+  std::vector<Field> headers{};                 // of an HTTP response, with names in lower case
+
+  bool is_ok() const { return status == Status::ok; }
+  bool is_error() const { return status == Status::error; }
+};
+
+/// `unknown` means the server's default, which the client has not changed.
+enum class Isolation : std::uint8_t {
+  unknown,
+  read_uncommitted,
+  read_committed,
+  repeatable_read,
+  serializable
+};
+
+/// What shows that an event belongs to its request or job.
+enum class Attribution : std::uint8_t {
+  none,          // Nothing does, and the event has no unit of work.
+  thread,        // Its thread was serving only that request or job.
+  only_request,  // Its process had no other open request.
+  transaction    // Another statement of its transaction is attributed.
+};
+
+struct ThreadId {
+  int process = 0;           // its PID in the node; 0 if it is unknown
+  std::uint64_t thread = 0;  // counts the threads of the node
+
+  auto operator<=>(const ThreadId&) const = default;
+};
+
+struct Event {
+  enum class Action : std::uint8_t {
+    other,
+    setup,  // of the connection: AUTH, SELECT 2, PING
+    read,
+    write,
+    lock,  // calls a lock function, or locks a file
+    begin,
+    commit,
+    rollback,
+    subscribe,
+    unsubscribe,
+    open,     // a file
+    request,  // over HTTP
+    sent,     // bytes of an unknown protocol
+    received,
+    report,  // a line of the worker protocol
+    print
+  };
+
+  Protocol protocol = Protocol::unknown;
+  Action action = Action::other;
+  std::string name{};               // in upper case: "SET", "UPDATE", "POST", "FLOCK"
+  std::string statement{};          // SQL with its placeholders, or the target of an HTTP request
+  std::vector<Datum> parameters{};  // of SQL; the arguments of a Redis command; an HTTP body
+  std::string shape{};              // equal for requests that differ only in their literals
+  std::string text{};               // the request with its parameters, shortened
+  std::string database{};           // empty for database 0 of Redis
+  std::string script{};             // the SHA-1 of a Redis script, or the name of a function
+  bool is_observed = true;          // false if the commands that the script called are unknown
+  bool takes_job = false;           // it takes items from a queue, or tries to
+  std::vector<DataAccess> accesses{};
+  std::vector<LockOperation> locks{};
+  EventResult result{};
+
+  std::size_t index = 0;                    // into EventLog::events
+  std::string client{};                     // the node
+  std::string server{};                     // empty for a file or a line
+  std::optional<std::size_t> connection{};  // index into EventLog::connections
+  ThreadId sender{};
+  ThreadId reader{};     // the server's thread that read an HTTP request
+  ThreadId responder{};  // and the one that answered it
+  WallTime clock{};      // the client's, when it sent the request
+  WorldTime sent{};
+  WorldTime sent_fully{};      // A client may need several writes for one request.
+  WorldTime read = never;      // by `reader`
+  WorldTime replied = never;   // when the server sent its reply
+  WorldTime answered = never;  // when the reply reached the client
+
+  /// The first event of its transaction. A statement outside BEGIN or MULTI is its own.
+  std::optional<std::size_t> transaction{};
+  std::optional<std::size_t> committed_by{};  // none if its transaction did not commit it
+  Isolation isolation = Isolation::unknown;
+  /// The HTTP request that it serves, or the event that took its job from a queue.
+  std::optional<std::size_t> unit{};
+  Attribution attribution = Attribution::none;
+};
+
+struct ObservedConnection {
+  /// A `server` is a service or a proxy. A `tool` is the load or the query of an invariant.
+  enum class Origin : std::uint8_t { application, server, tool };
+
+  std::string client{};
+  std::string server{};
+  /// The cluster that the server belongs to, or else the server. For a proxy, it is what is behind.
+  std::string store{};
+  Origin origin = Origin::application;
+  Protocol protocol = Protocol::unknown;
+  bool is_readable = true;  // false after encryption or other bytes that could not be decoded
+  std::vector<std::string> proxied_to{};  // the servers behind `server`, if that is a proxy
+  WorldTime closed = never;
+  WorldTime closed_by_server = never;
+};
+
+struct EventLog {
+  std::deque<Event> events{};  // in the order in which they were sent
+  std::deque<ObservedConnection> connections{};
+  /// The event behind each of ApplicationLog::statements.
+  std::vector<std::size_t> statements{};
+
+  /// Whether the program under test did it.
+  bool is_from_application(const Event& event) const {
+    return !event.connection ||
+           connections[*event.connection].origin == ObservedConnection::Origin::application;
+  }
+};
+
+}  // namespace lockstep

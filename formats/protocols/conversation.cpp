@@ -1,0 +1,79 @@
+#include "formats/protocols/conversation.hpp"
+
+#include "core/cut.hpp"
+#include "formats/protocols/values.hpp"
+
+namespace lockstep::protocols {
+namespace {
+
+struct KnownProtocol {
+  Protocol protocol;
+  bool server_begins;
+  Match (*matches)(std::string_view bytes);
+  std::unique_ptr<Decoder> (*make_decoder)(EventSink& sink);
+};
+
+// HTTP comes before Redis, because "GET / HTTP/1.1" is also an inline command.
+constexpr KnownProtocol known_protocols[] = {
+    {Protocol::http, false, is_http_request, make_http_decoder},
+    {Protocol::redis, false, is_redis_request, make_redis_decoder},
+    {Protocol::postgres, false, is_postgres_startup, make_postgres_decoder},
+    {Protocol::mysql, true, is_mysql_greeting, make_mysql_decoder},
+};
+
+/// Keeps the words of the first bytes. Lengths, counters and tokens differ between equal requests.
+std::string shape_of_bytes(std::string_view bytes) {
+  constexpr std::size_t examined = 80;
+  std::string readable(bytes.substr(0, examined));
+  std::erase_if(readable, [](char c) { return c < ' ' || c > '~'; });
+  return without_ids(readable);
+}
+
+}  // namespace
+
+void Conversation::read(std::string_view bytes, bool is_from_server) {
+  if (bytes.empty()) return;
+  std::string& buffer = is_from_server ? replies_ : requests_;
+  buffer += bytes;
+  if (is_readable_ && !decoder_) recognize(is_from_server);
+  if (is_readable_ && decoder_) {
+    std::string_view rest = buffer;
+    is_readable_ = is_from_server ? decoder_->read_replies(rest) : decoder_->read_requests(rest);
+    buffer.erase(0, buffer.size() - rest.size());
+  }
+  is_readable_ = is_readable_ && buffer.size() <= largest_message;
+  if (is_readable_) return;
+  add_undecoded(requests_, Event::Action::sent);
+  add_undecoded(replies_, Event::Action::received);
+}
+
+void Conversation::recognize(bool is_from_server) {
+  is_readable_ = false;
+  if (!requests_.empty() && !replies_.empty()) return;
+  for (const KnownProtocol& known : known_protocols) {
+    if (known.server_begins != is_from_server) continue;
+    const Match match = known.matches(is_from_server ? replies_ : requests_);
+    if (match == Match::no) continue;
+    is_readable_ = true;
+    if (match == Match::too_early) return;
+    protocol_ = known.protocol;
+    decoder_ = known.make_decoder(sink_);
+    return;
+  }
+}
+
+void Conversation::add_undecoded(std::string& buffer, Event::Action action) {
+  if (buffer.empty()) return;
+  Event& event = sink_.add({.action = action,
+                            .shape = shape_of_bytes(buffer),
+                            .text = cut(buffer, longest_text),
+                            .result = {EventResult::Status::ok}});
+  if (action == Event::Action::received) sink_.complete(event);
+  buffer.clear();
+}
+
+void Conversation::end() {
+  if (is_readable_ && decoder_) decoder_->end();
+}
+
+}  // namespace lockstep::protocols

@@ -1,0 +1,62 @@
+#pragma once
+// What the decoder of one protocol implements. conversation.cpp chooses it by the first bytes.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/events.hpp"
+
+namespace lockstep::protocols {
+
+/// A command that a Redis script called.
+struct ScriptCall {
+  std::vector<std::string> words;
+  Datum reply;
+};
+
+/// Stores the events of one connection.
+class EventSink {
+ public:
+  virtual ~EventSink() = default;
+  /// The client's wall clock.
+  virtual WallTime clock() const = 0;
+  /// Adds a request, and sets its index. The reference stays valid as long as the sink.
+  virtual Event& add(Event event) = 0;
+  /// The event has its result.
+  virtual void complete(Event& event) = 0;
+  /// Describes a message that is no event, such as a login, for the trace.
+  virtual void mention(std::string /*text*/) {}
+  /// Called for each Redis command that the server has executed, before `complete`. For a script,
+  /// it returns the commands that the script called, if they are known.
+  virtual std::optional<std::vector<ScriptCall>> observe(const Event& /*command*/) { return {}; }
+};
+
+/// Bytes may be split anywhere. A decoder takes whole messages from the front of the buffer, and
+/// returns false if it meets encryption or anything else that it cannot follow.
+class Decoder {
+ public:
+  virtual ~Decoder() = default;
+  virtual bool read_requests(std::string_view& buffer) = 0;
+  virtual bool read_replies(std::string_view& buffer) = 0;
+  /// The server will send no more.
+  virtual void end() {}
+};
+
+/// Whether the first bytes of a connection are those of a protocol.
+enum class Match : std::uint8_t { no, too_early, yes };
+
+Match is_redis_request(std::string_view bytes);
+Match is_postgres_startup(std::string_view bytes);
+Match is_mysql_greeting(std::string_view bytes);
+Match is_http_request(std::string_view bytes);
+
+std::unique_ptr<Decoder> make_redis_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_postgres_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_mysql_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_http_decoder(EventSink& sink);
+
+}  // namespace lockstep::protocols

@@ -1,0 +1,50 @@
+#pragma once
+// Watches an application's locks while it runs: the steps that faults can wait for, and the
+// attempts that have had no success.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/env.hpp"
+#include "core/events.hpp"
+
+namespace lockstep::deployment {
+
+struct LockAttempt {
+  const Event* event;
+  std::string lock;
+  Duration lease;
+};
+
+class LockWatch {
+ public:
+  /// Called with a step such as "granted" when a client reaches it.
+  std::function<void(Env& client, std::string_view step)> on_step;
+
+  void on_request(const Event& event, Env& client);
+  void on_answer(const Event& event, Env& client);
+
+  /// The attempts since `healed` at locks that nobody has got since then, if they still go on and
+  /// no lease will end the wait.
+  std::vector<LockAttempt> stuck_attempts(const EventLog& log, WorldTime healed,
+                                          WorldTime now) const;
+
+ private:
+  /// The attempts at one lock since it was last granted or renewed.
+  struct Waiters {
+    std::vector<LockAttempt> attempts;
+    WorldTime expiry{};  // of the current grant; zero if it has none, or if nobody holds it
+  };
+  using LockName = std::pair<std::string, std::string>;  // the database and the lock
+
+  void note_success(const Event& event, const LockOperation& lock, Env& client);
+
+  std::map<LockName, Waiters> waiters_;
+  /// The locks that each unanswered event is known to ask for.
+  std::map<std::size_t, std::vector<LockName>> requested_;
+};
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,41 @@
+#pragma once
+// Follows each lock through the events of a run: who got it, and how each grant and hold ended.
+//
+// A hold lasts from the reply that granted the lock until the client sends its release, or checks
+// the owner and finds that it has lost the lock. A client that does neither may be using the key as
+// a marker, so its hold ends with the grant.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+
+namespace lockstep::events {
+
+struct Grant {
+  std::string lock{};  // with its database or server, if another lock has the same name
+  std::string key{};   // LockOperation::lock
+  std::string method{};
+  LockOperation::Scope scope{};
+  /// Its numbers are indices into EventLog::events.
+  InferredHold hold{};
+  WorldTime from = never;
+  WorldTime to = never;
+  BeliefEnd end = BeliefEnd::run_ended;
+};
+
+struct InferredLocks {
+  std::vector<Grant> grants{};  // in the order of `from`
+  /// One sentence for each kind of lock that was left out, because it was misread or not
+  /// identified.
+  std::vector<std::string> left_out{};
+  /// Set if two holds overlap, and the events do not show whether that is a violation.
+  std::string undecided{};
+};
+
+/// The events must have their locks. `record` has the run's faults and the states of its nodes.
+InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now);
+
+}  // namespace lockstep::events

@@ -1,0 +1,313 @@
+#include "programs/events/recorder.hpp"
+
+#include <cassert>
+#include <deque>
+#include <utility>
+
+#include "backends/redis/as_typed.hpp"
+#include "core/cut.hpp"
+#include "formats/protocols/conversation.hpp"
+#include "formats/protocols/redis_commands.hpp"
+#include "formats/protocols/values.hpp"
+#include "programs/events/redis_copy.hpp"
+#include "programs/events/work_units.hpp"
+#include "sim/world.hpp"
+
+namespace lockstep::events {
+namespace {
+
+using Origin = ObservedConnection::Origin;
+
+/// An event, and how many bytes of its direction must have arrived for it to be there.
+struct InFlight {
+  Event* event;
+  std::uint64_t bytes;
+};
+
+}  // namespace
+
+/// One connection. An end that is not a real program has no tap. Its bytes are then decoded when
+/// they arrive at the other end, and not when they are sent.
+class EventRecorder::Link final : public protocols::EventSink {
+ public:
+  Link(EventRecorder& recorder, sim::Node& client, sim::Node& server)
+      : recorder_(recorder),
+        client_(client),
+        server_(server),
+        number_(recorder.log_->connections.size()),
+        observed_(recorder.log_->connections.emplace_back()) {
+    const std::string cluster = recorder.role_of(server.id()).cluster;
+    observed_ = {.client = client.name(),
+                 .server = server.name(),
+                 .store = cluster.empty() ? server.name() : cluster,
+                 .origin = recorder.role_of(client.id()).origin};
+  }
+
+  bool has_client_tap = false;
+  bool has_server_tap = false;
+
+  std::string client_sends(std::string_view bytes, ThreadId thread) {
+    sender_ = thread;
+    requested_ += bytes.size();
+    conversation_.from_client(bytes);
+    if (newest_ != nullptr && newest_->replied == never) newest_->sent_fully = now();
+    return describe(bytes);
+  }
+
+  std::string server_sends(std::string_view bytes, ThreadId thread) {
+    responder_ = thread;
+    replied_ += bytes.size();
+    conversation_.from_server(bytes);
+    return describe(bytes);
+  }
+
+  void client_receives(std::string_view bytes) {
+    if (!has_server_tap) server_sends(bytes, {});
+    if (bytes.empty()) conversation_.end();
+    answered_ += bytes.size();
+    deliver_replies();
+  }
+
+  void server_receives(std::string_view bytes) {
+    if (!has_client_tap) client_sends(bytes, {});
+    arrived_ += bytes.size();
+  }
+
+  void server_reads(ThreadId thread) {
+    if (arrived_ > 0)
+      recorder_.serving_.emplace(server_.name(), thread.process, observed_.protocol);
+    for (; !unread_.empty() && unread_.front().bytes <= arrived_; unread_.pop_front()) {
+      unread_.front().event->reader = thread;
+      unread_.front().event->read = now();
+    }
+  }
+
+  void close(bool is_server) {
+    (is_server ? observed_.closed_by_server : observed_.closed) = now();
+    if (!is_server) return;
+    conversation_.end();
+    deliver_replies();
+  }
+
+  WallTime clock() const override { return client_.wall_now(); }
+
+  Event& add(Event event) override {
+    note_origin();
+    if (event.protocol == Protocol::redis) {
+      event.text = cut(redis::as_typed(protocols::redis_words(event)), protocols::longest_text);
+    }
+    const bool is_reply = event.action == Event::Action::received;
+    if (!is_reply) parts_.push_back(event.text);
+    // Members of a cluster exchange many messages, which only a trace needs.
+    if (event.protocol == Protocol::unknown && observed_.origin == Origin::server && !is_traced()) {
+      return unrecorded_ = std::move(event);
+    }
+    event.server = server_.name();
+    event.connection = number_;
+    event.clock = clock();
+    if (!is_reply) event.sender = sender_;
+    Event& stored = recorder_.store(std::move(event), client_.name(), now());
+    if (is_reply) return stored;
+    newest_ = &stored;
+    if (stored.protocol == Protocol::http) unread_.push_back({&stored, requested_});
+    if (stored.protocol == Protocol::unknown) undecoded_.push_back(&stored);
+    notify(recorder_.on_request, stored);
+    return stored;
+  }
+
+  void complete(Event& event) override {
+    if (event.protocol == Protocol::unknown) {
+      parts_.push_back(event.text);
+      // Any bytes of an unknown protocol count as the reply to what was sent before.
+      for (Event* const request : std::exchange(undecoded_, {})) mark_replied(*request);
+      if (&event == &unrecorded_) return;
+    } else {
+      const bool is_marked = event.result.is_error() && event.protocol != Protocol::http;
+      parts_.push_back((is_marked ? "(error) " : "") + event.result.text);
+    }
+    mark_replied(event);
+  }
+
+  void mention(std::string text) override { mentioned_ = std::move(text); }
+
+  std::optional<std::vector<protocols::ScriptCall>> observe(const Event& command) override {
+    return recorder_.copy_of(observed_.store).apply(command, server_.wall_now());
+  }
+
+ private:
+  WorldTime now() const { return client_.world().now(); }
+  bool is_traced() const { return client_.world().tracing(); }
+
+  void mark_replied(Event& event) {
+    assert(event.replied == never && "an event has one reply");
+    event.replied = now();
+    event.responder = responder_;
+    if (has_client_tap) unanswered_.push_back({&event, replied_});
+  }
+
+  void deliver_replies() {
+    while (!unanswered_.empty() && unanswered_.front().bytes <= answered_) {
+      Event& event = *unanswered_.front().event;
+      unanswered_.pop_front();
+      event.answered = now();
+      recorder_.locks_.learn(event);
+      notify(recorder_.on_answer, event);
+    }
+  }
+
+  void notify(const std::function<void(const Event&, Env&)>& listener, Event& event) {
+    if (observed_.origin != Origin::application || !is_data_store(event.protocol)) return;
+    recorder_.locks_.add_locks(event);
+    if (listener) listener(event, client_);
+  }
+
+  /// A process that speaks a database's protocol both as a server and as a client is a proxy.
+  void note_origin() {
+    const Protocol protocol = conversation_.protocol();
+    if (std::exchange(has_events_, true) || !is_data_store(protocol)) return;
+    if (!recorder_.serving_.contains({client_.name(), sender_.process, protocol})) return;
+    observed_.origin = Origin::server;
+    recorder_.forwarding_[{client_.name(), protocol}].push_back(number_);
+  }
+
+  /// The trace's text for the bytes that were just decoded.
+  std::string describe(std::string_view bytes) {
+    observed_.protocol = conversation_.protocol();
+    observed_.is_readable = conversation_.is_readable();
+    const std::vector<std::string> parts = std::exchange(parts_, {});
+    std::string text = std::exchange(mentioned_, {});
+    if (!is_traced()) return {};
+    if (!parts.empty()) text.clear();
+    for (const std::string& part : parts) text += (text.empty() ? "" : "; ") + part;
+    // These are no events: QUEUED, a message to a subscriber, or the stream to a replica.
+    if (observed_.protocol == Protocol::redis && (text.empty() || !observed_.is_readable)) {
+      text = redis::as_typed(bytes).value_or(text);
+    }
+    const bool is_body = observed_.protocol == Protocol::http && parts.empty();
+    if (text.empty()) text = is_body ? bytes.substr(0, bytes.find("\r\n")) : "(protocol)";
+    return cut(text, protocols::longest_text);
+  }
+
+  EventRecorder& recorder_;
+  sim::Node& client_;
+  sim::Node& server_;
+  std::size_t number_;
+  ObservedConnection& observed_;
+  protocols::Conversation conversation_{*this};
+  ThreadId sender_;  // of the last bytes in each direction
+  ThreadId responder_;
+  std::uint64_t requested_ = 0;
+  std::uint64_t arrived_ = 0;
+  std::uint64_t replied_ = 0;
+  std::uint64_t answered_ = 0;
+  std::deque<InFlight> unread_;
+  std::deque<InFlight> unanswered_;
+  std::vector<Event*> undecoded_;
+  Event* newest_ = nullptr;
+  Event unrecorded_;
+  std::vector<std::string> parts_;
+  std::string mentioned_;
+  bool has_events_ = false;
+};
+
+class EventRecorder::EndTap final : public programs::Tap {
+ public:
+  EndTap(EventRecorder& recorder, std::shared_ptr<Link> link, bool is_server)
+      : recorder_(recorder), link_(std::move(link)), is_server_(is_server) {
+    (is_server ? link_->has_server_tap : link_->has_client_tap) = true;
+  }
+  EndTap(const EndTap&) = delete;
+  EndTap& operator=(const EndTap&) = delete;
+  ~EndTap() override {
+    if (!recorder_.is_finished_) link_->close(is_server_);
+  }
+
+  std::string sent(std::string_view bytes, const ThreadId& thread) override {
+    if (recorder_.is_finished_) return {};
+    return is_server_ ? link_->server_sends(bytes, thread) : link_->client_sends(bytes, thread);
+  }
+  void received(std::string_view bytes) override {
+    if (recorder_.is_finished_) return;
+    is_server_ ? link_->server_receives(bytes) : link_->client_receives(bytes);
+  }
+  void read_by(const ThreadId& thread) override {
+    if (is_server_ && !recorder_.is_finished_) link_->server_reads(thread);
+  }
+
+ private:
+  EventRecorder& recorder_;
+  std::shared_ptr<Link> link_;
+  bool is_server_;
+};
+
+EventRecorder::EventRecorder() = default;
+EventRecorder::~EventRecorder() = default;
+
+std::unique_ptr<programs::Tap> EventRecorder::tap(Env& env, const programs::ConnectionEnd& end) {
+  if (is_finished_) return nullptr;
+  auto& own = static_cast<sim::Node&>(env);
+  sim::Node& client = end.is_server ? own.world().node(end.peer) : own;
+  sim::Node& server = end.is_server ? own : own.world().node(end.peer);
+  const LinkKey key{client.id(), server.id(), end.ports.to, end.ports.from};
+  std::shared_ptr<Link> link;
+  if (auto known = unaccepted_.extract(key); known && end.is_server) link = known.mapped();
+  if (!link) link = std::make_shared<Link>(*this, client, server);
+  if (!end.is_server) unaccepted_[key] = link;
+  return std::make_unique<EndTap>(*this, std::move(link), end.is_server);
+}
+
+Event& EventRecorder::store(Event event, const std::string& client, WorldTime now) {
+  assert((log_->events.empty() || log_->events.back().sent <= now) && "events are in time order");
+  event.index = log_->events.size();
+  event.client = client;
+  event.sent = event.sent_fully = now;
+  return log_->events.emplace_back(std::move(event));
+}
+
+void EventRecorder::add(Env& env, Event event) {
+  if (is_finished_) return;
+  const WorldTime now = static_cast<sim::Node&>(env).world().now();
+  event.replied = event.answered = now;
+  store(std::move(event), env.name(), now);
+}
+
+RedisCopy& EventRecorder::copy_of(const std::string& store) {
+  std::unique_ptr<RedisCopy>& copy = copies_[store];
+  if (!copy) copy = std::make_unique<RedisCopy>();
+  return *copy;
+}
+
+/// A proxy in front of one store is another way to reach that store.
+void EventRecorder::resolve_proxies() {
+  std::map<std::pair<std::string, Protocol>, std::set<std::string>> servers;
+  std::map<std::pair<std::string, Protocol>, std::set<std::string>> stores;
+  for (const auto& [proxy, connections] : forwarding_) {
+    for (const std::size_t number : connections) {
+      servers[proxy].insert(log_->connections[number].server);
+      stores[proxy].insert(log_->connections[number].store);
+    }
+  }
+  for (ObservedConnection& connection : log_->connections) {
+    const std::pair proxy(connection.server, connection.protocol);
+    // The members of a cluster talk to each other, but they forward nothing.
+    if (!stores.contains(proxy) || stores[proxy].contains(connection.store)) continue;
+    connection.proxied_to.assign(servers[proxy].begin(), servers[proxy].end());
+    if (stores[proxy].size() == 1) connection.store = *stores[proxy].begin();
+  }
+}
+
+std::shared_ptr<EventLog> EventRecorder::finish() {
+  assert(!is_finished_);
+  is_finished_ = true;
+  resolve_proxies();
+  for (const Event& event : log_->events) locks_.learn(event);
+  for (Event& event : log_->events) {
+    assert(event.sent <= event.replied && event.replied <= event.answered);
+    assert(event.committed_by.value_or(event.index) >= event.index);
+    locks_.add_locks(event);
+  }
+  attribute_to_units(*log_);
+  return log_;
+}
+
+}  // namespace lockstep::events
