@@ -93,6 +93,10 @@ foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_wo
 endforeach()
 lockstep_script_test(Clusters.ACampaignMergesAndItsFailureReplays real 900
   programs/deployment/cluster_campaign.sh $<TARGET_FILE:lockstep>)
+foreach(driver postgres-jdbc psycopg pgx node-postgres pgbouncer mysql2 mariadb-jdbc)
+  lockstep_script_test(Drivers.DecodedStatementsEqualTheServersLog/${driver} real 600
+    programs/drivers/drivers_test.py $<TARGET_FILE:lockstep> ${driver})
+endforeach()
 lockstep_test(cli EXCEPT help libraries DEPENDS lockstep::cli)
 lockstep_test(help IN cli/help DEPENDS lockstep::cli RUNS lockstep)
 foreach(shell bash zsh zsh-installed fish)

@@ -52,11 +52,17 @@ class MysqlDecoder final : public Decoder {
     std::vector<MysqlType> parameter_types{};  // A client may send them only once.
     std::map<std::size_t, std::string> long_data{};
     MysqlColumns columns{};
+    std::optional<SqlSession::Request> cursor{};  // the execution whose rows a fetch returns
   };
   struct Awaited {
     MysqlCommand command{};
     std::shared_ptr<Prepared> prepared = std::make_shared<Prepared>();
     std::deque<SqlSession::Request> requests{};
+  };
+  /// The reply that opens a cursor has no rows, so it does not say whether a lock was granted.
+  struct OpenedCursor {
+    std::shared_ptr<Prepared> prepared{};
+    std::unique_ptr<MysqlReply> reply{};
   };
 
   bool read_packets(std::string_view& buffer, bool (MysqlDecoder::*read)(bool, std::string_view)) {
@@ -222,7 +228,26 @@ class MysqlDecoder final : public Decoder {
                                             awaited.command == MysqlCommand::fetch);
     }
     if (!reply_->read(packet)) return false;
-    const std::unique_ptr<MysqlReply> reply = std::move(reply_);
+    std::unique_ptr<MysqlReply> reply = std::move(reply_);
+    const bool is_fetch = awaited.command == MysqlCommand::fetch;
+    // The next reply completes an execution that opened a cursor. It usually has the first rows.
+    if (const OpenedCursor opened = std::exchange(opened_, {}); opened.reply) {
+      const bool is_first_fetch = is_fetch && opened.prepared == awaited.prepared;
+      answer(*opened.prepared->cursor, is_first_fetch ? *reply : *opened.reply, false);
+      if (is_first_fetch) return true;
+    }
+    if (is_fetch && awaited.prepared->cursor) {
+      session_.fetched(*awaited.prepared->cursor, std::move(reply->result));
+      return true;
+    }
+    if (awaited.command == MysqlCommand::execute) awaited.prepared->cursor.reset();
+    if (awaited.command == MysqlCommand::execute && reply->has_cursor() &&
+        !reply->has_more_results() && !reply->result.columns.empty() &&
+        reply->result.rows.empty() && !awaited.requests.empty()) {
+      awaited.prepared->cursor = awaited.requests.front();
+      opened_ = {awaited.prepared, std::move(reply)};
+      return true;
+    }
     if (awaited.command == MysqlCommand::prepare) {
       awaited.requests.push_back(session_.request(awaited.prepared->statement));
     }
@@ -262,6 +287,7 @@ class MysqlDecoder final : public Decoder {
   std::map<std::uint64_t, std::shared_ptr<Prepared>> prepared_;
   std::deque<Awaited> awaited_;
   std::unique_ptr<MysqlReply> reply_;
+  OpenedCursor opened_;
   std::uint64_t definitions_ = 0;  // the packets that are left of the reply to a prepare
   std::uint64_t column_definitions_ = 0;
 };

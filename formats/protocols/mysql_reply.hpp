@@ -51,6 +51,7 @@ class MysqlReply {
   EventResult result;
   bool is_in_transaction() const { return (status_ & 1) != 0; }
   bool has_more_results() const { return (status_ & 8) != 0; }
+  bool has_cursor() const { return (status_ & 64) != 0; }
 
  private:
   enum class Part : std::uint8_t { header, columns, end_of_columns, rows };

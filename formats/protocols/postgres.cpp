@@ -233,9 +233,7 @@ class PostgresDecoder final : public Decoder {
                                    : parse_number<std::uint64_t>(tag.substr(tag.rfind(' ') + 1));
     result.text = sql_result_text(result, tag);
     if (!awaited.is_continuation) return session_.reply(*awaited.portal.request, std::move(result));
-    EventResult& earlier = awaited.portal.request->event->result;
-    std::ranges::move(result.rows, std::back_inserter(earlier.rows));
-    earlier.row_count = earlier.rows.size();
+    session_.fetched(*awaited.portal.request, std::move(result));
   }
 
   /// The error belongs to the statement that was being prepared or executed. The server skips all
@@ -248,6 +246,9 @@ class PostgresDecoder final : public Decoder {
     for (; !awaited_.empty() && awaited_.front().type != 'S'; awaited_.pop_front()) {
       const Awaited& awaited = awaited_.front();
       if (awaited.type == 'P' && !unprepared) unprepared = awaited.portal.prepared->statement;
+      if (awaited.is_continuation && !std::exchange(is_reported, true)) {
+        session_.fetched(*awaited.portal.request, error);
+      }
       if (!awaited.portal.request || awaited.is_continuation) continue;
       session_.reply(*awaited.portal.request,
                      std::exchange(is_reported, true)

@@ -72,6 +72,18 @@ void SqlSession::reply(const Request& request, EventResult result) {
   sink_.complete(event);
 }
 
+void SqlSession::fetched(const Request& request, EventResult result) {
+  EventResult& earlier = request.event->result;
+  if (result.is_error()) {
+    sink_.mention("(error) " + result.text);
+    earlier = std::move(result);
+    if (is_open_ && dialect_ == Protocol::postgres) fail();
+  } else if (earlier.is_ok()) {
+    std::ranges::move(result.rows, std::back_inserter(earlier.rows));
+    earlier.row_count = earlier.rows.size();
+  }
+}
+
 void SqlSession::begin(const Event& first) {
   is_open_ = true;
   transaction_ = {first.index, std::exchange(next_isolation_, {}).value_or(default_isolation_)};

@@ -26,6 +26,8 @@ class SqlSession {
   Request request(SharedStatement statement, std::vector<Datum> parameters = {});
   /// Results must come in the order of their requests.
   void reply(const Request& request, EventResult result);
+  /// A later fetch from a statement's cursor has returned more rows, or an error.
+  void fetched(const Request& request, EventResult result);
   /// The server reports that no transaction is open. So the last statement has committed one that
   /// has not ended in another way.
   void no_transaction();

@@ -125,7 +125,7 @@ do_test() {
   # shellcheck disable=SC2046  # The sets are separate arguments.
   need "${sets[@]}" $(compiler_of "$preset")
   # Some builds of Node.js include npm.
-  [[ " ${sets[*]} " != *" browser "* ]] || command -v npm >/dev/null || need npm
+  [[ ! " ${sets[*]} " =~ \ (browser|real)\  ]] || command -v npm >/dev/null || need npm
   configure "$preset" LOCKSTEP_TESTS=ON
   compile "$preset"
   for label in real browser; do

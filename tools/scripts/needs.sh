@@ -63,6 +63,12 @@ mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is
 golang-go            | real    | builds the example worker in Go
 golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java
+libpostgresql-jdbc-java | real | a driver whose decoded statements are compared with PostgreSQL's log
+libmariadb-java      | real    | a Java driver that is compared with MariaDB's log
+python3-psycopg      | real    | a Python driver that is compared with PostgreSQL's log
+ruby-mysql2          | real    | a Ruby driver that is compared with MariaDB's log
+ruby                 | real    | runs it
+nodejs               | real    | runs the driver node-postgres
 openmpi-bin          | real    | tests campaigns under mpirun
 parallel             | real    | tests campaigns under GNU parallel
 doxygen              | docs    | makes the API reference
@@ -77,7 +83,7 @@ libgtest-dev         | deb     | goes into the tarball, for the tests of new pro
 chromium             | browser | runs the browser tests
 firefox-esr          | browser | runs the playground's tests too
 nodejs               | browser | runs those tests
-npm                  | npm     | installs the browser driver (tests/browser/package.json)
+npm                  | npm     | installs the browser driver and node-postgres for the tests
 graphviz             | browser | draws the graphs that are exported
 libxml2-utils        | browser | reads JUnit's XML
 libbenchmark-dev     | bench   | measures time per operation
