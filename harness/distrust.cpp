@@ -45,7 +45,7 @@ void check_dependence_on_cpu_time(Outcome& outcome, const std::vector<Fault>& pa
   if (first_affected.empty()) return;
   const Fault& longest = *std::ranges::max_element(pauses, {}, &Fault::lasts);
   outcome.gave_up = fmt::format(
-      "could not be checked: {} uses up to {} of CPU time while it holds a lock, and CPU time is "
+      "{} uses up to {} of CPU time while it holds a lock, and CPU time is "
       "not simulated. With a pause of that length in its place, {} fails. Replace the computation "
       "with a sleep to get a definite result",
       longest.when.client, to_text(longest.lasts), first_affected);

@@ -301,7 +301,7 @@ class Run {
       outcome_.program_warnings = std::move(problems.warnings);
       const std::string undecided = guests_->undecided();
       const std::string& why = undecided.empty() ? problems.distrust : undecided;
-      if (!why.empty()) outcome_.gave_up = "could not be checked: " + why;
+      if (!why.empty()) outcome_.gave_up = why;
       distrusted_ = !why.empty();
     }
     record.ended_at = world_.now();

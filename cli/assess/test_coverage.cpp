@@ -14,16 +14,24 @@ struct Doubt {
   std::string remedy{};
 };
 
-/// The summaries of the plan's conditions that no conclusive run has covered.
-std::vector<std::string> missed_conditions(const assess::Plan& plan,
-                                           const assess::Findings& findings) {
-  std::vector<std::string> missed;
+/// The plan's conditions that no conclusive run has covered.
+std::vector<assess::Condition> missed_conditions(const assess::Plan& plan,
+                                                 const assess::Findings& findings) {
+  std::vector<assess::Condition> missed;
   for (const assess::Condition& condition : plan.conditions()) {
-    const bool is_listed = std::ranges::count(findings.tested, condition.summary) > 0 ||
-                           std::ranges::count(missed, condition.summary) > 0;
-    if (!is_listed) missed.emplace_back(condition.summary);
+    const auto covers = [&](const assess::Condition& one) { return one.covers(condition); };
+    if (!findings.has_tested(condition) && std::ranges::none_of(missed, covers)) {
+      missed.push_back(condition);
+    }
   }
   return missed;
+}
+
+std::vector<std::string> summaries_of(const std::vector<assess::Condition>& conditions) {
+  std::vector<std::string> summaries;
+  summaries.reserve(conditions.size());
+  for (const assess::Condition& condition : conditions) summaries.emplace_back(condition.summary);
+  return summaries;
 }
 
 Doubt doubt_of(const assess::Findings& findings, const std::vector<std::string>& missed,
@@ -67,13 +75,13 @@ Doubt doubt_of(const assess::Findings& findings, const std::vector<std::string>&
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
                                     const TestJob& job) {
   const assess::LockType type = plan.type();
-  std::vector<std::string> missed = missed_conditions(plan, findings);
+  std::vector<std::string> missed = summaries_of(missed_conditions(plan, findings));
   Doubt doubt = doubt_of(findings, missed, job, type.is_program);
   std::ranges::move(plan.left_out(), std::back_inserter(missed));
   reports::TestReport report{.subject = job.request.scenario.lock,
                              .unknown = std::move(doubt.reason),
                              .remedy = std::move(doubt.remedy),
-                             .tested = findings.tested,
+                             .tested = summaries_of(findings.tested),
                              .not_tested = std::move(missed),
                              .seed = job.options.base.seed,
                              .runs = findings.runs,

@@ -291,17 +291,21 @@ bool wrote_between(const Record& record, std::int64_t process, WorldTime from, W
 }
 
 /// When the client learned that it had lost the lock: before it wrote, afterwards, or never.
-std::string_view loss_notification(const Record& record, const Belief& displaced) {
-  if (displaced.end == BeliefEnd::crashed) return "in time";  // the loss ended its program
+reports::LossNotice loss_notification(const Record& record, const Belief& displaced) {
+  using reports::LossNotice;
+  if (displaced.end == BeliefEnd::crashed)
+    return LossNotice::in_time;  // the loss ended its program
   if (displaced.end == BeliefEnd::told) {
-    return wrote_between(record, displaced.process, displaced.from, displaced.to) ? "late"
-                                                                                  : "in time";
+    return wrote_between(record, displaced.process, displaced.from, displaced.to)
+               ? LossNotice::late
+               : LossNotice::in_time;
   }
   const auto answer = std::ranges::find_if(record.history, [&displaced](const Op& op) {
     return op.process == displaced.process && op.f == "release" && op.time >= displaced.to &&
            op.type != OpType::invoke;
   });
-  return answer != record.history.end() && answer->type == OpType::fail ? "late" : "never";
+  return answer != record.history.end() && answer->type == OpType::fail ? LossNotice::late
+                                                                        : LossNotice::never;
 }
 
 }  // namespace

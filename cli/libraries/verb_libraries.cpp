@@ -117,7 +117,8 @@ LibraryCell measure_cell(const Library& library, const LibraryTrial& trial,
   worst.remedy = remedy.text;
   const bool is_service_issue = remedy.answerable == reports::ResponsibleParty::service;
   // A notification cannot prevent every lost update: it may arrive between a check and the write.
-  const bool would_help = worst.notified == "in time" && worst.result == LibraryResult::two_held;
+  const bool would_help =
+      worst.notified == reports::LossNotice::in_time && worst.result == LibraryResult::two_held;
   if (would_help && !is_service_issue) {
     worst.answerable = reports::ResponsibleParty::user;
     worst.remedy = "the library reported the lost lock in time, so check before each write";
@@ -145,7 +146,9 @@ std::string json_of(const LibraryTable& table) {
       json.object().field("fault", cell.fault).field("result", name_of(cell.result));
       json.field("runs", cell.runs);
       if (cell.runs > 0) json.field("seed", cell.seed).field("again", cell.again);
-      if (!cell.notified.empty()) json.field("told", cell.notified);
+      if (cell.notified != reports::LossNotice::not_applicable) {
+        json.field("told", name_of(cell.notified));
+      }
       if (!cell.sentence.empty()) json.field("sentence", cell.sentence);
       if (cell.result > LibraryResult::excludes) {
         json.field("answerable", name_of(cell.answerable)).field("remedy", cell.remedy);

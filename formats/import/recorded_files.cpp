@@ -13,6 +13,7 @@
 #include "formats/import/time_order.hpp"
 #include "formats/logs/holds/check_events.hpp"
 #include "formats/logs/log_reader.hpp"
+#include "formats/logs/records/hold_table.hpp"
 #include "formats/logs/rotated_logs.hpp"
 #include "formats/syntax/json_objects.hpp"
 #include "formats/text/blank_lines.hpp"
@@ -196,6 +197,7 @@ class FilesReader {
       note_skipped(source);
     }
     if (file.skipped) return false;
+    uses_fields_ = true;
     source.format = "a log";
     sources_.push_back(std::move(source));
     return true;
@@ -213,10 +215,14 @@ class FilesReader {
       source.content = times->normalize_lines(source.content);
     }
     const std::string name = name_before_rotation(source.path);
-    const bool may_be_rotated = files_per_base_name_[name] > 1;
-    LockLog events = may_be_rotated ? LockLog() : kind->read(source.content);
+    const bool is_table = kind->read == read_hold_table;  // its rows do not depend on each other
+    const bool may_be_rotated = !is_table && files_per_base_name_[name] > 1;
+    LockLog events = is_table ? read_hold_table_with_fields(source.content, options_.logs.fields)
+                     : may_be_rotated ? LockLog()
+                                      : kind->read(source.content);
     if (!may_be_rotated && events.events.empty()) return false;
     const std::uint32_t file = reader_.add_file(source.path, sources_.size());
+    uses_fields_ |= is_table;
     source.format = kind->name;
     sources_.push_back(std::move(source));
     if (may_be_rotated) rotated_[{name, kind}].push_back(file);
@@ -343,10 +349,9 @@ class FilesReader {
     all.file.notes.insert(all.file.notes.end(), notes_.begin(), notes_.end());
     report_empty_files(all);
     report_quiet_files(all);
-    const auto is_other = [](const SourceFile& source) { return source.format != "a log"; };
-    if (!options_.logs.fields.empty() && std::ranges::all_of(all.sources, is_other)) {
+    if (!options_.logs.fields.empty() && !uses_fields_) {
       all.file.notes.emplace_back(
-          "--field was ignored, because it applies only to application logs");
+          "--field was ignored, because it applies only to application logs and tables");
     }
     return all;
   }
@@ -397,6 +402,7 @@ class FilesReader {
   LogEvents log_;
   LogReader reader_{options_.logs, log_};
   bool has_logs_ = false;
+  bool uses_fields_ = false;  // --field applies to some file
   std::map<std::string, std::size_t> files_per_base_name_;
   /// The indexes in LogEvents::files for each base name and kind.
   std::map<std::pair<std::string, const LogKind*>, std::vector<std::size_t>> rotated_;

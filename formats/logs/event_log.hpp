@@ -2,6 +2,7 @@
 // What passes between the two stages of reading logs. The first (log_reader.hpp) turns lines into
 // events by patterns. The second (holds/check_events.hpp) turns events into a history.
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -24,9 +25,12 @@ struct EventPattern {
   std::string text{};  // with its prefix
   const KnownProgram* program = nullptr;
   bool reentrant = false;
-  bool leadership = false;  // these three are as in Guess
+  bool leadership = false;  // these five are as in Guess
   bool tentative = false;
   LockAct likely = LockAct::ignored;
+  bool ends_wait = false;
+  bool proceeds = false;
+  const LinePattern* negated = nullptr;  // the user's pattern that these lines match and may deny
 
   /// Whether the names of the lock and the owner were found by their position in the message.
   bool guesses_names() const { return origin >= Origin::server; }
@@ -44,6 +48,9 @@ struct LineKind {
   StoredEvent last{};           // of unrelated lines, only the last one matters
   std::string named_owner{};    // the owner that the message names, before names are resolved
   bool has_vague_name = false;  // another name may mean the same lock
+  bool may_be_local = false;    // each host may have its own lock with this name
+  /// Hashes of the host, process and owner as the line itself names them; 0 if it does not.
+  std::array<std::size_t, 3> writer_names{};
 
   bool is_operation() const { return first.act < LockAct::ignored; }
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "formats/logs/heuristics/doubtful_words.hpp"
 #include "formats/logs/heuristics/guess.hpp"
 #include "formats/logs/heuristics/lease_text.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
@@ -18,6 +19,16 @@ constexpr std::size_t matched_bytes = 8192;
 constexpr std::size_t max_patterns = 2000;
 constexpr std::size_t max_owners = 10'000;
 
+/// The value of a field under which equal lock names usually mean different locks.
+std::string find_scope(const LogEntry& entry) {
+  for (const std::string_view name :
+       {"tenant", "tenant_id", "tenantId", "TenantId", "org", "org_id", "orgId", "organization",
+        "organization_id", "workspace", "workspace_id", "realm"}) {
+    if (std::optional<std::string> value = entry.field(name)) return std::move(*value);
+  }
+  return {};
+}
+
 }  // namespace
 
 LineMatcher::LineMatcher(const LogOptions& options, LogEvents& log) : options_(options), log_(log) {
@@ -28,6 +39,7 @@ LineMatcher::LineMatcher(const LogOptions& options, LogEvents& log) : options_(o
         messages_.emplace_back(&program, &pattern);
       }
     }
+    if (programs == &options.programs) user_messages_ = messages_.size();
   }
   for (const LinePattern& pattern : options.lines) depends_on_digits_ |= has_digit(pattern.text());
   for (const auto& [word, meaning] : options.words) depends_on_digits_ |= has_digit(word + meaning);
@@ -39,9 +51,10 @@ LineMatcher::LineMatcher(const LogOptions& options, LogEvents& log) : options_(o
 
 const EventPattern* LineMatcher::intern(EventPattern pattern) {
   const auto key_of = [](const EventPattern& one) {
-    return fmt::format("{} {} {}{}{} {} {}", static_cast<int>(one.act),
+    return fmt::format("{} {} {}{}{}{}{}{} {} {}", static_cast<int>(one.act),
                        static_cast<int>(one.origin), one.reentrant, one.leadership, one.tentative,
-                       one.text, one.program == nullptr ? "" : one.program->name);
+                       one.ends_wait, one.proceeds, one.negated != nullptr, one.text,
+                       one.program == nullptr ? "" : one.program->name);
   };
   const bool is_new = !log_.patterns.contains(key_of(pattern));
   if (is_new && pattern.origin >= Origin::word && log_.patterns.size() >= max_patterns)
@@ -56,7 +69,9 @@ MatchedLine LineMatcher::match(const LogEntry& entry, std::string_view text, Log
         const std::optional<std::string> value = entry.field(name);
         return value ? std::optional<std::string_view>(values.emplace_back(*value)) : std::nullopt;
       });
-  MatchedLine line{.time = {record.time, record.wrapper_time}, .more_keys = record.more_keys};
+  MatchedLine line{.time = {record.time, record.wrapper_time},
+                   .host_is_file = record.host_is_file,
+                   .more_keys = record.more_keys};
   if (!options_.lines.empty()) {
     match_lines(text, record, line);
   } else if (!match_messages(text, record, line)) {
@@ -74,6 +89,9 @@ MatchedLine LineMatcher::match(const LogEntry& entry, std::string_view text, Log
   if (act == LockAct::acquired || act == LockAct::renewed) {
     line.text[MatchedLine::lease] = find_lease_text(record.text);
     if (!line.time[MatchedLine::until]) line.time[MatchedLine::until] = find_end_time(record.text);
+  }
+  if ((act == LockAct::acquired || act == LockAct::holding) && !user_names_lock_) {
+    line.text[MatchedLine::scope] = find_scope(entry);
   }
   if (act == LockAct::unknown) line.message = record.text;
   MessageLine message = parse_message_line(record.text);
@@ -94,10 +112,28 @@ void LineMatcher::set_names(const LockEvent& event, MatchedLine& line) const {
   line.shared = event.shared;
 }
 
+bool LineMatcher::reject_if_negated(const LinePattern& pattern, const LockEvent& event,
+                                    const LogRecord& record, MatchedLine& line) {
+  const bool claims_lock = event.act == LockAct::acquired || event.act == LockAct::holding;
+  if (!claims_lock && event.act != LockAct::released && event.act != LockAct::dropped) return false;
+  if (!(claims_lock && record.failed) && !may_negate_pattern(record.text, pattern.text(), event)) {
+    return false;
+  }
+  // A suggested --message cannot be combined with --line, and cannot match a field.
+  const bool can_suggest = options_.lines.empty() && !record.failed;
+  set_names({.host = record.host, .thread = record.who, .process = record.process}, line);
+  line.pattern =
+      intern({.act = LockAct::unknown,
+              .origin = Origin::guess,
+              .text = can_suggest ? "ignore: " + pattern_of(record.text, event.key, event.who) : "",
+              .negated = &pattern});
+  return true;
+}
+
 void LineMatcher::match_lines(std::string_view text, const LogRecord& record, MatchedLine& line) {
   for (const LinePattern& pattern : options_.lines) {
     std::optional<LinePattern::ParsedLine> parsed = pattern.read({text, {}});
-    if (!parsed) continue;
+    if (!parsed || reject_if_negated(pattern, parsed->event, record, line)) continue;
     const UnwrappedLine wrappers = remove_wrappers(text);
     const bool is_wrapped = !wrappers.host.empty() || !wrappers.file.empty();
     if (parsed->event.host.empty() && is_wrapped) parsed->event.host = record.host;
@@ -107,6 +143,7 @@ void LineMatcher::match_lines(std::string_view text, const LogRecord& record, Ma
     line.pattern = intern({parsed->event.act, Origin::user, pattern.text()});
     return;
   }
+  if (line.pattern != nullptr) return;
   const LockEvent event = guess_line(record, owners_).event;
   const bool is_context = event.act >= LockAct::restarted;
   set_names(is_context ? event : LockEvent{.host = record.host, .thread = record.who}, line);
@@ -150,6 +187,7 @@ bool LineMatcher::match_messages(std::string_view text, const LogRecord& record,
     if (!parsed) parsed = pattern->read({own_line, {}}, true);
     if (!parsed) continue;
     LockEvent& event = parsed->event;
+    if (candidate < user_messages_ && reject_if_negated(*pattern, event, record, line)) continue;
     if (event.host.empty()) event.host = record.host;
     if (event.token == 0) event.token = record.token;
     event.process = record.process;
@@ -165,7 +203,7 @@ bool LineMatcher::match_messages(std::string_view text, const LogRecord& record,
                            pattern->text(), program, program->reentrant});
     return true;
   }
-  return false;
+  return line.pattern != nullptr;
 }
 
 void LineMatcher::guess(LogRecord record, MatchedLine& line) {
@@ -191,7 +229,9 @@ void LineMatcher::guess(LogRecord record, MatchedLine& line) {
               .text = guess.pattern.empty() ? "" : fmt::format("{}: {}", prefix, guess.pattern),
               .leadership = guess.leadership,
               .tentative = guess.tentative,
-              .likely = guess.likely});
+              .likely = guess.likely,
+              .ends_wait = guess.ends_wait,
+              .proceeds = guess.proceeds});
 }
 
 }  // namespace lockstep

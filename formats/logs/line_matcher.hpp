@@ -27,6 +27,7 @@ struct MatchedLine {
     lease,
     qualifier,
     message_id,
+    scope,
     text_count
   };
   enum Time : std::uint8_t { own, wrapper, until, time_count };
@@ -36,6 +37,7 @@ struct MatchedLine {
   std::array<std::optional<Timestamp>, time_count> time{};
   bool shared = false;
   bool message_sent = false;
+  bool host_is_file = false;
   bool cacheable = true;
   std::vector<std::string> more_keys{};
   std::string message{};  // only if it matches no pattern
@@ -56,6 +58,10 @@ class LineMatcher {
 
   void match_lines(std::string_view text, const LogRecord& record, MatchedLine& line);
   bool match_messages(std::string_view text, const LogRecord& record, MatchedLine& line);
+  /// Returns whether the line may deny the user's pattern. It is then unknown, unless a later
+  /// pattern matches it.
+  bool reject_if_negated(const LinePattern& pattern, const LockEvent& event,
+                         const LogRecord& record, MatchedLine& line);
   void guess(LogRecord record, MatchedLine& line);
   void set_names(const LockEvent& event, MatchedLine& line) const;
   std::vector<std::size_t> candidates(std::string_view message, std::string_view text) const;
@@ -65,6 +71,7 @@ class LineMatcher {
   std::vector<Message> messages_;
   std::unordered_map<std::string_view, std::vector<std::size_t>> by_keyword_;
   std::set<std::string, std::less<>> owners_;
+  std::size_t user_messages_ = 0;  // the first ones in messages_
   bool depends_on_digits_ = false;
   bool user_names_lock_ = false;
 };

@@ -48,6 +48,7 @@ struct LockEvent {
   std::uint64_t token = 0;
   Place at{};
   TimestampAmbiguity open{};  // the parts that the timestamp lacks
+  std::string scope{};        // other fields that may be part of the lock's name, such as a tenant
 };
 
 /// The events of a log that has its own reader (log_kinds.hpp), in the order of its lines.

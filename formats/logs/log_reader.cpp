@@ -36,6 +36,14 @@ std::string with_alias(const std::string& name, const std::map<std::string, std:
   return word == words.end() ? name : word->second;
 }
 
+std::array<std::size_t, 3> writer_names_of(const MatchedLine& line) {
+  const auto hash = [&](MatchedLine::Text name) {
+    return line.text[name].empty() ? 0 : std::hash<std::string>()(line.text[name]);
+  };
+  return {line.host_is_file ? 0 : hash(MatchedLine::host), hash(MatchedLine::process),
+          hash(MatchedLine::who)};
+}
+
 }  // namespace
 
 std::uint32_t LogReader::add_file(const std::string& path, std::size_t source) {
@@ -190,6 +198,7 @@ std::uint32_t LogReader::kind_of(std::uint32_t file, const MatchedLine& line,
   lookup_key_.assign(reinterpret_cast<const char*>(numbers.data()), sizeof numbers);
   if (time) lookup_key_ += time->open.zone;
   for (const std::string* name : names) lookup_key_.append(1, '\0').append(*name);
+  lookup_key_.append(1, '\0').append(line.text[MatchedLine::scope]);
   if (const auto known = kinds_.find(lookup_key_); known != kinds_.end()) return known->second;
 
   const auto name = [&](std::size_t i) { return with_alias(*names[i], options_.words); };
@@ -201,7 +210,8 @@ std::uint32_t LogReader::kind_of(std::uint32_t file, const MatchedLine& line,
                         .thread = name(MatchedLine::thread),
                         .process = *names[MatchedLine::process],
                         .shared = line.shared,
-                        .at = at};
+                        .at = at,
+                        .scope = with_alias(line.text[MatchedLine::scope], options_.words)};
   if (is_operation) owners_.insert({*names[MatchedLine::who], first.process});
   unrelated_kinds_ += is_operation ? 0 : 1;
   log_.kinds.push_back(
@@ -209,7 +219,8 @@ std::uint32_t LogReader::kind_of(std::uint32_t file, const MatchedLine& line,
        .pattern = line.pattern,
        .file = file,
        .timeline = log_.timelines.timeline_of(file, first.host, time, &zones_[file]),
-       .example = line.message.substr(0, std::min<std::size_t>(line.message.find('\n'), 200))});
+       .example = line.message.substr(0, std::min<std::size_t>(line.message.find('\n'), 200)),
+       .writer_names = writer_names_of(line)});
   return kinds_[lookup_key_] = static_cast<std::uint32_t>(log_.kinds.size() - 1);
 }
 
@@ -226,6 +237,7 @@ void LogReader::add(const LogKind& kind, LockLog events) {
                      .text = {event.host, event.process, event.thread, event.who, "", event.topic,
                               std::to_string(event.token)},
                      .shared = event.shared};
+    line.text[MatchedLine::scope] = event.scope;
     if (event.time != WorldTime{}) {
       line.time[MatchedLine::own] =
           Timestamp{nanos(event.time), events.utc_offset_minutes, 0, event.open};

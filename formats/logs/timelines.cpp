@@ -46,6 +46,20 @@ bool is_in_repeated_hour(WorldTime time) {
   return weekday(sys_days(date)) == Sunday && (europe || america) && hour >= 1 && hour < 3;
 }
 
+/// Whether times that start at `first` look like the time since a program started: 00:00:03,
+/// Jan 1 00:00:03, or a date in 1970.
+bool starts_near_zero(WorldTime first, const TimestampAmbiguity& form) {
+  using namespace std::chrono;
+  switch (form.day) {
+    case DateParts::none: return !form.zoned && !form.twelve_hour && first < WorldTime(hours(1));
+    case DateParts::without_year:
+      return date_of(first) == year(default_year) / January / 1 &&
+             first.time_since_epoch() % one_day < hours(1);
+    case DateParts::whole: return year_of(first) <= 1970;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::uint32_t Timelines::timeline_of(std::uint32_t file, const std::string& host,
@@ -147,6 +161,7 @@ void Timelines::resolve(LogEvents& log, std::optional<bool> chosen_day_first) {
   resolve_years(log);
   resolve_days(log);
   check_zones(log);
+  check_elapsed_times(log);
   if (const std::vector<Format*> used = used_formats(); !used.empty()) {
     const Format& first = *used.front();
     const Duration offset =
@@ -314,6 +329,36 @@ void Timelines::resolve_days(LogEvents& log) {
       log.report.notes.push_back(fmt::format("{} has no date; {} is assumed, as in the other files",
                                              file.path, day_of(range_of(*format).first)));
     }
+  }
+}
+
+/// Each process counts elapsed times from its own start, so they cannot order two processes. Times
+/// just after midnight look the same, and count as clock times if another log leads up to them.
+void Timelines::check_elapsed_times(LogEvents& log) {
+  std::set<std::pair<std::uint32_t, std::string_view>> clocks;
+  for (const LineKind& kind : log.kinds) {
+    if (kind.is_operation() && kind.pattern->origin != EventPattern::Origin::server) {
+      clocks.emplace(kind.timeline, kind.first.process);
+    }
+  }
+  if (clocks.size() < 2) return;
+  const TimeRange clock_times = range_where([](const Format& one) {
+    return one.zone != nullptr || !starts_near_zero(one.ranges[as_parsed].first, one.form);
+  });
+  for (const Format* format : used_formats()) {
+    if (!clock_times.is_empty() && range_of(*format).gap_to(clock_times) < std::chrono::hours(1)) {
+      continue;
+    }
+    if (format->zone != nullptr ||
+        !starts_near_zero(format->ranges[as_parsed].first, format->form)) {
+      continue;
+    }
+    return log.doubt(
+        fmt::format("the times in {} start near zero, so they may count from each process's own "
+                    "start{}",
+                    log.files[format->file].path,
+                    format->form.zoned ? "" : "; if they are clock times, add --time-zone"),
+        true);
   }
 }
 

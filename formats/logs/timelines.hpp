@@ -98,6 +98,7 @@ class Timelines {
   void resolve_years(LogEvents& log);
   void resolve_days(LogEvents& log);
   void check_zones(LogEvents& log);
+  void check_elapsed_times(LogEvents& log);
 
   std::map<std::tuple<std::uint32_t, bool, DateParts, bool, bool, std::string>, std::uint32_t>
       format_numbers_;

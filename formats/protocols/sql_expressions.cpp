@@ -37,14 +37,18 @@ std::optional<double> seconds_in_interval(std::string_view text) {
     return part;
   };
   double seconds = 0;
+  double sign = 1;
   double clock_unit = 3600;  // of the next part of hh:mm:ss
   do {
-    const std::optional<double> count = parse_number<double>(take("-0123456789."));
+    // The sign of hh:mm:ss applies to all three parts.
+    const bool has_minus = take("+-") == "-";
+    if (clock_unit == 3600) sign = has_minus ? -1 : 1;
+    const std::optional<double> count = parse_number<double>(take("0123456789."));
     const std::string unit(take("abcdefghijklmnopqrstuvwxyz"));
     const bool is_clock = !take(":").empty() || clock_unit < 3600;
     const std::optional<double> length = is_clock ? clock_unit : seconds_in_unit(unit);
     if (!count || !length) return std::nullopt;
-    seconds += *count * *length;
+    seconds += sign * *count * *length;
     if (is_clock) clock_unit /= 60;
   } while (!text.empty());
   return seconds;

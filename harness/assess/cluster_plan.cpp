@@ -75,7 +75,7 @@ class ClusterPlan final : public Plan {
  private:
   /// The run decides which risk it shows (cluster_rules.cpp), so the identifier does not matter.
   static Condition condition_of(const ClusterRecipe& recipe) {
-    return {"failover", recipe.summary, Allowance::grant_is_lost};
+    return {"failover", recipe.summary, Allowance::grant_is_lost, Variation::none, &recipe};
   }
 
   Trial probe() {

@@ -64,8 +64,6 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
                      .obstacle = outcome.gave_up,
                      .divergence = outcome.diverged,
                      .events = outcome.stats.events};
-  constexpr std::string_view preface = "could not be checked: ";
-  if (result.obstacle.starts_with(preface)) result.obstacle.erase(0, preface.size());
   const ApplicationLog& application = outcome.record.application;
   // An application without locks competes for its data.
   result.is_contended |= outcome.stats.holds == 0 && !application.invariants.empty();
@@ -81,7 +79,7 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
   }
   for (std::size_t i = 0; i < trial.episode_faults.size(); ++i) {
     if (std::ranges::count(outcome.record.faults, trial.episode_faults[i], &FaultSpan::fault) > 0) {
-      result.episodes.emplace_back(trial.conditions[i].summary);
+      result.episodes.push_back(trial.conditions[i]);
     }
   }
   const auto error = std::ranges::find_if(
@@ -97,12 +95,11 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   saw_contention = saw_contention || result.is_contended;
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
-  const std::string summary(trial.conditions.front().summary);
+  const Condition& main = trial.conditions.front();
   if (!result.program_error.empty())
-    keep_first(excused_error, summary + ": " + result.program_error);
-  for (const std::string& one :
-       trial.episode_faults.empty() ? std::vector{summary} : result.episodes) {
-    if (result.is_conclusive && std::ranges::count(tested, one) == 0) tested.push_back(one);
+    keep_first(excused_error, std::string(main.summary) + ": " + result.program_error);
+  for (const Condition& one : trial.episode_faults.empty() ? std::vector{main} : result.episodes) {
+    if (result.is_conclusive && !has_tested(one)) tested.push_back(one);
   }
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
@@ -119,6 +116,10 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
 bool Findings::has_bug() const {
   return std::ranges::any_of(
       list, [](const Finding& finding) { return finding.symptom.kind == FindingKind::bug; });
+}
+
+bool Findings::has_tested(const Condition& condition) const {
+  return std::ranges::any_of(tested, [&](const Condition& one) { return one.covers(condition); });
 }
 
 Scenario shrink_finding(const Finding& finding, const LockType& type,

@@ -21,7 +21,7 @@ struct TrialResult {
   std::string divergence{};     // Outcome::diverged
   std::string program_error{};  // one that the trial excuses
   std::uint64_t events = 0;
-  std::vector<std::string> episodes{};  // the summaries of those whose faults were injected
+  std::vector<Condition> episodes{};  // those whose faults were injected
 };
 
 TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType& type);
@@ -36,7 +36,7 @@ struct Findings {
   std::vector<Finding> list;  // one for each identifier, in the order of discovery
   std::uint64_t runs = 0;
   std::uint64_t events = 0;
-  std::vector<std::string> tested;  // the summaries of the conditions of conclusive runs
+  std::vector<Condition> tested;  // the conditions of conclusive runs
   bool saw_contention = false;
   bool was_stopped = false;  // the search ended before its work was done
   // The first of each.
@@ -46,6 +46,7 @@ struct Findings {
 
   void add(const Trial& trial, const TrialResult& result);
   bool has_bug() const;
+  bool has_tested(const Condition& condition) const;
 };
 
 /// Removes faults, clients and operations while the run has the same symptom. Lockstep's general

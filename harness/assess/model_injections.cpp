@@ -20,7 +20,7 @@ constexpr MatrixColumn matrix_columns[] = {
     {"G", {"pause", "client pauses", Allowance::lease_expires}},
     {"C", {"client-crash", "client crashes"}},
     {"Ps", {"partition", "partitions", Allowance::lease_expires}},
-    {"Pa", {"partition", "lost replies", Allowance::lease_expires}},
+    {"Pa", {"partition", "lost replies", Allowance::lease_expires, Variation::lost_replies}},
     {"S", {"message-delay", "message delay"}},
     {"X", {"packet-loss", "packet loss", Allowance::lease_expires}},
     {"T", {"late-reply", "late replies", Allowance::lease_expires}},
@@ -28,9 +28,9 @@ constexpr MatrixColumn matrix_columns[] = {
     {"Rf", {"server-restart", "server restarts"}},
     {"Rn", {"state-loss", "server state loss"}},
     {"Fo", {"failover", "failover"}},
-    {"Jc", {"client-clock-jump", "clock jumps"}},
-    {"J+", {"server-clock-jump", "clock jumps"}},
-    {"J-", {"server-clock-jump", "clock jumps"}},
+    {"Jc", {"client-clock-jump", "client clock jumps"}},
+    {"J+", {"server-clock-jump", "server clock jumps"}},
+    {"J-", {"server-clock-jump", "server clock jumps"}},
     {"d", {"clock-drift", "clock drift"}},
     {"D", {"clock-drift", "clock drift"}},
 };
@@ -130,18 +130,23 @@ std::vector<Injection> injections_for(const Backend& backend) {
     }
     all.push_back({condition, fault_class.aim});
   }
-  all.push_back({{"pause", "faults between commands", expires}, aim::between_commands});
-  all.push_back({{"client-clock-jump", "clock jumps"}, set_clocks_apart});
-  all.push_back({{"client-clock-jump", "clock jumps"}, client_jumps_back_during_hold});
+  all.push_back({{"pause", "faults between commands", expires, Variation::between_commands},
+                 aim::between_commands});
+  all.push_back({{"client-clock-jump", "client clock jumps"}, set_clocks_apart});
+  all.push_back({{"client-clock-jump", "client clock jumps"}, client_jumps_back_during_hold});
   all.push_back({{"clock-drift", "clock drift"}, drift_during_hold});
   if (backend.replicated) {
-    all.push_back({{"server-clock-jump", "clock jumps"}, server_jumps_back_as_holder_crashes});
+    all.push_back(
+        {{"server-clock-jump", "server clock jumps"}, server_jumps_back_as_holder_crashes});
   }
   if (backend.claims.one_leader_per_term) {
-    all.push_back({{"failover", "power loss during an election", expires}, voters_lose_power});
+    all.push_back(
+        {{"failover", "power loss during an election", expires, Variation::during_election},
+         voters_lose_power});
   }
   if (backend.leader_asks_majority) {
-    all.push_back({{"clock-drift", "a leader with a slow clock", expires}, aim::slow_leader});
+    all.push_back({{"clock-drift", "a leader with a slow clock", expires, Variation::slow_leader},
+                   aim::slow_leader});
   }
   if (!aim::renewing_step(backend).empty()) {
     all.push_back({{"late-reply", "late replies", expires}, aim::late_renewal});

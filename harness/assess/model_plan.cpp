@@ -16,7 +16,8 @@ constexpr std::uint64_t seeds_per_fault = 8;  // in each round
 /// The rounds up to this one use the lock's own lease and one fault, so that they read easily.
 constexpr std::uint64_t last_plain_round = 3;
 
-constexpr Condition acquire_timeouts{"contention", "acquire timeouts"};
+constexpr Condition acquire_timeouts{"contention", "acquire timeouts", Allowance::nothing,
+                                     Variation::acquire_timeouts};
 
 /// Clients often give up, and sometimes just when they are granted the lock.
 void impatient_clients(Scenario& scenario, const Backend&, Random& random) {

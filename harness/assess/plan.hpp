@@ -12,7 +12,8 @@
 namespace lockstep::assess {
 
 constexpr Condition contention{"contention", "contention"};
-constexpr Condition simultaneous_starts{"contention", "simultaneous starts"};
+constexpr Condition simultaneous_starts{"contention", "simultaneous starts", Allowance::nothing,
+                                        Variation::simultaneous_starts};
 constexpr Condition client_crash{"client-crash", "client crashes"};
 
 /// A plan is deterministic: its rounds depend only on the options and on the probes' outcomes.

@@ -12,7 +12,8 @@ constexpr Allowance expires = Allowance::lease_expires;
 constexpr Allowance loses_grant = Allowance::grant_is_lost;
 
 constexpr Condition pause{"pause", "client pauses", expires};
-constexpr Condition brief_pause{"pause", "pauses between commands"};
+constexpr Condition brief_pause{"pause", "pauses between commands", Allowance::nothing,
+                                Variation::between_commands};
 constexpr Condition sigterm{"sigterm", "SIGTERM"};
 constexpr Condition release_race{"release-race", "a release racing with a renewal"};
 constexpr Condition long_work{"long-work", "work longer than the lease", expires};
@@ -22,9 +23,9 @@ constexpr Condition reset_ending_grant{"connection-reset", "connection resets", 
 constexpr Condition redis_error{"redis-error", "Redis errors", expires};
 constexpr Condition state_loss{"state-loss", "server state loss", loses_grant};
 constexpr Condition server_restart{"server-restart", "server restarts", loses_grant};
-constexpr Condition server_clock{"server-clock-jump", "clock jumps", loses_grant};
+constexpr Condition server_clock{"server-clock-jump", "server clock jumps", loses_grant};
 /// Locks that compare timestamps are a legitimate design, and no program says whether it is one.
-constexpr Condition client_clock{"client-clock-jump", "clock jumps", loses_grant};
+constexpr Condition client_clock{"client-clock-jump", "client clock jumps", loses_grant};
 
 constexpr Duration restart_time = 1s;
 /// Each round tries this many of the commands. Later rounds continue with the next ones.

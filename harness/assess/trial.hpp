@@ -7,6 +7,10 @@
 
 #include "core/scenario.hpp"
 
+namespace lockstep {
+struct ClusterRecipe;
+}
+
 namespace lockstep::assess {
 
 /// The worst that may happen to a correct lock of the tested type. Later values allow more.
@@ -16,6 +20,17 @@ enum class Allowance : std::uint8_t {
   grant_is_lost   // the service may forget a grant, or end it early
 };
 
+/// Distinguishes conditions that share an identifier and must be tested separately.
+enum class Variation : std::uint8_t {
+  none,
+  simultaneous_starts,
+  acquire_timeouts,
+  between_commands,
+  lost_replies,
+  during_election,
+  slow_leader
+};
+
 /// Something that happens in production: a fault, or a kind of load.
 struct Condition {
   /// The identifier of the risk that it may cause. Users store these in their CI configuration, so
@@ -23,6 +38,13 @@ struct Condition {
   std::string_view id;
   std::string_view summary;  // a noun phrase: "client crashes"
   Allowance allowance = Allowance::nothing;
+  Variation variation = Variation::none;
+  const ClusterRecipe* recipe = nullptr;  // set for a fault of a real cluster
+
+  /// Whether a run under this condition also tests the other one.
+  bool covers(const Condition& other) const {
+    return id == other.id && variation == other.variation && recipe == other.recipe;
+  }
 };
 
 struct Trial {

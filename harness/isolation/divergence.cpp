@@ -109,7 +109,7 @@ void check_programs_repeat(Outcome& outcome, std::uint64_t event_limit) {
   const std::string text = fmt::format(
       "two runs of the same scenario differ. {}. The first difference is {}", cause, where);
   if (suspected.is_in_program) {
-    outcome.gave_up = "could not be checked: " + text;
+    outcome.gave_up = text;
   } else {
     outcome.diverged = text;
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/checked_objects.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/launch.hpp"
@@ -18,6 +19,18 @@ namespace {
 constexpr Duration longest_start_offset = 1s;
 constexpr int failures_of_a_broken_start = 2;
 constexpr Duration longest_check = 10min;
+
+/// Whether the application has changed what the invariants read, or may have done so unseen.
+bool changed_checked_data(const EventLog& log, WorldTime since) {
+  const std::set<std::string> objects = checked_objects(log);
+  return std::ranges::any_of(log.events, [&](const Event& event) {
+    if (event.sent < since || !event.connection || !log.is_from_application(event)) return false;
+    return event.protocol == Protocol::unknown ||
+           std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
+             return access.writes() && (objects.empty() || objects.contains(access.object));
+           });
+  });
+}
 
 }  // namespace
 
@@ -254,6 +267,13 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   log.requests = parts_->load.requests();
   log.invariants = invariants_;
   log.recovery = recovery_;
+  const std::string page = parts_->load.redirected_page();
+  if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {
+    useless_redirect_ = fmt::format(
+        "every request was redirected, for example to {}, and none wrote the data that is checked. "
+        "If that is a login page, add a session's cookie to the load's headers",
+        page);
+  }
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
   events::InferredLocks inferred;
@@ -283,6 +303,7 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
     problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
   }
+  if (!useless_redirect_.empty()) problems.distrust = useless_redirect_;
   if (!inferred_.undecided.empty()) problems.distrust = inferred_.undecided;
   problems.warnings.insert(problems.warnings.end(), inferred_.left_out.begin(),
                            inferred_.left_out.end());

@@ -73,6 +73,7 @@ class DeploymentCluster final : public workers::WorkerCluster {
   bool is_checking_ = false;
   bool is_cluster_ready_ = false;
   std::string grant_warning_;
+  std::string useless_redirect_;
 };
 
 }  // namespace lockstep::deployment

@@ -117,6 +117,7 @@ Task<HttpAnswer> send_http(Env& env, HttpCall call) {
       call.method = "GET";
       call.body.clear();
     }
+    if (!repeats) answer.page = target;
     call.target = target;
   }
   co_return answer;

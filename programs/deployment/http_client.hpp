@@ -23,6 +23,7 @@ struct HttpAnswer {
   RequestResult result = RequestResult::unknown;
   std::string text{};
   bool was_served = false;  // It has a status below 500.
+  std::string page{};       // where a redirect other than 307 or 308 has led; empty without one
 };
 
 /// The load's request, with its placeholders filled in.

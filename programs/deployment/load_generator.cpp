@@ -89,6 +89,10 @@ Task<void> LoadGenerator::send_request(Env& env, Load load, NodeId replica) {
   const HttpAnswer answer = co_await send_http(env, std::move(call));
   requests_[index].result = answer.result;
   requests_[index].reply = answer.text;
+  if (answer.result == RequestResult::succeeded) {
+    has_direct_success_ |= answer.page.empty();
+    page_ = answer.page;
+  }
   const auto waiting = unrecovered_.find(replica);
   if (waiting == unrecovered_.end() || requests_[index].sent < healed_) co_return;
   ++waiting->second.failures;

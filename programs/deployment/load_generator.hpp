@@ -35,6 +35,8 @@ class LoadGenerator {
   const std::vector<LoadRequest>& requests() const { return requests_; }
   /// For each request, the index of its load.
   const std::vector<std::size_t>& loads() const { return loads_; }
+  /// Set if every request that succeeded was redirected to another page, such as a login form.
+  std::string redirected_page() const { return has_direct_success_ ? "" : page_; }
   /// Call it when the time for the recovery is over.
   ReplicaRecovery recovery() const;
 
@@ -63,6 +65,8 @@ class LoadGenerator {
   WorldTime healed_ = WorldTime::max();
   std::size_t turn_ = 0;
   std::int64_t senders_ = 0;
+  std::string page_;
+  bool has_direct_success_ = false;
   bool has_begun_ = false;
   bool expects_recovery_ = false;
   bool is_stopped_ = false;

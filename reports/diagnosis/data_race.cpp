@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "core/checked_objects.hpp"
+
 namespace lockstep::reports {
 namespace {
 
@@ -42,19 +44,6 @@ bool is_atomic_update(const Event& write) {
            (access.kind == DataAccess::Kind::adjust &&
             (access.values.empty() || std::ranges::any_of(access.values, &Field::is_relative)));
   });
-}
-
-std::set<std::string> objects_of_invariants(const EventLog& log) {
-  std::set<std::string> objects;
-  for (const Event& event : log.events) {
-    const bool is_query =
-        is_data_store(event.protocol) && event.action == Event::Action::read &&
-        log.connections[event.connection.value_or(0)].origin == ObservedConnection::Origin::tool;
-    for (const DataAccess& access : event.accesses) {
-      if (is_query) objects.insert(access.object);
-    }
-  }
-  return objects;
 }
 
 bool got_same_answer(const Event& one, const Event& other) {
@@ -100,7 +89,7 @@ std::vector<const WireStatement*> committed_writes(const Record& record) {
 std::vector<const WireStatement*> writes_behind_invariants(const Record& record) {
   const std::vector<const WireStatement*> all = committed_writes(record);
   if (all.empty()) return {};
-  const std::set<std::string> objects = objects_of_invariants(*record.events);
+  const std::set<std::string> objects = checked_objects(*record.events);
   std::vector<const WireStatement*> named;
   std::ranges::copy_if(all, std::back_inserter(named),
                        [&](const WireStatement* write) { return objects.contains(write->object); });

@@ -149,22 +149,25 @@ std::optional<Fix> verified_fix(const Outcome& outcome, const Failure& failure) 
   return std::nullopt;
 }
 
+FixKind fix_kind_of(const Record& record, const Reason& reason) {
+  if (reason.fix_kind != FixKind::other || !reason.assumption) return reason.fix_kind;
+  return is_remedy_in_use(record, *reason.assumption) ? FixKind::fencing
+                                                      : fix_kind_for(*reason.assumption);
+}
+
 Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason& reason) {
-  Fix fix{.text = reason.fix};
-  if (fix.text.empty() && reason.assumption) {
-    fix.text = is_remedy_in_use(outcome.record, *reason.assumption)
-                   ? fencing_fix
-                   : remedy_for(*reason.assumption);
+  if (std::optional<Fix> verified = verified_fix(outcome, failure)) return std::move(*verified);
+  if (!reason.fix.empty()) return {.text = reason.fix};
+  switch (fix_kind_of(outcome.record, reason)) {
+    case FixKind::fencing: return missing_fencing(outcome);
+    case FixKind::atomic_acquire:
+      return {.text = std::string(is_semaphore(outcome)
+                                      ? "Decide who gets a permit in one atomic script, with the "
+                                        "server's own clock and counter."
+                                      : remedy_for(Assumption::found_and_taken_at_once))};
+    case FixKind::other: break;
   }
-  if (is_semaphore(outcome) && fix.text == remedy_for(Assumption::found_and_taken_at_once)) {
-    fix.text =
-        "Decide who gets a permit in one atomic script, with the server's own clock and counter.";
-  }
-  if (fix.text == fencing_fix) fix = missing_fencing(outcome);
-  std::optional<Fix> verified = verified_fix(outcome, failure);
-  if (!verified) return fix;
-  verified->is_fencing = fix.is_fencing && verified->text.starts_with(fix.text);
-  return *verified;
+  return {.text = std::string(reason.assumption ? remedy_for(*reason.assumption) : "")};
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ struct Fix {
   std::string text{};       // full sentences; empty if every known fix is already in use
   bool verified = false;    // Lockstep ran the same scenario with this fix, and it did not fail
   std::string command{};    // runs the scenario with the fix; empty if there is no such command
-  bool is_fencing = false;  // the fix is a resource that rejects old fencing tokens
+  bool is_fencing = false;  // an unverified fix: a resource that rejects old fencing tokens
 };
 
 struct Diagnosis {

@@ -54,9 +54,11 @@ class Reasoner {
       case GrantChange::released: return released();
       case GrantChange::forgotten: return forgotten();
       case GrantChange::revoked:
-        return {Assumption::lease_as_asked, source(*ended_),
-                holder_ + " was not told that its lock had been removed",
-                "Lock removed from outside", std::string(fencing_fix)};
+        return {.assumption = Assumption::lease_as_asked,
+                .decisive = source(*ended_),
+                .clause = holder_ + " was not told that its lock had been removed",
+                .title = "Lock removed from outside",
+                .fix_kind = FixKind::fencing};
       case GrantChange::evicted:
         return {Assumption::never_evicted, source(*ended_),
                 fmt::format("{} was out of memory and evicted {}'s lock", ended_->server, holder_)};

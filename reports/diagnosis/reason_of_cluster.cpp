@@ -6,7 +6,6 @@
 #include <set>
 #include <span>
 
-#include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -71,8 +70,8 @@ Reason failover_reason(const Record& record, const LeaderChange& change, const s
                 {},
                 fmt::format("the leader changed from {} to {}, and {}", change.old->server,
                             change.next->server, effect),
-                "Lock lost in a failover",
-                std::string(fencing_fix)};
+                "Lock lost in a failover"};
+  reason.fix_kind = FixKind::fencing;
   const ServerGroup* const group = record.cluster.group_of(change.next->server);
   if (group != nullptr && !group->keeps_grants) {
     reason.fix =

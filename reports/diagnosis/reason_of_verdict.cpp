@@ -6,7 +6,6 @@
 
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/reason_of_cluster.hpp"
-#include "reports/diagnosis/remedy.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
@@ -150,11 +149,11 @@ std::optional<Reason> wrong_change(const Record& record, BreachKind kind,
                     fmt::format("{} renewed {}'s lease without checking the owner", sender, holder),
                     "Lease changed by a non-owner"};
     case BreachKind::foreign_takeover:
-      return Reason{Assumption::release_of_its_own,
-                    {},
-                    fmt::format("{} took the lock before {}'s lease had expired", sender, holder),
-                    "Lock taken before its expiry",
-                    std::string(remedy_for(Assumption::found_and_taken_at_once))};
+      return Reason{
+          .assumption = Assumption::release_of_its_own,
+          .clause = fmt::format("{} took the lock before {}'s lease had expired", sender, holder),
+          .title = "Lock taken before its expiry",
+          .fix_kind = FixKind::atomic_acquire};
     default: return std::nullopt;
   }
 }
@@ -274,7 +273,7 @@ Reason find_reason(const Outcome& outcome, const Failure& failure) {
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
   if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) {
-    reason.fix = fencing_fix;
+    reason.fix_kind = FixKind::fencing;
   }
   quote_server_lines(outcome.record, failure, reason);
   return reason;

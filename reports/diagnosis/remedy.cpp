@@ -9,14 +9,16 @@ struct Remedy {
   Assumption assumption;
   std::string_view title;
   std::string_view text;
+  FixKind kind = FixKind::other;
 };
 
 constexpr Remedy remedies[] = {
-    {Assumption::awake_holder, "Lease expired during a pause", fencing_fix},
+    {Assumption::awake_holder, "Lease expired during a pause", fencing_fix, FixKind::fencing},
     {Assumption::work_fits_the_lease, "Work took longer than the lease",
      "Renew the lease during the work, and stop if a renewal fails. Otherwise, use a lease that "
      "is longer than the longest work."},
-    {Assumption::delivered_in_time, "Request arrived after the lock was lost", fencing_fix},
+    {Assumption::delivered_in_time, "Request arrived after the lock was lost", fencing_fix,
+     FixKind::fencing},
     {Assumption::holder_learns_in_time, "Holder did not notice that it lost the lock",
      "Measure the lease on the holder's monotonic clock, from its last confirmed request. Stop "
      "the work when that time is over."},
@@ -35,7 +37,8 @@ constexpr Remedy remedies[] = {
     {Assumption::lease_as_asked, "Lease was cut short",
      "Change or end a lease only in an atomic step that checks its owner and its current expiry."},
     {Assumption::found_and_taken_at_once, "Check and acquire are not atomic",
-     "Check and acquire in one atomic command or script, such as SET key value NX PX ttl."},
+     "Check and acquire in one atomic command or script, such as SET key value NX PX ttl.",
+     FixKind::atomic_acquire},
     {Assumption::no_more_than_there_is, "Lock granted twice",
      "Use a service that durably stores each grant on a majority of its servers."},
     {Assumption::granted_first, "Client entered without the lock",
@@ -92,6 +95,10 @@ std::string_view title_for(Assumption assumption) {
 
 std::string_view remedy_for(Assumption assumption) {
   return remedy_of(assumption).text;
+}
+
+FixKind fix_kind_for(Assumption assumption) {
+  return remedy_of(assumption).kind;
 }
 
 }  // namespace lockstep::reports

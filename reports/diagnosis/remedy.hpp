@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "reports/diagnosis/assumption.hpp"
+#include "reports/diagnosis/story.hpp"
 
 namespace lockstep::reports {
 
@@ -15,5 +16,6 @@ std::string_view title_for(Assumption assumption);
 
 /// The advice is general. Lockstep has not verified it on the failing run.
 std::string_view remedy_for(Assumption assumption);
+FixKind fix_kind_for(Assumption assumption);
 
 }  // namespace lockstep::reports

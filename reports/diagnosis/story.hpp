@@ -63,14 +63,18 @@ struct StoryStep {
   Importance importance = Importance::context;
 };
 
+/// The fixes whose advice depends on the rest of the run.
+enum class FixKind : std::uint8_t { other, fencing, atomic_acquire };
+
 /// The mechanism of a failure.
 struct Reason {
   std::optional<Assumption> assumption{};
   Source decisive{};               // the event that broke the assumption
   std::string clause{};            // names no fault: "client-1's 10 s lease expired"
   std::string title{};             // if empty, the assumption decides
-  std::string fix{};               // if empty, the assumption decides
+  std::string fix{};               // if empty, `fix_kind` or else the assumption decides
   std::vector<StoryStep> steps{};  // evidence that the record and the verdict do not have
+  FixKind fix_kind = FixKind::other;
 };
 
 struct Story {

@@ -101,7 +101,7 @@ std::vector<std::string> warnings(const Outcome& outcome, bool quote_gave_up) {
                   "): the results cover only the time before that");
   }
   if (!outcome.gave_up.empty()) {
-    out.push_back(quote_gave_up ? "the run " + outcome.gave_up
+    out.push_back(quote_gave_up ? "the run is inconclusive: " + outcome.gave_up
                                 : "the run gave up, so no property counts as a pass");
   }
   if (!outcome.diverged.empty()) {

@@ -81,9 +81,9 @@ constexpr Tier tiers[] = {
     {"Not run", "", "could not be run", [](const LibraryRow& row) { return !was_run(row); }}};
 
 std::string loss_notification(const LibraryCell& cell) {
-  if (cell.notified.empty()) return {};
-  if (cell.notified == "never") return ". The stale holder was never notified";
-  return ". The stale holder was notified " + cell.notified;
+  if (cell.notified == LossNotice::not_applicable) return {};
+  if (cell.notified == LossNotice::never) return ". The stale holder was never notified";
+  return ". The stale holder was notified " + std::string(name_of(cell.notified));
 }
 
 TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
@@ -202,7 +202,7 @@ std::string summary_of(const LibraryTable& table) {
 std::string markdown_of(const LibraryCell& cell) {
   std::string text(style_of(cell).in_markdown);
   if (!failed(cell)) return text;
-  if (!cell.notified.empty()) text += " " + cell.notified;
+  if (cell.notified != LossNotice::not_applicable) text.append(" ").append(name_of(cell.notified));
   return cell.answerable == ResponsibleParty::library ? "**" + text + "**" : text;
 }
 
@@ -212,6 +212,16 @@ std::string_view name_of(LibraryResult result) {
   constexpr std::string_view names[] = {"not run",      "undecided", "excludes",
                                         "stands still", "two held",  "update lost"};
   return names[static_cast<std::size_t>(result)];
+}
+
+std::string_view name_of(LossNotice notice) {
+  switch (notice) {
+    case LossNotice::in_time: return "in time";
+    case LossNotice::late: return "late";
+    case LossNotice::never: return "never";
+    case LossNotice::not_applicable: break;
+  }
+  return "";
 }
 
 std::string_view name_of(ResponsibleParty answerable) {

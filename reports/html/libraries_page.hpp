@@ -23,10 +23,15 @@ std::string_view name_of(LibraryResult result);
 enum class ResponsibleParty : std::uint8_t { nobody, service, user, library };
 std::string_view name_of(ResponsibleParty answerable);
 
+/// When a stale holder learned that it had lost the lock.
+enum class LossNotice : std::uint8_t { not_applicable, in_time, late, never };
+/// Returns the name used in JSON: "in time", "late", "never".
+std::string_view name_of(LossNotice notice);
+
 struct LibraryCell {
   std::string fault;  // the column's code
   LibraryResult result{};
-  std::string notified{};  // when the client learned of the loss: "in time", "late", "never"
+  LossNotice notified = LossNotice::not_applicable;
   ResponsibleParty answerable{};
   std::string remedy{};    // the recommended fix
   std::string sentence{};  // what happened, or why the result is inconclusive

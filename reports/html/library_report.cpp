@@ -18,8 +18,9 @@ std::string consequence_of(const LibraryCell& cell) {
   std::string text = cell.result == LibraryResult::update_lost
                          ? "One client overwrites the other's update."
                          : "No update is lost in this run.";
-  if (cell.notified == "late") text += " The stale holder is notified only after its write.";
-  if (cell.notified == "never") text += " The stale holder is never notified.";
+  if (cell.notified == LossNotice::late)
+    text += " The stale holder is notified only after its write.";
+  if (cell.notified == LossNotice::never) text += " The stale holder is never notified.";
   return text;
 }
 

@@ -179,9 +179,7 @@ class RunText {
   std::string reason() const {
     constexpr std::size_t indent = 8;
     std::string out = labelled(style_.bold("Error"), outcome_.failure, indent);
-    if (!outcome_.gave_up.empty()) {
-      out += labelled(style_.bold("Reason"), "The run " + outcome_.gave_up, indent);
-    }
+    out += labelled(style_.bold("Reason"), outcome_.gave_up, indent);
     return out + labelled(style_.bold("Reason"), outcome_.diverged, indent);
   }
 

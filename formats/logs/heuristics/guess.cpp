@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "formats/logs/heuristics/doubtful_words.hpp"
 #include "formats/logs/heuristics/lease_text.hpp"
 #include "formats/logs/heuristics/lock_words.hpp"
 #include "formats/logs/heuristics/log_tokens.hpp"
@@ -126,7 +127,8 @@ void replace_name(std::string& text, std::string_view name, char mark) {
   }
 }
 
-/// Turns the first line of a message into a pattern. Words with digits vary from line to line.
+}  // namespace
+
 std::string pattern_of(std::string_view message, std::string_view key, std::string_view who) {
   constexpr std::size_t longest = 200;
 
@@ -159,6 +161,8 @@ std::string pattern_of(std::string_view message, std::string_view key, std::stri
   }
   return pattern;
 }
+
+namespace {
 
 /// An unknown verb looks like a name, so only names that are likely enough are left out.
 std::string pattern_of_unknown(const LogRecord& record, Tokens tokens,
@@ -209,6 +213,7 @@ LockAct likely_act(const LogRecord& record, Tokens tokens) {
   if (has_word(tokens, {"longer", "anymore"})) return LockAct::dropped;
   const bool claims =
       has_word(tokens, {"now", "am", "ours", "mine", "own", "owns", "forcing", "stole"});
+  if (proceeds_regardless(tokens)) return LockAct::acquired;
   const bool is_take =
       claims && !has_kind(tokens, LockWord::negation) && !has_word(tokens, {"follower"});
   return is_take || fails_only_in_a_remark(record.text) ? LockAct::acquired : LockAct::ignored;
@@ -242,6 +247,21 @@ bool is_account_lockout(Tokens tokens) {
          has_word(tokens, {"login", "logins", "password", "admin", "attempts"});
 }
 
+Guess guess_context(const LogRecord& record, Tokens tokens) {
+  Guess guess{context_event(record, tokens)};
+  guess.proceeds = guess.event.act == LockAct::other && proceeds_regardless(tokens);
+  if (guess.proceeds) guess.event.act = LockAct::mentioned;
+  return guess;
+}
+
+/// Returns the operation that the line may report, although it seems to leave the holder unchanged.
+std::optional<LockAct> hidden_act(LockAct act, Tokens tokens) {
+  if (act == LockAct::release_failed && fails_only_by_a_name(tokens)) return LockAct::released;
+  if (act != LockAct::requested && act != LockAct::refused) return std::nullopt;
+  const bool may_hold = fails_only_by_a_name(tokens) || may_proceed_without_lock(tokens);
+  return may_hold ? std::optional(LockAct::acquired) : std::nullopt;
+}
+
 }  // namespace
 
 Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<>>& owners,
@@ -257,11 +277,13 @@ Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<
       event && (event->act == LockAct::acquired || event->act == LockAct::released ||
                 event->act == LockAct::releasing);
   const bool is_unclear = changes_holder && !assume_lock && !is_clear(tokens, record);
-  if ((!event || is_unclear) && !mentions_lock) return {context_event(record, tokens)};
+  if ((!event || is_unclear) && !mentions_lock) return guess_context(record, tokens);
   Guess guess{event ? *event : event_with_names(record, act_without_operation(record, tokens))};
   if (is_unclear) guess.event.act = is_about_locks(tokens) ? LockAct::unknown : LockAct::mentioned;
   if (guess.event.act == LockAct::refused && fails_only_in_a_remark(record.text))
     guess.event.act = LockAct::unknown;
+  const std::optional<LockAct> hidden = hidden_act(guess.event.act, tokens);
+  if (hidden) guess.event.act = LockAct::unknown;
   if (is_account_lockout(tokens)) guess.event.act = LockAct::mentioned;
   const std::string_view who =
       guess.event.who == record.who ? "" : std::string_view(guess.event.who);
@@ -271,7 +293,9 @@ Guess guess_line(const LogRecord& record, const std::set<std::string, std::less<
   guess.leadership = has_word(tokens, {"leader", "leadership", "leading"}) && !record.names_lock;
   const auto verb = std::ranges::find_if(tokens, is_verb);
   guess.tentative = verb != tokens.end() && verb->kind == LockWord::acquire;
-  if (guess.event.act == LockAct::unknown) guess.likely = likely_act(record, tokens);
+  if (guess.event.act == LockAct::unknown)
+    guess.likely = hidden.value_or(likely_act(record, tokens));
+  guess.ends_wait = guess.event.act == LockAct::requested && reports_past_wait(tokens);
   if (changes_holder && record.key.empty())
     guess.qualifier = qualifier_of(record.text, tokens, guess.event);
   return guess;

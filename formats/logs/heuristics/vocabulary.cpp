@@ -64,6 +64,8 @@ constexpr auto vocabulary = [] {
       {"false", failure}, {"unavailable", failure}, {"errors", failure}, {"exception", failure},
       {"not", negation}, {"no", negation}, {"cannot", negation}, {"cant", negation},
       {"couldnt", negation}, {"didnt", negation}, {"never", negation}, {"wont", negation},
+      {"isnt", negation}, {"wasnt", negation}, {"hasnt", negation}, {"havent", negation},
+      {"doesnt", negation}, {"dont", negation},
       {"already", contention}, {"held", contention}, {"still", contention}, {"its", contention},
       {"another", contention}, {"other", contention}, {"else", contention}, {"someone", contention},
       {"somebody", contention}, {"currently", contention}, {"elses", contention},

@@ -3,8 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
+#include "formats/logs/holds/lock_names.hpp"
 #include "formats/text/shell_word.hpp"
 
 namespace lockstep {
@@ -22,6 +24,12 @@ const Holder* find_other(const Holders& holds, const Holder& holder) {
     if (other->owner != holder.owner && other->lock != holder.lock) return other;
   }
   return nullptr;
+}
+
+bool name_different_writers(const LineKind& a, const LineKind& b) {
+  return !std::ranges::equal(a.writer_names, b.writer_names, [](std::size_t x, std::size_t y) {
+    return x == y || x == 0 || y == 0;
+  });
 }
 
 }  // namespace
@@ -74,6 +82,8 @@ void Doubts::on_unexplained(Holder& holder, const LineKind& kind) {
   }
 }
 
+/// Nested acquisitions look exactly like an overlap of two processes with one name, so the message
+/// must not suggest a reentrant model.
 void Doubts::acquired_twice(const Holder& holder, const MarkedLine& line) {
   const EventPattern& first = *holder.begin.kind->pattern;
   const bool are_alike = &first == line.kind->pattern || !is_guessed(*line.kind);
@@ -89,8 +99,7 @@ void Doubts::acquired_twice(const Holder& holder, const MarkedLine& line) {
           place_of(holder.begin.mark), place_of(line.mark),
           are_alike
               ? "if several processes write under this name, pass a file for each, or name the "
-                "owner "
-                "with --field NAME=owner; if the lock is reentrant, add --model reentrant-mutex"
+                "owner with --field NAME=owner"
               : "the two lines may be about one acquisition"));
 }
 
@@ -168,6 +177,14 @@ void Doubts::renewed_by_another(const Holder& holder, const MarkedLine& line) {
                          holder.name(), holder.lock->label(), place_of(line.mark)));
 }
 
+void Doubts::may_have_proceeded(const Holder& holder, const LineMark& mark) {
+  if (!is_first("proceeded", *holder.lock)) return;
+  log_.doubt(
+      fmt::format("{} may have continued without {} after {}; if it did, name that line with "
+                  "--message 'take: TEXT', and otherwise with --message 'refuse: TEXT'",
+                  holder.name(), holder.lock->label(), place_of(mark)));
+}
+
 void Doubts::never_acquired(const LockState& lock) {
   log_.doubt(fmt::format(
       "several owners use {}, but no line acquires it; name such lines with --message 'take: TEXT'",
@@ -197,13 +214,16 @@ void Doubts::on_begin(Holder& holder) {
     log_.doubt(fmt::format("a reader and a writer hold {} at {}, and only writers are compared",
                            exclusive.label(), place_of(holder.begin.mark)));
   }
-  if (!lock.holders.empty()) check_same_lock(holder, *lock.holders.rbegin()->second);
+  if (!lock.holders.empty()) {
+    check_same_lock(holder, *lock.holders.rbegin()->second);
+    check_scope(holder, *lock.holders.rbegin()->second);
+  }
   if (lock.exclusive != nullptr) return;
   (lock.name.empty() ? unnamed_ : named_).emplace(holder.begin.mark.order, &holder);
   if (is_vague) vague_.emplace(holder.begin.mark.order, &holder);
 }
 
-void Doubts::on_release(const Holder& holder, const MarkedLine& line, std::uint16_t qualifier) {
+void Doubts::on_release(const Holder& holder, std::uint16_t qualifier) {
   const LockState& lock = *holder.lock;
   const Holder* const other = lock.holders.begin()->second != &holder
                                   ? lock.holders.begin()->second
@@ -218,27 +238,70 @@ void Doubts::on_release(const Holder& holder, const MarkedLine& line, std::uint1
                          "{{key}} in place of each part of the name in --message patterns",
                          lock.label(), place_of(holder.begin.mark), place_of(other->begin.mark))});
   }
-  const LoggedHold& previous = lock.previous;
-  if (!previous.begin || !previous.end) return;
-  const bool is_copy =
-      previous.begin->time == holder.begin.mark.time && previous.end->time == line.mark.time &&
-      previous.end->at.file != line.mark.at.file && nanos(line.mark.time) % 1'000'000'000 != 0 &&
-      nanos(line.mark.time) % 1'000'000'000 != nanos(holder.begin.mark.time) % 1'000'000'000;
-  if (is_copy && is_first("copy", lock)) {
-    log_.report.unsettled.push_back(
-        {.key = lock.name,
-         .why = fmt::format("the critical sections that end at {} and {} have exactly the same "
-                            "times; if one process wrote both files, leave one out",
-                            place_of(*previous.end), place_of(line.mark))});
-  }
 }
 
-void Doubts::on_end(Holder& holder, bool is_inferred) {
+/// Two files, or two parts of one, may have the same lines of one process. The first of the two
+/// holds to end leaves its end with the other one.
+void Doubts::check_copy(Holder& holder, const LineMark& end, bool is_inferred) {
+  constexpr int most = 64;
+  const LineMark& begin = holder.begin.mark;
+  for (const auto& [order, other] : holder.lock->holders | std::views::take(most)) {
+    if (other->begin.mark.time == begin.time && begin.time != WorldTime{}) {
+      other->twin = {holder.begin, end.time, is_inferred};
+    }
+  }
+  const std::optional<Holder::Twin> twin = std::exchange(holder.twin, std::nullopt);
+  if (!twin) return;
+  const auto fraction = [](WorldTime time) { return nanos(time) % 1'000'000'000; };
+  // Two hosts may follow one schedule, but they do not agree on arbitrary fractions of a second.
+  const bool is_too_exact = twin->end == end.time && twin->begin.mark.at.file != begin.at.file &&
+                            fraction(end.time) != 0 && fraction(end.time) != fraction(begin.time);
+  const bool may_be_same = (twin->end == end.time || twin->is_inferred || is_inferred) &&
+                           !name_different_writers(*twin->begin.kind, *holder.begin.kind);
+  if (!(is_too_exact || may_be_same) || !is_first("copy", *holder.lock)) return;
+  log_.report.unsettled.push_back(
+      {.key = holder.lock->name,
+       .why = fmt::format("the critical sections that begin at {} and {} have exactly the same "
+                          "times; if one process wrote both, leave one out",
+                          place_of(twin->begin.mark), place_of(begin))});
+}
+
+void Doubts::on_end(Holder& holder, const LineMark& end, bool is_inferred) {
+  check_copy(holder, end, is_inferred);
   for (const auto& [pattern, count] : std::exchange(holder.unexplained, {})) {
     if (!is_inferred) within_holds_.insert(pattern);
   }
   if (holder.lock->exclusive != nullptr) --holder.lock->exclusive->readers;
   for (Holders* holds : {&unnamed_, &named_, &vague_}) holds->erase(holder.begin.mark.order);
+}
+
+/// One name may stand for a separate lock on each host, or for each tenant.
+void Doubts::check_scope(const Holder& holder, const Holder& other) {
+  const LineKind& a = *other.begin.kind;
+  const LineKind& b = *holder.begin.kind;
+  const LockState& lock = *holder.lock;
+  if ((a.may_be_local || b.may_be_local) && a.first.host != b.first.host &&
+      is_first("local", lock)) {
+    const std::string remedy = mentions_local_lock(lock.name)
+                                   ? "rename it with --word " + shell_quoted(lock.name + "=common")
+                                   : "confirm its patterns with --message";
+    log_.report.unsettled.push_back(
+        {.key = lock.name,
+         .why = fmt::format("{} may be local to each host, so {} and {} may hold different locks; "
+                            "if they share it, {}",
+                            lock.label(), other.name(), holder.name(), remedy)});
+  }
+  const bool are_scoped = !a.first.scope.empty() && !b.first.scope.empty();
+  if (are_scoped && a.first.scope != b.first.scope && is_first("scope", lock)) {
+    log_.report.unsettled.push_back(
+        {.key = lock.name,
+         .why =
+             fmt::format("{} has \"{:.80}\" and {} has \"{:.80}\", so these may be two locks; add "
+                         "--field NAME=lock for every field that identifies the lock, "
+                         "including the one with its name",
+                         place_of(other.begin.mark), a.first.scope, place_of(holder.begin.mark),
+                         b.first.scope)});
+  }
 }
 
 /// Two lines that seem to overlap may be two reports of one acquisition.

@@ -21,14 +21,16 @@ class Doubts {
   /// The hold has no release line, and is certain until `end`.
   void release_is_missing(const Holder& holder, const LineMark& end, bool lease_ended);
   void renewed_by_another(const Holder& holder, const MarkedLine& line);
+  /// The owner stopped waiting at this line, and no line says that it acquired the lock or gave up.
+  void may_have_proceeded(const Holder& holder, const LineMark& mark);
   void never_acquired(const LockState& lock);
 
   /// Compares a hold that begins with the open holds of locks that may be the same lock, and with
   /// the newest open hold of its own lock.
   void on_begin(Holder& holder);
   /// Compares a hold that a line ends with the holds that it overlaps.
-  void on_release(const Holder& holder, const MarkedLine& line, std::uint16_t qualifier);
-  void on_end(Holder& holder, bool is_inferred);
+  void on_release(const Holder& holder, std::uint16_t qualifier);
+  void on_end(Holder& holder, const LineMark& end, bool is_inferred);
   /// The holder's host wrote a line about a lock that no pattern explains.
   static void on_unexplained(Holder& holder, const LineKind& kind);
 
@@ -38,6 +40,8 @@ class Doubts {
   void inconsistent(const LineKind& kind, const std::string& why);
   void suggest_release(const Holder& holder);
   void check_same_lock(const Holder& holder, const Holder& other);
+  void check_scope(const Holder& holder, const Holder& other);
+  void check_copy(Holder& holder, const LineMark& end, bool is_inferred);
   std::string time_of(const LineMark& mark) const;
   std::string place_of(const LineMark& mark) const;
   bool reports_others(const LineKind& kind);

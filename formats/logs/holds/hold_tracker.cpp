@@ -25,6 +25,13 @@ bool denies_holding(const LineKind* kind) {
           !kind->pattern->reentrant);
 }
 
+/// Whether the owner's last line about the lock was a request or a refusal.
+bool is_outside(const Holder& holder) {
+  if (holder.depth > 0 || holder.last.kind == nullptr) return false;
+  const LockAct act = holder.last.kind->first.act;
+  return act == LockAct::requested || act == LockAct::refused;
+}
+
 }  // namespace
 
 HoldTracker::HoldTracker(LogEvents& log, const LogOptions& options) : log_(log), options_(options) {
@@ -80,6 +87,10 @@ void HoldTracker::add(const StoredEvent& event) {
       Doubts::on_unexplained(*holder, kind);
     }
     if (act == LockAct::unknown) owner->host->last_unknown = line;
+    const Holder* const asker = owner->last_used;
+    if (kind.pattern->proceeds && asker != nullptr && is_outside(*asker)) {
+      doubts_.may_have_proceeded(*asker, line.mark);
+    }
   }
   owner->last_line = line.mark;
 }
@@ -198,7 +209,7 @@ void HoldTracker::on_release(Holder& holder, const MarkedLine& line, std::uint16
                                holder.hint.kind->first.act == LockAct::restarted &&
                                holder.next_by_another.kind != nullptr &&
                                line.kind->pattern->origin != EventPattern::Origin::program;
-  doubts_.on_release(holder, line, qualifier);
+  doubts_.on_release(holder, qualifier);
   if (follows_restart) {  // The new process may only be cleaning up.
     end_unreleased(holder, true);
   } else if (holder.depth > 1) {
@@ -238,7 +249,7 @@ void HoldTracker::end_hold(Holder& holder, const LineMark& end, bool is_inferred
                          &holder.owner->host->without_hint}) {
     holds->erase(holder.begin.mark.order);
   }
-  doubts_.on_end(holder, is_inferred);
+  doubts_.on_end(holder, end, is_inferred);
   mark_overlaps(holder, end);
   lock.previous = {process_of(holder), std::exchange(holder.request, std::nullopt),
                    holder.begin.mark,  end,
@@ -328,6 +339,9 @@ OmittedCounts HoldTracker::finish() {
     if (holder.releasing) end_hold(holder, *holder.releasing);
     if (holder.depth > 0) end_unreleased(holder, false);
     if (holder.request) history_.add({process_of(holder), holder.request}, true);
+    if (is_outside(holder) && holder.last.kind->pattern->ends_wait) {
+      doubts_.may_have_proceeded(holder, holder.last.mark);
+    }
   }
   for (const auto& [name, lock] : locks_) {
     const bool means_a_named_lock = name.empty() && locks_.size() > 1;  // as in "lock released"

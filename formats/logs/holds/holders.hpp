@@ -56,6 +56,13 @@ struct LockState {
 
 /// One owner's use of one lock.
 struct Holder {
+  /// Another owner's hold that began at the same time, and has ended.
+  struct Twin {
+    MarkedLine begin{};
+    WorldTime end{};
+    bool is_inferred = false;
+  };
+
   OwnerState* owner = nullptr;
   LockState* lock = nullptr;
   const LineKind* names = nullptr;
@@ -76,6 +83,7 @@ struct Holder {
   std::vector<std::pair<const EventPattern*, std::size_t>> unexplained{};  // with their counts
   Duration lease{};
   MarkedLine next_by_another{};
+  std::optional<Twin> twin{};
   std::size_t overlaps = 0;
   bool matters = false;
 

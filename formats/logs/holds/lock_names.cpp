@@ -10,6 +10,7 @@
 #include "formats/logs/heuristics/log_tokens.hpp"
 #include "formats/logs/heuristics/name_boundaries.hpp"
 #include "formats/text/shell_word.hpp"
+#include "formats/text/unicode.hpp"
 
 namespace lockstep {
 namespace {
@@ -214,13 +215,48 @@ void report_semaphores(LogEvents& log, const Lines& lines) {
   }
 }
 
+/// The keys of a lock server are shared, whatever they look like.
+void mark_local_locks(LogEvents& log) {
+  for (LineKind& kind : log.kinds) {
+    const EventPattern& pattern = *kind.pattern;
+    if (!kind.is_operation() || pattern.origin == EventPattern::Origin::server) continue;
+    std::string words = pattern.guesses_names() ? pattern.text : "";
+    // The word after "PID" is guessed to be an owner, even in "PID file".
+    constexpr std::string_view owner = "{who}";
+    if (const std::size_t at = words.find(owner); at != std::string::npos) {
+      words.replace(at, owner.size(), kind.first.who);
+    }
+    kind.may_be_local = mentions_local_lock(kind.first.key) || mentions_local_lock(words);
+  }
+}
+
 }  // namespace
+
+bool mentions_local_lock(std::string_view text) {
+  std::string previous;
+  for (const LogToken& token : tokenize_message(text)) {
+    const std::string_view name = token.text.substr(token.text.find('=') + 1);
+    for (const std::string_view directory :
+         {"/run/", "/var/run/", "/var/lock/", "/tmp/", "/var/tmp/", "/dev/shm/"}) {
+      if (name.starts_with(directory)) return true;
+    }
+    std::string word = fold_word(name);
+    const bool is_pid_file = name.ends_with(".pid") || is_one_of(word, {"pidfile", "pidlock"}) ||
+                             (previous == "pid" && is_one_of(word, {"file", "lock", "lockfile"}));
+    const bool is_local = token.kind == LockWord::lock &&
+                          is_one_of(previous, {"local", "hostlocal", "inprocess", "inmemory"});
+    if (is_pid_file || is_local) return true;
+    previous = std::move(word);
+  }
+  return false;
+}
 
 void resolve_lock_names(LogEvents& log) {
   Lines guessed;
   for (LineKind& kind : log.kinds) {
     if (kind.is_operation() && kind.pattern->guesses_names()) guessed.push_back(&kind);
   }
+  mark_local_locks(log);
   resolve_topics(guessed);
   resolve_databases(guessed);
   merge_lease_keys(log, guessed);

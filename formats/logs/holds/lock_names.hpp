@@ -8,4 +8,7 @@ namespace lockstep {
 /// Adds a note for each assumption. The hosts must be resolved.
 void resolve_lock_names(LogEvents& log);
 
+/// Matches a PID file, a path in a directory that hosts do not share, and "local lock".
+bool mentions_local_lock(std::string_view text);
+
 }  // namespace lockstep

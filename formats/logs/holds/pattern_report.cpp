@@ -101,6 +101,14 @@ void PatternReport::report_unknown_lines(LogEvents& log) {
     if (i == max_listed)
       log.doubt(fmt::format("{} more kinds of lines match no pattern", unknown.size() - i), true);
     if (i >= max_listed) continue;
+    if (const LinePattern* const negated = kind->pattern->negated) {
+      log.doubt(fmt::format("{} matched the pattern {} but may mean the opposite, such as {}:{}: "
+                            "\"{:.100}\"; add a pattern with all of its words",
+                            lines_of(lines), shell_quoted(negated->text()),
+                            log.files[kind->file].path, kind->first.at.line, kind->example),
+                true);
+      continue;
+    }
     log.doubt(fmt::format("{} about a lock matched no pattern, such as {}:{}: \"{:.100}\"",
                           lines_of(lines), log.files[kind->file].path, kind->first.at.line,
                           kind->example),

@@ -1,4 +1,6 @@
 // Reads an application's table with one row per hold: lock, owner, start time and end time.
+#include "formats/logs/records/hold_table.hpp"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -77,14 +79,64 @@ std::optional<Timestamp> parse_cell_time(std::string_view cell) {
   return Timestamp{.ns = ms * 1'000'000, .open = {.zoned = false}};
 }
 
+/// Whether the column describes one hold, and so cannot be part of the lock's name.
+bool describes_hold(const std::string& heading, std::string_view value) {
+  RecordFields fields;
+  fields.take(heading, value);
+  const LogRecord& known = fields.record();
+  if (!known.host.empty() || !known.who.empty() || !known.text.empty() || known.token != 0) {
+    return true;
+  }
+  const std::optional<Timestamp> time = parse_timestamp(value);
+  return (time && value.find(':') != std::string_view::npos) || heading.ends_with("_at") ||
+         is_per_call_field(heading + "=" + std::string(value)) ||
+         is_one_of(fold_word(heading),
+                   {"", "id", "row", "rowid", "no", "nr", "uuid", "holdid", "mode", "lockmode",
+                    "version", "seconds", "ms", "comment", "note", "notes", "reason"});
+}
+
+/// Lists the cells that may tell apart two locks with one name: "tenant=acme, region=eu".
+std::string scope_of(std::span<const Cell> row, const HoldColumns& columns,
+                     const LogRecord& record) {
+  std::string scope;
+  for (std::size_t i = 0; i < std::min(row.size(), columns.names.size()); ++i) {
+    const bool is_known = i == columns.since || i == columns.until || row[i].text == record.key ||
+                          row[i].text == record.who || row[i].text == record.host;
+    if (is_known || describes_hold(columns.names[i], row[i].text)) continue;
+    scope += fmt::format("{}{}={}", scope.empty() ? "" : ", ", columns.names[i], row[i].text);
+  }
+  return scope;
+}
+
+/// Finds the row's lock and owner.
+LogRecord names_in(std::span<const Cell> row, const HoldColumns& columns,
+                   std::span<const UserField> user_fields, LockLog& log) {
+  const std::size_t size = std::min(row.size(), columns.names.size());
+  RecordFields fields;
+  for (std::size_t i = 0; i < size; ++i) fields.take(columns.names[i], row[i].text);
+  LogRecord& record = fields.record();
+  const UserField* const missing = apply_user_fields(
+      record, user_fields, [&](std::string_view name) -> std::optional<std::string_view> {
+        for (std::size_t i = 0; i < size; ++i) {
+          if (fold_word(columns.names[i]) == fold_word(name)) return row[i].text;
+        }
+        return std::nullopt;
+      });
+  if (missing != nullptr && log.ambiguities.empty()) {
+    const std::string why = "the table has no column " + missing->name + ", which --field names";
+    log.ambiguities.push_back(why);
+    log.unsettled.push_back({.why = why, .everything = true});
+  }
+  if (record.key.empty()) record.key = record.name.empty() ? record.entity : record.name;
+  return std::move(record);
+}
+
 /// Returns the row's acquisition and release. An event's time is zero if it cannot be parsed.
 std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns& columns,
-                                    LockLog& log) {
-  RecordFields fields;
-  for (std::size_t i = 0; i < std::min(row.size(), columns.names.size()); ++i) {
-    fields.take(columns.names[i], row[i].text);
-  }
-  const LogRecord& record = fields.record();
+                                    std::span<const UserField> fields, LockLog& log) {
+  const LogRecord record = names_in(row, columns, fields, log);
+  const bool user_names_lock =
+      std::ranges::count(fields, UserField::Role::lock, &UserField::role) > 0;
   const Place at = row.front().at;
   const auto event = [&](LockAct act, std::size_t column) {
     LockEvent one{.act = act,
@@ -93,7 +145,7 @@ std::array<LockEvent, 2> parse_hold(std::span<const Cell> row, const HoldColumns
                   .key = record.key,
                   .token = record.token,
                   .at = {at.line + columns.at.line - 1, at.column, at.byte + columns.at.byte}};
-    if (one.key.empty()) one.key = record.name.empty() ? record.entity : record.name;
+    if (act == LockAct::acquired && !user_names_lock) one.scope = scope_of(row, columns, record);
     const std::string_view cell = column < row.size() ? row[column].text : "";
     const std::optional<Timestamp> time = parse_cell_time(cell);
     if (!time && (act == LockAct::acquired || has_digit(cell)) && log.ambiguities.empty()) {
@@ -143,6 +195,10 @@ bool is_hold_table(std::string_view text) {
 }
 
 LockLog read_hold_table(std::string_view text) {
+  return read_hold_table_with_fields(text, {});
+}
+
+LockLog read_hold_table_with_fields(std::string_view text, std::span<const UserField> fields) {
   LockLog log;
   const std::optional<HoldColumns> columns = find_header(text);
   if (!columns) return log;
@@ -153,7 +209,7 @@ LockLog read_hold_table(std::string_view text) {
     if (!row) log.ambiguities.push_back("the table cannot be read to its end: " + row.error().text);
     if (!row || row->empty()) break;
     if (is_remark(*row, *columns)) continue;
-    std::array<LockEvent, 2> hold = parse_hold(*row, *columns, log);
+    std::array<LockEvent, 2> hold = parse_hold(*row, *columns, fields, log);
     hold[0].shared = hold[1].shared = has_cell(
         *row, *columns, {"mode", "type", "locktype", "lockmode"}, {"shared", "share", "read", "s"});
     const bool failed = has_cell(*row, *columns, {"status", "result", "outcome"},

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "formats/logs/heuristics/lock_words.hpp"
+#include "formats/logs/heuristics/log_tokens.hpp"
 #include "formats/logs/records/json_record.hpp"
 #include "formats/logs/records/record_fields.hpp"
 #include "formats/logs/records/wrappers.hpp"
@@ -23,12 +24,32 @@ bool is_level(std::string_view word) {
   constexpr std::array<std::string_view, 12> levels = {"TRACE",  "DEBUG", "INFO",     "WARN",
                                                        "ERROR",  "FATAL", "CRITICAL", "WARNING",
                                                        "NOTICE", "INF",   "DBG",      "LOG"};
+  // "error-1" and "log2" are hosts, but logrus writes "INFO[0002]".
+  if (has_digit(word) && word.find_first_of("[<:/|") == std::string_view::npos) return false;
   std::string upper;
   for (const char c : word.substr(0, 10)) {
     if (c >= 'a' && c <= 'z') upper += static_cast<char>(c - 'a' + 'A');
     if (c >= 'A' && c <= 'Z') upper += c;
   }
   return std::ranges::find(levels, upper) != levels.end();
+}
+
+/// Whether a time without a date is a duration, or part of one: "03:02.118", "+05:17:02" or
+/// "uptime=05:17:02".
+bool is_duration_at(std::string_view line, std::size_t at, const Timestamp& time) {
+  if (time.open.day != DateParts::none) return false;
+  const std::string_view before = line.substr(0, at);
+  const std::string_view after = line.substr(at + time.length);
+  if (before.ends_with('=')) {
+    const std::string_view label = before.substr(before.find_last_of(" \t[(,") + 1);
+    RecordFields fields;
+    fields.take(label.substr(0, label.size() - 1), line.substr(at, time.length));
+    if (!fields.record().time) return true;
+  }
+  const bool has_seconds = time.length > std::string_view("10:15").size();
+  const bool continues_number = at > 1 && before.back() == ':' && is_digit(before[at - 2]);
+  const bool has_fraction = after.size() > 1 && after[0] == '.' && is_digit(after[1]);
+  return !has_seconds && (continues_number || has_fraction);
 }
 
 class PrefixParser {
@@ -76,6 +97,13 @@ class PrefixParser {
       if (!begins || line_[i] == ' ') continue;
       const std::optional<Timestamp> clock = parse_timestamp(line_.substr(i));
       if (!clock) continue;
+      if (is_duration_at(line_, i, *clock)) {
+        i += clock->length;
+        // A leading duration belongs to the prefix, and is not a name in the message.
+        if (line_.substr(0, i - clock->length).find(' ') == std::string_view::npos)
+          pos_ = std::min(line_.find(' ', i), line_.size());
+        continue;
+      }
       if (parse_lock_act(line_.substr(0, i))) return;  // "locked orders until 10:25"
       const std::string_view before = word_at(pos_);
       if (i > pos_ && record_.host.empty() && line_[i - 1] == ' ' && !is_level(before) &&
@@ -103,13 +131,17 @@ class PrefixParser {
     skip_whitespace();
     const std::string_view host = word_at(pos_);
     const std::string_view next = word_at(pos_ + host.size());
-    if (host.empty() || is_level(host) || next.empty() || !record_.host.empty()) return;
+    if (host.empty() || next.empty() || !record_.host.empty()) return;
     if (host.find_first_of("[](){}=:,\"'|") != std::string_view::npos) return;
     if (std::ranges::all_of(host, [](char c) { return is_digit(c) || c == '-'; })) return;
     const bool program =  // "order 17:" is not a program
         next.ends_with(':') && next.find_first_not_of("0123456789:") != std::string_view::npos;
     const bool rfc5424 = line_.starts_with('<');
     const bool rfc3164 = from_time[0] >= 'A' && from_time[0] <= 'Z' && program;
+    // Where the layout requires a host, a word such as "error" is the host and not the level.
+    const bool is_lower_case = host[0] >= 'a';
+    const bool level_follows = is_level(next) && next.back() <= 'Z';
+    if (is_level(host) && !(is_lower_case && (rfc3164 || rfc5424 || level_follows))) return;
     if (!rfc3164 && !program && !rfc5424 && !is_level(next)) return;
     record_.host = host;
     pos_ += host.size();
@@ -348,6 +380,7 @@ LogRecord read_log_line(std::string_view line, Place at) {
   if (!unwrapped.host.empty()) record.host = unwrapped.host;
   if (record.host.empty() && !unwrapped.file.empty()) {
     record.host = name_before_rotation(std::string(unwrapped.file));
+    record.host_is_file = true;
   }
   if (unwrapped.program.ends_with(']')) record.process = unwrapped.program;
   return record;

@@ -30,6 +30,7 @@ struct LogRecord {
   std::string process{};                    // the process ID
   std::string line{};                       // the program's own line, if a wrapper encoded it
   bool names_lock = false;                  // `key` is from a field such as "lock", and not "key"
+  bool host_is_file = false;                // `host` is only the name of a file, from grep
 };
 
 }  // namespace lockstep

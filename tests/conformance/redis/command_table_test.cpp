@@ -35,7 +35,9 @@ TEST(RedisCommandTable, HasTheKeysAndWritesOfTheRealServer) {
       if (keys.elements.empty()) continue;
       std::vector<std::string> theirs;
       for (const Reply& key : keys.elements) {
-        const bool is_read_only = key.elements.at(1).elements.at(0).text == "RO";
+        // XREADGROUP changes its consumer group, but Redis 7.0 marks its keys as read-only.
+        const bool is_read_only =
+            key.elements.at(1).elements.at(0).text == "RO" && name != "XREADGROUP";
         theirs.push_back(key.elements[0].text + (is_read_only ? "" : " changes"));
       }
       std::vector<std::string> ours;

@@ -54,6 +54,8 @@ TEST(SqlMeaning, ADeadlineIsReadInEachUsualForm) {
         {Protocol::postgres, "timezone('utc', now()) + (30 || ' s')::interval"},
         {Protocol::postgres, "'2023-11-14T23:13:50+01:00'::timestamptz"},
         {Protocol::postgres, "extract(epoch from now()) * 1000 + 30000"},
+        {Protocol::postgres, "now() - '-1 days +23:59:30'::interval"},
+        {Protocol::postgres, "now() - '-00:00:30'::interval"},
         {Protocol::postgres, "1700000030"},
         {Protocol::mysql, "DATE_ADD(NOW(6), INTERVAL 30 SECOND)"},
         {Protocol::mysql, "TIMESTAMPADD(MICROSECOND, 30000000, UTC_TIMESTAMP(3))"}}) {

@@ -56,7 +56,28 @@ def handle(method, path):
   };
   EXPECT_EQ(result_of(shop("http://localhost:8000/tickets/")), ExitCode::violation);
   EXPECT_THAT(said_by({"run", shop("https://example.com/login")}),
-              testing::StartsWith("UNKNOWN no request of the load succeeded"));
+              testing::AllOf(testing::StartsWith("UNKNOWN"),
+                             testing::HasSubstr("no request of the load succeeded")));
+}
+
+TEST_F(Inputs, ARedirectToAPageSucceedsOnlyIfTheRequestsChangeData) {
+  const auto result_if = [&](const char* is_logged_in) {
+    return result_of(deploy(cache,
+                            web_server(fmt::format(R"(
+def handle(method, path):
+    if method == "GET": return "200 OK"
+    if {}: store.rpush("orders", path)
+    return "302 Found\r\nLocation: /page")",
+                                                   is_logged_in)),
+                            std::string(listening) + R"([[load]]
+post = "/{n}"
+[[invariant]]
+redis = "LLEN orders"
+at_most = "{succeeded}"
+)"));
+  };
+  EXPECT_EQ(result_if("True"), ExitCode::met);
+  EXPECT_EQ(result_if("False"), ExitCode::undecided);
 }
 
 TEST_F(Inputs, AnInterimResponseIsNotTheAnswer) {

@@ -59,7 +59,8 @@ std::string sample_matrix_page(const std::string& s) {
 
 std::string sample_libraries_page(const std::string& s) {
   const LibraryCell lost{
-      s, LibraryResult::update_lost, s, ResponsibleParty::library, s, s, 3, 1, s, s, s};
+      s, LibraryResult::update_lost, LossNotice::late, ResponsibleParty::library, s, s, 3, 1, s, s,
+      s};
   const LibraryCell undecided{.fault = s, .result = LibraryResult::undecided, .sentence = s};
   const LibraryCell passed{.fault = s, .result = LibraryResult::excludes};
   const LibraryCell absent{.fault = s};

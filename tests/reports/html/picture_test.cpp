@@ -264,7 +264,7 @@ TEST(Picture, AFailoverHasTheTimeOfThePromotion) {
   outcome.trace.entries.insert(
       std::ranges::find_if(outcome.trace.entries,
                            [](const TraceEntry& entry) { return entry.at > ms(19350); }),
-      {ms(19350), TraceKind::receive, 4, 0, 0, 0, 0, "REPLICAOF NO ONE"});
+      {ms(19350), TraceKind::receive, 4, 0, 0, 0, 0, "promote", {Gist::Kind::promotes}});
   const Scene scene = scene_of(outcome);
   const auto takeover = std::ranges::find_if(scene.moments, [](const Moment& moment) {
     return moment.steps.front().kind == StepKind::elected;

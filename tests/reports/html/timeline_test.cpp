@@ -79,7 +79,8 @@ TEST(Timeline, ShowsTheFixThenTheEvidenceAndThenTheNeededFaults) {
   Outcome outcome = story_outcome();
   outcome.counterfactuals = {{.change = {},
                               .prevented = violated_by(outcome),
-                              .left_out = fault_label(outcome, outcome.record.faults[0])}};
+                              .left_out = fault_label(outcome, outcome.record.faults[0]),
+                              .left_out_fault = 0}};
   const std::string section =
       all_between(page_of(outcome), "<section id=\"prevention\"", "</section>").at(0);
   expect_golden("reports/timeline/diagnosis", section);
