@@ -106,8 +106,8 @@ lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_js
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus
   nlohmann_json::nlohmann_json)
-lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml)
-lockstep_embed(lockstep_deployment cluster_files lockstep::cluster_files data/clusters/*.toml)
+lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
+  data/services/*.py)
 
 lockstep_library(cli DEPENDS lockstep::campaign lockstep::harness lockstep::formats
   lockstep::reports lockstep::deployment)

@@ -44,6 +44,9 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/data/libraries DESTINATION share/lockste
   PATTERN node_modules EXCLUDE PATTERN __pycache__ EXCLUDE
   PATTERN *.sh PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
     WORLD_READ WORLD_EXECUTE)
+# libraries/install.sh reads the servers' packages from these files.
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/data/services DESTINATION share/lockstep COMPONENT runtime
+  FILES_MATCHING PATTERN *.toml)
 install(FILES ${PROJECT_SOURCE_DIR}/tools/container/seccomp.json DESTINATION share/lockstep
   COMPONENT runtime)
 # `./dev playground` compiles this page for browsers, in a build tree of its own.

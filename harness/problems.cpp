@@ -8,6 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "backends/limits.hpp"
+#include "core/program_settings.hpp"
 #include "core/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "nemesis/roles.hpp"
@@ -103,14 +104,13 @@ void check_amount(std::vector<Problem>& out, const std::string& where, const Fau
 std::string service_of(const Scenario& scenario) {
   if (find_backend(scenario.lock)->guests == nullptr) return {};
   const Settings& settings = scenario.lock_settings;
-  if (settings.contains("definition")) return "the real servers of the deployment";
+  if (runs_deployment(scenario)) return "the real servers of the deployment";
   const auto entry = std::ranges::find(settings.entries(), "service", &Settings::Entry::name);
   return entry == settings.entries().end() ? "redis" : to_text(entry->value);
 }
 
 bool is_real_server(const std::string& service) {
-  const bool is_redis = service == "redis" || service.starts_with("redis:");
-  return !service.empty() && service != "none" && !is_redis;
+  return !service.empty() && service != "none" && !names_redis_servers(service);
 }
 
 /// Checks the faults that apply to only one type of node.
@@ -147,9 +147,15 @@ std::string role_problem(const std::string& text, const FaultKind& kind, const S
                        fmt::join(role_names, ", "));
   }
   const auto is_member = [&](const std::string& node) { return is_in_group(node, target->group); };
-  if (std::ranges::none_of(names.servers, is_member)) {
+  std::vector<std::string> servers = names.servers;
+  for (const ServerGroup& group : server_groups_of(scenario)) {
+    // A program can be a cluster too.
+    if (std::ranges::count(names.clients, group.nodes.front()) == 0) continue;
+    servers.insert(servers.end(), group.nodes.begin(), group.nodes.end());
+  }
+  if (std::ranges::none_of(servers, is_member)) {
     return fmt::format("there is no group of servers \"{}\"; the servers are {}", target->group,
-                       fmt::join(names.servers, ", "));
+                       fmt::join(servers, ", "));
   }
   if (target->needs_leader()) return has_leaders(scenario) ? "" : "these servers elect no leader";
   if (kind.targets_max > 2) return {};

@@ -245,7 +245,9 @@ class Run {
     while (guests_->is_cluster_starting()) world_.run_until(world_.now() + 10ms);
     if (!guests_->undecided().empty()) return false;
     outcome_.record.cluster.ready_at = world_.now();
-    nemesis_->on_step(world_.node(servers_.front()), ready_step);
+    const std::string& first_member = outcome_.record.cluster.groups.front().nodes.front();
+    nemesis_->on_step(servers_.empty() ? *world_.find(first_member) : world_.node(servers_.front()),
+                      ready_step);
     return true;
   }
 

@@ -78,11 +78,15 @@ lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::progra
 lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 600
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
 lockstep_test(events IN programs/events DEPENDS lockstep::events)
-lockstep_test(workers IN programs/workers DEPENDS lockstep::workers lockstep::harness
+lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
   programs/deployment/services.sh $<TARGET_FILE:lockstep>)
+foreach(service etcd zookeeper postgres mariadb)
+  lockstep_script_test(Deployments.AWorkerReachesItsNamedService/${service} real 600
+    programs/deployment/worker_service.sh $<TARGET_FILE:lockstep> ${service})
+endforeach()
 foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_worker
     nats=nats_worker patroni=patroni_writer redis-sentinel=sentinel_worker
     redis-cluster=redis_cluster_worker)

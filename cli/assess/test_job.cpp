@@ -10,7 +10,7 @@
 #include "core/finding.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 
 namespace lockstep {
 namespace {

@@ -11,11 +11,11 @@
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
+#include "core/program_settings.hpp"
 #include "core/sorting.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
-#include "programs/deployment/deployment_lock.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -35,8 +35,7 @@ ExitCode exit_code_of(reports::TestStatus status) {
 
 std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
   if (!server_groups_of(options.base).empty()) return assess::plan_for_cluster(options);
-  if (options.base.lock == deployment::deployment_lock)
-    return assess::plan_for_application(options);
+  if (runs_deployment(options.base)) return assess::plan_for_application(options);
   return supports_default_faults(options.base) ? assess::plan_for_model(options)
                                                : assess::plan_for_program(options);
 }

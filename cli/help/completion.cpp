@@ -110,7 +110,7 @@ class Completer {
     } else if (topic == "services") {
       for (const auto& service : deployment::service_kinds()) offer(service.names.front());
     } else if (topic == "libraries") {
-      for (const workers::Library& one : list_shipped_libraries()) offer(one.name, one.title);
+      for (const deployment::Library& one : list_shipped_libraries()) offer(one.name, one.title);
     } else if (topic == "library-faults") {
       for (const LibraryTrial& trial : library_trials()) offer(trial.name, trial.heading);
     } else if (topic == "matrix-faults") {

@@ -6,11 +6,11 @@
 #include <filesystem>
 
 #include "formats/history/detect.hpp"
-#include "formats/syntax/json_writer.hpp"
 #include "formats/text/decoding.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/service_kinds.hpp"
+#include "programs/workers/command.hpp"
 
 namespace lockstep {
 namespace {
@@ -42,6 +42,12 @@ std::string nearest_deployment_directory(const fs::path& start) {
     if (fs::is_regular_file(at / default_deployment_file, absent)) return at;
   }
   return {};
+}
+
+/// A program from the command line has no lockstep.toml. Its command is the scenario's name.
+bool has_program_here(const Scenario& scenario) {
+  const Settings& settings = scenario.lock_settings;
+  return settings.contains("name") && workers::names_program(settings.text("name"));
 }
 
 bool names_cluster(const std::string& service) {
@@ -76,29 +82,31 @@ bool needs_deployment(const std::vector<std::string>& services) {
   if (services.size() != 1) return services.size() > 1;
   const std::string& name = services.front();
   if (names_cluster(name)) return true;
-  // Alone, "redis" is the simulated one, and "etcd" is a command.
-  return name != "redis" && name != "etcd" && deployment::find_service_kind(name) != nullptr;
+  // Alone, "redis" is the simulated one.
+  return name != "redis" && deployment::find_service_kind(name) != nullptr;
 }
 
 Checked<Scenario> deployment_of_program(const std::string& command,
                                         const std::vector<std::string>& services) {
-  JsonWriter quoted;  // A JSON string is a TOML string.
-  quoted.value(command);
+  Checked<Scenario> scenario =
+      checked_deployment({.text = {},
+                          .directory = fs::current_path(),
+                          .services = fmt::format("{}", fmt::join(services, "\n")),
+                          .command = command},
+                         command);
   // The servers of a cluster use CPU time even while they are idle.
-  const int seconds = std::ranges::any_of(services, names_cluster) ? 15 : 60;
-  const std::string text = fmt::format(
-      "duration = \"{}s\"\n[nodes.client]\nreplicas = 3\ncommand = {}\n", seconds, quoted.text());
-  return checked_deployment(
-      {text, fs::current_path(), fmt::format("{}", fmt::join(services, "\n"))}, command);
+  if (scenario) scenario->duration = std::ranges::any_of(services, names_cluster) ? 15s : 60s;
+  return scenario;
 }
 
 Checked<void> locate_deployment(Scenario& scenario, const std::string& scenario_path) {
-  if (scenario.lock != deployment::deployment_lock) return {};
+  if (!runs_deployment(scenario)) return {};
   deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
   std::error_code absent;
   if (!fs::is_directory(source.directory, absent)) {
     std::string found = nearest_deployment_directory(scenario_path);
     if (found.empty()) found = nearest_deployment_directory(".");
+    if (found.empty() && has_program_here(scenario)) found = ".";
     if (found.empty()) {
       return complain({ExitCode::bad_file,
                        "the application's directory does not exist here",

@@ -21,7 +21,8 @@ Checked<Scenario> deployment_of_program(const std::string& command,
                                         const std::vector<std::string>& services);
 
 /// Checks that a saved deployment can run here. If its directory is gone, it moves to the nearest
-/// one with a lockstep.toml, at or above `scenario_path` or else the current directory.
+/// one with a lockstep.toml, at or above `scenario_path` or else the current directory. A program
+/// without such a file moves to the current directory.
 Checked<void> locate_deployment(Scenario& scenario, const std::string& scenario_path);
 
 }  // namespace lockstep

@@ -20,10 +20,9 @@
 #include "harness/search/default_faults.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "programs/workers/command.hpp"
-#include "programs/workers/service.hpp"
 #include "programs/workers/start_date.hpp"
-#include "programs/workers/worker_lock.hpp"
 #include "workloads/workload.hpp"
 
 namespace lockstep {
@@ -197,7 +196,7 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
   if (request.services.empty()) return {};
   const std::string& text = request.services.back();
   const std::string where = "--service " + text;
-  if (scenario.lock == deployment::deployment_lock) {
+  if (runs_deployment(scenario)) {
     scenario.lock_settings.put("services", fmt::format("{}", fmt::join(request.services, "\n")));
     return {};
   }
@@ -209,9 +208,9 @@ Checked<void> apply_service(Scenario& scenario, const ScenarioRequest& request) 
     return wrong_usage(fmt::format("{} has its own servers", scenario.lock), where,
                        "remove --service, which applies only to your own programs");
   }
-  const Result<workers::Service> service = workers::parse_service(text);
-  if (!service) return wrong_usage(service.error().text, where);
   scenario.lock_settings.put("service", text);
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  if (!loaded) return wrong_usage(loaded.error().text, where, loaded.error().advice);
   return {};
 }
 

@@ -17,10 +17,10 @@
 namespace lockstep {
 namespace {
 
+using deployment::Library;
 using reports::LibraryCell;
 using reports::LibraryResult;
 using reports::LibraryRow;
-using workers::Library;
 
 /// A library that already fails without faults gets one report, instead of one for each fault.
 bool needs_maintainer_report(const LibraryRow& row, const LibraryCell& cell) {

@@ -5,7 +5,7 @@
 
 #include "cli/libraries/trial.hpp"
 #include "cli/output/folder.hpp"
-#include "programs/workers/library.hpp"
+#include "programs/deployment/library.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
@@ -14,7 +14,7 @@ namespace lockstep {
 /// library can fix the failure. Stores the file names in the cells. The table's rows must be in the
 /// order of `libraries`, and its columns in the order of `trials`.
 std::vector<OutputFile> library_files(reports::LibraryTable& table,
-                                      const std::vector<const workers::Library*>& libraries,
+                                      const std::vector<const deployment::Library*>& libraries,
                                       const std::vector<const LibraryTrial*>& trials,
                                       unsigned workers);
 

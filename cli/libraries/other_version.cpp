@@ -29,7 +29,7 @@ std::string with_version(const std::string& package, const std::string& version)
 
 /// Copies the library's program and its support files to `folder`, and changes the version that the
 /// program names. Returns the path of the copy.
-std::string copy_with_version(const workers::Library& library, const std::string& version,
+std::string copy_with_version(const deployment::Library& library, const std::string& version,
                               const fs::path& folder) {
   const fs::path from = fs::path(library.file).parent_path();
   std::ostringstream program;
@@ -49,8 +49,8 @@ std::string copy_with_version(const workers::Library& library, const std::string
 
 }  // namespace
 
-Checked<workers::Library> other_version(const workers::Library& library,
-                                        const std::string& version) {
+Checked<deployment::Library> other_version(const deployment::Library& library,
+                                           const std::string& version) {
   const std::string where = "--against " + version;
   if (library.npm.empty()) {
     return wrong_usage(library.name + " is not an npm package", where,
@@ -63,7 +63,7 @@ Checked<workers::Library> other_version(const workers::Library& library,
   const std::string file = copy_with_version(library, version, folder.lexically_normal());
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
-  Result<workers::Library> other = workers::parse_library(text.str(), file);
+  Result<deployment::Library> other = deployment::parse_library(text.str(), file);
   if (!other) return complain({ExitCode::bad_file, other.error().text, file});
   if (installed(*other).missing.empty()) return std::move(*other);
   std::string command = fmt::format(

@@ -4,13 +4,13 @@
 #include <string>
 
 #include "cli/support/complaint.hpp"
-#include "programs/workers/library.hpp"
+#include "programs/deployment/library.hpp"
 
 namespace lockstep {
 
 /// Returns the same program with another version of its first npm package, in its own directory.
 /// Installs that version with npm on first use.
-Checked<workers::Library> other_version(const workers::Library& library,
-                                        const std::string& version);
+Checked<deployment::Library> other_version(const deployment::Library& library,
+                                           const std::string& version);
 
 }  // namespace lockstep

@@ -31,14 +31,14 @@ fs::path library_cache() {
     return fs::path(value == nullptr ? "" : value);
   };
   if (!variable("LOCKSTEP_CACHE").empty()) return variable("LOCKSTEP_CACHE");
-  // Under root, PostgreSQL runs as another user, who cannot enter root's home directory.
+  // Under root, a library's own server may run as a user who cannot enter root's home directory.
   if (::getuid() == 0) return "/var/cache/lockstep";
   if (!variable("XDG_CACHE_HOME").empty()) return variable("XDG_CACHE_HOME") / "lockstep";
   return variable("HOME") / ".cache/lockstep";
 }
 
 /// The copy is named after its contents, so an upgrade never uses old programs. It has the layout
-/// of a checkout, which the scripts of the servers rely on.
+/// of a checkout, which consul-lock.sh relies on.
 fs::path copy_to_cache(const fs::path& shipped) {
   std::set<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(shipped)) {
@@ -72,7 +72,7 @@ Checked<std::string> default_library_directory() {
     std::error_code absent;
     if (!fs::is_directory(local, absent)) continue;
     // A project may have an unrelated directory of this name. The caller reports invalid programs.
-    const auto found = workers::load_libraries(local);
+    const auto found = deployment::load_libraries(local);
     if (!found || !found->empty()) return local;
   }
   const Checked<fs::path> shipped = shipped_libraries();
@@ -87,19 +87,19 @@ Checked<std::string> default_library_directory() {
   }
 }
 
-std::vector<workers::Library> list_shipped_libraries() {
+std::vector<deployment::Library> list_shipped_libraries() {
   const Checked<fs::path> shipped = shipped_libraries();
   if (!shipped) return {};
-  return workers::load_libraries(shipped->string()).value_or(std::vector<workers::Library>());
+  return deployment::load_libraries(shipped->string()).value_or(std::vector<deployment::Library>());
 }
 
-Checked<void> install_libraries(const std::vector<const workers::Library*>& libraries) {
+Checked<void> install_libraries(const std::vector<const deployment::Library*>& libraries) {
   if (libraries.empty()) return {};
   const Checked<fs::path> shipped = shipped_libraries();
   if (!shipped) return complain(shipped.error());
   std::string command = fmt::format("bash {} {}", shell_word((*shipped / "install.sh").string()),
                                     shell_word(libraries.front()->build_directory()));
-  for (const workers::Library* library : libraries) command += " " + shell_word(library->file);
+  for (const deployment::Library* library : libraries) command += " " + shell_word(library->file);
   if (std::system((command + " >&2").c_str()) == 0) return {};
   return complain({.code = ExitCode::undecided,
                    .what = "not all libraries were installed",

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/support/complaint.hpp"
-#include "programs/workers/library.hpp"
+#include "programs/deployment/library.hpp"
 
 namespace lockstep {
 
@@ -16,10 +16,10 @@ namespace lockstep {
 Checked<std::string> default_library_directory();
 
 /// The libraries that come with Lockstep, for shell completion. It writes no files.
-std::vector<workers::Library> list_shipped_libraries();
+std::vector<deployment::Library> list_shipped_libraries();
 
 /// Runs data/libraries/install.sh, which prints its progress to stderr. All libraries must be from
 /// one directory.
-Checked<void> install_libraries(const std::vector<const workers::Library*>& libraries);
+Checked<void> install_libraries(const std::vector<const deployment::Library*>& libraries);
 
 }  // namespace lockstep

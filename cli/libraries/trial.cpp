@@ -5,18 +5,17 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 
 namespace lockstep {
 namespace {
 
+using deployment::Lifetime;
 using reports::LibraryResult;
 using reports::ResponsibleParty;
-using workers::Lifetime;
 
 constexpr Duration library_lease = 10s;  // used by all programs in data/libraries/
 constexpr int short_work = 2;            // seconds
@@ -114,38 +113,39 @@ void add_failover(Scenario& scenario, Random& random) {
   scenario.faults.push_back(std::move(failure));
 }
 
-std::string toml_string(const std::string& text) {
-  JsonWriter quoted;  // A JSON string is a TOML string.
-  quoted.value(text);
-  return quoted.text();
-}
-
-/// Several servers need a deployment. Its clients run where the command was typed.
-Scenario deployment_for(const workers::Library& library, const std::string& command) {
-  const std::string script = std::filesystem::absolute(library.service);
-  const std::string services = library.servers == 1
-                                   ? library.cluster
-                                   : fmt::format("[services.{}]\nreplicas = {}\ncommand = {}\n",
-                                                 std::filesystem::path(script).stem().string(),
-                                                 library.servers, toml_string(shell_word(script)));
-  Scenario scenario;
-  scenario.lock = scenario.workload = deployment::deployment_lock;
-  scenario.lock_settings.put("name", command);
-  scenario.lock_settings.put(
-      "definition",
-      fmt::format("{}\n[nodes.client]\ncommand = {}\ndirectory = {}\n", services,
-                  toml_string(command), toml_string(std::filesystem::current_path())));
-  scenario.lock_settings.put("directory",
-                             std::filesystem::absolute(library.file).parent_path().string());
-  return scenario;
-}
-
 /// The programs may be in a home directory whose name has spaces.
-std::string quoted_command(const workers::Library& library, int work) {
+std::string quoted_command(const deployment::Library& library, int work) {
   std::string command = library.command(work);
   const std::string path =
       library.file.ends_with(".java") ? library.build_directory() : library.file;
   return command.replace(command.find(path), path.size(), shell_word(path));
+}
+
+Scenario worker_scenario(const deployment::Library& library, int work) {
+  Scenario scenario;
+  scenario.lock = scenario.workload = worker_lock;
+  scenario.lock_settings.put("command", quoted_command(library, work));
+  scenario.lock_settings.put("service", library.service);
+  return scenario;
+}
+
+/// Independent servers if the library needs several, and otherwise its service's cluster.
+Scenario scenario_with_several_servers(deployment::Library library, int work) {
+  const std::string name = quoted_command(library, work);
+  deployment::DeploymentSource source{.text = {},
+                                      .directory = std::filesystem::current_path(),
+                                      .services = library.failover,
+                                      .command = name};
+  if (library.servers > 1) {
+    source.services = fmt::format("{}x {}", library.servers, library.service);
+  } else if (!library.own_cluster.empty()) {
+    // The paths in that text are relative to the library's directory.
+    library.file = std::filesystem::absolute(library.file);
+    source.text = library.own_cluster;
+    source.directory = std::filesystem::path(library.file).parent_path();
+    source.command = quoted_command(library, work);
+  }
+  return deployment::scenario_of(source, name);
 }
 
 Remedy library_bug_remedy(Lifetime) {
@@ -218,8 +218,10 @@ const std::vector<LibraryTrial>& library_trials() {
   return trials;
 }
 
-bool LibraryTrial::applies_to(const workers::Library& library) const {
-  if (needs_cluster) return library.servers > 1 || !library.cluster.empty();
+bool LibraryTrial::applies_to(const deployment::Library& library) const {
+  if (needs_cluster) {
+    return library.servers > 1 || !library.failover.empty() || !library.own_cluster.empty();
+  }
   return !needs_service || library.service != "none";
 }
 
@@ -239,20 +241,15 @@ const LibraryTrial* find_library_trial(std::string_view word) {
   return nullptr;
 }
 
-Scenario trial_scenario(const workers::Library& library, const LibraryTrial& trial,
+Scenario trial_scenario(const deployment::Library& library, const LibraryTrial& trial,
                         std::uint64_t seed) {
   // If the library does not renew its lease, only the "work" trial uses long work.
   const bool renewed = library.lifetime != Lifetime::lease;
   const bool is_long = trial.outlasts_lease && (renewed || !trial.needs_service);
   const int work = trial.needs_cluster ? failover_work : is_long ? long_work(seed) : short_work;
-  Scenario scenario;
-  if (trial.needs_cluster || library.servers > 1) {
-    scenario = deployment_for(library, quoted_command(library, work));
-  } else {
-    scenario.lock = scenario.workload = worker_lock;
-    scenario.lock_settings.put("command", quoted_command(library, work));
-    scenario.lock_settings.put("service", shell_word(library.service));
-  }
+  Scenario scenario = trial.needs_cluster || library.servers > 1
+                          ? scenario_with_several_servers(library, work)
+                          : worker_scenario(library, work);
   scenario.lock_settings.put("lease", library_lease);
   scenario.clients = 2;
   scenario.duration = trial.needs_cluster ? 20s : 50s;

@@ -8,7 +8,7 @@
 
 #include "core/outcome.hpp"
 #include "core/random.hpp"
-#include "programs/workers/library.hpp"
+#include "programs/deployment/library.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
@@ -26,10 +26,10 @@ struct LibraryTrial {
   bool needs_service = false;
   bool outlasts_lease = false;  // uses long work if the library renews its lease
   void (*add_faults)(Scenario& scenario, Random& random) = nullptr;
-  Remedy (*remedy)(workers::Lifetime lifetime) = nullptr;
+  Remedy (*remedy)(deployment::Lifetime lifetime) = nullptr;
   bool needs_cluster = false;
 
-  bool applies_to(const workers::Library& library) const;
+  bool applies_to(const deployment::Library& library) const;
 };
 const std::vector<LibraryTrial>& library_trials();
 /// Accepts a trial's code, its name, or the name of a fault that it injects. Otherwise returns
@@ -37,7 +37,7 @@ const std::vector<LibraryTrial>& library_trials();
 const LibraryTrial* find_library_trial(std::string_view word);
 
 /// The scenario for one seed. It depends only on the arguments.
-Scenario trial_scenario(const workers::Library& library, const LibraryTrial& trial,
+Scenario trial_scenario(const deployment::Library& library, const LibraryTrial& trial,
                         std::uint64_t seed);
 
 /// Converts a run to a cell: the result, its explanation, and when the client learned of its loss.

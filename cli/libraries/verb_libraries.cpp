@@ -31,11 +31,11 @@ namespace lockstep {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+using deployment::Library;
 using reports::LibraryCell;
 using reports::LibraryResult;
 using reports::LibraryRow;
 using reports::LibraryTable;
-using workers::Library;
 using Libraries = std::vector<const Library*>;
 using Trials = std::vector<const LibraryTrial*>;
 
@@ -79,17 +79,11 @@ LibraryTable empty_table(const Libraries& libraries, const Trials& trials) {
         {std::string(trial->code), std::string(trial->heading), std::string(trial->name)});
   }
   for (const Library* library : libraries) {
-    const workers::Installed found = installed(*library);
-    LibraryRow row{library->name,
-                   library->title,
-                   found.version,
-                   library->language(),
-                   library->service.substr(library->service.rfind('/') + 1),
-                   std::string(lifetime_name(library->lifetime)),
-                   library->source,
-                   found.missing,
-                   {}};
-    row.service.resize(std::min(row.service.find(".sh"), row.service.size()));
+    const deployment::Installed found = installed(*library);
+    LibraryRow row{
+        library->name,       library->title,        found.version,
+        library->language(), library->service_name, std::string(lifetime_name(library->lifetime)),
+        library->source,     found.missing,         {}};
     for (const LibraryTrial* trial : trials) {
       row.cells.push_back({.fault = std::string(trial->code)});
     }
@@ -286,7 +280,7 @@ Checked<std::vector<Library>> load_requested(const LibrariesRequest& request) {
   const Checked<std::string> folder =
       request.folder.empty() ? default_library_directory() : request.folder;
   if (!folder) return complain(folder.error());
-  auto all = workers::load_libraries(*folder);
+  auto all = deployment::load_libraries(*folder);
   if (all) return std::move(*all);
   return complain({ExitCode::bad_file,
                    all.error().text,

@@ -30,7 +30,9 @@ install_from_debian() {
   if [[ -n $(field 'Install: *npm' "${files[@]}") ]] && ! command -v npm >/dev/null; then
     wanted+=(npm ca-certificates)
   fi
-  [[ ${files[*]} != *.sh* ]] || wanted+=(python3)  # for once.py and redis_endpoint.py
+  if [[ ${files[*]} == *.sh* || ${services[*]} == *redis* ]]; then
+    wanted+=(python3)  # for once.py and redis_endpoint.py
+  fi
   for package in "${wanted[@]}"; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' -- "$package" 2>/dev/null) == installed* ]] ||
       missing+=("$package")
@@ -82,10 +84,17 @@ compile_java() {
   done
 }
 
+# Prints an Install line for each list of packages in the file of a built-in service.
+packages_of_service() {
+  sed -n 's/^packages = "\(.*\)"$/Install: debian \1/p; s/^conda_packages = "\(.*\)"$/Install: conda-forge \1/p' \
+    -- "$(dirname -- "$0")/../services/$1.toml"
+}
+
+# Lockstep prepares the data of its built-in services. Only a library's own script needs this.
 create_databases() {
   local name
   for name in "${services[@]}"; do
-    [[ $name =~ ^(postgres|mariadb)$ && ! -d $build/$name ]] || continue
+    [[ $name =~ ^(postgres|mariadb)$ && -f $directory/services/$name.sh && ! -d $build/$name ]] || continue
     echo "Creating the data directory for $name"
     # A partial directory would count as complete the next time.
     (logged "$name" "$directory/services/$name.sh" prepare) || { rm -rf "${build:?}/$name" && exit 1; }
@@ -93,7 +102,14 @@ create_databases() {
 }
 
 mapfile -t services < <(field Service: "${files[@]}" | grep -vx none)
-for service in "${services[@]}"; do files+=("$directory/services/$service.sh"); done
+for service in "${services[@]}"; do
+  if [[ -f $directory/services/$service.sh ]]; then
+    files+=("$directory/services/$service.sh")
+  else
+    packages_of_service "$service" >"$build/$service.packages"
+    files+=("$build/$service.packages")
+  fi
+done
 install_from_debian
 install_from_npm
 install_from_conda_forge

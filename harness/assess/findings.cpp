@@ -6,6 +6,7 @@
 #include "checker/check_result.hpp"
 #include "core/program_error.hpp"
 #include "core/violation.hpp"
+#include "harness/injection/cluster_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/shrink.hpp"
 
@@ -67,6 +68,9 @@ TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType
   const ApplicationLog& application = outcome.record.application;
   // An application without locks competes for its data.
   result.is_contended |= outcome.stats.holds == 0 && !application.invariants.empty();
+  // The nodes of a cluster without clients or locks compete to be the leader.
+  result.is_contended |= outcome.stats.holds == 0 && !outcome.record.cluster.groups.empty() &&
+                         !cluster_facts_of(outcome.scenario).has_separate_clients();
   // A plugin's run has no record, but its statistics count the faults.
   const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
                             outcome.stats.faults_in_hold > 0;

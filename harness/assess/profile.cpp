@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "core/events.hpp"
+#include "core/program_settings.hpp"
 #include "core/sorting.hpp"
 #include "harness/run.hpp"
 
@@ -137,8 +138,7 @@ Profile profile_of(const Outcome& traced) {
   const Settings& settings = traced.scenario.lock_settings;
   const std::string service = settings.contains("service") ? settings.text("service") : "";
   profile.uses_service = std::ranges::any_of(profile.commands, &Command::is_request);
-  profile.has_simulated_redis =
-      profile.uses_service && (service == "redis" || service.starts_with("redis:"));
+  profile.has_simulated_redis = profile.uses_service && names_redis_servers(service);
   return profile;
 }
 

@@ -198,8 +198,18 @@ std::pair<std::string, std::string> leader_and_other(const ClusterFacts& facts,
 
 }  // namespace
 
+bool ClusterFacts::has_separate_clients() const {
+  const ClusterLog log{.groups = groups};
+  return std::ranges::any_of(
+      clients, [&](const std::string& node) { return log.group_of(node) == nullptr; });
+}
+
 ClusterFacts cluster_facts_of(const Scenario& scenario) {
-  return {server_groups_of(scenario), node_names(scenario).clients, aim::lease_of(scenario)};
+  ClusterFacts facts{server_groups_of(scenario), node_names(scenario).clients,
+                     aim::lease_of(scenario)};
+  // A fault must not wait for a grant that may never come.
+  facts.has_holds = facts.has_separate_clients();
+  return facts;
 }
 
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts) {

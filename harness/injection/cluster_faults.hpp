@@ -22,6 +22,9 @@ struct ClusterFacts {
   bool was_observed = false;
   std::vector<std::string> leaders{};  // at the end of the observed run
   bool has_holds = true;
+
+  /// False if every program is itself a cluster.
+  bool has_separate_clients() const;
 };
 ClusterFacts cluster_facts_of(const Scenario& scenario);
 

@@ -93,6 +93,29 @@ bool DeploymentCluster::on_server_exit(Env& server, const programs::ExitStatus& 
   return restarts && (!has_failed || !host().record.faults.empty());
 }
 
+void DeploymentCluster::note_failure_of_member(const Env& env, const programs::ExitStatus& ending) {
+  parts_->leaders.on_exit(world().node(env.id()));
+  if (!is_cluster_ready_) {
+    if (++failed_starts_[env.id()] < failures_of_a_broken_server) return;
+    give_up_on_cluster(*host().record.cluster.group_of(env.name()),
+                       env.name() + " " + ending.describe());
+  } else if (host().record.faults.empty()) {
+    // Without a fault, a restart would hide that the setup is broken.
+    const std::string output = last_output_of(env.id());
+    give_up(fmt::format("{} {} without a fault{}", env.name(), ending.describe(),
+                        output.empty() ? "" : ": " + output));
+  }
+  WorkerCluster::note_failure(env, ending);
+}
+
+/// If there are clients, a run in which they do nothing is inconclusive whatever the cluster does.
+bool DeploymentCluster::has_checked_cluster(const Record& record) const {
+  if (!parts_ || deployment().clients() != nullptr) return false;
+  return std::ranges::any_of(record.cluster.groups, [this](const ServerGroup& group) {
+    return group.leader_claim != LeaderClaim::none && parts_->leaders.has_had_leader(group);
+  });
+}
+
 /// A client that prints no `wants` lines shows progress only by its next `holds` line.
 bool DeploymentCluster::awaits_cluster_progress(WorldTime healed) const {
   Duration failover{};
@@ -101,7 +124,8 @@ bool DeploymentCluster::awaits_cluster_progress(WorldTime healed) const {
   }
   const Duration lease = host().scenario.lock_settings.duration("lease");
   if (failover == 0s || now() - healed > lease + 2 * failover) return false;
-  const bool prints_holds = has_protocol_holds() || invariants_.empty();
+  const bool prints_holds =
+      has_protocol_holds() || (invariants_.empty() && deployment().clients() != nullptr);
   const bool awaits_hold = !host().record.faults.empty() && prints_holds &&
                            last_holds_line() <= healed && has_running_client();
   return awaits_hold || parts_->leaders.has_rival_leaders();

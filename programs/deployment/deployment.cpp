@@ -3,9 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <cassert>
+#include <filesystem>
+#include <fstream>
 #include <map>
 #include <mutex>
 
+#include "core/digest.hpp"
 #include "core/suggest.hpp"
 #include "formats/syntax/toml_depth.hpp"
 #include "programs/deployment/connection_urls.hpp"
@@ -181,6 +185,44 @@ FileResult<toml::table> parse_table(std::string_view text) {
                  "this is not valid TOML: " + std::string(error.description()));
 }
 
+FileResult<Deployment> read_source(const DeploymentSource& source) {
+  try {
+    if (source.worker_service) return worker_deployment(source.command, *source.worker_service);
+    const FileResult<toml::table> table = parse_table(source.text);
+    if (!table) return misread(table.error());
+    return read_deployment(*table, source);
+  } catch (const BadValue& bad) {
+    return misread(bad.error);
+  }
+}
+
+/// Two quick writes can have the same time, so the content counts too. Only its beginning is read,
+/// because this happens several times in each run.
+void fold_file_version(Digest& digest, const std::string& path) {
+  if (path.empty()) return;
+  std::error_code absent;
+  digest.fold(std::uint64_t{std::filesystem::file_size(path, absent)});
+  const auto written = std::filesystem::last_write_time(path, absent).time_since_epoch();
+  digest.fold(static_cast<std::uint64_t>(written.count()));
+  std::string head(std::size_t{16} << 10, '\0');
+  std::ifstream file(path, std::ios::binary);
+  file.read(head.data(), std::ssize(head));
+  digest.fold(std::string_view(head.data(), static_cast<std::size_t>(file.gcount())));
+}
+
+std::uint64_t version_of_files(const Deployment& deployment) {
+  Digest digest;
+  for (const auto* groups : {&deployment.services, &deployment.programs}) {
+    for (const NodeGroup& group : *groups) {
+      for (const std::string& path : group.env_files) fold_file_version(digest, path);
+      for (const std::string& path : group.init_files) fold_file_version(digest, path);
+      fold_file_version(digest, group.access.certificate);
+      fold_file_version(digest, group.access.key);
+    }
+  }
+  return digest.value();
+}
+
 }  // namespace
 
 const NodeGroup* Deployment::find(std::string_view name) const {
@@ -191,15 +233,29 @@ const NodeGroup* Deployment::find(std::string_view name) const {
   return nullptr;
 }
 
+const NodeGroup& Deployment::group_of(std::string_view node) const {
+  const NodeGroup* const group = find(node.substr(0, node.rfind('-')));
+  assert(group != nullptr);
+  return *group;
+}
+
+const NodeGroup* Deployment::clients() const {
+  const auto found =
+      std::ranges::find_if(programs, [](const NodeGroup& group) { return !group.cluster; });
+  return found == programs.end() ? nullptr : &*found;
+}
+
 std::vector<ServerGroup> Deployment::server_groups() const {
-  std::vector<ServerGroup> groups;
-  for (const NodeGroup& service : services) {
-    if (!service.cluster) continue;
-    groups.push_back(service.cluster->group);
-    groups.back().name = service.name;
-    groups.back().nodes = node_names_of({service});
+  std::vector<ServerGroup> clusters;
+  for (const auto* groups : {&services, &programs}) {
+    for (const NodeGroup& group : *groups) {
+      if (!group.cluster) continue;
+      clusters.push_back(group.cluster->group);
+      clusters.back().name = group.name;
+      clusters.back().nodes = node_names_of({group});
+    }
   }
-  return groups;
+  return clusters;
 }
 
 bool is_deployment_file(std::string_view text) {
@@ -210,17 +266,23 @@ bool is_deployment_file(std::string_view text) {
 }
 
 FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source) {
+  struct Version {
+    std::shared_ptr<const Deployment> deployment;
+    std::uint64_t files = 0;
+  };
   static std::mutex mutex;
-  static std::map<DeploymentSource, std::shared_ptr<const Deployment>> loaded;
+  // Older versions stay, because prepared data is found by the address of its deployment.
+  static std::map<DeploymentSource, std::vector<Version>> loaded;
   const std::lock_guard lock(mutex);
-  if (const auto known = loaded.find(source); known != loaded.end()) return known->second;
-  const FileResult<toml::table> table = parse_table(source.text);
-  if (!table) return misread(table.error());
-  try {
-    return loaded[source] = std::make_shared<const Deployment>(read_deployment(*table, source));
-  } catch (const BadValue& bad) {
-    return misread(bad.error);
+  if (const auto known = loaded.find(source); known != loaded.end()) {
+    const Version& latest = known->second.back();
+    if (latest.files == version_of_files(*latest.deployment)) return latest.deployment;
   }
+  FileResult<Deployment> read = read_source(source);
+  if (!read) return misread(read.error());
+  auto deployment = std::make_shared<const Deployment>(std::move(*read));
+  loaded[source].push_back({deployment, version_of_files(*deployment)});
+  return deployment;
 }
 
 }  // namespace lockstep::deployment

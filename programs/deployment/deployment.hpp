@@ -1,6 +1,6 @@
 #pragma once
 // An application with its services, load and invariants, as lockstep.toml describes it.
-// docs/applications.md documents the file.
+// docs/applications.md documents the file. A worker with its service is a small deployment.
 
 #include <cstdint>
 #include <memory>
@@ -32,7 +32,7 @@ struct Readiness {
 /// What happens when a server's program ends, although no fault has killed it.
 enum class RestartPolicy : std::uint8_t { never, on_failure, always };
 
-/// What only a service whose nodes work together has. docs/clusters.md documents the keys.
+/// What only a group whose nodes work together has. docs/clusters.md documents the keys.
 struct ClusterTraits {
   ServerGroup group{};  // without its nodes
   LogRegex leader_begins{};
@@ -72,6 +72,10 @@ struct NodeGroup {
   bool names_database = false;                   // The file does, and not only a URL.
   RestartPolicy restart = RestartPolicy::never;  // of a service
   std::optional<ClusterTraits> cluster{};
+  std::vector<std::string> env_files{};  // the paths that `environment` was read from
+  bool is_simulated = false;             // Lockstep's own Redis, which has no command
+  /// The command runs as it was typed: without a shell, and a server without LOCKSTEP_NODE.
+  bool is_verbatim = false;
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };
@@ -117,7 +121,7 @@ struct Invariant {
 struct Deployment {
   std::string directory;  // absolute
   std::vector<NodeGroup> services{};
-  std::vector<NodeGroup> programs{};  // not empty; --clients sets the replicas of the first
+  std::vector<NodeGroup> programs{};  // not empty
   std::vector<Load> loads{};
   std::vector<Invariant> invariants{};
   std::vector<LinePattern> hold_patterns{};
@@ -128,7 +132,11 @@ struct Deployment {
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;
-  /// The services that are clusters.
+  /// The group of a node such as "db-2", which must exist.
+  const NodeGroup& group_of(std::string_view node) const;
+  /// The first program that is no cluster, whose replicas --clients sets. Null if there is none.
+  const NodeGroup* clients() const;
+  /// The services and programs that are clusters.
   std::vector<ServerGroup> server_groups() const;
 };
 
@@ -138,6 +146,9 @@ struct DeploymentSource {
   std::string directory;
   std::string services{};     // those of --service, one on each line
   std::string environment{};  // "NAME=value OTHER=value", which overrides the file
+  std::string command{};      // a program that the text does not describe; its group is "client"
+  /// Only a worker has this: "redis", "redis:5", "none", the name of a server, or its command.
+  std::optional<std::string> worker_service{};
 
   auto operator<=>(const DeploymentSource&) const = default;
 };
@@ -145,7 +156,8 @@ struct DeploymentSource {
 /// Whether a TOML text is meant as a deployment rather than as a scenario.
 bool is_deployment_file(std::string_view text);
 
-/// Parses and checks the text, and reads the files that it names. Results are cached.
+/// Parses and checks the source, and reads the files that it names. The result is the same object
+/// until one of those files changes, and it lives as long as the process.
 FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source);
 
 }  // namespace lockstep::deployment

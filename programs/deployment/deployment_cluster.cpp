@@ -6,10 +6,8 @@
 #include <utility>
 
 #include "core/checked_objects.hpp"
-#include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/inferred_holds.hpp"
-#include "programs/deployment/launch.hpp"
-#include "programs/deployment/prepared_data.hpp"
+#include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
 
 namespace lockstep::deployment {
@@ -34,25 +32,21 @@ bool changed_checked_data(const EventLog& log, WorldTime since) {
 
 }  // namespace
 
-DeploymentCluster::Parts::Parts(const Deployment& loaded, programs::Run& run, const Record& record,
-                                const EventLog& events)
+DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, programs::Run& run,
+                                const Record& record, const EventLog& events)
     : deployment(loaded),
-      nodes(loaded),
+      nodes(members),
       tools(run),
       load(loaded, nodes, run, tools),
       checker(loaded, tools, load, events),
       leaders(record) {}
 
 void DeploymentCluster::introduce_services() {
-  const auto loaded = load_deployment(source_of(host().scenario.lock_settings));
-  if (!loaded) return programs().give_up(loaded.error().text);
-  const Result<std::string> data = prepared_data(**loaded, start_date().value_or(0s));
-  if (!data) return programs().give_up(data.error().text);
-  data_ = *data;
-  parts_ = std::make_unique<Parts>(**loaded, programs(), host().record, recorder().log());
-  for (const auto* places : {&host().servers, &host().clients}) {
-    for (const Place& place : *places) parts_->nodes.add(place.name, place.node, programs());
-  }
+  Launcher::introduce_services();
+  if (!is_loaded()) return;
+  parts_ =
+      std::make_unique<Parts>(deployment(), nodes(), programs(), host().record, recorder().log());
+  for (const Place& place : host().clients) nodes().add(place.name, place.node, programs());
   for (const Invariant& invariant : parts_->deployment.invariants) {
     invariants_.push_back(
         {.name = invariant.name, .values = "the run ended before it was checked"});
@@ -90,26 +84,20 @@ void DeploymentCluster::give_up(const std::string& why) {
   world().stop();
 }
 
-/// Returns false if the run cannot go on.
-Task<bool> DeploymentCluster::wait_for_turn(Env& env) {
-  attach(env);
+Task<void> DeploymentCluster::wait_for_turn(Env& env) {
   co_await env.sleep_for(1us);  // Now all nodes exist.
-  if (!parts_) {
-    world().stop();
-    co_return false;
-  }
   if (!std::exchange(has_own_nodes_, true)) world().call_at(now(), [this] { start_own_nodes(); });
-  if (launched_.contains(env.id())) co_return true;
+  if (launched_.contains(env.id())) co_return;
   while (!parts_->nodes.may_start(world().node(env.id()))) co_await env.sleep_for(10ms);
   const Nodes::Member& member = *parts_->nodes.find(env.id());
-  if (member.group->cluster) co_await env.sleep_for(cluster_start_offset(env.random()));
-  if (!member.is_service) {
+  if (member.group->cluster) {
+    co_await env.sleep_for(cluster_start_offset(env.random()));
+  } else if (!member.is_service) {
     while (!host().record.cluster.groups.empty() && !is_cluster_ready_)
       co_await env.sleep_for(10ms);
     co_await env.sleep_for(env.random().scale_between(1ms, longest_start_offset));
   }
   launched_.insert(env.id());
-  co_return true;
 }
 
 void DeploymentCluster::start_own_nodes() {
@@ -122,30 +110,15 @@ void DeploymentCluster::start_own_nodes() {
   }
 }
 
-Task<void> DeploymentCluster::serve(Env& server, std::size_t) {
-  const bool may_start = co_await wait_for_turn(server);
-  if (!may_start) co_return;
-  programs::Program program = server_program(*parts_->nodes.find(server.id())->group, server.name(),
-                                             data_ + "/" + server.name());
-  co_await run_server(server, std::move(program));
-}
-
 Task<bool> DeploymentCluster::play(Env& client, std::int64_t process) {
-  const bool may_start = co_await wait_for_turn(client);
-  if (!may_start) co_return false;
-  const bool restarts = co_await WorkerCluster::play(client, process);
+  const bool restarts = co_await Launcher::play(client, process);
+  if (parts_) parts_->leaders.on_exit(world().node(client.id()));
   co_return restarts&& undecided().empty();
 }
 
-programs::Program DeploymentCluster::program_for(const Env& client) const {
-  const NodeGroup& group = *parts_->nodes.find(client.id())->group;
-  return program_in(group, group.command);
-}
-
 void DeploymentCluster::handle_line(const programs::Line& line) {
-  parts_->nodes.on_line(line);
   parts_->tools.on_line(line);
-  WorkerCluster::handle_line(line);
+  Launcher::handle_line(line);
   const Nodes::Member* const member = parts_->nodes.find(line.env.id());
   if (member != nullptr && member->group->cluster) handle_server_line(line, *member->group);
 }
@@ -169,6 +142,7 @@ std::vector<workers::ProtocolMessage> DeploymentCluster::translate(const program
 /// A program that fails again before anything has happened would only fill the run with restarts.
 void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus& ending) {
   const Nodes::Member& member = *parts_->nodes.find(env.id());
+  if (!member.is_service && member.group->cluster) return note_failure_of_member(env, ending);
   const bool has_worked =
       member.is_service ? member.was_ready : active_.contains(env.id()) || has_protocol_holds();
   const bool is_hopeless =

@@ -6,31 +6,32 @@
 #include <optional>
 
 #include "programs/deployment/invariant_checker.hpp"
+#include "programs/deployment/launcher.hpp"
 #include "programs/deployment/leader_watch.hpp"
 #include "programs/deployment/load_generator.hpp"
 #include "programs/deployment/lock_watch.hpp"
 #include "programs/deployment/reported_grants.hpp"
 #include "programs/events/grants.hpp"
-#include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::deployment {
 
-class DeploymentCluster final : public workers::WorkerCluster {
+class DeploymentCluster final : public Launcher {
  public:
-  Task<void> serve(Env& server, std::size_t number) override;
   Task<bool> play(Env& client, std::int64_t process) override;
   bool run_after_faults(Duration liveness_bound) override;
   bool is_cluster_starting() override;
   Problems problems() const override;
+  /// Waiting clients are found from their statements, and not from the times of their messages.
+  void on_send(NodeId, NodeId) override {}
 
  private:
   /// What exists only if the deployment could be loaded.
   struct Parts {
-    Parts(const Deployment& deployment, programs::Run& run, const Record& record,
+    Parts(const Deployment& loaded, Nodes& members, programs::Run& run, const Record& record,
           const EventLog& events);
 
     const Deployment& deployment;
-    Nodes nodes;
+    Nodes& nodes;
     ToolRunner tools;
     LoadGenerator load;
     InvariantChecker checker;
@@ -39,20 +40,22 @@ class DeploymentCluster final : public workers::WorkerCluster {
   };
 
   void introduce_services() override;
-  programs::Program program_for(const Env& client) const override;
+  Task<void> wait_for_turn(Env& env) override;
   std::vector<workers::ProtocolMessage> translate(const programs::Line& line) override;
   void handle_line(const programs::Line& line) override;
   void note_failure(const Env& env, const programs::ExitStatus& ending) override;
   bool on_server_exit(Env& server, const programs::ExitStatus& ending) override;
+  bool has_checked_cluster(const Record& record) const override;
   void complete_record(Record& record, EventLog& event_log) override;
   events::NodeRole role_of(NodeId node) const override;
 
   void watch_wire();
-  Task<bool> wait_for_turn(Env& env);
   void start_own_nodes();
   void give_up(const std::string& why);
   void give_up_if_not_started();
   void handle_server_line(const programs::Line& line, const NodeGroup& service);
+  /// A node of a program that is a cluster has failed.
+  void note_failure_of_member(const Env& env, const programs::ExitStatus& ending);
   std::string why_not_ready(const ServerGroup& group);
   void give_up_on_cluster(const ServerGroup& group, const std::string& why);
   bool awaits_cluster_progress(WorldTime healed) const;
@@ -61,7 +64,6 @@ class DeploymentCluster final : public workers::WorkerCluster {
   Task<void> check_at_end(Env& env);
 
   std::unique_ptr<Parts> parts_;
-  std::string data_;
   LockWatch locks_;
   events::InferredLocks inferred_;
   std::set<NodeId> launched_;

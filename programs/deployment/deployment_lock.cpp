@@ -7,8 +7,8 @@
 
 #include "backends/additions.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "programs/workers/start_date.hpp"
-#include "programs/workers/worker_lock.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep::deployment {
@@ -16,19 +16,14 @@ namespace {
 
 constexpr Duration default_duration = 10s;
 
-std::vector<std::string> service_nodes(const Settings& settings) {
-  const auto loaded = load_deployment(source_of(settings));
-  return loaded ? node_names_of((*loaded)->services) : std::vector<std::string>();
-}
-
 std::vector<std::string> program_nodes(const Scenario& scenario) {
-  const auto loaded = load_deployment(source_of(scenario.lock_settings));
+  const auto loaded = deployment_of(scenario.lock_settings);
   return loaded ? node_names_of((*loaded)->programs, scenario.clients)
                 : std::vector<std::string>{"app-1"};
 }
 
 std::vector<ServerGroup> clusters_in(const Settings& settings) {
-  const auto loaded = load_deployment(source_of(settings));
+  const auto loaded = deployment_of(settings);
   return loaded ? (*loaded)->server_groups() : std::vector<ServerGroup>();
 }
 
@@ -51,19 +46,33 @@ DeploymentSource source_of(const Settings& settings) {
   const auto text = [&](std::string_view name) {
     return settings.contains(name) ? settings.text(name) : "";
   };
-  return {text("definition"), text("directory"), text("services"), text("env")};
+  DeploymentSource source{text("definition"), text("directory"), text("services"), text("env"),
+                          text("command")};
+  if (settings.contains("service")) source.worker_service = settings.text("service");
+  return source;
 }
 
-Scenario scenario_of(const Deployment& deployment, const DeploymentSource& source,
-                     const std::string& name) {
+FileResult<std::shared_ptr<const Deployment>> deployment_of(const Settings& settings) {
+  return load_deployment(source_of(settings));
+}
+
+Scenario scenario_of(const DeploymentSource& source, const std::string& name) {
   Scenario scenario;
   scenario.lock = scenario.workload = deployment_lock;
-  scenario.clients = deployment.programs.front().replicas;
-  scenario.duration = deployment.duration.value_or(default_duration);
   scenario.lock_settings.put("name", name);
   scenario.lock_settings.put("definition", source.text);
   scenario.lock_settings.put("directory", source.directory);
   scenario.lock_settings.put("services", source.services);
+  scenario.lock_settings.put("command", source.command);
+  return scenario;
+}
+
+Scenario scenario_of(const Deployment& deployment, const DeploymentSource& source,
+                     const std::string& name) {
+  Scenario scenario = scenario_of(source, name);
+  const NodeGroup* const clients = deployment.clients();
+  scenario.clients = (clients != nullptr ? *clients : deployment.programs.front()).replicas;
+  scenario.duration = deployment.duration.value_or(default_duration);
   scenario.lock_settings.put("start_date", start_date_of(deployment));
   return scenario;
 }
@@ -82,11 +91,11 @@ void add_deployment_lock() {
       lock.parameters.end(),
       {{"name", std::string(default_deployment_file), "the deployment's name in reports"},
        {"definition", std::string(), "the text of its lockstep.toml"},
+       {"command", std::string(), "the command of a program that this text does not describe"},
        {"directory", std::string(), "the directory that its paths are relative to"},
        {"services", std::string(), "the values of --service, one per line"},
        {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"}});
   lock.steps = {"committing"};
-  lock.server_names = service_nodes;
   lock.client_names = program_nodes;
   lock.server_groups = clusters_in;
   lock.interpret = nullptr;

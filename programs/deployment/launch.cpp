@@ -89,7 +89,7 @@ std::string fill_in_node(const std::string& text, const NodeGroup& service,
 
 programs::Program program_in(const NodeGroup& group, const std::string& command) {
   programs::Program program = workers::program_of(command, group.directory);
-  if (needs_shell(command)) program.argv = {"/bin/sh", "-c", command};
+  if (!group.is_verbatim && needs_shell(command)) program.argv = {"/bin/sh", "-c", command};
   if (group.ready.port != 0) set_environment(program, {{"PORT", std::to_string(group.ready.port)}});
   set_environment(program, group.environment);
   return program;
@@ -163,10 +163,10 @@ programs::Program cluster_program(const NodeGroup& service, const std::string& n
 
 programs::Program server_program(const NodeGroup& service, const std::string& node,
                                  const std::string& data) {
-  if (service.cluster) return cluster_program(service, node, service.command, data);
   if (service.kind == nullptr) {
+    if (service.cluster) return cluster_program(service, node, service.command, data);
     programs::Program program = program_in(service, service.command);
-    set_environment(program, {{"LOCKSTEP_NODE", node}});
+    if (!service.is_verbatim) set_environment(program, {{"LOCKSTEP_NODE", node}});
     return program;
   }
   const ServiceKind& kind = *service.kind;

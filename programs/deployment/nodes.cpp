@@ -1,31 +1,32 @@
 #include "programs/deployment/nodes.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 
-std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
-                                       std::int64_t first_replicas) {
+std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups, std::int64_t clients) {
   std::vector<std::string> names;
   for (const NodeGroup& group : groups) {
     const std::int64_t count =
-        names.empty() && first_replicas > 0 ? first_replicas : group.replicas;
+        clients > 0 && !group.cluster ? std::exchange(clients, 0) : group.replicas;
     for (std::int64_t number = 1; number <= count; ++number)
       names.push_back(group.node_name(number));
   }
   return names;
 }
 
-void Nodes::add(const std::string& name, NodeId id, programs::Run& run) {
-  const NodeGroup& group = *deployment_.find(name.substr(0, name.rfind('-')));
+void Nodes::add(const std::string& name, NodeId id, programs::Run& run,
+                const decltype(programs::Host::codec)& codec) {
+  const NodeGroup& group = deployment_.group_of(name);
   const bool is_service =
       std::ranges::count(deployment_.services, group.name, &NodeGroup::name) > 0;
   members_[id] = {name, &group, is_service};
-  if (is_service) run.add_host({name, id});
+  if (is_service) run.add_host({name, id, codec});
   if (name != group.node_name(1)) return;
-  run.add_host({group.name, id});
+  run.add_host({group.name, id, codec});
   for (const std::string& alias : group.access.aliases) run.add_host({alias, id});
   if (group.access.port != 0) run.forwards.push_back({group.access.port, id});
 }

@@ -15,9 +15,10 @@ namespace lockstep::deployment {
 /// How long a program may take to become ready, in simulated time.
 constexpr Duration longest_start = 120s;
 
-/// The names of the groups' nodes. If `first_replicas` is not zero, it replaces that of the first.
+/// The names of the groups' nodes. If `clients` is not zero, it replaces the replicas of the first
+/// group that is no cluster.
 std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
-                                       std::int64_t first_replicas = 0);
+                                       std::int64_t clients = 0);
 
 /// Servers that start at the same instant have their timers in step, and split their votes. Other
 /// bugs need nearly that, so small offsets are as likely as large ones.
@@ -38,8 +39,10 @@ class Nodes {
 
   explicit Nodes(const Deployment& deployment) : deployment_(deployment) {}
 
-  /// Makes the node known to programs, by its own name and by those of its group.
-  void add(const std::string& name, NodeId id, programs::Run& run);
+  /// Makes the node known to programs, by its own name and by those of its group. A simulated
+  /// server needs a `codec`.
+  void add(const std::string& name, NodeId id, programs::Run& run,
+           const decltype(programs::Host::codec)& codec = {});
   /// Null for a node that belongs to no group.
   const Member* find(NodeId id) const;
   std::vector<NodeId> of_group(const std::string& group) const;

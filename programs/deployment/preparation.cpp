@@ -24,10 +24,6 @@ struct PreparationStep {
   programs::Program program;
 };
 
-bool has_data(const NodeGroup& service) {
-  return service.kind != nullptr || service.cluster;
-}
-
 /// What runs against the started services, in order.
 std::vector<PreparationStep> steps_of(const Deployment& deployment) {
   std::vector<PreparationStep> steps;
@@ -184,6 +180,10 @@ void hand_to_server(const fs::path& path) {
 }
 
 }  // namespace
+
+bool has_data(const NodeGroup& group) {
+  return group.kind != nullptr || group.cluster;
+}
 
 bool needs_preparation(const Deployment& deployment) {
   return !steps_of(deployment).empty() ||

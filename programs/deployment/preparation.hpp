@@ -15,6 +15,8 @@ namespace lockstep::deployment {
 Result<std::set<std::string>> prepare_services(const Deployment& deployment, Duration start_date,
                                                const std::string& from, const std::string& to);
 
+/// Whether the group's nodes have a data directory.
+bool has_data(const NodeGroup& group);
 /// False if the services can start from empty directories.
 bool needs_preparation(const Deployment& deployment);
 

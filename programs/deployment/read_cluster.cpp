@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "cluster_files.hpp"
-#include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -45,36 +43,12 @@ void read_leader(const toml::node& node, ClusterTraits& traits) {
   }
 }
 
-ClusterKind parse_cluster_kind(std::string_view text) {
-  const toml::table table = toml::parse(text).table();
-  const Fields fields(table, "a cluster file",
-                      {"name", "summary", "main", "fewest", "programs", "install", "services"});
-  return {.name = fields.text("name"),
-          .summary = fields.text("summary"),
-          .main_group = fields.text("main", fields.text("name")),
-          .fewest_replicas = fields.number("fewest", 1, 99, 1),
-          .programs = fields.texts("programs"),
-          .install = fields.text("install"),
-          .text = text};
+bool has_cluster_key(const Fields& fields) {
+  return std::ranges::any_of(cluster_keys, [&](const std::string& key) { return fields.has(key); });
 }
 
-}  // namespace
-
-LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern) {
-  Result<LogRegex> regex = LogRegex::compile(pattern);
-  if (!regex) refuse(fields.place(key), regex.error().text);
-  return std::move(*regex);
-}
-
-void read_cluster_traits(const Fields& fields, NodeGroup& service) {
-  const bool is_cluster =
-      service.replicas > 1 ||
-      std::ranges::any_of(cluster_keys, [&](const std::string& key) { return fields.has(key); });
-  service.restart = static_cast<RestartPolicy>(
-      read_choice(fields, "restart", {"never", "on-failure", "always"}, is_cluster ? 1 : 0));
-  if (!is_cluster) return;
-  service.prepare = fields.texts("prepare");
-  ClusterTraits& traits = service.cluster.emplace();
+ClusterTraits read_cluster_traits(const Fields& fields) {
+  ClusterTraits traits;
   if (const toml::node* leader = fields.find("leader")) read_leader(*leader, traits);
   if (fields.has("notable")) traits.notable = read_regex(fields, "notable", fields.text("notable"));
   read_choice(fields, "protocol", {"redis", "postgres", "mysql"}, 0);
@@ -87,22 +61,40 @@ void read_cluster_traits(const Fields& fields, NodeGroup& service) {
   group.keeps_grants = fields.flag("keeps_grants", true);
   group.is_auxiliary = fields.flag("auxiliary", false);
   group.process = fields.text("process");
+  return traits;
 }
 
-const std::vector<ClusterKind>& cluster_kinds() {
-  static const std::vector<ClusterKind> kinds = [] {
-    std::vector<ClusterKind> all;
-    for (const auto& file : cluster_files::files) all.push_back(parse_cluster_kind(file.text));
-    return all;
-  }();
-  return kinds;
+}  // namespace
+
+LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern) {
+  Result<LogRegex> regex = LogRegex::compile(pattern);
+  if (!regex) refuse(fields.place(key), regex.error().text);
+  return std::move(*regex);
+}
+
+void read_service_cluster(const Fields& fields, NodeGroup& service) {
+  const bool is_cluster = service.replicas > 1 || fields.has("prepare") || has_cluster_key(fields);
+  service.restart = static_cast<RestartPolicy>(
+      read_choice(fields, "restart", {"never", "on-failure", "always"}, is_cluster ? 1 : 0));
+  if (!is_cluster) return;
+  service.prepare = fields.texts("prepare");
+  service.cluster = read_cluster_traits(fields);
+}
+
+void read_program_cluster(const Fields& fields, NodeGroup& program) {
+  if (fields.flag("cluster", has_cluster_key(fields))) {
+    program.cluster = read_cluster_traits(fields);
+  } else if (has_cluster_key(fields)) {
+    refuse(fields.place("cluster"), "cluster is false, but the group has keys of a cluster",
+           "remove this line, or those keys");
+  }
 }
 
 std::optional<ClusterChoice> parse_cluster_choice(std::string_view text) {
   const std::size_t colon = text.find(':');
-  const auto kind = std::ranges::find(cluster_kinds(), text.substr(0, colon), &ClusterKind::name);
-  if (kind == cluster_kinds().end() || find_service_kind(text) != nullptr) return std::nullopt;
-  return ClusterChoice{&*kind,
+  const ClusterKind* const kind = find_cluster_kind(text.substr(0, colon));
+  if (kind == nullptr || find_service_kind(text) != nullptr) return std::nullopt;
+  return ClusterChoice{kind,
                        std::string(colon == std::string_view::npos ? "" : text.substr(colon + 1))};
 }
 

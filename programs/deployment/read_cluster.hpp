@@ -1,6 +1,5 @@
 #pragma once
-// Reads the keys of a service with a command that describe a cluster, and finds the clusters that
-// can be named. Each of those is one file in data/clusters/, whose groups have the same keys.
+// Reads the keys of a group with a command that describe a cluster, and the names of clusters.
 
 #include <cstdint>
 #include <optional>
@@ -8,30 +7,21 @@
 #include <string_view>
 #include <vector>
 
+#include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/toml_fields.hpp"
 
 namespace lockstep::deployment {
 
-/// The keys that make a service a cluster, whatever its number of replicas.
-inline const std::vector<std::string> cluster_keys{"leader",       "notable",   "failover",
-                                                   "keeps_grants", "auxiliary", "process",
-                                                   "prepare",      "protocol",  "unprivileged"};
+/// The keys that make a group a cluster, whatever its number of replicas.
+inline const std::vector<std::string> cluster_keys{"leader",       "notable",     "failover",
+                                                   "keeps_grants", "auxiliary",   "process",
+                                                   "protocol",     "unprivileged"};
 
 LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern);
-/// Also sets the restart policy.
-void read_cluster_traits(const Fields& fields, NodeGroup& service);
-
-struct ClusterKind {
-  std::string name;
-  std::string summary;
-  std::string main_group;             // the usual name of the group whose size the user chooses
-  std::int64_t fewest_replicas = 1;   // of that group
-  std::vector<std::string> programs;  // what must be installed: names in PATH, or glob patterns
-  std::string install;                // the command that installs them
-  std::string_view text;              // the file, in which {main} stands for the main group's name
-};
-
-const std::vector<ClusterKind>& cluster_kinds();
+/// Several replicas and `prepare` also make a service a cluster. Sets the restart policy too.
+void read_service_cluster(const Fields& fields, NodeGroup& service);
+/// The replicas of a program are independent, unless it has a cluster key or `cluster = true`.
+void read_program_cluster(const Fields& fields, NodeGroup& program);
 
 /// "etcd:3", or "consul" with its usual size.
 struct ClusterChoice {

@@ -4,24 +4,26 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <span>
 #include <sstream>
 
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
+#include "programs/deployment/connection_urls.hpp"
 #include "programs/deployment/env_file.hpp"
 #include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/service_option.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
-#include "programs/workers/service.hpp"
 
 namespace lockstep::deployment {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::int64_t most_replicas = 99;
+constexpr std::int64_t default_clients = 3;
 constexpr std::size_t most_groups = 32;
 
 std::string existing_path(const Fields& fields, std::string_view key, const std::string& name,
@@ -35,22 +37,20 @@ std::string existing_path(const Fields& fields, std::string_view key, const std:
   return path;
 }
 
-Variables environment_of(const Fields& fields, const std::string& directory) {
-  Variables all;
+void add_environment(const Fields& fields, const std::string& directory, NodeGroup& group) {
   for (const std::string& name : fields.texts("env_file")) {
+    group.env_files.push_back(existing_path(fields, "env_file", name, directory));
     const FileResult<Variables> read =
-        read_file(existing_path(fields, "env_file", name, directory))
-            .and_then([](const std::string& bytes) {
-              return parse_env_file(decode_text(bytes).value_or(bytes));
-            });
+        read_file(group.env_files.back()).and_then([](const std::string& bytes) {
+          return parse_env_file(decode_text(bytes).value_or(bytes));
+        });
     if (!read) {
       refuse(fields.place("env_file"),
              fmt::format("{}:{}: {}", name, read.error().at.line, read.error().text));
     }
-    set_variables(all, *read);
+    set_variables(group.environment, *read);
   }
-  set_variables(all, fields.variables("env"));
-  return all;
+  set_variables(group.environment, fields.variables("env"));
 }
 
 NodeGroup read_common(const std::string& name, const Fields& fields, const std::string& directory) {
@@ -59,8 +59,8 @@ NodeGroup read_common(const std::string& name, const Fields& fields, const std::
                   .command = fields.text("command"),
                   .replicas = fields.number("replicas", 1, most_replicas, 1),
                   .directory = directory,
-                  .environment = environment_of(fields, directory),
                   .depends_on = fields.texts("depends_on")};
+  add_environment(fields, directory, group);
   if (fields.has("command") && stripped(group.command).empty()) {
     refuse(fields.place("command"), "the command is empty");
   }
@@ -79,29 +79,15 @@ NodeGroup read_common(const std::string& name, const Fields& fields, const std::
 
 NodeGroup read_program(const std::string& name, const toml::node& node, const std::string& title,
                        const std::string& directory) {
-  const Fields fields(
-      node, title,
-      {"command", "replicas", "env", "env_file", "ready", "prepare", "depends_on", "directory"});
+  std::vector<std::string> keys{"command", "replicas",   "env",       "env_file", "ready",
+                                "prepare", "depends_on", "directory", "cluster"};
+  keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
+  const Fields fields(node, title, keys);
   fields.one_of({"command"});
   NodeGroup group = read_common(name, fields, directory);
   group.prepare = fields.texts("prepare");
+  read_program_cluster(fields, group);
   return group;
-}
-
-const ServiceKind* kind_named(const std::string& name, const Place& place) {
-  const ServiceKind* const kind = find_service_kind(name);
-  if (kind == nullptr) {
-    std::vector<std::string> known;
-    for (const ServiceKind& one : service_kinds()) known.push_back(one.names.front());
-    for (const ClusterKind& one : cluster_kinds()) known.push_back(one.name + ":N");
-    refuse(place, fmt::format("unknown kind of service \"{}\"", name),
-           suggest(name, known) + " (any other server needs a command)");
-  }
-  if (const std::string missing = missing_program(*kind); !missing.empty()) {
-    refuse(place, fmt::format("the service {} needs {}, which is not installed", name, missing),
-           "install it: apt-get install " + kind->packages);
-  }
-  return kind;
 }
 
 void read_tls(const toml::node& node, NodeGroup& service) {
@@ -127,12 +113,12 @@ NodeGroup read_service(const std::string& name, const toml::node& node,
   const std::string title = "the service " + name;
   const bool has_command = node.is_table() && node.as_table()->contains("command");
   if (has_command) {
-    std::vector<std::string> keys{"command", "replicas",   "env",       "env_file",
-                                  "ready",   "depends_on", "directory", "restart"};
+    std::vector<std::string> keys{"command",    "replicas",  "env",     "env_file", "ready",
+                                  "depends_on", "directory", "restart", "prepare"};
     keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
     const Fields fields(node, title + ", which has a command,", keys);
     NodeGroup service = read_common(name, fields, directory);
-    read_cluster_traits(fields, service);
+    read_service_cluster(fields, service);
     // A node of a cluster must never reach another node through its own localhost.
     if (!service.cluster) service.access.port = service.ready.port;
     return service;
@@ -156,63 +142,6 @@ NodeGroup read_service(const std::string& name, const toml::node& node,
   }
   for (const std::string& file : fields.texts("init")) {
     service.init_files.push_back(existing_path(fields, "init", file, directory));
-  }
-  return service;
-}
-
-std::int64_t cluster_size(const std::string& text, std::int64_t fewest, const Place& place) {
-  const std::int64_t size = number_in<std::int64_t>(text).value_or(0);
-  if (size < fewest || size > most_replicas) {
-    refuse(place, fmt::format("this cluster needs {} to {} nodes, not \"{}\"", fewest,
-                              most_replicas, text));
-  }
-  return size;
-}
-
-/// A group's name must be a host name, but a program's file can have any name.
-std::string host_name_for(std::string name) {
-  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  const bool is_valid =
-      name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
-  return is_valid && !name.empty() ? name : "server";
-}
-
-void check_server_file(const std::string& program, const std::string& directory) {
-  std::error_code absent;
-  const bool is_file = fs::exists(fs::path(directory) / program, absent);
-  if (has_part(program, "/") && !is_file) {
-    refuse(whole_file, fmt::format("--service: \"{}\" does not exist", program));
-  }
-  if (!has_part(program, "/") && is_file && !is_installed(program)) {
-    refuse(whole_file, fmt::format("--service: \"{}\" is not in PATH", program),
-           "write ./" + program);
-  }
-}
-
-/// "postgres", "redis:5", the command of a server, or "3x" and such a command.
-NodeGroup service_of_option(const std::string& text, const std::string& directory) {
-  if (resembles_cluster(text)) {
-    const std::string name = text.substr(0, text.find(':'));
-    refuse(whole_file, fmt::format("--service: there is no cluster \"{}\"", name),
-           suggest(name, names_in(cluster_kinds())));
-  }
-  const std::optional<ReplicatedCommand> replicated = parse_replicated_command(text);
-  const Result<workers::Service> parsed =
-      workers::parse_service(replicated ? replicated->command : text);
-  if (!parsed) refuse(whole_file, "--service: " + parsed.error().text);
-  NodeGroup service{
-      .name = parsed->name, .place = whole_file, .replicas = parsed->count, .directory = directory};
-  if (replicated) {
-    check_server_file(workers::split_command(replicated->command).front(), directory);
-    service.name = host_name_for(service.name);
-    service.command = replicated->command;
-    service.replicas = cluster_size(replicated->count, 1, whole_file);
-    service.restart = RestartPolicy::on_failure;
-    service.cluster.emplace();
-  } else if (parsed->command.empty() || find_service_kind(text) != nullptr) {
-    service.kind = kind_named(service.name, whole_file);
-  } else {
-    service.command = text;
   }
   return service;
 }
@@ -249,6 +178,8 @@ void check_name(const NodeGroup& group, const std::vector<std::string>& earlier)
   }
 }
 
+void add_service_entry(const std::string& name, const toml::node& node, Deployment& deployment);
+
 /// Adds the groups of a named cluster, and returns its main group.
 NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, const Place& place,
                        Deployment& deployment) {
@@ -262,32 +193,35 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
            fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
            "install it: " + kind.install);
   }
-  const toml::parse_result file = toml::parse(fill_in(kind.text, {{"main", name}}));
+  const toml::parse_result file = toml::parse(cluster_text(kind, name));
   if (!file) refuse(place, fmt::format("the name \"{}\" is already in use", name));
-  std::size_t main = 0;
-  for (const auto& [group, node] : entries_of(*file["services"].as_table())) {
-    if (group == name) main = deployment.services.size();
-    deployment.services.push_back(read_service(group, *node, deployment.directory));
-    deployment.services.back().place = place;
+  const auto earlier = std::ssize(deployment.services);
+  for (const auto& [group, node] : entries_of(*file["cluster"]["services"].as_table())) {
+    add_service_entry(group, *node, deployment);
   }
-  if (size > 0) deployment.services[main].replicas = size;
-  return deployment.services[main];
+  const std::span added(deployment.services.begin() + earlier, deployment.services.end());
+  for (NodeGroup& group : added) group.place = place;
+  NodeGroup& main = *std::ranges::find(added, name, &NodeGroup::name);
+  if (size > 0) main.replicas = size;
+  return main;
 }
 
-/// Returns false if the entry of [services] names no cluster.
-bool add_cluster_of_entry(const std::string& name, const toml::node& node, Deployment& deployment) {
+/// An entry of [services] is one group, or all groups of a named cluster.
+void add_service_entry(const std::string& name, const toml::node& node, Deployment& deployment) {
   const toml::node* const kind = node.is_table() ? node.as_table()->get("kind") : &node;
   const auto choice =
       parse_cluster_choice(kind != nullptr ? scalar_text(*kind).value_or("") : std::string());
-  if (!choice) return false;
+  if (!choice) {
+    deployment.services.push_back(read_service(name, node, deployment.directory));
+    return;
+  }
   NodeGroup& main = add_cluster(*choice, name, place_in_file(*kind), deployment);
-  if (!node.is_table()) return true;
+  if (!node.is_table()) return;
   const Fields fields(node, "the cluster " + name, {"kind", "replicas", "args", "env", "env_file"});
   main.replicas =
       fields.number("replicas", choice->kind->fewest_replicas, most_replicas, main.replicas);
   main.arguments = fields.texts("args");
-  set_variables(main.environment, environment_of(fields, deployment.directory));
-  return true;
+  add_environment(fields, deployment.directory, main);
 }
 
 /// A group may depend only on those above it, which rules out cycles.
@@ -323,12 +257,62 @@ Variables overriding_variables(const std::string& text) {
   return all;
 }
 
+NodeGroup clients_running(const std::string& command, const std::string& directory) {
+  return {.name = "client",
+          .place = whole_file,
+          .command = command,
+          .replicas = default_clients,
+          .directory = directory};
+}
+
+/// The nodes of the last cluster. A program from the command line also gets the single server of a
+/// product that has clusters, so that it runs against both "etcd" and "etcd:3".
+Words servers_for_clients(const Deployment& deployment, bool is_from_command_line) {
+  const std::vector<ServerGroup> clusters = deployment.server_groups();
+  if (!clusters.empty()) return clusters.back().nodes;
+  if (!is_from_command_line || deployment.services.empty()) return {};
+  const NodeGroup& last = deployment.services.back();
+  if (last.kind == nullptr || find_cluster_kind(last.kind->names.front()) == nullptr) return {};
+  return {last.node_name(1)};
+}
+
+void announce_servers(Deployment& deployment, bool is_from_command_line) {
+  const Words servers = servers_for_clients(deployment, is_from_command_line);
+  if (servers.empty()) return;
+  for (NodeGroup& program : deployment.programs) {
+    if (program.cluster) continue;  // It gets its own nodes.
+    program.environment.emplace(program.environment.begin(), "LOCKSTEP_SERVERS",
+                                fmt::format("{}", fmt::join(servers, ",")));
+  }
+}
+
+/// Without a program, the last service is what runs under test if it is a cluster. A program has
+/// no commands that prepare each node, and no other restart policy.
+void test_last_cluster_alone(Deployment& deployment) {
+  if (deployment.services.empty()) return;
+  NodeGroup& last = deployment.services.back();
+  const bool can_be_program = last.cluster && !last.cluster->group.is_auxiliary &&
+                              last.kind == nullptr && last.prepare.empty() &&
+                              last.restart == RestartPolicy::on_failure;
+  if (!can_be_program) return;
+  deployment.programs.push_back(std::move(last));
+  deployment.services.pop_back();
+}
+
 }  // namespace
+
+Deployment worker_deployment(const std::string& command, const std::string& service) {
+  Deployment deployment{.directory = {}, .programs = {clients_running(command, {})}};
+  deployment.programs.front().is_verbatim = true;
+  if (service != "none") deployment.services.push_back(service_of_worker(service));
+  announce_servers(deployment, true);
+  complete_access(deployment);
+  return deployment;
+}
 
 void read_groups(const Fields& file, const DeploymentSource& source, Deployment& deployment) {
   for (const auto& [name, node] : entries_of(file, "services")) {
-    if (add_cluster_of_entry(name, *node, deployment)) continue;
-    deployment.services.push_back(read_service(name, *node, source.directory));
+    add_service_entry(name, *node, deployment);
   }
   std::istringstream options(source.services);
   for (std::string text; std::getline(options, text);) {
@@ -345,15 +329,15 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
     deployment.programs.push_back(
         read_program(name, *node, fmt::format("[nodes.{}]", name), source.directory));
   }
+  if (!source.command.empty()) {
+    deployment.programs.push_back(clients_running(source.command, source.directory));
+  }
+  if (deployment.programs.empty()) test_last_cluster_alone(deployment);
   if (deployment.programs.empty()) {
     refuse(whole_file, "the file names no program to test", "add [app] with a command");
   }
-  const std::vector<ServerGroup> clusters = deployment.server_groups();
+  announce_servers(deployment, !source.command.empty());
   for (NodeGroup& program : deployment.programs) {
-    if (!clusters.empty()) {
-      program.environment.emplace(program.environment.begin(), "LOCKSTEP_SERVERS",
-                                  fmt::format("{}", fmt::join(clusters.back().nodes, ",")));
-    }
     set_variables(program.environment, overriding_variables(source.environment));
   }
   check_names(deployment);

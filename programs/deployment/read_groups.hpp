@@ -8,4 +8,7 @@ namespace lockstep::deployment {
 /// Fills in the services and programs. Throws BadValue.
 void read_groups(const Fields& file, const DeploymentSource& source, Deployment& deployment);
 
+/// A worker with its only service, which may be "none". Throws BadValue.
+Deployment worker_deployment(const std::string& command, const std::string& service);
+
 }  // namespace lockstep::deployment

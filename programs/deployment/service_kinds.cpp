@@ -9,16 +9,18 @@
 #include <filesystem>
 #include <sstream>
 
+#include "programs/deployment/text.hpp"
 #include "programs/deployment/toml_fields.hpp"
 #include "service_files.hpp"
 
 namespace lockstep::deployment {
 namespace {
 
-ServiceKind parse_service_kind(std::string_view text) {
-  const toml::table table = toml::parse(text).table();
+ServiceKind parse_service_kind(const toml::table& table) {
   const Fields fields(table, "a service file",
                       {"names",
+                       "cluster",
+                       "library",
                        "packages",
                        "programs",
                        "directories",
@@ -65,6 +67,56 @@ ServiceKind parse_service_kind(std::string_view text) {
           .init = fields.texts("init")};
 }
 
+ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& product,
+                               std::string_view text) {
+  const Fields fields(section, "[cluster]", {"name", "summary", "main", "fewest", "services"});
+  const std::string name = fields.text("name", product.names.front());
+  return {.name = name,
+          .summary = fields.text("summary"),
+          .main_group = fields.text("main", name),
+          .fewest_replicas = fields.number("fewest", 1, 99, 1),
+          .programs = product.programs,
+          .install = product.packages.empty() ? "micromamba install -c conda-forge " + name
+                                              : "apt-get install " + product.packages,
+          .text = text};
+}
+
+LibraryServer parse_library_server(const toml::node* section, const ServiceKind& product) {
+  const toml::table defaults;
+  const Fields fields(section != nullptr ? *section : defaults, "[library]",
+                      {"conda_packages", "service", "failover"});
+  return {.name = product.names.front(),
+          .packages = product.packages,
+          .conda_packages = fields.text("conda_packages"),
+          .service = fields.text("service", product.command.empty() ? "" : product.names.front()),
+          .failover = fields.text("failover")};
+}
+
+struct Products {
+  std::vector<ServiceKind> servers;
+  std::vector<ClusterKind> clusters;
+  std::vector<LibraryServer> library_servers;
+};
+
+const Products& products() {
+  static const Products parsed = [] {
+    Products all;
+    for (const auto& file : service_files::files) {
+      if (!file.name.ends_with(".toml")) continue;
+      const toml::table table = toml::parse(file.text).table();
+      ServiceKind product = parse_service_kind(table);
+      if (const toml::node* section = table.get("cluster")) {
+        all.clusters.push_back(parse_cluster_kind(*section, product, file.text));
+      }
+      LibraryServer server = parse_library_server(table.get("library"), product);
+      if (!server.service.empty()) all.library_servers.push_back(std::move(server));
+      if (!product.command.empty()) all.servers.push_back(std::move(product));
+    }
+    return all;
+  }();
+  return parsed;
+}
+
 /// The newest version, if several are installed side by side.
 std::string last_match(const std::string& pattern) {
   glob_t matches{};
@@ -80,13 +132,31 @@ std::string last_match(const std::string& pattern) {
 
 }  // namespace
 
+const std::vector<ClusterKind>& cluster_kinds() {
+  return products().clusters;
+}
+
+const ClusterKind* find_cluster_kind(std::string_view name) {
+  const auto found = std::ranges::find(cluster_kinds(), name, &ClusterKind::name);
+  return found == cluster_kinds().end() ? nullptr : &*found;
+}
+
+std::string cluster_text(const ClusterKind& kind, const std::string& main) {
+  Variables values{{"main", main}};
+  for (const auto& file : service_files::files) {
+    if (file.name.ends_with(".py")) values.emplace_back(file.name, file.text);
+  }
+  return fill_in(kind.text, values);
+}
+
+const LibraryServer* find_library_server(std::string_view name) {
+  const std::vector<LibraryServer>& servers = products().library_servers;
+  const auto found = std::ranges::find(servers, name, &LibraryServer::name);
+  return found == servers.end() ? nullptr : &*found;
+}
+
 const std::vector<ServiceKind>& service_kinds() {
-  static const std::vector<ServiceKind> kinds = [] {
-    std::vector<ServiceKind> all;
-    for (const auto& file : service_files::files) all.push_back(parse_service_kind(file.text));
-    return all;
-  }();
-  return kinds;
+  return products().servers;
 }
 
 const ServiceKind* find_service_kind(std::string_view name) {

@@ -1,5 +1,6 @@
 #pragma once
-// The servers that a deployment can name, such as "postgres". Each is one file in data/services/.
+// The products that a deployment can name, such as "postgres". Each is one file in data/services/,
+// which describes a single server, a cluster, or both.
 
 #include <cstdint>
 #include <string>
@@ -10,8 +11,8 @@ namespace lockstep::deployment {
 
 using Words = std::vector<std::string>;
 
-/// The members are the keys of a service file. Words may contain {data}, {host}, {port}, {user},
-/// {password} and {database}. A value is never split into words.
+/// A single server. The members are the top-level keys of its file. Words may contain {data},
+/// {host}, {port}, {user}, {password} and {database}. A value is never split into words.
 struct ServiceKind {
   Words names;           // the first is the usual one; all count as URL schemes
   std::string packages;  // Debian's
@@ -36,6 +37,39 @@ struct ServiceKind {
   Words query;  // appended to `client`, with {query} or its {words}; prints rows of tabbed columns
   Words init;   // appended to `client` to run the statements in {file}
 };
+
+/// The [cluster] section of a product's file. Its groups have the keys of [services].
+struct ClusterKind {
+  std::string name;  // by default, the product's
+  std::string summary;
+  std::string main_group;            // the usual name of the group whose size the user chooses
+  std::int64_t fewest_replicas = 1;  // of that group
+  Words programs;                    // what must be installed: names in PATH, or glob patterns
+  std::string install;               // the command that installs them
+  std::string_view text;             // the file
+};
+
+const std::vector<ClusterKind>& cluster_kinds();
+/// Null if no cluster has that name.
+const ClusterKind* find_cluster_kind(std::string_view name);
+
+/// The cluster's file, with `main` in place of {main}, and the text of a script in data/services/
+/// in place of {NAME.py}.
+std::string cluster_text(const ClusterKind& kind, const std::string& main);
+
+/// How the tests of lock libraries run a product. The optional section [library] sets the last
+/// three.
+struct LibraryServer {
+  std::string name;
+  std::string packages;  // Debian's
+  std::string conda_packages;
+  /// A value of --service; by default, the name. {conda} is the directory of the conda packages.
+  std::string service;
+  std::string failover;  // the value of --service for the failover test; empty if there is none
+};
+
+/// Null if no product of that name has a single server.
+const LibraryServer* find_library_server(std::string_view name);
 
 const std::vector<ServiceKind>& service_kinds();
 /// Null if no kind has that name.

@@ -60,7 +60,9 @@ std::string short_name(const std::string& path) {
 }
 
 /// Creating a file only if it is absent is how a lock file is acquired.
-Event file_event(std::string_view call, const std::string& path, FileAccess kind) {
+Event file_event(std::string_view call, std::string path, FileAccess kind) {
+  constexpr std::string_view deleted = " (deleted)";
+  if (path.ends_with(deleted)) path.resize(path.size() - deleted.size());
   Event event{.protocol = Protocol::file,
               .action = kind == FileAccess::read ? Event::Action::read : Event::Action::write,
               .name = std::string(call),
@@ -146,7 +148,7 @@ class CallReader {
     event_.shape += unlocks ? " unlock" : " lock";
     event_.locks = {{.kind = unlocks ? LockOperation::Kind::release : LockOperation::Kind::acquire,
                      .scope = LockOperation::Scope::session,
-                     .lock = name(descriptor()),
+                     .lock = event_.accesses.front().object,
                      .method = std::string(call),
                      .is_shared = is_shared}};
   }

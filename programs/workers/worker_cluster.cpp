@@ -9,7 +9,6 @@
 #include "core/signal.hpp"
 #include "core/sorting.hpp"
 #include "formats/protocols/output_line.hpp"
-#include "programs/workers/command.hpp"
 #include "programs/workers/http_resource.hpp"
 #include "programs/workers/lock_keys.hpp"
 #include "programs/workers/simulated_redis.hpp"
@@ -76,19 +75,9 @@ void WorkerCluster::arrive(Host host) {
   for (const Place& place : host_->clients) programs_.add_host({place.name, place.node});
 }
 
-void WorkerCluster::introduce_services() {
-  Result<Service> service = parse_service(host_->scenario.lock_settings.text("service"));
-  if (!service) return programs_.give_up(service.error().text);
-  service_ = std::move(*service);
-  const auto introduce = [this](const std::string& name, NodeId node) {
-    programs::Host known{name, node};
-    if (service_.command.empty()) {
-      known.codec = [this](Env& client) { return make_redis_codec(programs_, client); };
-    }
-    programs_.add_host(std::move(known));
-  };
-  for (const Place& place : host_->servers) introduce(place.name, place.node);
-  if (!host_->servers.empty()) introduce(service_.name, host_->servers.front().node);
+decltype(programs::Host::codec) WorkerCluster::server_codec(bool is_simulated) {
+  if (!is_simulated) return {};
+  return [this](Env& client) { return make_redis_codec(programs_, client); };
 }
 
 void WorkerCluster::record_events() {
@@ -123,12 +112,6 @@ void WorkerCluster::watch_shared_files() {
   };
 }
 
-Task<void> WorkerCluster::serve(Env& server, std::size_t) {
-  attach(server);
-  if (service_.command.empty()) return serve_simulated_redis(server);
-  return run_server(server, program_of(service_.command));
-}
-
 Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
   auto ended = co_await programs::run_program(server, programs_, program);
@@ -154,10 +137,6 @@ Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
         "in the foreground",
         server.name(), to_text(now())));
   }
-}
-
-programs::Program WorkerCluster::program_for(const Env&) const {
-  return program_of(host_->scenario.lock_settings.text("command"));
 }
 
 void WorkerCluster::note_activity(NodeId client) {
@@ -254,9 +233,7 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
   }
 }
 
-void WorkerCluster::on_send(NodeId from, NodeId to) {
-  if (service_.command.empty()) return;
-  const NodeId server = host_->servers.front().node;
+void WorkerCluster::note_message(NodeId server, NodeId from, NodeId to) {
   if (from != server && to != server) return;
   const auto client = clients_.find(from == server ? to : from);
   if (client == clients_.end()) return;
@@ -359,8 +336,8 @@ void WorkerCluster::collect_problems(const Record& record) {
     }
   }
   const ApplicationLog& application = record.application;
-  const bool nothing_happened =
-      record.beliefs.empty() && record.resource.empty() && application.invariants.empty();
+  const bool nothing_happened = record.beliefs.empty() && record.resource.empty() &&
+                                application.invariants.empty() && !has_checked_cluster(record);
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
   const bool is_stuck =

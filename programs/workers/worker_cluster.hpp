@@ -1,5 +1,5 @@
 #pragma once
-// The real programs of one run: workers as its clients, and the service between them.
+// Runs and observes the real programs of one run. A subclass decides which programs those are.
 
 #include <map>
 #include <memory>
@@ -15,7 +15,6 @@
 #include "programs/workers/protocol_reader.hpp"
 #include "programs/workers/redis_watch.hpp"
 #include "programs/workers/resource_log.hpp"
-#include "programs/workers/service.hpp"
 #include "programs/workers/waiters.hpp"
 #include "programs/workers/worker_session.hpp"
 #include "sim/world.hpp"
@@ -25,7 +24,6 @@ namespace lockstep::workers {
 class WorkerCluster : public Guests {
  public:
   void arrive(Host host) override;
-  Task<void> serve(Env& server, std::size_t number) override;
   Task<bool> play(Env& client, std::int64_t process) override;
   void leave(Record& record) override;
   std::string undecided() const override { return programs_.undecided(); }
@@ -33,22 +31,27 @@ class WorkerCluster : public Guests {
   std::optional<Duration> start_date() const override { return start_date_; }
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
-  void on_send(NodeId from, NodeId to) override;
 
  protected:
-  // What a deployment does differently.
-  virtual void introduce_services();
-  virtual programs::Program program_for(const Env& client) const;
+  /// Makes the servers known to the programs.
+  virtual void introduce_services() = 0;
+  virtual programs::Program program_for(const Env& client) const = 0;
   /// The messages in a line that has none of the protocol.
   virtual std::vector<ProtocolMessage> translate(const programs::Line&) { return {}; }
   virtual void handle_line(const programs::Line& line);
   virtual void note_failure(const Env& env, const programs::ExitStatus& ending);
   /// Called when a server has ended by itself. Returns true to start it again.
   virtual bool on_server_exit(Env&, const programs::ExitStatus&) { return false; }
+  /// Whether a cluster's own output is enough to check the run, without a lock or an invariant.
+  virtual bool has_checked_cluster(const Record&) const { return false; }
   /// Adds what was observed besides the protocol lines, before the run's problems are collected.
   virtual void complete_record(Record&, EventLog&) {}
   virtual events::NodeRole role_of(NodeId node) const;
 
+  /// Empty for a real server, whose bytes need no translation.
+  decltype(programs::Host::codec) server_codec(bool is_simulated);
+  /// Remembers when a client last sent a request to the real `server`, and when it got a reply.
+  void note_message(NodeId server, NodeId from, NodeId to);
   /// Runs the program of a server until it ends.
   Task<void> run_server(Env& server, programs::Program program);
   /// Counts as progress of the client's process, as a protocol line does.
@@ -90,7 +93,6 @@ class WorkerCluster : public Guests {
   programs::Run programs_;
   std::unique_ptr<Host> host_;
   sim::World* world_ = nullptr;  // known once the first node has started
-  Service service_;
   std::map<NodeId, Client> clients_;
   std::map<NodeId, OutputTail> tails_;
   RedisWatch redis_{events_.log()};

@@ -74,6 +74,8 @@ std::string compact_request(const Event& event, std::size_t room) {
     const bool is_key = &parameter == &event.parameters.front() && event.script.empty();
     std::string word = parameter.bytes.substr(0, line_columns);
     std::ranges::replace_if(word, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
+    const auto are_spaces = [](char a, char b) { return a == ' ' && b == ' '; };
+    word.erase(std::unique(word.begin(), word.end(), are_spaces), word.end());
     if (word.empty() || word.find(' ') != std::string::npos) {
       word = '"' + word.substr(std::min(word.find_first_not_of(' '), word.size())) + '"';
     }

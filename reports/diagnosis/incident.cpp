@@ -194,7 +194,7 @@ Duration lease_of(const Outcome& outcome) {
   const Record& record = outcome.record;
   const Claims& claims = record.claims;
   if (!record.grants_expire || claims.held_by_session || claims.held_by_connection) return {};
-  // programs/workers/worker_lock.cpp assumes this lease if the user gave none, to time faults.
+  // programs/deployment/worker_lock.cpp assumes this lease if the user gave none, to time faults.
   constexpr Duration assumed = 10s;
   if (uses_real_programs(outcome.scenario) && record.grant_timeout == assumed) return {};
   return record.grant_timeout;

@@ -6,6 +6,7 @@
 
 #include <vector>
 
+#include "core/program_settings.hpp"
 #include "formats/text/gzip.hpp"
 #include "reports/diagnosis/story.hpp"
 #include "reports/diagnosis/warnings.hpp"
@@ -29,7 +30,7 @@ constexpr std::size_t largest_plain_data = std::size_t{256} << 10;
 std::string page_subject(const Scenario& scenario) {
   const Settings& settings = scenario.lock_settings;
   std::string name = subject_of(scenario);
-  if (!settings.contains("definition")) return name;
+  if (!runs_deployment(scenario)) return name;
   const std::string directory = settings.text("directory");
   const std::string project = directory.substr(directory.rfind('/') + 1);
   if (!project.empty() && ("/" + name).ends_with("/lockstep.toml")) name = project;

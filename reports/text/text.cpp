@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/program_settings.hpp"
 #include "core/resource_alias.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/property_words.hpp"
@@ -323,7 +324,7 @@ std::string tell_story(const Outcome& outcome) {
 
 std::string subject_of(const Scenario& scenario) {
   const Settings& settings = scenario.lock_settings;
-  if (settings.contains("definition")) return settings.text("name");
+  if (runs_deployment(scenario)) return settings.text("name");
   return settings.contains("command") ? settings.text("command") : scenario.lock;
 }
 

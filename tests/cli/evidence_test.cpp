@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backends/backend.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/programs/host_support.hpp"
 

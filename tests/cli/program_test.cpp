@@ -1,6 +1,6 @@
 // A user's program is accepted wherever the name of a lock is.
 
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 #include "tests/programs/host_support.hpp"

@@ -114,8 +114,12 @@ flake8               | python  | checks new Python
 mypy                 | python  | checks its types
 nodejs               | library | runs the lock libraries from npm
 END
-  # Each file in data/libraries/ names its own packages.
-  sed -n 's/^[#\/ ]*Install: debian //p' "$root"/data/libraries/*.* "$root"/data/libraries/services/* |
+  # Each file in data/libraries/ names its own packages, and a file in data/services/.
+  {
+    sed -n 's/^[#\/ ]*Install: debian //p' "$root"/data/libraries/*.*
+    sed -n 's/^[#\/ ]*Service: *//p' "$root"/data/libraries/*.* | grep -vx none | sort -u |
+      while read -r name; do sed -n 's/^packages = "\(.*\)"$/\1/p' "$root/data/services/$name.toml"; done
+  } |
     tr ' ' '\n' | sort -u | sed 's/$/ | library | a lock library, or its server/'
 }
 

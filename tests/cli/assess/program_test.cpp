@@ -1,5 +1,5 @@
 // `lockstep test` on real programs. Each buggy worker differs from a correct one in a few lines.
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 #include "tests/programs/host_support.hpp"

@@ -3,9 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/libraries/trial.hpp"
+#include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/workers/library.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/library.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 #include "tests/programs/container.hpp"
@@ -41,9 +42,9 @@ class Libraries : public ScratchFolder {
   }
 
   static std::string missing(const std::string& name) {
-    const auto all = workers::load_libraries(folder);
-    for (const workers::Library& library : *all) {
-      const auto lacking = workers::installed(library).missing;
+    const auto all = deployment::load_libraries(folder);
+    for (const deployment::Library& library : *all) {
+      const auto lacking = deployment::installed(library).missing;
       if (library.name == name && !lacking.empty()) return lacking.front();
     }
     return {};
@@ -70,10 +71,10 @@ class Libraries : public ScratchFolder {
   if (!missing(name).empty()) GTEST_SKIP() << "./dev libraries installs " << missing(name)
 
 TEST_F(Libraries, EachFileNamesItsSource) {
-  const auto all = workers::load_libraries(folder);
+  const auto all = deployment::load_libraries(folder);
   ASSERT_TRUE(all.has_value()) << all.error().text;
   EXPECT_GE(all->size(), 25u);
-  for (const workers::Library& library : *all) {
+  for (const deployment::Library& library : *all) {
     EXPECT_THAT(library.source, StartsWith("https://")) << library.file;
   }
 }
@@ -109,8 +110,9 @@ TEST_F(Libraries, OldCodesAndFaultNamesSelectTheSameColumns) {
 
 TEST_F(Libraries, TheNameOfEachInjectedFaultSelectsATrialThatInjectsIt) {
   deployment::add_deployment_lock();
-  const auto all = workers::load_libraries(folder);
-  const workers::Library& library = *std::ranges::find(*all, "redis-py", &workers::Library::name);
+  const auto all = deployment::load_libraries(folder);
+  const deployment::Library& library =
+      *std::ranges::find(*all, "redis-py", &deployment::Library::name);
   for (const LibraryTrial& trial : library_trials()) {
     for (const Fault& fault : trial_scenario(library, trial, 1).faults) {
       const LibraryTrial* const selected = find_library_trial(fault.kind);
@@ -178,7 +180,6 @@ std::string file_of_the_manual(const std::string& page) {
 
 TEST_F(Libraries, OneFileAddsALibrary) {
   NEEDS("redis-py");
-  std::filesystem::copy(folder + "/services", path("services"));
   std::filesystem::copy(folder + "/worker.py", path("worker.py"));
   file("mine.py",
        file_of_the_manual(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md")));
@@ -186,6 +187,25 @@ TEST_F(Libraries, OneFileAddsALibrary) {
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
   EXPECT_EQ(cells["work"]["result"], "update lost") << cells["work"];
   EXPECT_EQ(cells["work"]["told"], "late");
+}
+
+TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
+  deployment::add_deployment_lock();
+  const std::string header =
+      "# Library: mine\n# Install: debian python3\n# Service: redis\n"
+      "# Source: https://example.org\n# Claims: lease\n";
+  const auto servers_in = [&](std::string_view trial) {
+    const deployment::Library library = deployment::parse_library(header, path("mine.py")).value();
+    return node_names(trial_scenario(library, *find_library_trial(trial), 1)).servers;
+  };
+  EXPECT_THAT(servers_in("failover"), testing::IsSupersetOf({"store-3", "sentinel-3", "redis-1"}));
+  std::filesystem::create_directory(path("services"));
+  const std::string script = file("services/redis.sh", "# Install: debian valkey\n");
+  file("services/redis.toml", "[services.own]\nreplicas = 2\ncommand = 'true'\n");
+  const deployment::Library library = deployment::parse_library(header, path("mine.py")).value();
+  EXPECT_EQ(library.service, script);
+  EXPECT_THAT(library.debian, testing::ElementsAre("python3", "valkey"));
+  EXPECT_THAT(servers_in("failover"), testing::ElementsAre("own-1", "own-2"));
 }
 
 TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {

@@ -8,7 +8,7 @@
 #include "cli/libraries/trial.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/programs/host_support.hpp"
 #include "tests/support/sample.hpp"
 
@@ -18,9 +18,9 @@ namespace {
 constexpr Duration lease = 10s;
 const std::uint64_t seeds = tests::sample_of(1, 2);
 
-workers::Library redis_py() {
-  const auto all = workers::load_libraries(LOCKSTEP_SOURCE_DIR "/data/libraries");
-  return *std::ranges::find(*all, "redis-py", &workers::Library::name);
+deployment::Library redis_py() {
+  const auto all = deployment::load_libraries(LOCKSTEP_SOURCE_DIR "/data/libraries");
+  return *std::ranges::find(*all, "redis-py", &deployment::Library::name);
 }
 
 /// The model, with the same work as the programs in data/libraries/.
@@ -53,10 +53,10 @@ class RedisPyModel : public testing::Test {
     static const bool known = (add_worker_lock(), true);
     (void)known;
     library = redis_py();
-    const auto missing = workers::installed(library).missing;
+    const auto missing = deployment::installed(library).missing;
     if (!missing.empty()) GTEST_SKIP() << "./dev libraries installs " << missing.front();
   }
-  workers::Library library;
+  deployment::Library library;
 };
 
 TEST_F(RedisPyModel, EachTrialHasTheSameResultAsWithTheRealLibrary) {
@@ -75,7 +75,7 @@ TEST_F(RedisPyModel, EachTrialHasTheSameResultAsWithTheRealLibrary) {
 }
 
 /// The command for a real server with the same persistence as the model.
-std::string service_like(const Settings& model, const workers::Library& library) {
+std::string service_like(const Settings& model, const deployment::Library& library) {
   const bool keeps_all =
       model.text("persistence") == "aof" && model.text("appendfsync") == "always";
   return keeps_all ? library.service
@@ -84,7 +84,7 @@ std::string service_like(const Settings& model, const workers::Library& library)
 
 /// The same faults and work for the real library. It does not check the lock before it writes, so a
 /// fault at the step "checked" moves to the end of its work.
-Scenario real_scenario(const Scenario& model, const workers::Library& library) {
+Scenario real_scenario(const Scenario& model, const deployment::Library& library) {
   const Duration work = model.workload_settings.duration("work_max");
   const int seconds = static_cast<int>(work / 1s) + 1;
   Scenario real;

@@ -251,6 +251,88 @@ TEST_F(Clusters, ASweepDrawsEveryKindOfFaultAmongTheServers) {
                    "loss ", "clock-jump ", "clock-drift ", "slow-disk ", "process-pause x"}));
 }
 
+/// lockstep.toml has only the cluster, whose server is that of examples/lock_server.
+class ClustersWithoutClients : public Clusters {
+ protected:
+  std::string with_server(const std::string& group, const std::string& server) const {
+    file("app/server.py", server);
+    return file("app/lockstep.toml",
+                group + "\nreplicas = 3\ncommand = '/usr/bin/python3 -S server.py'\n");
+  }
+
+  const std::string example = content(LOCKSTEP_SOURCE_DIR "/examples/lock_server/server.py");
+};
+
+TEST_F(ClustersWithoutClients, ACorrectElectionPassesAndOneWithoutAMajorityIsASplitBrain) {
+  const std::string app = "[app]\ncluster = true";
+  const auto test = [&](const std::string& server) {
+    return lockstep_with(
+        {"test", with_server(app, server), "--runs", "1", "--budget", "1h", "--json"});
+  };
+  EXPECT_EQ(test(example).code, ExitCode::met);
+  EXPECT_EQ(lockstep_with({"run", with_server("[services.kv]", example)}).code, ExitCode::met);
+  std::string broken = example;
+  const std::string majority = "len(SERVERS) // 2 + 1";
+  broken.replace(broken.find(majority), majority.size(), "1");
+  const Ran ran = test(broken);
+  EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
+  EXPECT_THAT(ran.out, HasSubstr("\"split-brain\""));
+}
+
+TEST_F(ClustersWithoutClients, NoGeneratedFaultWaitsForAGrant) {
+  const DrawOptions options{scenario_with("replicas = 3\ncommand = 'true'\n", {}, ""),
+                            cluster_fault_kinds()};
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const Scenario scenario = draw(options, seed);
+    ASSERT_THAT(problems_of(scenario), testing::IsEmpty());
+    for (const Fault& fault : scenario.faults) EXPECT_NE(fault.when.step, "granted");
+  }
+}
+
+TEST_F(ClustersWithoutClients, OneThatReportsNothingOrFailsIsUnknown) {
+  const std::string app = "[app]\ncluster = true";
+  const std::string leads = "import time\nprint('{\"leads\": \"main\", \"for\": 0.001}')\n";
+  for (const std::string& server : {std::string("import time\ntime.sleep(999)\n"),
+                                    std::string("exit(3)\n"), leads + "time.sleep(5)\n1 / 0\n"}) {
+    EXPECT_EQ(lockstep_with({"run", with_server(app, server)}).code, ExitCode::undecided) << server;
+  }
+}
+
+TEST_F(Clusters, AProgramWithAClusterKeyKnowsItsPeersAndKeepsItsData) {
+  const std::string programs = R"toml(
+[nodes.member]
+replicas = 2
+command = """echo x >>{data}/starts
+echo up {number} $LOCKSTEP_PEERS $(wc -l <$LOCKSTEP_DATA/starts)
+[ {number} = 1 ] || echo elected; exec sleep 999"""
+leader = { matches = "elected" }
+notable = "up"
+[nodes.client]
+replicas = 2
+command = """echo '{"holds": "'$LOCKSTEP_SERVERS'"}'
+echo '{"releases": "'$LOCKSTEP_SERVERS'"}'; sleep 999"""
+)toml";
+  Scenario scenario = scenario_with("command = 'sleep 999'\n",
+                                    {after_ready("crash", "member:leader", 1s)}, programs);
+  scenario.clients = 1;
+  ASSERT_THAT(problems_of(scenario), testing::IsEmpty());
+  EXPECT_THAT(node_names(scenario).clients, ElementsAre("member-1", "member-2", "client-1"));
+  const Outcome outcome = run(scenario);
+  EXPECT_THAT(lines_of(outcome, "member-1"), ElementsAre("up 1 member-2 1"));
+  EXPECT_THAT(lines_of(outcome, "member-2"),
+              ElementsAre("up 2 member-1 1", "elected", "up 2 member-1 2", "elected"));
+  EXPECT_EQ(outcome.record.beliefs.at(0).lock, "member-1,member-2");
+  EXPECT_GT(outcome.record.beliefs.at(0).from, outcome.record.cluster.ready_at);
+}
+
+TEST_F(Clusters, ASavedRunOfAProgramMovesToTheDirectoryThatHasTheProgram) {
+  const std::filesystem::path before = std::filesystem::current_path();
+  std::filesystem::current_path(LOCKSTEP_SOURCE_DIR "/tests/released/813cb53/lock-server");
+  const Ran ran = lockstep_with({"run", "run/scenario.toml"});
+  std::filesystem::current_path(before);
+  EXPECT_EQ(ran.code, ExitCode::met) << ran.out << ran.err;
+}
+
 TEST_F(Clusters, ASentinelFailoverLosesTheLockWithNoHandPlacedFault) {
   const std::string worker = LOCKSTEP_SOURCE_DIR "/examples/clusters/sentinel_worker.py";
   EXPECT_THAT(said_by({"run", worker, "--service", "redis-sentinel", "-c", "2", "--faults",

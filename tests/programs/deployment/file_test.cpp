@@ -2,11 +2,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/env_file.hpp"
+#include "programs/deployment/nodes.hpp"
 #include "programs/deployment/service_kinds.hpp"
 
 namespace lockstep::deployment {
@@ -78,6 +81,40 @@ TEST(DeploymentFile, TheSchemaHasTheKeysThatTheReaderAccepts) {
   for (const ServiceKind& kind : service_kinds()) {
     EXPECT_THAT(schema.at("$defs").at("kind").at("enum").get<Words>(),
                 testing::IsSupersetOf(kind.names));
+  }
+}
+
+TEST(DeploymentFile, IsReadAgainOnlyIfAFileThatItNamesHasChanged) {
+  const std::string variables = testing::TempDir() + "changing.env";
+  const std::string text = app + "env_file = '" + variables + "'\n";
+  std::ofstream(variables) << "A=1\n";
+  const auto first = load_text(text).value();
+  EXPECT_EQ(load_text(text).value(), first);
+  std::ofstream(variables) << "A=2\n";
+  EXPECT_THAT(load_text(text).value()->programs.at(0).environment, ElementsAre(Pair("A", "2")));
+  std::filesystem::remove(variables);
+  EXPECT_FALSE(load_text(text));
+}
+
+FileResult<std::shared_ptr<const Deployment>> load_worker(const std::string& service) {
+  Settings settings;
+  settings.put("command", std::string("./worker.py"));
+  settings.put("service", service);
+  return deployment_of(settings);
+}
+
+TEST(WorkerDeployment, HasOneProgramAndAtMostOneService) {
+  const auto simulated = load_worker("redis:3").value();
+  EXPECT_EQ(simulated->programs.at(0).command, "./worker.py");
+  EXPECT_THAT(node_names_of(simulated->services), ElementsAre("redis-1", "redis-2", "redis-3"));
+  EXPECT_TRUE(simulated->services.at(0).is_simulated);
+  EXPECT_THAT(load_worker("none").value()->services, testing::IsEmpty());
+  const auto real = load_worker("/usr/bin/redis-server --port 6379").value();
+  EXPECT_EQ(real->services.at(0).command, "/usr/bin/redis-server --port 6379");
+  EXPECT_THAT(node_names_of(real->services), ElementsAre("redis-1"));
+  EXPECT_EQ(load_worker("postgres").value()->services.at(0).kind, find_service_kind("postgres"));
+  for (const char* wrong : {"", "redis:0", "redis:x", "redis:100"}) {
+    EXPECT_FALSE(load_worker(wrong)) << wrong;
   }
 }
 

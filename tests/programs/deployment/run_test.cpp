@@ -179,7 +179,6 @@ for lock in ["SELECT pg_advisory_xact_lock(7)", "SELECT n FROM t WHERE id = 1 FO
   EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("PASS"), HasSubstr("advisory lock 7 on db-1"),
                                            HasSubstr("t WHERE id = 1 on db-1")));
   file("app/schema.sql", "CREATE TABEL t;");
-  file("app/lockstep.toml", content(app) + "# A process reads each text only once.\n");
   EXPECT_THAT(said_by({"run", app}), AllOf(StartsWith("UNKNOWN"), HasSubstr("schema.sql"),
                                            HasSubstr("TABEL"), Not(HasSubstr("PASS"))));
 }

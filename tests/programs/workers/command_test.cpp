@@ -4,8 +4,6 @@
 
 #include <fstream>
 
-#include "programs/workers/service.hpp"
-
 namespace lockstep::workers {
 namespace {
 
@@ -30,17 +28,6 @@ TEST(Command, AFileWithSpacesAndQuotesInItsNameIsOneWord) {
   EXPECT_TRUE(names_program(file));
   EXPECT_THAT(split_command(command_for(file)), ElementsAre(file));
   EXPECT_EQ(command_for("python3 worker.py"), "python3 worker.py");
-}
-
-TEST(Service, IsSimulatedOrACommand) {
-  EXPECT_THAT(node_names_of(*parse_service("redis:3")),
-              ElementsAre("redis-1", "redis-2", "redis-3"));
-  EXPECT_THAT(node_names_of(*parse_service("none")), ElementsAre());
-  const Service real = *parse_service("/usr/bin/redis-server --port 6379");
-  EXPECT_EQ(real.command, "/usr/bin/redis-server --port 6379");
-  EXPECT_THAT(node_names_of(real), ElementsAre("redis-1"));
-  for (const char* wrong : {"", "redis:0", "redis:x", "redis:100"})
-    EXPECT_FALSE(parse_service(wrong));
 }
 
 }  // namespace

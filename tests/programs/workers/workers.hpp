@@ -10,7 +10,7 @@
 
 #include "checker/check_result.hpp"
 #include "harness/run.hpp"
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 #include "tests/programs/host_support.hpp"
 
 namespace lockstep {

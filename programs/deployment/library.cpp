@@ -1,4 +1,4 @@
-#include "programs/workers/library.hpp"
+#include "programs/deployment/library.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,11 @@
 #include <optional>
 #include <sstream>
 
-namespace lockstep::workers {
+#include "formats/text/shell_word.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep::deployment {
 namespace {
 
 namespace fs = std::filesystem;
@@ -84,15 +88,25 @@ bool add_packages(Library& library, const std::string& line) {
   return true;
 }
 
-/// Adds the library's server: a script in services/, whose own header lists its packages.
+/// Adds the library's server: a product in data/services/, unless the library has its own script in
+/// services/. The script's header lists its packages.
 bool add_service(Library& library, const std::string& name) {
-  library.service = name;
+  library.service = library.service_name = name;
   if (name == "none") return true;
   const fs::path script = fs::path(library.file).parent_path() / "services" / (name + ".sh");
-  const std::optional<std::string> install = header_field(read_text_file(script), "Install");
-  library.service = script.string();
-  library.cluster = read_text_file(fs::path(script).replace_extension(".toml"));
-  return install && add_packages(library, *install);
+  if (const std::optional<std::string> install = header_field(read_text_file(script), "Install")) {
+    library.service = shell_word(script.string());
+    library.own_cluster = read_text_file(fs::path(script).replace_extension(".toml"));
+    return add_packages(library, *install);
+  }
+  const LibraryServer* const server = find_library_server(name);
+  if (server == nullptr) return false;
+  library.service =
+      fill_in(server->service, {{"conda", shell_word(library.build_directory() + "/conda")}});
+  library.failover = server->failover;
+  add_packages(library, "debian " + server->packages);
+  add_packages(library, "conda-forge " + server->conda_packages);
+  return true;
 }
 
 /// The name under which npm installs a package: "redlock5" for "redlock5@npm:redlock@5.0.0-beta.2".
@@ -244,4 +258,4 @@ Installed installed(const Library& library) {
   return found;
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::deployment

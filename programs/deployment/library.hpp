@@ -9,7 +9,7 @@
 
 #include "core/result.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::deployment {
 
 /// What ends a lock that its holder never releases, according to the library.
 enum class Lifetime : std::uint8_t {
@@ -26,7 +26,7 @@ struct Library {
   std::string name;                // the file name without its extension
   std::string file;                // "data/libraries/redis-py.py"
   std::string title;               // "redis-py"
-  std::string service;             // the command that starts the real server, or "none"
+  std::string service;             // the value of --service for one real server, or "none"
   std::string source;              // the URL of the library's source code
   std::vector<std::string> known;  // URLs of known bug reports
   Lifetime lifetime{};
@@ -35,8 +35,10 @@ struct Library {
   std::vector<std::string> conda;   // conda-forge packages, for programs that Debian lacks
   std::vector<std::string> jars;    // files in Debian's /usr/share/java
   std::int64_t servers = 1;         // independent ones; Redlock needs several
-  /// The [services] of a lockstep.toml with a replicated form of its service; empty if none exists.
-  std::string cluster{};
+  std::string service_name{};       // as the header has it
+  std::string failover{};           // the value of --service for a cluster; empty if there is none
+  /// Instead of `failover`: the text of services/NAME.toml beside the library's file.
+  std::string own_cluster{};
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside
@@ -60,4 +62,4 @@ struct Installed {
 };
 Installed installed(const Library& library);
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::deployment

@@ -1,4 +1,4 @@
-#include "programs/workers/worker_lock.hpp"
+#include "programs/deployment/worker_lock.hpp"
 
 #include <algorithm>
 
@@ -6,16 +6,17 @@
 
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/launcher.hpp"
 #include "programs/workers/start_date.hpp"
-#include "programs/workers/worker_cluster.hpp"
 #include "workloads/additions.hpp"
 
 namespace lockstep {
 namespace {
 
-std::vector<std::string> servers(const Settings& settings) {
-  const Result<workers::Service> service = workers::parse_service(settings.text("service"));
-  return service ? workers::node_names_of(*service) : std::vector<std::string>{};
+std::vector<std::string> service_nodes(const Settings& settings) {
+  const auto loaded = deployment::deployment_of(settings);
+  return loaded ? deployment::node_names_of((*loaded)->services) : std::vector<std::string>();
 }
 
 /// The bound is generous, because each worker has its own retry policy: polling or notification.
@@ -35,18 +36,18 @@ void add_worker_lock() {
   lock.claims.knows_owners = false;
   lock.claims.service_told = false;
   lock.claims.includes_clients = true;
-  lock.parameters = {
-      {"command", std::string(), "the command that each client runs"},
-      {"service", std::string("redis"), "redis, redis:5, none, or the command of a real server"},
-      {"lease", Duration(10s),
-       "the program's lease (TTL), which determines the length of generated faults"},
-      {"start_date", std::string(workers::default_start_date),
-       "the date on the programs' clocks when a run starts, or now"}};
-  lock.server_names = servers;
+  lock.parameters = {{"command", std::string(), "the command that each client runs"},
+                     {"service", std::string("redis"),
+                      "redis, redis:5, none, or the name or command of a real server"},
+                     {"lease", Duration(10s),
+                      "the program's lease (TTL), which determines the length of generated faults"},
+                     {"start_date", std::string(workers::default_start_date),
+                      "the date on the programs' clocks when a run starts, or now"}};
+  lock.server_names = service_nodes;
   lock.interpret = redis::interpret_any_key;  // workers::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;
   lock.guests = []() -> std::unique_ptr<Guests> {
-    return std::make_unique<workers::WorkerCluster>();
+    return std::make_unique<deployment::Launcher>();
   };
   unlisted_backends().push_back(std::move(lock));
 
