@@ -48,7 +48,7 @@ lockstep_unity_group(tests/harness election_test run_test sweep_test workloads_t
 lockstep_unity_group(tests/harness shrink_test injection/dead_thread_test)
 lockstep_unity_group(tests/harness analysis/thresholds_test search/exhaust_test)
 lockstep_unity_group(tests/programs/workers command_test examples_test failure_log_test
-  http_requests_test lock_keys_test programs_test protocol_reader_test simulated_redis_test
+  http_requests_test lock_keys_test programs_test simulated_redis_test
   threads_test unsimulated_test waiters_test write_basis_test)
 lockstep_unity_group(tests/programs arch_test confinement_test conformance_test container_test
   faults_test leftovers_test locks_test machine_test overlay_mounts_test power_loss_test races_test

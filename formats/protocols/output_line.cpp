@@ -1,5 +1,7 @@
 #include "formats/protocols/output_line.hpp"
 
+#include <algorithm>
+
 #include "core/cut.hpp"
 #include "formats/protocols/values.hpp"
 
@@ -22,6 +24,20 @@ Event output_event(std::string_view line, bool is_worker_protocol) {
           .shape = shape,
           .text = cut(line, longest_text),
           .result = {is_error ? EventResult::Status::error : EventResult::Status::ok}};
+}
+
+bool reports_missing_dependency(std::string_view error) {
+  constexpr std::string_view messages[] = {
+      "No module named",                       // Python
+      "Cannot find module",                    // Node.js, require
+      "Cannot find package",                   // Node.js, import
+      "cannot load such file",                 // Ruby
+      "ClassNotFoundException",                // Java
+      "error while loading shared libraries",  // ld.so
+  };
+  return std::ranges::any_of(messages, [error](std::string_view message) {
+    return error.find(message) != std::string_view::npos;
+  });
 }
 
 }  // namespace lockstep::protocols

@@ -11,4 +11,7 @@ namespace lockstep::protocols {
 /// of a line of the worker protocol. Its result is an error if those words look like one.
 Event output_event(std::string_view line, bool is_worker_protocol);
 
+/// Whether the error says that a module or shared library is not installed.
+bool reports_missing_dependency(std::string_view error);
+
 }  // namespace lockstep::protocols

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/checked_objects.hpp"
+#include "formats/protocols/output_line.hpp"
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
@@ -123,8 +124,8 @@ void DeploymentCluster::handle_line(const programs::Line& line) {
   if (member != nullptr && member->group->cluster) handle_server_line(line, *member->group);
 }
 
-std::vector<workers::ProtocolMessage> DeploymentCluster::translate(const programs::Line& line) {
-  using Kind = workers::ProtocolMessage::Kind;
+std::vector<protocols::ProtocolMessage> DeploymentCluster::translate(const programs::Line& line) {
+  using Kind = protocols::ProtocolMessage::Kind;
   for (const LinePattern& pattern : parts_->deployment.hold_patterns) {
     const auto parsed = pattern.read({line.text, {}});
     if (!parsed) continue;
@@ -149,7 +150,7 @@ void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus&
       !has_worked && host().record.faults.empty() &&
       (member.is_service || ++failed_starts_[env.id()] == failures_of_a_broken_start);
   const std::string output = last_output_of(env.id());
-  const bool lacks_dependency = !has_worked && workers::reports_missing_dependency(output);
+  const bool lacks_dependency = !has_worked && protocols::reports_missing_dependency(output);
   if (!is_hopeless && !lacks_dependency) return WorkerCluster::note_failure(env, ending);
   give_up(fmt::format("{} cannot start: it {}{}", member.group->name, ending.describe(),
                       output.empty() ? "" : ": " + output));

@@ -1,6 +1,6 @@
 #include "programs/deployment/tool_runner.hpp"
 
-#include "programs/workers/failure_log.hpp"
+#include "formats/protocols/output_line.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::deployment {
@@ -8,7 +8,7 @@ namespace lockstep::deployment {
 bool ToolResult::has_started() const {
   // A shell exits with 126 or 127 if it cannot run a command.
   return succeeded() || (ending.status != 126 && ending.status != 127 &&
-                         !workers::reports_missing_dependency(last_words));
+                         !protocols::reports_missing_dependency(last_words));
 }
 
 std::string ToolResult::describe() const {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "formats/protocols/output_tail.hpp"
 #include "programs/program.hpp"
-#include "programs/workers/output_tail.hpp"
 
 namespace lockstep::deployment {
 
@@ -36,7 +36,7 @@ class ToolRunner {
  private:
   struct Output {
     std::vector<std::string> lines;
-    workers::OutputTail tail;
+    protocols::OutputTail tail;
   };
 
   programs::Run& run_;

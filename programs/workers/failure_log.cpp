@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "formats/protocols/output_line.hpp"
+
 namespace lockstep::workers {
 namespace {
 
@@ -30,20 +32,6 @@ WorldTime end_of_faults(const Record& record) {
 
 }  // namespace
 
-bool reports_missing_dependency(std::string_view error) {
-  constexpr std::string_view messages[] = {
-      "No module named",                       // Python
-      "Cannot find module",                    // Node.js, require
-      "Cannot find package",                   // Node.js, import
-      "cannot load such file",                 // Ruby
-      "ClassNotFoundException",                // Java
-      "error while loading shared libraries",  // ld.so
-  };
-  return std::ranges::any_of(messages, [error](std::string_view message) {
-    return error.find(message) != std::string_view::npos;
-  });
-}
-
 void FailureLog::started(const std::string& node, WorldTime at) {
   Client& client = clients_[node];
   client.started = at;
@@ -69,7 +57,8 @@ void FailureLog::failed(ProgramError error) {
     const bool got_nowhere = !client.last_progress || *client.last_progress < client.started;
     if (got_nowhere && !error.text.empty()) {
       client.failed_starts.push_back({client.started, error.at, index});
-      client.lacks_dependency = !client.last_progress && reports_missing_dependency(error.text);
+      client.lacks_dependency =
+          !client.last_progress && protocols::reports_missing_dependency(error.text);
     }
   }
   if (same == errors_.end()) {

@@ -12,9 +12,6 @@
 
 namespace lockstep::workers {
 
-/// Whether the error says that a module or shared library is not installed.
-bool reports_missing_dependency(std::string_view error);
-
 class FailureLog {
  public:
   /// A client's program starts.

@@ -148,7 +148,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   watch_shared_files();
   Client& client = clients_.at(env.id());
   client.session = std::make_unique<WorkerSession>(env, process, *host_);
-  client.reader = ProtocolReader();
+  client.reader = protocols::ProtocolReader();
   client.finished = false;
   tails_.erase(env.id());
   failures_.started(env.name(), now());
@@ -190,8 +190,8 @@ void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& end
 
 void WorkerCluster::handle_line(const programs::Line& line) {
   const NodeId node = line.env.id();
-  const OutputLine output{line.text, line.is_error, now(),
-                          last_change_of_state(host_->record, line.env.name())};
+  const protocols::OutputLine output{line.text, line.is_error, now(),
+                                     last_change_of_state(host_->record, line.env.name())};
   const bool has_session = session_of(node) != nullptr;
   std::vector<ProtocolMessage> messages =
       has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
@@ -204,7 +204,8 @@ void WorkerCluster::handle_line(const programs::Line& line) {
   if (!messages.empty()) return;
   tails_[node].add(output);
   for (const auto kind : {ProtocolMessage::Kind::holds, ProtocolMessage::Kind::releases}) {
-    if (!has_session || lookalikes_.contains(kind) || !resembles(line.text, kind)) continue;
+    if (!has_session || lookalikes_.contains(kind) || !protocols::resembles(line.text, kind))
+      continue;
     lookalikes_[kind] = cut(line.text, longest_text);
   }
 }

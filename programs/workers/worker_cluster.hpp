@@ -7,12 +7,12 @@
 #include <string>
 
 #include "core/guests.hpp"
+#include "formats/protocols/output_tail.hpp"
+#include "formats/protocols/worker_protocol.hpp"
 #include "programs/events/recorder.hpp"
 #include "programs/program.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
-#include "programs/workers/output_tail.hpp"
-#include "programs/workers/protocol_reader.hpp"
 #include "programs/workers/redis_watch.hpp"
 #include "programs/workers/resource_log.hpp"
 #include "programs/workers/waiters.hpp"
@@ -73,7 +73,7 @@ class WorkerCluster : public Guests {
   struct Client {
     UnfinishedClient seen;
     std::unique_ptr<WorkerSession> session{};  // null between two processes
-    ProtocolReader reader{};
+    protocols::ProtocolReader reader{};
     Duration restart_delay{};
     bool finished = false;
   };
@@ -94,7 +94,7 @@ class WorkerCluster : public Guests {
   std::unique_ptr<Host> host_;
   sim::World* world_ = nullptr;  // known once the first node has started
   std::map<NodeId, Client> clients_;
-  std::map<NodeId, OutputTail> tails_;
+  std::map<NodeId, protocols::OutputTail> tails_;
   RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;

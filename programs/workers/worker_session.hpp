@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "core/guests.hpp"
-#include "programs/workers/protocol_reader.hpp"
+#include "formats/protocols/worker_protocol.hpp"
 #include "programs/workers/resource_log.hpp"
 #include "workloads/resource.hpp"
 
 namespace lockstep::workers {
+
+using protocols::ProtocolMessage;
 
 class WorkerSession {
  public:

@@ -118,6 +118,16 @@ TEST(WorkerDeployment, HasOneProgramAndAtMostOneService) {
   }
 }
 
+TEST(WorkerDeployment, AServerScriptOfAReleasedLibraryTestStartsTheSameProduct) {
+  const auto server = [](const std::string& product) {
+    return load_worker("/old/data/libraries/services/" + product + ".sh").value()->services.at(0);
+  };
+  EXPECT_THAT(server("redis").command, testing::StartsWith("redis-server --port 6379"));
+  EXPECT_THAT(server("consul").command, testing::StartsWith("/old/build/libraries/conda/bin/"));
+  EXPECT_EQ(server("postgres").kind, find_service_kind("postgres"));
+  EXPECT_EQ(server("mine").command, "/old/data/libraries/services/mine.sh");
+}
+
 TEST(EnvFile, HasQuotesCommentsAndReferences) {
   EXPECT_THAT(
       parse_env_file("# top\r\nexport A=1 # one\r\nB = \"x\\n${A}\"\nC='${A}\n#'\nD=${E:-d}#d")

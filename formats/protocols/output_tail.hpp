@@ -4,9 +4,9 @@
 #include <deque>
 #include <string>
 
-#include "programs/workers/protocol_reader.hpp"
+#include "formats/protocols/worker_protocol.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::protocols {
 
 class OutputTail {
  public:
@@ -27,4 +27,4 @@ class OutputTail {
   OutputLine last_error_;  // it may have left `lines_`: Go prints every goroutine after a panic
 };
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::protocols

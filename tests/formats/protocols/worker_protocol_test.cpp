@@ -1,10 +1,10 @@
-#include "programs/workers/protocol_reader.hpp"
+#include "formats/protocols/worker_protocol.hpp"
 
 #include <gmock/gmock.h>
 
 #include <sstream>
 
-namespace lockstep::workers {
+namespace lockstep::protocols {
 namespace {
 
 constexpr const char* holds_line = R"({"holds": "job"})";
@@ -71,4 +71,4 @@ TEST(ProtocolReader, RecognizesAFailedAttemptAtAMessage) {
 }
 
 }  // namespace
-}  // namespace lockstep::workers
+}  // namespace lockstep::protocols

@@ -13,7 +13,7 @@
 
 #include "core/time.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::protocols {
 
 struct ProtocolMessage {
   enum class Kind : std::uint8_t { wants, holds, releases, released, lost, failed, unsure };
@@ -54,4 +54,4 @@ class ProtocolReader {
 /// Whether a line that is not a message resembles one of this kind, as `{'holds': 'job'}` does.
 bool resembles(const std::string& line, ProtocolMessage::Kind kind);
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::protocols

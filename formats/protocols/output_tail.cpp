@@ -1,4 +1,4 @@
-#include "programs/workers/output_tail.hpp"
+#include "formats/protocols/output_tail.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -6,7 +6,7 @@
 #include "core/cut.hpp"
 #include "core/last_words.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::protocols {
 namespace {
 
 constexpr std::size_t lines_kept = 50;
@@ -62,4 +62,4 @@ std::string OutputTail::error_message() const {
   return message;
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::protocols

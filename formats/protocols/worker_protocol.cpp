@@ -1,4 +1,4 @@
-#include "programs/workers/protocol_reader.hpp"
+#include "formats/protocols/worker_protocol.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -7,7 +7,7 @@
 #include <cmath>
 #include <utility>
 
-namespace lockstep::workers {
+namespace lockstep::protocols {
 namespace {
 
 using Json = nlohmann::json;
@@ -159,4 +159,4 @@ bool resembles(const std::string& line, ProtocolMessage::Kind kind) {
   return value != line.npos && is_quote(line[value]);
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::protocols
