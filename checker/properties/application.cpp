@@ -32,7 +32,13 @@ Verdict judge_invariants(const Case& judged) {
                        fmt::format("\"{}\" failed: {}", worst.name, worst.values), worst.values);
   }
   if (worst.status == Status::unknown) {
-    return unknown(true, fmt::format("\"{}\" could not be checked: {}", worst.name, worst.values));
+    std::string text;
+    for (const InvariantResult& one : results) {
+      if (one.status != Status::unknown) continue;
+      text += fmt::format("{}\"{}\" could not be checked: {}", text.empty() ? "" : "; ", one.name,
+                          one.values);
+    }
+    return unknown(true, text);
   }
   return holds(true, results.size() == 1 ? fmt::format("\"{}\" passed", worst.name)
                                          : fmt::format("all {} invariants passed", results.size()));

@@ -95,8 +95,25 @@ Probe read_probe(const Fields& fields, const Deployment& deployment) {
   return probe;
 }
 
+/// A misspelled count would be compared as text, and every run would fail. Other words in braces
+/// are left alone, because PostgreSQL prints an array that way.
+void check_counts(const std::string& constant, const Place& place) {
+  const std::vector<std::string> counts{"succeeded", "failed", "unknown"};
+  for (std::size_t open = constant.find('{'); open != std::string::npos;
+       open = constant.find('{', open + 1)) {
+    const std::string word = constant.substr(open + 1, constant.find('}', open) - open - 1);
+    const std::string meant = nearest_name(word, counts);
+    if (!meant.empty() && meant != word) {
+      refuse(place, fmt::format("there is no count {{{}}}", word), suggest(word, counts));
+    }
+  }
+}
+
 Probe read_operand(const toml::node& node, const std::string& key, const Deployment& deployment) {
-  if (const auto constant = scalar_text(node)) return {Probe::Kind::constant, *constant};
+  if (const auto constant = scalar_text(node)) {
+    check_counts(*constant, place_in_file(node));
+    return {Probe::Kind::constant, *constant};
+  }
   return read_probe(Fields(node, key, {"sql", "redis", "command", "service"}), deployment);
 }
 

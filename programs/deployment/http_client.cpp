@@ -49,6 +49,21 @@ Task<EventResult> exchange(Env& env, HttpCall call, Deadline until) {
   co_return result.code.empty() ? failure : result;
 }
 
+/// Resolves "." and ".." in the path, as in section 5.2.4 of RFC 3986.
+std::string without_dot_segments(const std::string& target) {
+  const std::size_t query = std::min(target.find('?'), target.size());
+  std::string path;
+  for (std::size_t slash = 0; slash < query;) {
+    const std::size_t next = std::min(target.find('/', slash + 1), query);
+    const std::string segment = target.substr(slash, next - slash);
+    if (segment == "/.." && !path.empty()) path.resize(path.rfind('/'));
+    const bool is_dots = segment == "/." || segment == "/..";
+    path += !is_dots ? segment : next == query ? "/" : "";
+    slash = next;
+  }
+  return path + target.substr(query);
+}
+
 /// The target on the same server that a redirect leads to, or else an empty string.
 std::string redirect_target(const HttpCall& call, const EventResult& response) {
   const auto header = std::ranges::find(response.headers, "location", &Field::name);
@@ -66,9 +81,10 @@ std::string redirect_target(const HttpCall& call, const EventResult& response) {
     if (!is_same) return {};
     location = (location[path] == '/' ? "" : "/") + location.substr(path);
   }
-  if (location.starts_with('/')) return location;
+  if (location.starts_with('/')) return without_dot_segments(location);
   const std::string path = call.target.substr(0, call.target.find('?'));
-  return (location.starts_with('?') ? path : path.substr(0, path.rfind('/') + 1)) + location;
+  const std::string base = location.starts_with('?') ? path : path.substr(0, path.rfind('/') + 1);
+  return without_dot_segments(base + location);
 }
 
 }  // namespace

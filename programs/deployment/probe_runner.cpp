@@ -45,6 +45,23 @@ std::set<std::string> databases_with_keys(const EventLog& log, const Event& quer
   return databases;
 }
 
+/// Whether the reply is what the query gives for a missing key. EXISTS asks about just that.
+bool finds_no_key(const Event& query, const Datum& reply) {
+  const bool is_empty = reply.type == Datum::Type::list
+                            ? std::ranges::all_of(reply.items, &Datum::is_null)
+                            : reply == protocols::number_value("0");
+  const bool names_key = !query.accesses.empty() && !query.accesses.front().object.empty();
+  return reply.is_null() || (is_empty && names_key && query.name != "EXISTS");
+}
+
+/// Whether the application may have written keys that its events do not show.
+bool has_hidden_writes(const EventLog& log, const std::string& server) {
+  return std::ranges::any_of(log.events, [&](const Event& event) {
+    return event.server == server && log.is_from_application(event) &&
+           (!event.is_observed || !log.connections[event.connection.value_or(0)].is_readable);
+  });
+}
+
 }  // namespace
 
 Protocol ProbeRunner::protocol_of(const Probe& probe) const {
@@ -87,15 +104,15 @@ Result<Rows> ProbeRunner::rows_in(const Event& query) const {
   const Datum& reply = query.result.rows.at(0).at(0);
   // A key that the application has written and that is gone has lost its value. Any other missing
   // key may be misspelled, or the application may have done nothing.
-  if (reply.is_null()) {
-    const std::string database = query.database.empty() ? "0" : query.database;
-    if (databases_with_keys(log_, query, query.server, true).contains(database)) {
-      return Rows{{protocols::number_value("0")}};
-    }
+  const std::string database = query.database.empty() ? "0" : query.database;
+  if (finds_no_key(query, reply) &&
+      !databases_with_keys(log_, query, query.server, true).contains(database) &&
+      (reply.is_null() || !has_hidden_writes(log_, query.server))) {
     return fail(ErrorCode::refused,
                 "its key does not exist, and the application never wrote it. To require that, use "
                 "EXISTS with equals = 0");
   }
+  if (reply.is_null()) return Rows{{protocols::number_value("0")}};
   if (reply.type != Datum::Type::list) return Rows{{reply}};
   Rows rows;
   for (const Datum& item : reply.items) rows.push_back({item});

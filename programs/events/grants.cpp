@@ -82,7 +82,9 @@ class HoldFinisher {
       }
       for (const LockOperation& lock : event.locks) {
         if (lock.is_identified || is_tool || lock.kind != LockOperation::Kind::acquire) continue;
-        leave_out(lock.lock, "only the server knows the value of its argument");
+        leave_out(lock.lock, lock.scope == LockOperation::Scope::row
+                                 ? "its INSERT does not name the columns"
+                                 : "only the server knows the value of its argument");
       }
     }
   }

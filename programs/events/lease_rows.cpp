@@ -22,6 +22,12 @@ std::optional<WallTime> new_time(const DataAccess& write, const std::string& col
   return field == nullptr ? std::nullopt : field->time;
 }
 
+/// Only the server knows which value of `INSERT INTO t VALUES (...)` names the row.
+bool takes_over_without_column_names(const DataAccess& access) {
+  const auto is_unnamed_time = [](const Field& field) { return field.name.empty() && field.time; };
+  return access.earlier_than && std::ranges::any_of(access.values, is_unnamed_time);
+}
+
 /// The names of the rows that the statement is about. It has none if they cannot be identified.
 std::vector<std::string> row_names(const std::set<std::string>& keys, const DataAccess& access,
                                    const Event& event) {
@@ -77,7 +83,15 @@ void LeaseRows::add_locks(Event& event) const {
   if (event.result.status == EventResult::Status::skipped) return;
   for (const DataAccess& access : event.accesses) {
     const auto table = tables_.find(access.object);
-    if (access.writes() && table != tables_.end()) add_operations(table->second, access, event);
+    if (takes_over_without_column_names(access)) {
+      event.locks.push_back({.scope = LockOperation::Scope::row,
+                             .lock = "a row of " + access.object,
+                             .method = "a lease row",
+                             .succeeded = access.has_effect,
+                             .is_identified = false});
+    } else if (access.writes() && table != tables_.end()) {
+      add_operations(table->second, access, event);
+    }
   }
 }
 

@@ -76,6 +76,12 @@ class ApplicationFailure {
     return found;
   }
 
+  const Belief* hold_released_by(std::optional<std::size_t> statement) const {
+    const auto found = std::ranges::find(log_.holds, statement, &InferredHold::release);
+    if (!statement || found == log_.holds.end()) return nullptr;
+    return &record_.beliefs.at(static_cast<std::size_t>(found - log_.holds.begin()));
+  }
+
   /// Why one of two overlapping holders no longer had the lock.
   std::optional<Reason> lost_grant(const Belief& one, const Belief& other) const {
     const InferredHold* grant = grant_of(one);
@@ -92,6 +98,12 @@ class ApplicationFailure {
         event = fmt::format("expires {}'s lease", holder(loser));
         break;
       case GrantLoss::deleted: {
+        // Checking the owner would not help if leases expire during the work without any fault.
+        const Belief* const remover = hold_released_by(grant->deleted_by);
+        if (record_.faults.empty() && remover != nullptr && remover->from < loser.from &&
+            grant_of(*remover)->loss != GrantLoss::none) {
+          return lost_grant(*remover, loser);
+        }
         const WireStatement& removal = log_.statements[grant->deleted_by.value_or(grant->acquire)];
         reason.assumption = Assumption::release_of_its_own;
         reason.clause = fmt::format("{} deleted {} while {} held it", removal.client, loser.lock,

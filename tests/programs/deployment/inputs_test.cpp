@@ -48,13 +48,14 @@ each = "at most once"
                   web_server(fmt::format(R"(
 def handle(method, path):
     if path == "/tickets": return "308 Moved\r\nLocation: {}"
-    assert method == "POST"
+    if (method, path) != ("POST", "/tickets/"): return "404 Not Found"
     seat = store.llen("seats"); time.sleep(0.2); store.rpush("seats", seat)
     return "201 Created")",
                                          location)),
                   more);
   };
   EXPECT_EQ(result_of(shop("http://localhost:8000/tickets/")), ExitCode::violation);
+  EXPECT_EQ(result_of(shop("./v2/../tickets/.")), ExitCode::violation);
   EXPECT_THAT(said_by({"run", shop("https://example.com/login")}),
               testing::AllOf(testing::StartsWith("UNKNOWN"),
                              testing::HasSubstr("no request of the load succeeded")));
@@ -124,6 +125,22 @@ TEST_F(Inputs, AnInvariantReadsTheDatabaseInWhichTheApplicationUsedItsKey) {
   EXPECT_EQ(result_with("[0]", "sent"), ExitCode::violation);
   EXPECT_EQ(result_with("[0, 2]", "sent"), ExitCode::undecided);
   EXPECT_EQ(result_with("[0]", "snet"), ExitCode::undecided);
+}
+
+TEST_F(Inputs, TheSizeOfAKeyThatWasNeverWrittenIsNoEvidence) {
+  const auto result_with = [&](const char* query) {
+    return result_of(deploy(cache, "import redis\nr = redis.Redis(); r.rpush('q', 1); r.lpop('q')",
+                            fmt::format("[[invariant]]\nredis = '{}'\nequals = 0\n", query)));
+  };
+  EXPECT_EQ(result_with("LLEN q"), ExitCode::met);
+  EXPECT_EQ(result_with("LLEN other"), ExitCode::undecided);
+  EXPECT_EQ(result_with("EXISTS other"), ExitCode::met);
+}
+
+TEST_F(Inputs, AMisspelledCountIsRefused) {
+  const std::string app =
+      deploy(cache, "", "[[invariant]]\nredis = 'GET total'\nequals = '{succeded}'\n");
+  EXPECT_THAT(lockstep_with({"run", app}).err, testing::HasSubstr("there is no count {succeded}"));
 }
 
 TEST_F(Inputs, InvariantsCompareTypedValues) {

@@ -172,6 +172,15 @@ TEST_F(Grants, ALeaseRowIsAcquiredRenewedAndReleased) {
   EXPECT_TRUE(overlap(locks));
 }
 
+TEST_F(Grants, ALeaseRowWithoutColumnNamesIsReportedAsNotChecked) {
+  sql(postgres("app-1"),
+      "INSERT INTO l VALUES ('x', 'a', now() + interval '5 s') ON CONFLICT (job) DO UPDATE "
+      "SET who = excluded.who, until = excluded.until WHERE l.until < now()",
+      pg::done("INSERT 0 1"));
+  EXPECT_THAT(finish().left_out,
+              testing::ElementsAre(testing::HasSubstr("does not name the columns")));
+}
+
 TEST_F(Grants, ATokenOfferedToSeveralServersNeedsAMajority) {
   for (const auto& [client, granted] : {std::pair("app-1", 1), std::pair("app-2", 2)}) {
     for (int server = 0; server < 3; ++server) {
