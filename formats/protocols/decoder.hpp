@@ -29,7 +29,7 @@ class EventSink {
   /// The event has its result.
   virtual void complete(Event& event) = 0;
   /// Describes a message that is no event, such as a login, for the trace.
-  virtual void mention(std::string /*text*/) {}
+  virtual void mention(const std::string& /*text*/) {}
   /// Called for each Redis command that the server has executed, before `complete`. For a script,
   /// it returns the commands that the script called, if they are known.
   virtual std::optional<std::vector<ScriptCall>> observe(const Event& /*command*/) { return {}; }

@@ -233,11 +233,12 @@ class MysqlDecoder final : public Decoder {
     // The next reply completes an execution that opened a cursor. It usually has the first rows.
     if (const OpenedCursor opened = std::exchange(opened_, {}); opened.reply) {
       const bool is_first_fetch = is_fetch && opened.prepared == awaited.prepared;
-      answer(*opened.prepared->cursor, is_first_fetch ? *reply : *opened.reply, false);
+      if (auto& cursor = opened.prepared->cursor)
+        answer(*cursor, is_first_fetch ? *reply : *opened.reply, false);
       if (is_first_fetch) return true;
     }
-    if (is_fetch && awaited.prepared->cursor) {
-      session_.fetched(*awaited.prepared->cursor, std::move(reply->result));
+    if (auto& cursor = awaited.prepared->cursor; is_fetch && cursor) {
+      session_.fetched(*cursor, std::move(reply->result));
       return true;
     }
     if (awaited.command == MysqlCommand::execute) awaited.prepared->cursor.reset();

@@ -127,10 +127,10 @@ Profile profile_of(const Outcome& traced) {
   }
   if (!profile.holds.empty()) profile.retry_interval = retry_interval_of(traced, profile.holds[0]);
   // The first holder finds the lock free, and the next ones have to wait for it.
-  constexpr std::size_t studied_holds = 3;
+  constexpr std::size_t first_holds = 3;
   std::set<std::string> seen;
   std::vector<Ranked> ranked;
-  for (std::size_t i = 0; i < std::min(profile.holds.size(), studied_holds); ++i) {
+  for (std::size_t i = 0; i < std::min(profile.holds.size(), first_holds); ++i) {
     add_commands(traced, profile.holds[i], seen, ranked);
   }
   sort_stably_by(ranked, &Ranked::first);

@@ -41,11 +41,10 @@ Status compare(const Datum& left, Comparison::Kind kind, const Datum& right) {
   if (a && b) {
     holds = *a == *b ||
             (*a > *b ? kind == Comparison::Kind::at_least : kind == Comparison::Kind::at_most);
-  } else if (kind != Comparison::Kind::equals) {
-    return Status::unknown;
-  } else if (truth_of(left) && truth_of(right)) {
+  } else if (kind == Comparison::Kind::equals && truth_of(left) && truth_of(right)) {
     holds = truth_of(left) == truth_of(right);
-  } else if (left.type == Datum::Type::boolean || right.type == Datum::Type::boolean) {
+  } else if (kind != Comparison::Kind::equals || left.type == Datum::Type::boolean ||
+             right.type == Datum::Type::boolean) {
     return Status::unknown;
   }
   return holds ? Status::holds : Status::violated;

@@ -16,7 +16,7 @@ namespace {
 Result<std::string> empty_data_directory() {
   static const Deployment nothing{.directory = "/",
                                   .services = {{.name = "empty", .command = "true"}}};
-  const Result<std::string> data = prepared_data(nothing, 0s);
+  Result<std::string> data = prepared_data(nothing, 0s);
   if (!data) return data;
   return *data + "/" + nothing.services.front().node_name(1);
 }

@@ -93,7 +93,8 @@ Task<Result<ToolResult>> ProbeRunner::run_command(Env& env, Probe probe, Variabl
   for (const auto& [name, count] : counts) {
     program.environment.push_back(fmt::format("LOCKSTEP_{}={}", in_upper_case(name), count));
   }
-  return tools_.run(env, std::move(program));
+  Result<ToolResult> result = co_await tools_.run(env, std::move(program));
+  co_return result;
 }
 
 Result<Rows> ProbeRunner::rows_in(const Event& query) const {

@@ -128,7 +128,7 @@ class EventRecorder::Link final : public protocols::EventSink {
     mark_replied(event);
   }
 
-  void mention(std::string text) override { mentioned_ = std::move(text); }
+  void mention(const std::string& text) override { mentioned_ = text; }
 
   std::optional<std::vector<protocols::ScriptCall>> observe(const Event& command) override {
     return recorder_.copy_of(observed_.store).apply(command, server_.wall_now());

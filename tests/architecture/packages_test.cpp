@@ -46,7 +46,8 @@ TEST(Packages, DevInstallsTheseLibraries) {
   Names expected{"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"};
   expected.insert("tzdata");  // It is read at run time.
   // CMake finds these with find_path or find_library.
-  expected.insert({"libkainjow-mustache-dev", "libpg-query-dev", "libuchardet-dev", "libutf8proc-dev"});
+  expected.insert(
+      {"libkainjow-mustache-dev", "libpg-query-dev", "libuchardet-dev", "libutf8proc-dev"});
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

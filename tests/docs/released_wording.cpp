@@ -25,8 +25,8 @@ constexpr auto rewordings = std::to_array<std::pair<const char*, const char*>>({
 std::vector<std::string> in_current_wording(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) text += line + "\n";
-  for (const auto& [released, current] : rewordings) {
-    text = std::regex_replace(text, std::regex(released), current);
+  for (const auto& [earlier, current] : rewordings) {
+    text = std::regex_replace(text, std::regex(earlier), current);
   }
   std::vector<std::string> translated;
   std::istringstream in(text);

@@ -66,7 +66,7 @@ known_preset() {
 
 # The CPU minutes are those of the table in bench/README.md. The longest unit takes about a minute.
 announce_first_build() {
-  local cpu_minutes=20
+  local cpu_minutes=16
   [[ $1 != quick ]] || cpu_minutes=9
   say "Building Lockstep. The first build takes about $((cpu_minutes / jobs + 1)) min on $jobs cores."
 }

@@ -154,24 +154,31 @@ def release():
 }
 
 TEST_F(TestOfProgram, ARowThatTwoClientsInsertIsFoundAlthoughTheyRetryRarely) {
-  // A database whose lock is unusable once its table has two rows.
+  // A database whose lock is unusable once its table has two rows. It speaks enough of PostgreSQL's
+  // protocol to be decoded.
   const std::string database = file("db.py", R"py(#!/usr/bin/python3 -S
 import select, socket
 listener = socket.create_server(("", 5432))
 peers, rows, owner = [], 0, None
+def message(kind, body): return kind + (len(body) + 4).to_bytes(4, "big") + body
+ready = message(b"Z", b"I")
 while True:
     for peer in select.select([listener] + peers, [], [])[0]:
         if peer is listener:
             peers.append(listener.accept()[0])
             continue
-        try: verb = peer.recv(99).split(b" ")[0]
-        except OSError: verb = b""
+        try: request = peer.recv(99)
+        except OSError: request = b""
+        if request.startswith(b"\0"):
+            peer.send(message(b"R", bytes(4)) + ready)
+            continue
+        verb = request[5:].split(b" ")[0]
         reply = b"UPDATE 0"
         if verb == b"SELECT": reply = b"SELECT %d" % rows
         elif verb == b"INSERT": rows, reply = rows + 1, b"INSERT 0 1"
         elif verb == b"UPDATE" and owner is None and rows == 1: owner, reply = peer, b"UPDATE 1"
         elif verb != b"UPDATE" and owner is peer: owner = None
-        if verb: peer.send(reply)
+        if verb: peer.send(message(b"C", reply + b"\0") + ready)
         else: peers.remove(peer)
 )py");
   std::filesystem::permissions(database, std::filesystem::perms::owner_all);
@@ -179,9 +186,11 @@ while True:
 import os, socket, time
 time.sleep(1 if socket.gethostname() == "client-1" else 3)
 db = socket.create_connection(("db", 5432))
+db.send(b"\0\0\0\x10\0\3\0\0user\0u\0\0")
+db.recv(99)
 def sql(text):
-    db.send(text)
-    return db.recv(99)
+    db.send(b"Q" + (len(text) + 5).to_bytes(4, "big") + text + b"\0")
+    return db.recv(99)[5:].split(b"\0")[0]
 while True:
     print('{"wants": "job"}', flush=True)
     if sql(b"SELECT * FROM locks") == b"SELECT 0": sql(b"INSERT INTO locks VALUES (0)")
