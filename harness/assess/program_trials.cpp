@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/assess/plan.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/record.hpp"
+#include "programs/program.hpp"
 #include "programs/workers/lock_keys.hpp"
 #include "programs/workers/redis_watch.hpp"
 
