@@ -53,6 +53,12 @@ Claims claims_of(const Backend& backend, const Settings& settings) {
     const Duration set = settings.duration("lock_delay");
     claims.lock_delay = set > Duration::zero() ? set : settings.duration(backend.lease) / 2;
   }
+  if (settings.contains("persistence") && settings.contains("appendfsync")) {
+    claims.survives_restart =
+        settings.text("persistence") == "aof" && settings.text("appendfsync") == "always";
+  }
+  if (settings.contains("listens")) claims.hears_of_lost_session = settings.flag("listens");
+  claims.allows_for_drift |= settings.contains("drift_allowance");
   return claims;
 }
 

@@ -55,7 +55,10 @@ struct Property {
   X(permits)                   \
   X(invariants)                \
   X(replicas_recover)          \
-  X(single_leader)
+  X(single_leader)             \
+  X(no_database_deadlock)      \
+  X(servers_survive)           \
+  X(no_message_storm)
 
 namespace properties {
 #define LOCKSTEP_DECLARE(name) Property name();

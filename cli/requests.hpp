@@ -81,6 +81,7 @@ struct TestRequest {
   std::vector<std::string> exports{};
   OutputFolder output{};
   bool verbose = false;
+  std::string shard{};  // "2/4", "*/4" or "auto"; empty for the whole plan
 };
 struct CiRequest {
   std::string file = "lockstep.json";

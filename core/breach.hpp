@@ -27,7 +27,9 @@ namespace lockstep {
   X(late_release, "late-release", "a release of an earlier hold ended a later one")           \
   X(foreign_release, "foreign-release", "somebody released a grant that was another's")       \
   X(foreign_renewal, "foreign-renewal", "somebody renewed a grant that was another's")        \
-  X(foreign_takeover, "foreign-takeover", "somebody took a lock whose grant to another still lived")
+  X(foreign_takeover, "foreign-takeover",                                                     \
+    "somebody took a lock whose grant to another still lived")                                \
+  X(starvation, "starvation", "others got the lock, but one client did not even when it was free")
 
 enum class BreachKind : std::uint8_t {
 #define LOCKSTEP_NAME(name, text, meaning) name,

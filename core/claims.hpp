@@ -42,6 +42,11 @@ struct Claims {
 
   /// The servers elect at most one leader in each term. This is a guarantee, and not a trait.
   bool one_leader_per_term = false;
+
+  // These say which faults the lock is set up to tolerate.
+  bool survives_restart = true;       // Its server syncs a grant before it replies.
+  bool hears_of_lost_session = true;  // The holder is told when its session ends.
+  bool allows_for_drift = false;      // The holder stops early, by a margin for clock drift.
 };
 
 /// In words, for a person: "no two hold it at once; tells its client when to stop".

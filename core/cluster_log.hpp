@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,10 +47,30 @@ struct ServerLine {
   bool is_about_leadership = false;
 };
 
+/// A real server that aborted, or that could not start again, after a fault.
+struct ServerFailure {
+  std::string server;
+  WorldTime at{};
+  std::string ending;  // "exited with code 1"
+  std::string text;    // its error message
+  bool is_permanent = false;
+};
+
+/// Two servers that exchanged messages without a break, although no fault was in force.
+struct MessageStorm {
+  std::string first;
+  std::string second;
+  WorldTime from{};
+  WorldTime to{};
+  std::uint64_t messages = 0;
+};
+
 struct ClusterLog {
   std::vector<ServerGroup> groups{};  // empty unless the run has a cluster of real servers
   WorldTime ready_at{};               // Scenario::duration counts from here
   std::vector<ServerLine> lines{};
+  std::optional<ServerFailure> failure{};  // also of a server that belongs to no group
+  std::optional<MessageStorm> storm{};
 
   /// Null if the node belongs to no group.
   const ServerGroup* group_of(const std::string& node) const {

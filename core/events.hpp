@@ -16,9 +16,12 @@ namespace lockstep {
 /// `file` is a system call on the shared directory, and `output` is a line that a program printed.
 enum class Protocol : std::uint8_t { unknown, redis, postgres, mysql, http, file, output };
 
+constexpr bool is_sql(Protocol protocol) {
+  return protocol == Protocol::postgres || protocol == Protocol::mysql;
+}
+
 constexpr bool is_data_store(Protocol protocol) {
-  return protocol == Protocol::redis || protocol == Protocol::postgres ||
-         protocol == Protocol::mysql;
+  return protocol == Protocol::redis || is_sql(protocol);
 }
 
 /// A parameter, a column of a row, or a Redis reply.
@@ -192,6 +195,11 @@ struct Event {
   Attribution attribution = Attribution::none;
 };
 
+/// Whether the event only prepares a connection or a transaction for what follows.
+inline bool is_preamble(const Event& event) {
+  return event.action == Event::Action::setup || event.action == Event::Action::begin;
+}
+
 struct ObservedConnection {
   /// A `server` is a service or a proxy. A `tool` is the load or the query of an invariant.
   enum class Origin : std::uint8_t { application, server, tool };
@@ -208,11 +216,38 @@ struct ObservedConnection {
   WorldTime closed_by_server = never;
 };
 
+/// A lock that a store granted, as the events show it.
+struct ObservedGrant {
+  std::string lock{};  // with its database or server, if another lock has the same name
+  std::string key{};   // LockOperation::lock
+  std::string method{};
+  LockOperation::Scope scope{};
+  /// Its numbers are indices into EventLog::events.
+  InferredHold hold{};
+  WorldTime from = never;
+  WorldTime to = never;
+  BeliefEnd end = BeliefEnd::run_ended;
+};
+
+/// A program has reached a point (core/point.hpp).
+struct PointVisit {
+  enum class Kind : std::uint8_t { request, file_call, hold, answer };
+
+  std::string point{};
+  Kind kind = Kind::request;
+  std::string client{};
+  WorldTime at{};
+  bool is_first_on_connection = false;
+  std::optional<std::size_t> event{};  // the request or call, unless a fault prevented it
+};
+
 struct EventLog {
   std::deque<Event> events{};  // in the order in which they were sent
   std::deque<ObservedConnection> connections{};
   /// The event behind each of ApplicationLog::statements.
   std::vector<std::size_t> statements{};
+  std::vector<ObservedGrant> grants{};  // in the order of `from`
+  std::vector<PointVisit> visits{};     // empty unless a fault could wait for a point
 
   /// Whether the program under test did it.
   bool is_from_application(const Event& event) const {

@@ -18,6 +18,13 @@ constexpr std::string_view name_of(FindingKind kind) {
   return kind == FindingKind::bug ? "bug" : kind == FindingKind::risk ? "risk" : "note";
 }
 
+/// The faults at one point of a program: how many were planned, and how many of them were injected
+/// in a run that had a result.
+struct PointCoverage {
+  std::uint64_t planned = 0;
+  std::uint64_t made = 0;
+};
+
 struct RiskType {
   std::string_view id;    // users store it in their CI configuration, so it never changes
   std::string_view when;  // completes "data is unsafe if"
@@ -34,6 +41,9 @@ inline constexpr auto risk_types = std::to_array<RiskType>({
     {"connection-reset", "a connection is reset"},
     {"packet-loss", "packets are lost"},
     {"redis-error", "Redis answers with errors"},
+    {"sql-error", "a SQL statement fails"},
+    {"sql-timeout", "a SQL statement times out"},
+    {"http-error", "an HTTP call fails after it took effect"},
     {"release-race", "a release races with a renewal"},
     {"failover", "the service fails over"},
     {"server-restart", "a server restarts"},

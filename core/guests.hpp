@@ -36,6 +36,11 @@ class Guests {
     std::function<void(Env& client, std::string_view step)> reached;
     /// Start each program from scratch, instead of copying one that an earlier run has started.
     bool fresh_start = false;
+    /// Reports that a client is at a point (core/point.hpp). Returns true if a fault is injected
+    /// there, for which the client must yield. It is empty if no fault can wait for a point.
+    std::function<bool(Env& client, const std::string& point)> reached_point{};
+    /// Gives a server that holds a lock itself a number in Record::processes.
+    std::function<std::int64_t(Env& server)> begin_process{};
   };
 
   /// What went wrong with the programs themselves.
@@ -78,6 +83,9 @@ class Guests {
   virtual void on_send(NodeId /*from*/, NodeId /*to*/) {}
   /// Whether a cluster of servers is still starting. The run's duration begins after that.
   virtual bool is_cluster_starting() { return false; }
+  /// Called last. If a client has not got a lock that others have had, the run continues until it
+  /// is known whether that was only bad luck.
+  virtual void check_for_starvation(Duration /*liveness_bound*/) {}
 };
 
 }  // namespace lockstep

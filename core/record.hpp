@@ -112,6 +112,17 @@ struct SuspectedWait {
   std::string sign;  // what shows it: "kept trying to acquire the Redis key job"
 };
 
+/// A real program that did not get a free lock, although its rivals had been stopped.
+struct Starvation {
+  std::string client;
+  std::string lock;
+  WorldTime since{};       // its first attempt that had no success
+  std::string last_holder;
+  WorldTime released{};  // by the last holder, after which no other client competed
+  WorldTime until{};
+  bool kept_trying = false;  // Otherwise one attempt never returned.
+};
+
 /// A fault, from when to when it was in force.
 struct FaultSpan {
   std::size_t fault = 0;             // index into Scenario::faults
@@ -172,6 +183,7 @@ struct Record {
   ApplicationLog application{};  // empty unless the run is of a deployment
   ClusterLog cluster{};
   std::shared_ptr<const EventLog> events{};  // what real programs did; null if the run has none
+  std::optional<Starvation> starvation{};
 };
 
 }  // namespace lockstep

@@ -33,6 +33,7 @@ void check_dependence_on_cpu_time(Outcome& outcome, const std::vector<Fault>& pa
   Scenario slower = outcome.scenario;
   slower.faults.insert(slower.faults.end(), pauses.begin(), pauses.end());
   options.trace = false;
+  options.director = nullptr;
   options.check_cpu_time = false;
   std::string first_affected;
   for (const Verdict& repeated : run(slower, options).verdicts) {

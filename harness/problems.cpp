@@ -8,6 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "backends/limits.hpp"
+#include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "core/suggest.hpp"
 #include "nemesis/fault_kind.hpp"
@@ -121,7 +122,8 @@ void check_target_role(std::vector<Problem>& out, const std::string& where, cons
   const bool is_client = target == "self" || std::ranges::count(names.clients, target) > 0;
   const bool is_server = std::ranges::count(names.servers, target) > 0 || parse_role_target(target);
   std::string_view needed;
-  if (fault.kind == "connection-reset" || fault.kind == "release-race") {
+  if (fault.kind == "connection-reset" || fault.kind == "release-race" ||
+      fault.kind == "sql-error" || fault.kind == "http-error") {
     if (!is_client) needed = "a client";
   } else if (fault.kind == "sigterm") {
     const bool is_program = is_server && is_real_server(service_of(scenario));
@@ -164,11 +166,13 @@ std::string role_problem(const std::string& text, const FaultKind& kind, const S
 
 /// A trigger that nothing can pull would leave a fault out, and the run calm.
 void check_trigger(std::vector<Problem>& out, const std::string& where, const Trigger& when,
-                   const std::vector<std::string>& clients, const std::vector<std::string>& steps) {
+                   const std::vector<std::string>& clients, const std::vector<std::string>& steps,
+                   bool has_points) {
   if (when.after < Duration::zero()) out.push_back({where + ".after", "cannot be negative"});
   if (when.at < WorldTime{}) out.push_back({where + ".at", "cannot be negative"});
   if (when.step.empty()) return;
-  if (std::find(steps.begin(), steps.end(), when.step) == steps.end()) {
+  const bool is_known_point = has_points && is_point(when.step);
+  if (!is_known_point && std::find(steps.begin(), steps.end(), when.step) == steps.end()) {
     out.push_back({where + ".step", fmt::format("clients have no step \"{}\"; the steps are {}",
                                                 when.step, fmt::join(steps, ", "))});
   }
@@ -262,6 +266,10 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "Lockstep cannot inject a fault into a single thread of a real program";
   }
+  if ((fault_kind == "sql-error" || fault_kind == "http-error") &&
+      find_backend(lock)->guests == nullptr) {
+    return fmt::format("{} needs a real program, and {} is a built-in lock", fault_kind, lock);
+  }
   if (fault_kind == "redis-error" && find_backend(lock)->guests == nullptr) {
     // Every lock on the simulated Redis has that server's parameters.
     const std::vector<Parameter>& parameters = find_backend(lock)->parameters;
@@ -330,7 +338,8 @@ std::vector<Problem> problems_of(const Scenario& scenario) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const std::string where = fmt::format("faults[{}]", i);
     check_fault(out, where, scenario.faults[i], scenario, names, nodes);
-    check_trigger(out, where, scenario.faults[i].when, names.clients, steps);
+    check_trigger(out, where, scenario.faults[i].when, names.clients, steps,
+                  backend->guests != nullptr);
   }
   return out;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <map>
 #include <memory>
 
 #include "backends/backend.hpp"
@@ -10,8 +11,10 @@
 #include "checker/property.hpp"
 #include "core/error_wording.hpp"
 #include "core/guests.hpp"
+#include "core/point.hpp"
 #include "harness/contention.hpp"
 #include "harness/distrust.hpp"
+#include "harness/fault_director.hpp"
 #include "harness/recorder.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
@@ -29,8 +32,7 @@ constexpr Duration never_ends = Duration::max();
 class Run {
  public:
   Run(const Scenario& scenario, const RunOptions& options)
-      : scenario_(scenario),
-        options_(options),
+      : options_(options),
         backend_(*find_backend(scenario.lock)),
         workload_(*find_workload(scenario.workload)),
         world_({scenario.seed, scenario.network, scenario.step_max, options.trace,
@@ -152,15 +154,59 @@ class Run {
     std::vector<Guests::Place> resources = places(names.resources);
     std::vector<Guests::Place> clients = places(names.clients);
     const auto reached = [this](Env& client, std::string_view step) {
+      if (step == "granted") end_directed_fault(client);
       const auto strike = [this, id = client.id(), step] {
         if (world_.node(id).alive()) recorder_.on_step(world_.node(id), step);
       };
       world_.call_at(world_.now(), strike);
     };
     guests_ = backend_.guests();
-    guests_->arrive({scenario_, outcome_.record, recorder_, std::move(servers),
-                     std::move(resources), std::move(clients), reached, options_.fresh_start});
+    Guests::Host host{scenario_, outcome_.record, recorder_, std::move(servers),
+                      std::move(resources), std::move(clients), reached, options_.fresh_start};
+    if (options_.director != nullptr || has_fault_at_point(scenario_)) {
+      host.reached_point = [this](Env& client, const std::string& point) {
+        return reach_point(world_.node(client.id()), point);
+      };
+    }
+    host.begin_process = [this](Env& env) { return recorder_.begin_process(world_.node(env.id())); };
+    guests_->arrive(std::move(host));
     wall_start_ = guests_->start_date().value_or(wall_start_);
+  }
+
+  bool reach_point(sim::Node& client, const std::string& point) {
+    const bool has_fault = nemesis_->on_step(client, point);
+    if (options_.director == nullptr || nemesis_->is_resting()) return has_fault;
+    const std::uint32_t occurrence = ++visits_[point];
+    std::optional<Fault> fault =
+        options_.director->fault_at(point, occurrence, outcome_.record, world_.now());
+    if (!fault) return has_fault;
+    fault->when = {.step = point, .occurrence = occurrence};
+    scenario_.faults.push_back(std::move(*fault));
+    nemesis_->inject_newest(client);
+    return true;
+  }
+
+  void end_directed_fault(const Env& holder) {
+    const std::vector<FaultSpan>& spans = outcome_.record.faults;
+    if (options_.director == nullptr || spans.empty() || spans.back().to != never) return;
+    if (spans.back().fault + 1 != scenario_.faults.size() || !options_.director->ends_at_grant() ||
+        spans.back().targets.front() == holder.name()) {
+      return;
+    }
+    Duration& lasts = scenario_.faults.back().lasts;
+    const auto until_now = std::chrono::ceil<std::chrono::microseconds>(world_.now() - spans.back().from);
+    lasts = std::min<Duration>(lasts, until_now + 1us);
+    nemesis_->shorten_newest();
+  }
+
+  /// Returns when the director is done, or when the programs have ended the run themselves.
+  void run_directed() {
+    const WorldTime begin = outcome_.record.cluster.ready_at;
+    scenario_.duration = {};
+    do {
+      scenario_.duration += 10ms;
+      world_.run_until(begin + scenario_.duration);
+    } while (!world_.was_stopped() && !options_.director->is_done(outcome_.record, world_.now()));
   }
 
   /// Somebody who is no client of the lock ends all grants that there are, from his own machine.
@@ -254,9 +300,10 @@ class Run {
   /// Calm and faults, then heal, then liveness: somebody must get the lock within the bound.
   void let_it_happen() {
     if (!start_cluster()) return;
+    if (options_.director != nullptr) run_directed();
     const WorldTime heal = outcome_.record.cluster.ready_at + scenario_.duration;
     const WorldTime horizon = std::min(heal, options_.horizon.value_or(heal));
-    world_.run_until(horizon);
+    if (options_.director == nullptr) world_.run_until(horizon);
     if (horizon < heal && clients_done_ < clients_) throw sim::GaveUp(world_.events());
     nemesis_->heal();
     for (const NodeId server : servers_) world_.node(server).start();
@@ -277,6 +324,7 @@ class Run {
     while (world_.now() < limit && guests_->undecided().empty() && guests_->has_unserved_waiter()) {
       world_.run_until(std::min(limit, world_.now() + 1s));
     }
+    guests_->check_for_starvation(bound_);
   }
 
   bool acquire_began_after_heal() const { return world_.now() > outcome_.record.healed_at; }
@@ -412,11 +460,12 @@ class Run {
     return static_cast<std::uint64_t>(std::max<std::ptrdiff_t>(begun, 1));
   }
 
-  const Scenario& scenario_;
   const RunOptions& options_;
   const Backend& backend_;
   const Workload& workload_;
   Outcome outcome_;
+  Scenario& scenario_ = outcome_.scenario;  // A director adds to it.
+  std::map<std::string, std::uint32_t> visits_;  // by point
   std::int64_t clients_ = 0;
   std::int64_t clients_done_ = 0;
   Duration bound_{};

@@ -12,6 +12,7 @@ namespace lockstep {
 
 struct Backend;
 struct Workload;
+class FaultDirector;
 
 /// From an instant on, all that is drawn is drawn as under another seed.
 struct Reseed {
@@ -32,6 +33,7 @@ struct RunOptions {
   bool fresh_start = false;          // do not copy programs that an earlier run has started
   bool find_nondeterminism = false;  // fill in Outcome::nondeterminism
   bool check_cpu_time = true;        // repeat the run if real CPU time could change its result
+  FaultDirector* director = nullptr;  // adds faults, and decides the duration
 };
 
 /// Runs a Scenario and judges it. The same Scenario gives the same Outcome, byte for byte, traced

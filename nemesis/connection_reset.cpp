@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "core/point.hpp"
 #include "nemesis/node_trouble.hpp"
 #include "sim/interceptor.hpp"
 
@@ -11,8 +12,8 @@ namespace {
 
 class ReplyReset final : public sim::Interceptor {
  public:
-  ReplyReset(const sim::Node& client, Finish finish)
-      : client_(client), finish_(std::move(finish)) {}
+  ReplyReset(const sim::Node& client, bool takes_any_peer, Finish finish)
+      : client_(client), takes_any_peer_(takes_any_peer), finish_(std::move(finish)) {}
 
   Action on_send(sim::Channel& channel, int side, sim::SegmentKind kind,
                  const Frame& frame) override {
@@ -21,7 +22,7 @@ class ReplyReset final : public sim::Interceptor {
     const bool is_from_client = &channel.node(side) == &client_;
     if (channel_ == 0) {
       const bool is_to_server = channel.world().roles().is_server(channel.node(1 - side).id());
-      if (!is_data || !is_from_client || !is_to_server) return {};
+      if (!is_data || !is_from_client || !(is_to_server || takes_any_peer_)) return {};
       channel_ = channel.id();
       command_ = frame;
       return {};
@@ -39,6 +40,7 @@ class ReplyReset final : public sim::Interceptor {
 
  private:
   const sim::Node& client_;
+  bool takes_any_peer_;  // At a point, the next command is known, and may go to another program.
   Finish finish_;
   std::uint64_t channel_ = 0;  // on which the command was sent; 0 until then
   Frame command_;
@@ -49,9 +51,10 @@ Fault draw_connection_reset(Random& random, const Cluster& cluster, Duration wit
   return draw_node_fault("connection-reset", random, cluster.clients, within);
 }
 
-Undo inject_connection_reset(sim::World& world, const Fault&,
+Undo inject_connection_reset(sim::World& world, const Fault& fault,
                              const std::vector<sim::Node*>& targets, const Finish& finish) {
-  const auto reset = std::make_shared<ReplyReset>(*targets.front(), finish);
+  const auto reset =
+      std::make_shared<ReplyReset>(*targets.front(), is_point(fault.when.step), finish);
   world.interceptors().push_back(reset);
   return [&world, reset] { std::erase(world.interceptors(), reset); };
 }

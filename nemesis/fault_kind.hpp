@@ -72,7 +72,9 @@ struct FaultKind {
   X(redis_error)           \
   X(release_race)          \
   X(slow_disk)             \
-  X(process_pause)
+  X(process_pause)         \
+  X(sql_error)             \
+  X(http_error)
 
 namespace faults {
 #define LOCKSTEP_DECLARE(name) FaultKind name();

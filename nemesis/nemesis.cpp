@@ -18,8 +18,9 @@ Nemesis::Nemesis(sim::World& world, const std::vector<Fault>& faults, std::vecto
   }
 }
 
-void Nemesis::on_step(sim::Node& node, std::string_view step) {
-  if (resting_) return;
+bool Nemesis::on_step(sim::Node& node, std::string_view step) {
+  if (resting_) return false;
+  bool has_scheduled = false;
   for (Aimed& aimed : aimed_) {
     const Trigger& when = faults_[aimed.fault].when;
     if (aimed.struck || when.step != step) continue;
@@ -27,7 +28,19 @@ void Nemesis::on_step(sim::Node& node, std::string_view step) {
     if (++aimed.seen < when.occurrence) continue;
     aimed.struck = true;
     schedule(aimed.fault, world_.now() + when.after, &node);
+    has_scheduled = true;
   }
+  return has_scheduled;
+}
+
+void Nemesis::shorten_newest() {
+  const std::size_t number = spans_.size() - 1;
+  FaultSpan& span = spans_[number];
+  const Fault& fault = faults_[span.fault];
+  std::vector<sim::Node*> targets;
+  for (const std::string& name : span.targets) targets.push_back(world_.find(name));
+  span.text = find_fault_kind(fault.kind)->tell(fault, targets);
+  world_.call_at(span.from + fault.lasts, [this, number] { end(number); });
 }
 
 void Nemesis::schedule(std::size_t fault, WorldTime at, sim::Node* self) {

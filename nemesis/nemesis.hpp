@@ -18,8 +18,13 @@ class Nemesis {
   /// `spans` gets an entry for each fault that strikes, and its end.
   Nemesis(sim::World& world, const std::vector<Fault>& faults, std::vector<FaultSpan>& spans);
 
-  /// A client reached a step: faults aimed at it are scheduled.
-  void on_step(sim::Node& node, std::string_view step);
+  /// A client reached a step: faults aimed at it are scheduled. Returns whether there was one.
+  bool on_step(sim::Node& node, std::string_view step);
+  /// Schedules the fault that was just appended to the list, as if `self` had reached its step.
+  void inject_newest(sim::Node& self) { schedule(faults_.size() - 1, world_.now(), &self); }
+  /// Ends the newest fault that is in force after its new, shorter length.
+  void shorten_newest();
+  bool is_resting() const { return resting_; }
   /// Says who has led when, for targets such as "etcd:leader". `leaders` must outlive this object.
   void set_leaders(const std::vector<LedSpan>& leaders) { leaders_ = &leaders; }
   /// Lets no new fault strike; those that are in force last as long as they were to.

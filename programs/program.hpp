@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/call_failure.hpp"
 #include "core/env.hpp"
 #include "core/events.hpp"
 #include "programs/files/host_files.hpp"
@@ -72,8 +73,12 @@ class Codec {
 class Tap {
  public:
   virtual ~Tap() = default;
-  /// Returns the text that the trace shows for these bytes.
-  virtual std::string sent(std::string_view bytes, const ThreadId& thread) = 0;
+  /// With Run::previews_calls, a thread is about to write these bytes. Returns true to make it
+  /// yield first, so that a fault which is scheduled for now comes before the write.
+  virtual bool before_send(std::string_view /*bytes*/) { return false; }
+  /// Returns the text that the trace shows for these bytes. A fault may change them, unless the
+  /// peer is simulated.
+  virtual std::string sent(std::string& bytes, const ThreadId& thread) = 0;
   /// The bytes are in the socket's buffer. None mean that the peer will send no more.
   virtual void received(std::string_view bytes) = 0;
   /// A thread takes bytes from that buffer.
@@ -148,6 +153,14 @@ class Run {
   /// Called after each call on the shared directory, and before the program's next one. Set it
   /// before the first program starts.
   std::function<void(Env& env, Event call)> on_shared_file_call;
+  /// Called before each such call, which has no result yet. The program then yields.
+  std::function<void(Env& env, const Event& call)> before_shared_file_call;
+  bool previews_calls = false;  // see Tap::before_send
+  /// See sim::KernelHooks::fail_next_call.
+  std::function<void(Env& env, CallFailure failure, const std::function<void()>& done)>
+      on_call_failure;
+  /// Called for each segment or datagram that a program sends.
+  std::function<void(NodeId from, NodeId to)> on_message;
 
   /// Called when a program connects, and when a connection to a program arrives. It may return
   /// null.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/call_failure.hpp"
 #include "core/destruction_order.hpp"
 #include "core/env.hpp"
 #include "sim/clock.hpp"
@@ -46,6 +47,9 @@ class KernelHooks {
   virtual bool has_process(std::string_view /*name*/) const { return false; }
   /// Stops or continues the processes of that name, while the node's other processes run.
   virtual void set_paused(std::string_view /*name*/, bool /*is_paused*/) {}
+  /// Makes the programs' next call of that sort fail, and then calls `done`. An empty `done`
+  /// withdraws the request.
+  virtual void fail_next_call(CallFailure /*failure*/, const std::function<void()>& /*done*/) {}
 };
 
 /// Invariant: no coroutine of a node that is not `up` ever runs.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/cancellation.hpp"
 #include "sim/channel.hpp"
 
 namespace lockstep::sim {
@@ -84,7 +85,16 @@ Node* World::find(std::string_view name) {
 void World::run_until(WorldTime end) {
   stopped_ = false;
   throw_failure();
-  while (!stopped_ && !agenda_.empty() && agenda_.next() <= end) run_next();
+  // A step of a real program takes a thousand times as long as one of a simulated client.
+  const std::uint64_t unchecked =
+      roles_.is_program_write != nullptr || roles_.servers == 0 ? 0 : 1023;
+  const bool may_be_cancelled = CancellationScope::is_active();
+  while (!stopped_ && !agenda_.empty() && agenda_.next() <= end) {
+    if (may_be_cancelled && (events_ & unchecked) == 0 && CancellationScope::is_cancelled()) {
+      throw GaveUp(events_);
+    }
+    run_next();
+  }
   if (!stopped_) now_ = std::max(now_, end);
 }
 

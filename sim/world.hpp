@@ -102,6 +102,8 @@ class World {
   bool run_next();
   /// Ends run_until after the event under way.
   void stop() { stopped_ = true; }
+  /// Whether stop() has ended the latest run_until.
+  bool was_stopped() const { return stopped_; }
 
   WorldTime now() const { return now_; }
   Digest& digest() { return digest_; }

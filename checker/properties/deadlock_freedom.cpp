@@ -437,7 +437,23 @@ bool somebody_may_wait(const Record& record) {
   return open != 0;
 }
 
+Verdict starved(const Starvation& wait) {
+  Verdict verdict{
+      .property = {},
+      .status = Status::violated,
+      .explanation = fmt::format(
+          "{} never got {}, although no other client asked for it in the {} after {} released it",
+          wait.client, wait.lock, length_text(wait.until - wait.released), wait.last_holder),
+      .witness = {{wait.since, wait.client, "asks for " + wait.lock},
+                  {wait.released, wait.last_holder, "releases " + wait.lock + ", and is stopped"},
+                  {wait.until, wait.client, wait.kept_trying ? "is still refused" : "still waits"}},
+      .at = wait.until};
+  verdict.breach.kind = BreachKind::starvation;
+  return verdict;
+}
+
 Verdict judge(const Case& judged) {
+  if (judged.record.starvation) return starved(*judged.record.starvation);
   if (judged.liveness_bound <= Duration::zero()) {
     return unknown(is_claimed(judged),
                    "no time limit was set for acquiring the lock after all faults end");

@@ -11,6 +11,7 @@
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/foreign_release.hpp"
 
 namespace lockstep {
 namespace {
@@ -132,7 +133,9 @@ std::string wrong_release(const Case& judged, const Story& story, const ServiceE
 
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
-  const bool claimed = judged.claims.exclusion && judged.claims.service_told;
+  // A real program may delete a stale lock by design, but not as the release of its own.
+  const bool claimed =
+      judged.claims.exclusion && (judged.claims.service_told || has_foreign_release(record));
   if (service_log_missing(record)) return without_service_log(judged, claimed);
   const Ledger ledger(record);
   // Where several hold, the latest grant is not the one that ends.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
@@ -34,6 +35,26 @@ Verdict fell(const Case& judged, bool claimed, const Tokened& first, const Token
                   std::move(story));
 }
 
+/// Without the service's log, only a repeated token shows. One process may keep its token for
+/// several holds in a row, as a leader keeps its term.
+std::optional<Verdict> repeated_token(const Case& judged) {
+  std::map<std::pair<std::string, std::uint64_t>, const Belief*> first_with;
+  for (const Belief& belief : judged.record.beliefs) {
+    if (belief.token == 0 || belief.shared) continue;
+    const Belief& first = *first_with.try_emplace({belief.lock, belief.token}, &belief).first->second;
+    Story story(judged);
+    if (story.who(first.process) == story.who(belief.process)) continue;
+    story.believed(first);
+    story.believed(belief);
+    std::string what = fmt::format(
+        "a token was issued twice: {} received token {} for {} at {}, as {} had at {}",
+        story.who(belief.process), belief.token, belief.lock, at_text(belief.from),
+        story.who(first.process), at_text(first.from));
+    return violated(true, belief.from, std::move(what), std::move(story));
+  }
+  return std::nullopt;
+}
+
 Verdict judge(const Case& judged) {
   const Record& record = judged.record;
   const bool claimed = judged.claims.ordered_token;
@@ -50,7 +71,10 @@ Verdict judge(const Case& judged) {
     const Grant* grant = belief.token != 0 ? ledger.of(belief) : nullptr;
     if (grant != nullptr) all.push_back({grant, &belief});
   }
-  if (all.empty()) return without_service_log(judged, claimed);
+  if (all.empty()) {
+    const auto repeated = judged.claims.includes_clients ? repeated_token(judged) : std::nullopt;
+    return repeated.value_or(without_service_log(judged, claimed));
+  }
   sort_stably_by(all, &Tokened::grant);
   std::vector<const Tokened*> highest;  // of each lock
   bool compared = false;

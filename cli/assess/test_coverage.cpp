@@ -4,28 +4,17 @@
 
 #include <algorithm>
 
-#include "reports/wording/plain.hpp"
+#include "core/point.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep {
 namespace {
 
-struct Doubt {
+/// Why a result without findings is no pass, and what to do about it.
+struct MissingEvidence {
   std::string reason{};
   std::string remedy{};
 };
-
-/// The plan's conditions that no conclusive run has covered.
-std::vector<assess::Condition> missed_conditions(const assess::Plan& plan,
-                                                 const assess::Findings& findings) {
-  std::vector<assess::Condition> missed;
-  for (const assess::Condition& condition : plan.conditions()) {
-    const auto covers = [&](const assess::Condition& one) { return one.covers(condition); };
-    if (!findings.has_tested(condition) && std::ranges::none_of(missed, covers)) {
-      missed.push_back(condition);
-    }
-  }
-  return missed;
-}
 
 std::vector<std::string> summaries_of(const std::vector<assess::Condition>& conditions) {
   std::vector<std::string> summaries;
@@ -34,59 +23,102 @@ std::vector<std::string> summaries_of(const std::vector<assess::Condition>& cond
   return summaries;
 }
 
-Doubt doubt_of(const assess::Findings& findings, const std::vector<std::string>& missed,
-               const TestJob& job, bool is_program) {
-  const std::string longer = fmt::format("Give it more time: add --budget {}s.",
-                                         std::max<std::int64_t>(job.budget * 4 / 1s, 10));
+MissingEvidence without_any_result(const assess::Findings& findings, bool is_program) {
+  if (!findings.obstacle.empty()) {
+    return {"no run could be checked", "Fix this problem: " + findings.obstacle};
+  }
+  if (!findings.excused_error.empty()) {
+    return {"the program failed before it held a lock",
+            "Fix this error: " + findings.excused_error};
+  }
+  return {"no client held a lock",
+          is_program ? R"(Print {"holds": "job"} after the program acquires the lock, and )"
+                       R"({"releases": "job"} before it releases it. If it starts slowly, )"
+                       "add --duration 2m."
+                     : "Check that acquire() can succeed with these settings."};
+}
+
+MissingEvidence missing_evidence(const assess::Findings& findings,
+                                 const std::vector<std::string>& missed, const TestJob& job,
+                                 bool is_program, bool was_interrupted) {
+  if (findings.has_bug()) return {};
   if (!findings.divergence.empty()) {
     return {"two runs with the same seed differed",
             "Remove the source of nondeterminism. The difference: " + findings.divergence};
   }
-  if (findings.tested.empty() && !findings.obstacle.empty()) {
-    return {"no run could be checked", "Fix this problem: " + findings.obstacle};
+  if (findings.tested.empty() && (!findings.was_stopped || !findings.obstacle.empty())) {
+    return without_any_result(findings, is_program);
   }
-  if (findings.tested.empty() && !findings.was_stopped) {
-    if (!findings.excused_error.empty()) {
-      return {"the program failed before it held a lock",
-              "Fix this error: " + findings.excused_error};
-    }
-    return {"no client held a lock",
-            is_program ? R"(Print {"holds": "job"} after the program acquires the lock, and )"
-                         R"({"releases": "job"} before it releases it. If it starts slowly, )"
-                         "add --duration 2m."
-                       : "Check that acquire() can succeed with these settings."};
-  }
-  if (findings.was_stopped && !missed.empty()) {
-    return {"the time budget ended before all faults were tested", longer};
+  const auto open = std::ranges::find_if(
+      findings.points, [](const auto& point) { return point.second.made < point.second.planned; });
+  const bool is_complete = findings.has_all_rounds && missed.empty() &&
+                           open == findings.points.end() && findings.missing_runs == 0;
+  if (findings.was_stopped && !is_complete) {
+    if (was_interrupted)
+      return {"the test was interrupted before all faults were tested", "Let it finish."};
+    const Duration limit = job.budget.value_or(longest_test);
+    return {findings.runs == 0 ? "the time budget ended during the first run"
+                               : "the time budget ended before all faults were tested",
+            fmt::format("Give it more time: add --budget {}s, or split it with --shard.",
+                        std::max<std::int64_t>(limit * 4 / 1s, 10))};
   }
   if (!findings.saw_contention) {
     return {"no two clients used the same lock",
             "Use at least two clients, and give all of them the same lock name."};
   }
-  if (!missed.empty() && !findings.obstacle.empty()) {
-    return {"no run could be checked under " + missed.front(),
+  const bool needs_points =
+      is_program && job.shard.count == 1 && server_groups_of(job.options.base).empty();
+  if (is_complete && needs_points && findings.points.empty()) {
+    return {"no fault was tried at any point of the programs",
+            "Let them send requests to a service, or print `holds` lines, or add --duration."};
+  }
+  if (is_complete) return {};
+  if (!findings.obstacle.empty()) {
+    return {missed.empty() ? "some runs could not be checked"
+                           : "no run could be checked under " + missed.front(),
             "Fix this problem: " + findings.obstacle};
   }
-  return {};
+  if (open != findings.points.end()) {
+    return {"a planned fault was never injected",
+            fmt::format("Make the program reach this point more often, or add --duration: {}.",
+                        open->first.substr(point_prefix.size()))};
+  }
+  if (!missed.empty() && !is_program) return {};  // The settings may leave a fault no moment.
+  return {missed.empty() ? "some runs checked no property" : "no run tested " + missed.front(),
+          "Let the clients keep working for longer, or add --duration."};
 }
 
 }  // namespace
 
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
-                                    const TestJob& job) {
+                                    const TestJob& job, bool was_interrupted) {
   const assess::LockType type = plan.type();
-  std::vector<std::string> missed = summaries_of(missed_conditions(plan, findings));
-  Doubt doubt = doubt_of(findings, missed, job, type.is_program);
+  std::vector<assess::Condition> untested = findings.planned;
+  std::erase_if(untested, [&](const assess::Condition& one) { return findings.has_tested(one); });
+  std::vector<std::string> missed = summaries_of(untested);
+  MissingEvidence missing =
+      missing_evidence(findings, missed, job, type.is_program, was_interrupted);
   std::ranges::move(plan.left_out(), std::back_inserter(missed));
   reports::TestReport report{.subject = job.request.scenario.lock,
-                             .unknown = std::move(doubt.reason),
-                             .remedy = std::move(doubt.remedy),
+                             .unknown = std::move(missing.reason),
+                             .remedy = std::move(missing.remedy),
                              .tested = summaries_of(findings.tested),
                              .not_tested = std::move(missed),
                              .seed = job.options.base.seed,
                              .runs = findings.runs,
                              .was_cut_short = findings.was_stopped,
-                             .inferred = plan.inferred()};
+                             .inferred = plan.inferred(),
+                             .shard = job.shard.index + 1,
+                             .shards = job.shard.count,
+                             .command = job.command,
+                             .plan = plan.digest(),
+                             .was_interrupted = was_interrupted};
+  for (const auto& [point, coverage] : findings.points) {
+    report.points[point.substr(point_prefix.size())] = coverage;
+  }
+  for (const assess::Condition& condition : findings.tested) {
+    if (condition.id != assess::conditions::contention.id) report.faults.emplace(condition.summary);
+  }
   if (type.lease_is_known) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
   if (!findings.excused_error.empty()) {

@@ -10,6 +10,6 @@ namespace lockstep {
 
 /// Returns the report without its findings.
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
-                                    const TestJob& job);
+                                    const TestJob& job, bool was_interrupted);
 
 }  // namespace lockstep

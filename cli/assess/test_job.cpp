@@ -16,11 +16,9 @@ namespace lockstep {
 namespace {
 
 constexpr std::string_view all_risks = "risks";
-constexpr Duration default_budget = 60s;
-constexpr Duration default_cluster_budget = 5min;
-/// A run cannot be interrupted, so a program that spins must not take much of the budget.
-constexpr std::uint64_t max_program_events = 1'000'000;
-constexpr std::uint64_t max_deployment_events = 5'000'000;
+/// A program that spins must not take much of the time.
+constexpr std::uint64_t max_program_events = 5'000'000;
+constexpr std::uint64_t max_deployment_events = 25'000'000;
 
 /// The aliases of --faults also work in --accept.
 bool names_risk(const std::string& word, const std::string& risk) {
@@ -50,32 +48,41 @@ void keep_setup_of_scenario(DrawOptions& options) {
   }
 }
 
+/// A file's invariants may count on its duration and its replicas. The servers of a cluster use CPU
+/// time even while they are idle, so its runs are only as long as they need to be.
+void keep_setup_of_application(DrawOptions& options) {
+  if (deployment::source_of(options.base.lock_settings).text.empty()) return;
+  options.given.emplace_back("clients");
+  if (server_groups_of(options.base).empty()) options.given.emplace_back("duration");
+}
+
 }  // namespace
 
 Checked<TestJob> test_job_of(const TestRequest& request) {
   if (const Checked<void> ok = check_accepted(request.accepted); !ok) return complain(ok.error());
-  Checked<Duration> budget = default_budget;
+  Checked<Duration> budget = usual_model_budget;
   if (request.budget) budget = length_of_time("--budget", *request.budget);
   if (!budget) return complain(budget.error());
   Checked<DrawOptions> options = drawing(request.scenario);
   if (!options) return complain(options.error());
-  if (!request.budget && !server_groups_of(options->base).empty()) budget = default_cluster_budget;
   Bounds bounds = bounds_of(request.scenario);
   if (options->base.lock == worker_lock) {
     if (bounds.events == 0) bounds.events = max_program_events;
   } else if (options->base.lock == deployment::deployment_lock) {
     if (bounds.events == 0) bounds.events = max_deployment_events;
+    keep_setup_of_application(*options);
   } else if (find_backend(request.scenario.lock) == nullptr) {
     keep_setup_of_scenario(*options);
   }
-  return TestJob{request, std::move(*options), bounds, *budget,
-                 test_command(request, request.budget ? *budget : default_budget)};
+  return TestJob{request, std::move(*options), bounds,
+                 request.budget ? std::optional(*budget) : std::nullopt,
+                 test_command(request, *budget)};
 }
 
 std::string test_command(const TestRequest& request, Duration budget) {
   std::string command = "lockstep test" + words_of(request.scenario, true);
   // A longer budget makes the same runs first, so the default covers every shorter one.
-  if (budget > default_budget) {
+  if (budget > usual_model_budget) {
     command +=
         fmt::format(" --budget {}s", std::chrono::ceil<std::chrono::seconds>(budget).count());
   }

@@ -1,176 +1,182 @@
 #include "cli/assess/test_runner.hpp"
 
-#include <fmt/core.h>
-
-#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <tuple>
 
 #include "cli/assess/test_coverage.hpp"
+#include "cli/assess/test_progress.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
-#include "cli/sweep/progress.hpp"
-#include "core/program_settings.hpp"
-#include "core/sorting.hpp"
+#include "core/cancellation.hpp"
+#include "harness/analysis/counterfactual.hpp"
+#include "harness/assess/director.hpp"
+#include "harness/assess/reduction.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
-#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// Shares of the budget. The rest is for the runs that are under way, and for the explanations.
-constexpr std::int64_t search_percent = 90;
+// Shares of an explicit budget. The rest is for ending the runs, and for the reports.
+constexpr std::int64_t search_percent = 95;
 constexpr std::int64_t search_percent_with_findings = 70;
-constexpr std::int64_t shrink_percent = 85;
-
-ExitCode exit_code_of(reports::TestStatus status) {
-  if (status == reports::TestStatus::pass) return ExitCode::met;
-  return status == reports::TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
-}
+constexpr std::int64_t shrink_percent = 87;
+constexpr std::int64_t explain_percent = 100;
 
 std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
-  if (!server_groups_of(options.base).empty()) return assess::plan_for_cluster(options);
-  if (runs_deployment(options.base)) return assess::plan_for_application(options);
   return supports_default_faults(options.base) ? assess::plan_for_model(options)
-                                               : assess::plan_for_program(options);
+                                               : assess::plan_for_programs(options);
 }
 
-/// The first finding names the result, so it must be one that damages data if there is any.
-void put_worst_first(FinishedTest& finished) {
-  std::vector<reports::TestFinding>& findings = finished.report.findings;
-  const auto worst = std::ranges::max_element(
-      findings, {}, [](const reports::TestFinding& one) { return one.diagnosis.severity; });
-  const auto run = finished.runs.begin() + (worst - findings.begin());
-  std::rotate(findings.begin(), worst, worst + 1);
-  std::rotate(finished.runs.begin(), run, run + 1);
-}
+/// A finding that has been shrunk and explained.
+struct Explained {
+  reports::TestFinding finding;
+  Outcome run{};
+};
 
 class TestRun {
  public:
   TestRun(const TestJob& job, Terminal& terminal)
       : job_(job),
         plan_(plan_for(job.options)),
-        progress_(terminal, {}),
+        progress_(terminal, job.budget.value_or(longest_test)),
         pool_(static_cast<unsigned>(job.request.workers)) {}
 
   FinishedTest run() {
-    const assess::SearchOptions options{
-        job_.budget, job_.request.runs, job_.bounds,
-        [this](const assess::Findings& so_far) { return should_stop(so_far); }};
+    const assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
+                                        job_.request.runs,
+                                        job_.bounds,
+                                        job_.shard.index,
+                                        job_.shard.count,
+                                        [this] { return should_stop(); },
+                                        [this](const assess::SearchProgress& progress,
+                                               const std::optional<assess::Symptom>& symptom) {
+                                          if (symptom && symptom->kind != FindingKind::note)
+                                            has_findings_ = true;
+                                          progress_.update(progress, symptom);
+                                        }};
     const assess::Findings findings = assess::search(*plan_, options, pool_);
-    note_first_bug(findings);
-    const std::vector<assess::Finding> list = to_report(findings);
-    FinishedTest finished{coverage_report(*plan_, findings, job_),
-                          std::vector<Outcome>(list.size())};
-    reports::TestReport& report = finished.report;
-    report.findings.resize(list.size());
-    if (!list.empty() && progress_.due()) progress_.show("shrinking and explaining the findings");
-    pool_.for_each(list.size(),
-                   [&](std::size_t i) { report.findings[i] = explain(list[i], finished.runs[i]); });
-    for (std::size_t i = 0; plan_->type().is_cluster && i < list.size(); ++i) {
-      const auto found =
-          std::ranges::find(findings.list, list[i].symptom, &assess::Finding::symptom);
-      report.findings[i].found_after =
-          found_after_.at(static_cast<std::size_t>(found - findings.list.begin()));
+    std::vector<assess::Finding> list = findings.list;
+    // A bug can cause any failure, so risks are reported only once there is none.
+    if (findings.has_bug()) {
+      std::erase_if(list, [](const auto& one) { return one.symptom.kind != FindingKind::bug; });
     }
-    if (findings.has_bug()) put_worst_first(finished);
-    report.first_bug = first_bug_;
+    if (!list.empty()) progress_.show_explaining();
+    std::vector<Explained> explained(list.size());
+    pool_.for_each(list.size(), [&](std::size_t i) { explained[i] = explain(list[i]); });
+    FinishedTest finished{coverage_report(*plan_, findings, job_, interrupt_.flag()), {}};
+    reports::TestReport& report = finished.report;
+    std::vector<reports::TestFinding> all;
+    all.reserve(explained.size());
+    for (const Explained& one : explained) all.push_back(one.finding);
+    const bool is_cluster = !server_groups_of(job_.options.base).empty();
+    for (const std::size_t i : reports::order_of(all, is_cluster)) {
+      report.findings.push_back(std::move(all[i]));
+      finished.runs.push_back(std::move(explained[i].run));
+    }
+    if (was_hurried_) {
+      report.warnings.emplace_back(
+          "there was no time to shrink every finding, so a saved run may have more faults than it "
+          "needs");
+    }
+    report.first_bug = progress_.first_bug();
     report.wall = Clock::now() - begin_;
     finished.code = interrupt_.flag() ? ExitCode::interrupted : exit_code_of(status_of(report));
     return finished;
   }
 
  private:
+  /// Without a budget, only the search has a limit.
   bool has_used(std::int64_t percent) {
-    return interrupt_.flag() || Clock::now() - begin_ >= job_.budget / 100 * percent;
+    return interrupt_.flag() ||
+           (job_.budget && Clock::now() - begin_ >= *job_.budget / 100 * percent);
   }
 
-  void note_first_bug(const assess::Findings& so_far) {
-    if (!first_bug_ && so_far.has_bug()) first_bug_ = Clock::now() - begin_;
-    found_after_.resize(so_far.list.size(), Clock::now() - begin_);
+  bool should_stop() {
+    return has_used(has_findings_ ? search_percent_with_findings : search_percent) ||
+           (!job_.budget && Clock::now() - begin_ >= longest_test);
   }
 
-  bool should_stop(const assess::Findings& so_far) {
-    note_first_bug(so_far);
-    if (progress_.due()) progress_.show(progress_line(so_far));
-    return has_used(so_far.list.empty() ? search_percent : search_percent_with_findings);
-  }
-
-  std::string progress_line(const assess::Findings& so_far) const {
-    const auto count = [&](FindingKind kind) {
-      const auto found = std::ranges::count_if(
-          so_far.list, [kind](const assess::Finding& one) { return one.symptom.kind == kind; });
-      return reports::counted(static_cast<std::uint64_t>(found), name_of(kind));
-    };
-    const Duration left = std::max<Duration>(job_.budget - (Clock::now() - begin_), 0s);
-    return fmt::format("{}, {}, {}, at most {} s left", reports::counted(so_far.runs, "run"),
-                       count(FindingKind::bug), count(FindingKind::risk), left / 1s);
-  }
-
-  bool is_accepted(const assess::Symptom& symptom) const {
-    return symptom.kind == FindingKind::risk && accepts(job_.request, symptom.id);
-  }
-
-  /// A bug can cause any failure, so risks are reported only once there is none.
-  std::vector<assess::Finding> to_report(const assess::Findings& findings) const {
-    std::vector<assess::Finding> list = findings.list;
-    if (findings.has_bug()) {
-      std::erase_if(list, [](const auto& one) { return one.symptom.kind != FindingKind::bug; });
-      return list;
+  /// Without the time for a run with a trace, the run that is at hand is explained.
+  Outcome explained_run(assess::Reduction& reduction) {
+    std::optional<CancellationScope> scope;
+    if (plan_->type().is_program) scope.emplace([this] { return has_used(explain_percent); });
+    Outcome outcome;
+    if (!CancellationScope::is_cancelled())
+      outcome = assess::run_traced(reduction.scenario(), job_.bounds);
+    if (CancellationScope::is_cancelled()) outcome = *reduction.outcome();
+    outcome.kept_for = {reduction.symptom().property};
+    if (!outcome.failure.empty() || CancellationScope::is_cancelled() || interrupt_.flag())
+      return outcome;
+    if (!plan_->type().is_program) {
+      add_counterfactuals(outcome);
+      return outcome;
     }
-    sort_stably_by(list, [this](const assess::Finding& one) {
-      // Whoever tests a cluster asks about its failover first.
-      const bool comes_later = !plan_->type().is_cluster || one.symptom.id != "failover";
-      return std::tuple(one.symptom.kind, is_accepted(one.symptom), comes_later,
-                        std::ranges::find(risk_types, one.symptom.id, &RiskType::id));
-    });
-    return list;
+    find_needed_faults(outcome, [&](const Scenario& other) { return reduction.outcome_of(other); });
+    if (!CancellationScope::is_cancelled()) try_fixes(outcome, std::nullopt, {});
+    return outcome;
   }
 
-  reports::TestFinding explain(const assess::Finding& finding, Outcome& outcome) {
-    const assess::Symptom& symptom = finding.symptom;
-    reports::TestFinding explained{.id = symptom.id,
-                                   .kind = symptom.kind,
-                                   .accepted = is_accepted(symptom),
-                                   .runs = finding.runs,
-                                   .seed = finding.trial.scenario.seed};
-    if (symptom.kind == FindingKind::note) return explained;
-    const Scenario smallest =
-        shrink_finding(finding, plan_->type(), [this](const Scenario& scenario) {
-          if (has_used(shrink_percent)) return std::optional<Outcome>();
-          return std::optional(assess::run_trial(scenario, job_.bounds));
-        });
-    outcome = assess::run_traced(smallest, job_.bounds);
-    outcome.kept_for = {symptom.property};
-    if (!outcome.failure.empty()) {
-      explained.diagnosis = {.result = "the lock's code crashed", .cause = outcome.failure};
-      explained.diagnosis.property = symptom.property;
+  Explained explain(const assess::Finding& finding) {
+    const assess::LockType type = plan_->type();
+    assess::Reduction reduction(finding, type, job_.bounds);
+    const bool is_note = finding.symptom.kind == FindingKind::note;
+    if (!is_note) {
+      const CancellationScope scope([this] { return has_used(shrink_percent); });
+      reduction.shrink();
+      if (CancellationScope::is_cancelled()) was_hurried_ = true;
+    }
+    const assess::Symptom& symptom = reduction.symptom();
+    Explained explained{
+        {.id = symptom.id,
+         .kind = symptom.kind,
+         .accepted = symptom.kind == FindingKind::risk && accepts(job_.request, symptom.id),
+         .runs = finding.runs,
+         .seed = finding.trial.scenario.seed}};
+    if (type.is_program) {
+      std::tie(explained.finding.found_after, explained.finding.found_after_cpu) =
+          progress_.time_to(finding.symptom);
+    }
+    if (is_note) return explained;
+    explained.run = explained_run(reduction);
+    reports::Diagnosis& diagnosis = explained.finding.diagnosis;
+    if (!explained.run.failure.empty()) {
+      diagnosis = {.result = "the lock's code crashed", .cause = explained.run.failure};
+      diagnosis.property = symptom.property;
       return explained;
     }
-    if (!interrupt_.flag()) add_counterfactuals(outcome);
-    explained.diagnosis = reports::diagnose(outcome).value_or(reports::Diagnosis{
-        .result = symptom.property + " was violated",
-        .cause =
-            "The failure did not recur with the same seed, so the target is not deterministic."});
+    diagnosis =
+        reports::diagnose(explained.run)
+            .value_or(reports::Diagnosis{.result = symptom.property + " was violated",
+                                         .cause = "The failure did not recur with the same seed, "
+                                                  "so the target is not deterministic."});
+    if (type.is_program && explained.run.trace.entries.empty() && diagnosis.fix.text.empty()) {
+      diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
+    }
     return explained;
   }
 
   const TestJob& job_;
   const Clock::time_point begin_ = Clock::now();
   const std::unique_ptr<assess::Plan> plan_;
-  std::optional<Duration> first_bug_;
-  std::vector<Duration> found_after_;  // for each of Findings::list
+  std::atomic<bool> has_findings_ = false;
+  std::atomic<bool> was_hurried_ = false;
   InterruptScope interrupt_;
-  Progress progress_;
+  TestProgress progress_;
   assess::WorkerPool pool_;
 };
 
 }  // namespace
+
+ExitCode exit_code_of(reports::TestStatus status) {
+  if (status == reports::TestStatus::pass) return ExitCode::met;
+  return status == reports::TestStatus::unknown ? ExitCode::undecided : ExitCode::violation;
+}
 
 FinishedTest run_test(const TestJob& job, Terminal& terminal) {
   FinishedTest finished = TestRun(job, terminal).run();

@@ -16,6 +16,8 @@ struct FinishedTest {
   ExitCode code{};
 };
 
+ExitCode exit_code_of(reports::TestStatus status);
+
 FinishedTest run_test(const TestJob& job, Terminal& terminal);
 
 }  // namespace lockstep

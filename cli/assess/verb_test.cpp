@@ -45,9 +45,22 @@ void print_result(const FinishedTest& finished, const TestRequest& request,
                        << std::flush;
 }
 
+/// Parallel CI jobs may each test another target, so only --shard splits a test.
+Checked<Shard> shard_of(const TestRequest& request, const Terminal& terminal) {
+  if (request.shard.empty()) return Shard{};
+  const auto shard =
+      choose_shard(request.shard == "auto" ? "" : request.shard, terminal.environment);
+  if (!shard) return wrong_usage(shard.error(), "--shard " + request.shard);
+  return *shard;
+}
+
 }  // namespace
 
-Checked<ExitCode> test_lock(const TestRequest& request, VerbContext context) {
+Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
+  const Checked<Shard> shard = shard_of(typed, context.terminal);
+  if (!shard) return complain(shard.error());
+  TestRequest request = typed;
+  request.output = with_shard(request.output, *shard);
   const bool saves = !request.output.empty();
   if (saves) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
@@ -56,8 +69,9 @@ Checked<ExitCode> test_lock(const TestRequest& request, VerbContext context) {
   if (!exports) return complain(exports.error());
   const Checked<void> writable = check_machines(request.junit, request.output);
   if (!writable) return complain(writable.error());
-  const Checked<TestJob> job = test_job_of(request);
+  Checked<TestJob> job = test_job_of(request);
   if (!job) return complain(job.error());
+  job->shard = *shard;
 
   FinishedTest finished = run_test(*job, context.terminal);
   if (saves) point_to_saved_runs(finished.report, request.output, context);

@@ -65,10 +65,12 @@ OptionGroups bind_merge(Request& request) {
   auto& merge = request.verb.emplace<MergeRequest>();
   return {{"Arguments",
            {
-               Option{"", "OUT", &merge.out, "The campaign file to create or add to"}
+               Option{"", "OUT", &merge.out,
+                      "The campaign file to create or add to, or a test's directory"}
                    .required()
                    .output_path(),
-               Option{"", "FILE", &merge.files, "The campaign files to read"}
+               Option{"", "FILE", &merge.files,
+                      "The campaign files, or the output directories of `test`"}
                    .required()
                    .variadic()
                    .path(),
@@ -133,8 +135,9 @@ CommandGroup search_commands() {
              "lockstep campaign night.sqlite --shrink -o failures"}},
            bind_campaign},
           {"merge",
-           "Combine the shards of a campaign into one file",
-           "The shards must come from the same sweep and the same version of Lockstep.",
+           "Combine the shards of a campaign or a test",
+           "The shards must come from the same sweep or test, and the same version of Lockstep. "
+           "For a test, the exit code is that of the whole test.",
            {{"Merge two shards", "lockstep merge all.sqlite shard-1.sqlite shard-2.sqlite"},
             {"Add another shard later", "lockstep merge all.sqlite shard-3.sqlite"}},
            bind_merge},

@@ -12,10 +12,13 @@ OptionGroups bind_test(Request& request) {
       scenario_options(test.scenario),
       {"Search",
        {
-           budget_option(test.budget, "60s, or 5m for a cluster"),
+           budget_option(test.budget, "the whole plan, for up to 1h"),
            Option{"-n,--runs", "N", &test.runs,
-                  "Stop once N runs are made and the current pass over all faults is complete"}
-               .by_default("from the budget"),
+                  "Repeat the plan with other seeds until N runs are made, or a bug is found"}
+               .by_default("one pass"),
+           Option{"--shard", "I/N", &test.shard,
+                  "Run only part I of N of the plan, and `merge` the results. `auto` and `*/4` ask "
+                  "the batch system. The name after -o may contain the placeholder {shard}"},
            workers_option(&test.workers),
        }},
       {"Exit code",

@@ -45,14 +45,6 @@ Checked<void> check_campaign(const SweepJob& job) {
   return {};
 }
 
-std::string with_shard(std::string path, const Shard& shard) {
-  const std::string_view mark = "{shard}";
-  if (const auto at = path.find(mark); at != std::string::npos) {
-    path.replace(at, mark.size(), to_text(shard));
-  }
-  return path;
-}
-
 /// The sweep, with all that is to be asked after each run.
 class Work {
  public:

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "cli/assess/merge_tests.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/folder.hpp"
 #include "cli/support/interrupt.hpp"
@@ -285,6 +286,7 @@ Checked<ExitCode> show_campaign(const CampaignRequest& request, VerbContext cont
 }
 
 Checked<ExitCode> merge_files(const MergeRequest& request, VerbContext context) {
+  if (names_test_results(request)) return merge_test_results(request, context);
   const InterruptScope interrupt;  // a file that may not grow is an error, not the end
   const auto merged = merge_campaigns(request.out, request.files);
   if (!merged) return complain(complaint_of(merged.error(), merged.error().where));

@@ -1,5 +1,8 @@
 #include "formats/protocols/conversation.hpp"
 
+#include <algorithm>
+#include <bit>
+
 #include "core/cut.hpp"
 #include "formats/protocols/values.hpp"
 
@@ -22,9 +25,16 @@ constexpr KnownProtocol known_protocols[] = {
 };
 
 /// Keeps the words of the first bytes. Lengths, counters and tokens differ between equal requests.
+/// In binary or encrypted bytes, only the size is similar.
 std::string shape_of_bytes(std::string_view bytes) {
   constexpr std::size_t examined = 80;
   std::string readable(bytes.substr(0, examined));
+  const auto is_binary = [](char c) { return c > '~' || (c < ' ' && (c < '\t' || c > '\r')); };
+  if (std::ranges::any_of(readable, is_binary)) {
+    const std::size_t size = bytes.size();
+    return "up to " + std::to_string(size > 128 ? std::bit_ceil(size) : (size + 15) / 16 * 16) +
+           " bytes";
+  }
   std::erase_if(readable, [](char c) { return c < ' ' || c > '~'; });
   return without_ids(readable);
 }

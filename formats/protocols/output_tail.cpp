@@ -25,9 +25,21 @@ bool reports_exception(const std::string& text) {
          (text.find("Error: ") != text.npos || text.find("Exception: ") != text.npos);
 }
 
+/// What Python, Go, Java, Node.js and Rust print when a program dies of an error.
+bool marks_stack_trace(const std::string& text) {
+  return text.starts_with("Traceback (most recent call last)") || text.starts_with("panic: ") ||
+         text.starts_with("Exception in thread ") || text.starts_with("Node.js v") ||
+         (text.starts_with("thread '") && text.find(" panicked at ") != text.npos);
+}
+
 }  // namespace
 
+bool OutputTail::ends_in_stack_trace() const {
+  return stack_trace_at_ && !lines_.empty() && *stack_trace_at_ >= lines_.back().at - 100ms;
+}
+
 void OutputTail::add(const OutputLine& line) {
+  if (line.on_stderr && marks_stack_trace(line.text)) stack_trace_at_ = line.at;
   // Node.js ends each crash report with its version.
   if (line.text.empty() || line.text.starts_with("Node.js v")) return;
   if (lines_.size() == lines_kept) lines_.pop_front();

@@ -47,9 +47,11 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports
 
 class FaultReduction {
  public:
-  FaultReduction(const Outcome& outcome, const reports::Failure& failure)
+  FaultReduction(const Outcome& outcome, const reports::Failure& failure,
+                 const std::function<Outcome(const Scenario&)>& run)
       : outcome_(outcome),
         failure_(failure),
+        run_(run),
         most_runs_(reports::uses_real_programs(outcome.scenario) ? most_runs_of_programs
                                                                  : most_runs_of_models) {
     for (const FaultSpan& span : outcome.record.faults) {
@@ -91,7 +93,7 @@ class FaultReduction {
     if (kept_.size() == outcome_.scenario.faults.size()) return false;
     Scenario scenario = outcome_.scenario;
     scenario.faults.erase(scenario.faults.begin() + static_cast<std::ptrdiff_t>(fault));
-    return reports::recurs_as_early_in(failure_, watched_run(scenario));
+    return reports::recurs_as_early_in(failure_, run_(scenario));
   }
 
   FaultSet all_but(std::size_t fault) const {
@@ -106,7 +108,7 @@ class FaultReduction {
     scenario.faults.clear();
     for (const std::size_t fault : faults)
       scenario.faults.push_back(outcome_.scenario.faults[fault]);
-    return results_[faults] = compare_runs(outcome_, failure_, watched_run(scenario));
+    return results_[faults] = compare_runs(outcome_, failure_, run_(scenario));
   }
 
   void record(std::size_t fault, Counterfactual result) {
@@ -140,6 +142,7 @@ class FaultReduction {
 
   const Outcome& outcome_;
   const reports::Failure& failure_;
+  const std::function<Outcome(const Scenario&)>& run_;
   std::size_t most_runs_;
   FaultSet kept_;
   FaultSet concurrent_;
@@ -225,9 +228,13 @@ std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Di
 }  // namespace
 
 void find_needed_faults(Outcome& outcome) {
+  find_needed_faults(outcome, [](const Scenario& scenario) { return watched_run(scenario); });
+}
+
+void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run) {
   outcome.counterfactuals.clear();
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
-  if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure).reduce();
+  if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, run).reduce();
 }
 
 void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again) {

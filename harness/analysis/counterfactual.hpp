@@ -2,6 +2,7 @@
 // Repeats a failing run with one thing changed, to find the faults that it needs and to verify a
 // fix. reports::diagnose() reads the results from Outcome::counterfactuals.
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -19,6 +20,8 @@ struct KnownFix {
 /// Reduces the faults to a set that still causes the explained failure, and adds a counterfactual
 /// for each fault that it decided. Needs at most about 12 runs of real programs, or 50 others.
 void find_needed_faults(Outcome& outcome);
+/// The same, for a caller that has some of those runs already.
+void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run);
 
 /// Runs the known fix, or else fencing if the diagnosis recommends it, and adds the result. Its
 /// Counterfactual::change is the command that runs the fix, or is empty. `again` is the command

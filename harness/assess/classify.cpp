@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
-#include "harness/assess/cluster_rules.hpp"
-#include "harness/assess/program_rules.hpp"
+#include "core/foreign_release.hpp"
+#include "core/violation.hpp"
+#include "harness/assess/grant_evidence.hpp"
+#include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -13,177 +15,308 @@ constexpr std::string_view damage_properties[] = {
     "invariants",   "no-lost-update", "money-conserved", "no-overselling",  "job-once",
     "no-torn-read", "deposed-leader", "fenced-safety",   "effect-exclusion"};
 
-struct BugName {
+struct BugRule {
   std::string_view property;
   std::string_view id;
+  Allowance excused_by;
+  bool needs_service_log = false;
 };
 
 /// If a run violates several of these, the first one names the bug.
-constexpr BugName bug_names[] = {{"release-rights", "foreign-release"},
-                                 {"belief-exclusion", "two-holders"},
-                                 {"service-exclusion", "two-holders"},
-                                 {"linearizable", "two-holders"},
-                                 {"permits-conserved", "wrong-permit-count"},
-                                 {"token-order", "token-order"},
-                                 {"leader-per-term", "token-order"},
-                                 {"deadlock-freedom", "deadlock"},
-                                 {"no-starved-writer", "starvation"},
-                                 {"bounded-wait", "starvation"},
-                                 {"single-leader", "split-brain"}};
+constexpr BugRule bug_rules[] = {
+    {"servers-survive", "server-failure", Allowance::anything},
+    {"no-message-storm", "message-storm", Allowance::anything},
+    {"single-leader", "split-brain", Allowance::anything},
+    {"release-rights", "foreign-release", Allowance::grant_is_lost, true},
+    {"belief-exclusion", "two-holders", Allowance::lease_expires},
+    {"service-exclusion", "two-holders", Allowance::grant_is_lost, true},
+    {"linearizable", "two-holders", Allowance::grant_is_lost, true},
+    {"permits-conserved", "wrong-permit-count", Allowance::lease_expires},
+    {"token-order", "token-order", Allowance::grant_is_lost},
+    {"leader-per-term", "token-order", Allowance::grant_is_lost},
+    {"deadlock-freedom", "deadlock", Allowance::anything},
+    {"no-starved-writer", "starvation", Allowance::grant_is_lost},
+    {"bounded-wait", "starvation", Allowance::lease_expires},
+    {"replicas-recover", "no-recovery", Allowance::anything},
+    {"no-database-deadlock", "database-deadlock", Allowance::anything}};
 
 std::size_t damage_rank(std::string_view property) {
   return static_cast<std::size_t>(std::ranges::find(damage_properties, property) -
                                   std::begin(damage_properties));
 }
 
-const Verdict* violated(const Outcome& outcome, std::string_view property) {
-  const auto found = std::ranges::find(outcome.verdicts, property, &Verdict::property);
-  return found != outcome.verdicts.end() && found->status == Status::violated ? &*found : nullptr;
+Symptom bug_named(std::string_view id, std::string_view property) {
+  return {FindingKind::bug, std::string(id), std::string(property)};
 }
 
-const Verdict* worst_damage(const Outcome& outcome) {
-  for (const std::string_view property : damage_properties) {
-    // A version check lets critical sections interleave, and then rejects the second write.
+/// The most lenient condition behind a violation, and what a correct lock may suffer under it.
+struct Excuse {
+  Allowance allowance = Allowance::nothing;
+  std::string_view risk = conditions::contention.id;
+};
+
+class Classifier {
+ public:
+  Classifier(const Outcome& outcome, const Trial& trial, const LockType& type)
+      : outcome_(outcome), record_(outcome.record), trial_(trial), type_(type) {}
+
+  std::optional<Symptom> bug() const {
+    if (const Verdict* release = foreign_release()) {
+      return bug_named("foreign-release", release->property);
+    }
+    for (const BugRule& rule : bug_rules) {
+      const Verdict* const verdict = violated(rule);
+      if (verdict == nullptr || excuse_for(*verdict).allowance >= excused_by(rule, *verdict))
+        continue;
+      if (is_protected_from_long_work(*verdict)) continue;
+      const bool starves = verdict->breach.kind == BreachKind::starvation;
+      return bug_named(starves ? "starvation" : rule.id, rule.property);
+    }
+    if (type_.is_program && has_program_failed()) {
+      return bug_named("program-error", program_error_property);
+    }
+    for (const std::string_view property : damage_properties) {
+      const Verdict* const verdict = type_.is_program ? damage(property) : violated(property);
+      if (verdict != nullptr && is_forbidden_damage(*verdict))
+        return bug_named("data-damage", property);
+    }
+    return std::nullopt;
+  }
+
+  /// A failure that is no bug.
+  std::optional<Symptom> limit_of_design() const {
+    const Verdict* const overlap = violated("belief-exclusion");
+    for (const std::string_view property : damage_properties) {
+      if (const Verdict* const verdict = damage(property)) {
+        return Symptom{FindingKind::risk, risk_of(overlap ? *overlap : *verdict),
+                       verdict->property};
+      }
+    }
+    for (const BugRule& rule : bug_rules) {
+      const Verdict* const verdict = type_.is_program ? violated(rule) : nullptr;
+      if (verdict == nullptr || rule.excused_by != Allowance::anything) continue;
+      return Symptom{FindingKind::risk, risk_of(*verdict), verdict->property};
+    }
+    if (overlap == nullptr) return std::nullopt;
+    // Without a check at the resource, only luck kept the two holders from damaging data.
+    return Symptom{has_checked_data() ? FindingKind::note : FindingKind::risk, risk_of(*overlap),
+                   overlap->property};
+  }
+
+ private:
+  const Verdict* violated(std::string_view property) const {
+    return violation_of(outcome_, std::string(property));
+  }
+
+  /// A program declares no guarantees, but whoever prints a fencing token means it to increase.
+  const Verdict* violated(const BugRule& rule) const {
+    const Verdict* const verdict = violated(rule.property);
+    if (verdict == nullptr) return nullptr;
+    if (rule.needs_service_log && type_.is_program && record_.cluster.groups.empty())
+      return nullptr;
+    if (rule.property == "deadlock-freedom") {
+      return verdict->breach.kind != BreachKind::starvation && awaits_expiry(record_) ? nullptr
+                                                                                      : verdict;
+    }
+    return verdict->claimed || (type_.is_program && rule.property == "token-order") ? verdict
+                                                                                    : nullptr;
+  }
+
+  /// A version check lets critical sections interleave, and then rejects the second write.
+  const Verdict* damage(std::string_view property) const {
     const bool is_harmless = property == "effect-exclusion" &&
-                             outcome.scenario.resource == ResourcePolicy::compare_version;
-    if (const Verdict* verdict = violated(outcome, property); verdict && !is_harmless) {
-      return verdict;
+                             outcome_.scenario.resource == ResourcePolicy::compare_version;
+    return is_harmless ? nullptr : violated(property);
+  }
+
+  bool has_checked_data() const {
+    return (outcome_.scenario.resource != ResourcePolicy::none && !record_.resource.empty()) ||
+           !record_.application.invariants.empty();
+  }
+
+  Allowance excused_by(const BugRule& rule, const Verdict& verdict) const {
+    const Breach& breach = verdict.breach;
+    // The service cannot tell which hold of a reentrant lock a delayed release belongs to.
+    const bool confuses_holds =
+        breach.kind == BreachKind::late_release || rule.property == "linearizable";
+    if (record_.claims.reentrant && confuses_holds && rule.excused_by != Allowance::anything) {
+      return Allowance::lease_expires;
     }
-  }
-  return nullptr;
-}
-
-const Condition& most_lenient(const Trial& trial) {
-  return *std::ranges::max_element(trial.conditions, {}, &Condition::allowance);
-}
-
-/// Whether a correct lock of this type keeps the property under this allowance.
-bool is_required(const Verdict& verdict, const Claims& claims, Allowance allowance,
-                 const LockType& type) {
-  if (verdict.property == "deadlock-freedom") return true;
-  if (!verdict.claimed || allowance == Allowance::grant_is_lost) return false;
-  const bool confuses_own_holds =
-      verdict.breach.kind == BreachKind::late_release || verdict.property == "linearizable";
-  if (claims.reentrant && confuses_own_holds) return allowance == Allowance::nothing;
-  const bool counts_holders =
-      verdict.property == "belief-exclusion" || (verdict.property == "permits-conserved" &&
-                                                 verdict.breach.kind != BreachKind::leaked_permits);
-  if (verdict.property == "bounded-wait") return allowance == Allowance::nothing;
-  return !counts_holders || allowance == Allowance::nothing ||
-         (type.has_deadline && verdict.property == "belief-exclusion");
-}
-
-std::optional<Symptom> bug_of_model(const Outcome& outcome, const Trial& trial,
-                                    const LockType& type) {
-  const Allowance allowance = most_lenient(trial).allowance;
-  for (const auto& [property, id] : bug_names) {
-    const Verdict* verdict = violated(outcome, property);
-    if (verdict != nullptr && is_required(*verdict, outcome.record.claims, allowance, type)) {
-      return Symptom{FindingKind::bug, std::string(id), verdict->property};
+    if (breach.kind == BreachKind::leaked_permits && rule.property == "permits-conserved") {
+      return Allowance::grant_is_lost;
     }
+    // A holder that stops at its own deadline cannot outlast a grant that the service keeps.
+    const bool has_deadline =
+        type_.has_deadline || (!record_.cluster.groups.empty() && breach.first &&
+                               record_.beliefs.at(*breach.first).has_deadline);
+    return has_deadline && rule.property == "belief-exclusion" ? Allowance::grant_is_lost
+                                                               : rule.excused_by;
   }
-  // A release that got here is one that the design allows, and so is the damage that follows it.
-  if (outcome.record.claims.reentrant && violated(outcome, "release-rights") != nullptr) return {};
-  // The store cannot tell a delayed write of a reentrant lock's earlier hold from a current one.
-  if (outcome.record.claims.reentrant && allowance != Allowance::nothing &&
-      outcome.scenario.resource == ResourcePolicy::same_store) {
-    return {};
-  }
-  // The checkers expect undamaged data in any run without faults, even if the lease is too short.
-  const bool is_protected = outcome.scenario.resource != ResourcePolicy::none;
-  const bool only_long_work = outcome.record.faults.empty() && allowance != Allowance::nothing;
-  if (allowance == Allowance::grant_is_lost || (only_long_work && !is_protected)) return {};
-  for (const std::string_view property : damage_properties) {
-    const Verdict* verdict = violated(outcome, property);
-    if (verdict == nullptr || !verdict->claimed) continue;
-    if (only_long_work && property != "fenced-safety" &&
-        outcome.scenario.resource != ResourcePolicy::same_store) {
-      continue;
+
+  /// A model's conditions are known from its trial, and a program's from the faults that remain.
+  Excuse excuse_for(const Verdict& violation) const {
+    Excuse excuse;
+    const auto consider = [&](const Condition& condition, Allowance allowance) {
+      if (allowance >= excuse.allowance) excuse = {allowance, condition.id};
+    };
+    if (!type_.is_program) {
+      for (auto one = trial_.conditions.rbegin(); one != trial_.conditions.rend(); ++one) {
+        consider(*one, allowance_of(*one, type_.lifetime));
+      }
+      return excuse;
     }
-    return Symptom{FindingKind::bug, "data-damage", verdict->property};
+    const bool has_expired = !record_.faults.empty() && lease_ran_out(record_, violation, type_);
+    const bool has_waited = !record_.faults.empty() && waited_out_lease(record_, violation, type_);
+    for (const FaultSpan& fault : record_.faults) {
+      const bool is_about_progress = violation.property == "deadlock-freedom";
+      if (fault.from > violation.at.value_or(never) && !is_about_progress) continue;
+      const Condition condition = condition_of(outcome_, fault, type_);
+      Allowance allowance = allowance_of(condition, type_.lifetime);
+      // Any fault that holds a client up may make its lease run out, but only if it does last.
+      if (condition.stress != Stress::none && allowance <= Allowance::lease_expires) {
+        const bool is_long = delay_of(outcome_, fault) > type_.tolerated_delay ||
+                             record_.cluster.group_of(fault.targets.front()) != nullptr;
+        allowance = has_expired || is_long ? Allowance::lease_expires : Allowance::nothing;
+      }
+      if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
+      consider(condition, allowance);
+    }
+    return excuse;
   }
-  return {};
-}
 
-/// An application's statements show how each grant ended, so nothing has to be guessed from times.
-Allowance allowance_of_program(const Outcome& outcome, const Trial& trial) {
-  const Allowance planned = most_lenient(trial).allowance;
-  for (const GrantLoss loss :
-       {GrantLoss::expired, GrantLoss::server_restarted, GrantLoss::disconnected}) {
-    if (lost_a_grant(outcome, loss)) return Allowance::grant_is_lost;
+  /// A program whose work outlasts its lease is correct if its data rejects the stale holder.
+  bool is_protected_from_long_work(const Verdict& verdict) const {
+    return type_.is_program && verdict.property == "belief-exclusion" && has_checked_data() &&
+           lease_ran_out(record_, verdict, type_);
   }
-  return planned;
-}
 
-std::optional<Symptom> bug_of_program(const Outcome& outcome, const Trial& trial,
-                                      const LockType& type) {
-  const Allowance allowance = allowance_of_program(outcome, trial);
-  // The program checks the owner before it releases, so it means to spare other clients' locks.
-  if (trial.splits_check_and_act && violated(outcome, "release-rights") != nullptr) {
-    return Symptom{FindingKind::bug, "foreign-release", "release-rights"};
+  const Verdict* foreign_release() const {
+    if (!type_.is_program || !has_foreign_release(record_)) return nullptr;
+    const Verdict* verdict = violated("release-rights");
+    if (verdict == nullptr) verdict = violated("belief-exclusion");
+    const bool counts =
+        verdict != nullptr && excuse_for(*verdict).allowance < Allowance::grant_is_lost;
+    return counts ? verdict : nullptr;
   }
-  const Verdict* overlap = violated(outcome, "belief-exclusion");
-  if (overlap != nullptr && trial.splits_check_and_act &&
-      lost_a_grant(outcome, GrantLoss::deleted)) {
-    return Symptom{FindingKind::bug, "foreign-release", overlap->property};
-  }
-  if (overlap != nullptr && !lost_a_grant(outcome, GrantLoss::expired) &&
-      !overlap_is_allowed(outcome, *overlap, trial, allowance, type)) {
-    return Symptom{FindingKind::bug, "two-holders", overlap->property};
-  }
-  if (violated(outcome, "deadlock-freedom") != nullptr) {
-    return Symptom{FindingKind::bug, "deadlock", "deadlock-freedom"};
-  }
-  if (violated(outcome, "replicas-recover") != nullptr) {
-    return Symptom{FindingKind::bug, "no-recovery", "replicas-recover"};
-  }
-  if (program_crashed(outcome, trial, allowance, type)) {
-    return Symptom{FindingKind::bug, "program-error", std::string(program_error_property)};
-  }
-  if (overlap != nullptr || allowance != Allowance::nothing) return {};
-  if (const Verdict* damage = worst_damage(outcome)) {
-    return Symptom{FindingKind::bug, "data-damage", damage->property};
-  }
-  if (violated(outcome, "token-order") != nullptr) {
-    return Symptom{FindingKind::bug, "token-order", "token-order"};
-  }
-  return {};
-}
 
-/// A failure that is no bug.
-std::optional<Symptom> limit_of_design(const Outcome& outcome, const Trial& trial) {
-  const Verdict* overlap = violated(outcome, "belief-exclusion");
-  const Verdict* damage = worst_damage(outcome);
-  if (overlap == nullptr && damage == nullptr) return {};
-  const bool by_late_release = overlap != nullptr && outcome.record.claims.includes_clients &&
-                               holders_were_unaffected(outcome, *overlap);
-  std::string id(by_late_release ? "late-release" : most_lenient(trial).id);
-  if (most_lenient(trial).allowance == Allowance::nothing &&
-      lost_a_grant(outcome, GrantLoss::expired)) {
-    id = "long-work";
+  bool is_forbidden_damage(const Verdict& verdict) const {
+    const Allowance allowance = excuse_for(verdict).allowance;
+    if (type_.is_program) {
+      // What excuses two holders also excuses what they did.
+      const Verdict* const overlap = violated("belief-exclusion");
+      return allowance == Allowance::nothing &&
+             (overlap == nullptr || excuse_for(*overlap).allowance == Allowance::nothing);
+    }
+    const bool is_in_store = outcome_.scenario.resource == ResourcePolicy::same_store;
+    // A release that got here is one that the design allows, and so is the damage that follows it.
+    // The store cannot tell a delayed write of a reentrant lock's earlier hold from a current one.
+    if (record_.claims.reentrant && (violated("release-rights") != nullptr ||
+                                     (allowance != Allowance::nothing && is_in_store))) {
+      return false;
+    }
+    // The checkers expect undamaged data in any run without faults, even if the lease is too short.
+    const bool only_long_work = record_.faults.empty() && allowance != Allowance::nothing;
+    const bool is_fenced =
+        outcome_.scenario.resource != ResourcePolicy::none && verdict.property == "fenced-safety";
+    return verdict.claimed && allowance < Allowance::grant_is_lost &&
+           (!only_long_work || is_in_store || is_fenced);
   }
-  if (!outcome.record.cluster.groups.empty()) {
-    id = risk_of_cluster(outcome, overlap != nullptr ? *overlap : *damage);
+
+  const std::string& client_of(std::int64_t process) const {
+    return record_.processes.at(static_cast<std::size_t>(process));
   }
-  if (damage != nullptr) return Symptom{FindingKind::risk, id, damage->property};
-  // Without a check at the resource, only luck kept the two holders from damaging data.
-  const bool is_protected =
-      (outcome.scenario.resource != ResourcePolicy::none && !outcome.record.resource.empty()) ||
-      (id != "long-work" && !outcome.record.application.invariants.empty());
-  return Symptom{is_protected ? FindingKind::note : FindingKind::risk, id, overlap->property};
-}
+
+  /// Whether the client's last lock operation before `at` was an acquire that had not succeeded.
+  bool was_acquiring(const std::string& client, WorldTime at) const {
+    bool acquiring = true;
+    for (const Op& op : record_.history) {
+      if (op.time > at) break;
+      if (op.process == nemesis_process || client_of(op.process) != client) continue;
+      if (op.f == "acquire") acquiring = op.type != OpType::ok;
+    }
+    return acquiring;
+  }
+
+  /// Whether a client never ran again, or died although none of its calls had been made to fail.
+  bool has_program_failed() const {
+    constexpr std::uint64_t failures_without_holds = 5;
+    return std::ranges::any_of(outcome_.program_errors, [&](const ProgramError& error) {
+      if (error.server) return false;
+      if (error.fatal) {
+        return !record_.beliefs.empty() ||
+               (!record_.faults.empty() && error.count >= failures_without_holds);
+      }
+      // A bare exit code is how a script says that the lock was busy.
+      if (error.text.empty() && error.signal == 0) return false;
+      // A real server refuses connections while it starts.
+      const bool has_begun = !record_.beliefs.empty() && error.at >= record_.beliefs.front().from;
+      const bool had_to_wait = !record_.faults.empty() ||
+                               trial_.conditions.front().covers(conditions::simultaneous_starts);
+      if ((!has_begun && record_.service.empty()) ||
+          (had_to_wait && was_acquiring(error.node, error.at))) {
+        return false;
+      }
+      const bool had_failed_call = std::ranges::any_of(record_.faults, [&](const FaultSpan& fault) {
+        const Stress stress = condition_of(outcome_, fault, type_).stress;
+        return fault.from <= error.at && stress != Stress::none && stress != Stress::delay;
+      });
+      const Verdict exit{.property = {}, .explanation = {}, .witness = {}, .at = error.at};
+      return !had_failed_call && excuse_for(exit).allowance == Allowance::nothing;
+    });
+  }
+
+  /// Whether the run has faults, and none of them targeted a server or one of the two holders.
+  bool were_holders_unaffected(const Breach& breach) const {
+    if (!breach.first || !breach.second || record_.faults.empty()) return false;
+    return std::ranges::none_of(record_.faults, [&](const FaultSpan& fault) {
+      const std::string& target = fault.targets.front();
+      return std::ranges::count(record_.processes, target) == 0 || fault.targets.size() > 1 ||
+             target == client_of(record_.beliefs.at(*breach.first).process) ||
+             target == client_of(record_.beliefs.at(*breach.second).process) ||
+             fault.kind == "clock-jump";
+    });
+  }
+
+  /// Whether a fault of a server was followed by another server's election before `at`.
+  bool has_failed_over(WorldTime at) const {
+    const auto last = std::find_if(record_.faults.rbegin(), record_.faults.rend(),
+                                   [at](const FaultSpan& fault) { return fault.from <= at; });
+    if (last == record_.faults.rend() ||
+        record_.cluster.group_of(last->targets.front()) == nullptr) {
+      return false;
+    }
+    return std::ranges::adjacent_find(
+               record_.leaders, [&](const LedSpan& old, const LedSpan& next) {
+                 return next.server != old.server && next.from >= last->from && next.from <= at;
+               }) != record_.leaders.end();
+  }
+
+  std::string risk_of(const Verdict& violation) const {
+    if (!type_.is_program) return std::string(excuse_for(violation).risk);
+    if (record_.faults.empty()) return std::string(conditions::long_work.id);
+    if (were_holders_unaffected(violation.breach)) return "late-release";
+    if (has_failed_over(violation.at.value_or(never)))
+      return std::string(conditions::leader_change.id);
+    return std::string(excuse_for(violation).risk);
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+  const Trial& trial_;
+  const LockType& type_;
+};
 
 }  // namespace
 
 std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, const LockType& type) {
   if (!outcome.failure.empty()) {
-    return Symptom{FindingKind::bug, "program-error", std::string(program_error_property)};
+    // Without a plugin, the code that threw is Lockstep's own.
+    if (!needs_plug_in(outcome.scenario)) return std::nullopt;
+    return bug_named("program-error", program_error_property);
   }
-  std::optional<Symptom> bug = type.is_cluster   ? bug_of_cluster(outcome, worst_damage(outcome))
-                               : type.is_program ? bug_of_program(outcome, trial, type)
-                                                 : bug_of_model(outcome, trial, type);
-  if (bug || !trial.reports_risks) return bug;
-  return limit_of_design(outcome, trial);
+  const Classifier classifier(outcome, trial, type);
+  if (std::optional<Symptom> bug = classifier.bug()) return bug;
+  return trial.reports_risks ? classifier.limit_of_design() : std::nullopt;
 }
 
 bool shows_more_damage(const Symptom& a, const Symptom& b) {

@@ -2,57 +2,65 @@
 // Collects the results of trials: the failures grouped by cause, and what has been tested.
 
 #include <cstdint>
-#include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/finding.hpp"
 #include "harness/assess/classify.hpp"
 
 namespace lockstep::assess {
 
-/// What is kept of a trial's outcome.
+/// What is kept of a trial's run.
 struct TrialResult {
   std::optional<Symptom> symptom{};
-  /// The run reached its end, its faults were injected, and it tested a safety property.
+  /// The run reached its end, the programs did their work, and it tested a safety property.
   bool is_conclusive = false;
   bool is_contended = false;    // several clients used one lock
   std::string obstacle{};       // why the run could not be judged; empty if it could
   std::string divergence{};     // Outcome::diverged
   std::string program_error{};  // one that the trial excuses
   std::uint64_t events = 0;
-  std::vector<Condition> episodes{};  // those whose faults were injected
+  std::vector<Condition> tested{};    // those whose faults were injected
+  std::vector<std::string> points{};  // one for each attempt that was made
+  /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
+  std::shared_ptr<const TrialRun> run{};
 };
 
-TrialResult result_of(const Outcome& outcome, const Trial& trial, const LockType& type);
+/// The result has no `run`.
+TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& type);
 
 struct Finding {
   Symptom symptom;
-  Trial trial;             // the first that showed the worst damage
-  std::uint64_t runs = 0;  // that showed this finding
+  Trial trial;                            // the first that showed the worst damage
+  std::shared_ptr<const TrialRun> run{};  // of that trial; null for a model
+  std::uint64_t runs = 0;                 // that showed this finding
 };
 
 struct Findings {
   std::vector<Finding> list;  // one for each identifier, in the order of discovery
   std::uint64_t runs = 0;
   std::uint64_t events = 0;
+  std::vector<Condition> planned;
   std::vector<Condition> tested;  // the conditions of conclusive runs
+  std::map<std::string, PointCoverage> points;
   bool saw_contention = false;
-  bool was_stopped = false;  // the search ended before its work was done
+  bool was_stopped = false;     // the search ended before its work was done
+  bool has_all_rounds = false;  // that a pass needs
+  /// Of real programs: trials without attempts that were not made, or had no result.
+  std::uint64_t missing_runs = 0;
   // The first of each.
   std::string obstacle;
   std::string divergence;
   std::string excused_error;
 
+  /// Call it for each trial, whether it is run or not.
+  void plan(const Trial& trial);
   void add(const Trial& trial, const TrialResult& result);
   bool has_bug() const;
   bool has_tested(const Condition& condition) const;
 };
-
-/// Removes faults, clients and operations while the run has the same symptom. Lockstep's general
-/// shrinker also changes faults, which could turn a bug into a failure that the design allows.
-/// `run` returns nothing once the caller's budget is used up.
-Scenario shrink_finding(const Finding& finding, const LockType& type,
-                        const std::function<std::optional<Outcome>(const Scenario&)>& run);
 
 }  // namespace lockstep::assess

@@ -10,29 +10,21 @@
 namespace lockstep::assess {
 namespace {
 
-/// A fault class of the matrix, with the allowance for locks that tolerate it.
+/// A fault class of the matrix.
 struct MatrixColumn {
   std::string_view code;
   Condition condition;
 };
 
 constexpr MatrixColumn matrix_columns[] = {
-    {"G", {"pause", "client pauses", Allowance::lease_expires}},
-    {"C", {"client-crash", "client crashes"}},
-    {"Ps", {"partition", "partitions", Allowance::lease_expires}},
-    {"Pa", {"partition", "lost replies", Allowance::lease_expires, Variation::lost_replies}},
-    {"S", {"message-delay", "message delay"}},
-    {"X", {"packet-loss", "packet loss", Allowance::lease_expires}},
-    {"T", {"late-reply", "late replies", Allowance::lease_expires}},
-    {"E", {"delayed-write", "delayed writes", Allowance::lease_expires}},
-    {"Rf", {"server-restart", "server restarts"}},
-    {"Rn", {"state-loss", "server state loss"}},
-    {"Fo", {"failover", "failover"}},
-    {"Jc", {"client-clock-jump", "client clock jumps"}},
-    {"J+", {"server-clock-jump", "server clock jumps"}},
-    {"J-", {"server-clock-jump", "server clock jumps"}},
-    {"d", {"clock-drift", "clock drift"}},
-    {"D", {"clock-drift", "clock drift"}},
+    {"G", conditions::long_pause},      {"C", conditions::client_crash},
+    {"Ps", conditions::partition},      {"Pa", conditions::lost_replies},
+    {"S", conditions::message_delay},   {"X", conditions::lost_packets},
+    {"T", conditions::late_reply},      {"E", conditions::delayed_write},
+    {"Rf", conditions::server_restart}, {"Rn", conditions::lost_state},
+    {"Fo", conditions::leader_change},  {"Jc", conditions::client_clock},
+    {"J+", conditions::server_clock},   {"J-", conditions::server_clock},
+    {"d", conditions::clock_drift},     {"D", conditions::clock_drift},
 };
 
 void set_clocks_apart(Scenario& scenario, const Backend&, Random& random) {
@@ -110,59 +102,31 @@ void voters_lose_power(Scenario& scenario, const Backend& backend, Random& rando
 }  // namespace
 
 std::vector<Injection> injections_for(const Backend& backend) {
-  constexpr Allowance expires = Allowance::lease_expires;
-  // Such a lock is gone with its connection, and the holder finds out only at its next command.
-  const Allowance if_disconnected =
-      backend.claims.held_by_connection ? Allowance::grant_is_lost : Allowance::nothing;
   std::vector<Injection> all;
-  for (auto [code, condition] : matrix_columns) {
+  for (const auto& [code, condition] : matrix_columns) {
     const FaultClass& fault_class = *find_fault_class(code);
     if (!can_strike(fault_class, backend)) continue;
-    if (!tolerates(backend, fault_class)) condition.allowance = Allowance::grant_is_lost;
-    if (code == "Rf" || code == "Fo") {
-      condition.allowance = std::max(condition.allowance, if_disconnected);
-    }
-    // TCP sends lost packets again, so they are no reason to give up a connection.
-    if (code == "X" && backend.claims.held_by_connection) condition.allowance = Allowance::nothing;
-    // A session may expire while its client looks for a server that is up.
-    if (backend.claims.held_by_session && (code == "Rf" || code == "Rn")) {
-      condition.allowance = std::max(condition.allowance, expires);
-    }
-    all.push_back({condition, fault_class.aim});
+    all.push_back({condition.assumed_away(!tolerates(backend, fault_class)), fault_class.aim});
   }
-  all.push_back({{"pause", "faults between commands", expires, Variation::between_commands},
-                 aim::between_commands});
-  all.push_back({{"client-clock-jump", "client clock jumps"}, set_clocks_apart});
-  all.push_back({{"client-clock-jump", "client clock jumps"}, client_jumps_back_during_hold});
-  all.push_back({{"clock-drift", "clock drift"}, drift_during_hold});
-  if (backend.replicated) {
-    all.push_back(
-        {{"server-clock-jump", "server clock jumps"}, server_jumps_back_as_holder_crashes});
-  }
-  if (backend.claims.one_leader_per_term) {
-    all.push_back(
-        {{"failover", "power loss during an election", expires, Variation::during_election},
-         voters_lose_power});
-  }
-  if (backend.leader_asks_majority) {
-    all.push_back({{"clock-drift", "a leader with a slow clock", expires, Variation::slow_leader},
-                   aim::slow_leader});
-  }
-  if (!aim::renewing_step(backend).empty()) {
-    all.push_back({{"late-reply", "late replies", expires}, aim::late_renewal});
-  }
-  const auto add_if_possible = [&](std::string_view kind, const Injection& injection) {
-    if (harmless_to(std::string(backend.name), kind).empty()) all.push_back(injection);
+  all.push_back({conditions::short_pause, aim::between_commands});
+  all.push_back({conditions::client_clock, set_clocks_apart});
+  all.push_back({conditions::client_clock, client_jumps_back_during_hold});
+  all.push_back({conditions::clock_drift, drift_during_hold});
+  if (backend.replicated)
+    all.push_back({conditions::server_clock, server_jumps_back_as_holder_crashes});
+  if (backend.claims.one_leader_per_term)
+    all.push_back({conditions::election_outage, voters_lose_power});
+  if (backend.leader_asks_majority) all.push_back({conditions::slow_leader, aim::slow_leader});
+  const bool renews = !aim::renewing_step(backend).empty();
+  if (renews) all.push_back({conditions::late_reply, aim::late_renewal});
+  const auto add_if_possible = [&](const Injection& injection) {
+    if (harmless_to(std::string(backend.name), injection.condition.id).empty())
+      all.push_back(injection);
   };
-  add_if_possible("connection-reset",
-                  {{"connection-reset", "connection resets", std::max(expires, if_disconnected)},
-                   reset_connection});
-  add_if_possible("redis-error", {{"redis-error", "Redis errors", expires}, redis_errors});
-  add_if_possible("sigterm", {{"sigterm", "SIGTERM"}, terminate_client});
-  if (!aim::renewing_step(backend).empty()) {
-    add_if_possible("release-race", {{"release-race", "a release racing with a renewal", expires},
-                                     race_release_with_renewal});
-  }
+  add_if_possible({conditions::connection_reset, reset_connection});
+  add_if_possible({conditions::redis_error, redis_errors});
+  add_if_possible({conditions::sigterm, terminate_client});
+  if (renews) add_if_possible({conditions::release_race, race_release_with_renewal});
   return all;
 }
 

@@ -1,11 +1,13 @@
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "backends/backend.hpp"
 #include "harness/assess/model_injections.hpp"
 #include "harness/assess/plan.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
+#include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 
 namespace lockstep::assess {
@@ -16,8 +18,12 @@ constexpr std::uint64_t seeds_per_fault = 8;  // in each round
 /// The rounds up to this one use the lock's own lease and one fault, so that they read easily.
 constexpr std::uint64_t last_plain_round = 3;
 
-constexpr Condition acquire_timeouts{"contention", "acquire timeouts", Allowance::nothing,
-                                     Variation::acquire_timeouts};
+/// A plan needs these to try every condition once.
+constexpr std::uint64_t required_rounds = 2;
+
+using conditions::acquire_timeouts;
+using conditions::contention;
+using conditions::simultaneous_starts;
 
 /// Clients often give up, and sometimes just when they are granted the lock.
 void impatient_clients(Scenario& scenario, const Backend&, Random& random) {
@@ -36,11 +42,14 @@ class ModelPlan final : public Plan {
       : options_(options),
         backend_(*find_backend(options.base.lock)),
         injections_(injections_for(backend_)),
-        long_work_{"long-work", "work longer than the lease",
-                   renews(backend_) ? Allowance::nothing : Allowance::lease_expires},
+        long_work_(conditions::long_work.with(renews(backend_) ? Stress::none : Stress::delay)),
         seed_(options.base.seed) {
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
+    const Claims& claims = backend_.claims;
+    type_.lifetime = claims.held_by_connection ? Lifetime::connection
+                     : claims.held_by_session  ? Lifetime::session
+                                               : Lifetime::lease;
     // The Redlock algorithm includes a validity time, after which the holder must have stopped.
     type_.has_deadline = backend_.quorum > 1 && !backend_.replicated;
     // Some locks of the catalog are meant for data in their own store, or for several locks.
@@ -61,6 +70,14 @@ class ModelPlan final : public Plan {
       if (round_ > last_plain_round) add_trials_without_faults(trials, seeds_per_fault);
     }
     ++round_;
+    // The given settings may rule out what a fault needs, such as a replica to fail over to.
+    if (!options_.given.empty()) {
+      std::erase_if(trials, [this](const Trial& trial) {
+        const bool is_possible = problems_of(trial.scenario).empty();
+        was_possible_[std::string(trial.conditions.front().summary)] |= is_possible;
+        return !is_possible;
+      });
+    }
     return trials;
   }
 
@@ -77,18 +94,15 @@ class ModelPlan final : public Plan {
 
   LockType type() const override { return type_; }
 
-  std::vector<Condition> conditions() const override {
-    std::vector<Condition> all{contention, simultaneous_starts};
-    if (!is_given("patience")) all.push_back(acquire_timeouts);
-    if (!is_given("work_max")) all.push_back(long_work_);
-    for (const Injection& injection : injections_) all.push_back(injection.condition);
-    return all;
-  }
+  bool is_complete() const override { return round_ >= required_rounds; }
 
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{"the real library and server (this is a model of them)"};
     if (backend_.fail_over == nullptr) names.emplace_back("failover");
     if (is_given("work_max")) names.emplace_back("work longer than the given work_max");
+    for (const auto& [name, was_possible] : was_possible_) {
+      if (!was_possible) names.push_back(name + " (the settings rule it out)");
+    }
     names.emplace_back("an operator who deletes the lock");
     return names;
   }
@@ -146,13 +160,14 @@ class ModelPlan final : public Plan {
     };
     // Two drifts add up to more than a lock allows for. Some real clients allow for none, so any
     // fault that makes their lease expire would leave an overlap of a few milliseconds.
-    const bool allows_drift = options_.base.lock_settings.contains("drift_allowance");
+    const bool allows_drift = claims_of(backend_, options_.base.lock_settings).allows_for_drift;
     if (count("clock-drift") > (allows_drift ? 1 : 0)) return false;
     // A late reply needs a client without timeouts, which would wait forever for a dead server.
     if (count("late-reply") > 0 && count("server-restart") + count("failover") > 0) return false;
     // Two faults that destroy state may exceed what a replicated service promises to survive.
     return count("state-loss") == 0 &&
-           std::max(a.condition.allowance, b.condition.allowance) < Allowance::grant_is_lost;
+           std::max(allowance_of(a.condition, type_.lifetime),
+                    allowance_of(b.condition, type_.lifetime)) < Allowance::grant_is_lost;
   }
 
   Trial make(const std::vector<Injection>& injections, RunShape shape) {
@@ -163,12 +178,18 @@ class ModelPlan final : public Plan {
       trial.conditions.push_back(injection.condition);
     }
     trial.scenario = scenario_with_shape(options_, shape, seed_++);
-    // Each fault may use up a part of the lease, and two together all of it.
-    Allowance& allowance = trial.conditions.front().allowance;
-    if (injections.size() > 1) allowance = std::max(allowance, Allowance::lease_expires);
-    if (restarts_without_state(trial)) allowance = Allowance::grant_is_lost;
-    if (fails_over_without_listener(trial))
-      allowance = std::max(allowance, Allowance::lease_expires);
+    const Claims claims = claims_of(backend_, trial.scenario.lock_settings);
+    const auto has = [&](const Condition& one) {
+      return std::ranges::count(trial.conditions, one.id, &Condition::id) > 0;
+    };
+    Condition& main = trial.conditions.front();
+    // Each fault may use up a part of the lease, and two together all of it. An election may
+    // outlast a session, too.
+    const bool may_expire =
+        injections.size() > 1 || (has(conditions::leader_change) && !claims.hears_of_lost_session);
+    if (may_expire && allowance_of(main, type_.lifetime) == Allowance::nothing)
+      main.stress = Stress::delay;
+    main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;
     const Duration work = trial.scenario.workload_settings.duration("work_max");
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
       trial.conditions.push_back(long_work_);
@@ -176,21 +197,6 @@ class ModelPlan final : public Plan {
       trial.reports_risks = renews(backend_) || trial.conditions.front().id != "partition";
     }
     return trial;
-  }
-
-  /// The user's settings may turn off the persistence that a restart relies on.
-  static bool restarts_without_state(const Trial& trial) {
-    const Settings& settings = trial.scenario.lock_settings;
-    if (std::ranges::count(trial.conditions, "server-restart", &Condition::id) == 0) return false;
-    if (!settings.contains("persistence") || !settings.contains("appendfsync")) return false;
-    return settings.text("persistence") != "aof" || settings.text("appendfsync") != "always";
-  }
-
-  /// An election may outlast a session. Curator reports that only to an application that listens.
-  static bool fails_over_without_listener(const Trial& trial) {
-    const Settings& settings = trial.scenario.lock_settings;
-    if (std::ranges::count(trial.conditions, "failover", &Condition::id) == 0) return false;
-    return settings.contains("listens") && !settings.flag("listens");
   }
 
   const DrawOptions options_;
@@ -201,6 +207,7 @@ class ModelPlan final : public Plan {
   LockType type_;
   std::uint64_t seed_;
   std::uint64_t round_ = 0;
+  std::map<std::string, bool> was_possible_;  // by the summary of a condition
   bool stops_late_ = false;
 };
 

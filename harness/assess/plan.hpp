@@ -5,35 +5,35 @@
 #include <string>
 #include <vector>
 
-#include "core/outcome.hpp"
 #include "harness/assess/trial.hpp"
 #include "harness/draw.hpp"
 
 namespace lockstep::assess {
 
-constexpr Condition contention{"contention", "contention"};
-constexpr Condition simultaneous_starts{"contention", "simultaneous starts", Allowance::nothing,
-                                        Variation::simultaneous_starts};
-constexpr Condition client_crash{"client-crash", "client crashes"};
-
-/// A plan is deterministic: its rounds depend only on the options and on the probes' outcomes.
+/// A plan is deterministic: its trials depend only on the options and on the outcomes of its runs.
 class Plan {
  public:
   virtual ~Plan() = default;
 
-  /// Returns the next trials, simplest first. Returns none if there is nothing more to try.
+  /// Returns the next trials, the most productive first. Returns none if nothing can be tried.
   virtual std::vector<Trial> next_round() = 0;
   /// Must be called for each probe of a round, in order, before the next round.
   virtual void learn(const Trial& probe, const Outcome& outcome) = 0;
+  /// The trials that a run makes necessary. They depend on no other trial of its round, so a round
+  /// can be split among threads and machines. Several threads may call this at once.
+  virtual std::vector<Trial> follow_up(const Trial&, const TrialRun&,
+                                       bool /*is_conclusive*/) const {
+    return {};
+  }
 
-  /// False while the search must go on, however many rounds and runs it has made.
-  virtual bool has_tried_each_condition() const { return true; }
+  /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.
+  virtual bool is_complete() const = 0;
 
   virtual LockType type() const = 0;
-  /// The conditions that must all have been tried before the result can be a pass.
-  virtual std::vector<Condition> conditions() const = 0;
   /// What this plan never tries, as noun phrases.
   virtual std::vector<std::string> left_out() const = 0;
+  /// Identifies what the plan has observed; empty if it depends on no observation.
+  virtual std::string digest() const { return {}; }
   /// The locks that were inferred from an application's statements.
   virtual std::vector<std::string> inferred() const { return {}; }
 };
@@ -42,15 +42,8 @@ class Plan {
 /// with faults that wait for the steps of the protocol.
 std::unique_ptr<Plan> plan_for_model(const DrawOptions& options);
 
-/// For a real program, or a plugin without a lease setting. It watches a run without faults, and
-/// then injects faults at the instants of that run's commands.
-std::unique_ptr<Plan> plan_for_program(const DrawOptions& options);
-
-/// For a deployment. It works like the plan for a program, but learns from the statements.
-std::unique_ptr<Plan> plan_for_application(const DrawOptions& options);
-
-/// For a deployment with a cluster of real servers. Its runs are slow, so it aims at the leader
-/// first, and then tries the other faults in several episodes of one run.
-std::unique_ptr<Plan> plan_for_cluster(const DrawOptions& options);
+/// For workers, applications and clusters, and for a plugin without a lease setting. It watches
+/// runs without faults, and then tries each fault at each point that they showed.
+std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options);
 
 }  // namespace lockstep::assess

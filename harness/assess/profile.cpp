@@ -3,181 +3,285 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
-#include "core/events.hpp"
-#include "core/program_settings.hpp"
-#include "core/sorting.hpp"
+#include "core/point.hpp"
+#include "harness/assess/grant_evidence.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {
 namespace {
 
-/// A lock that is free again sooner after a crash was released with the process.
-constexpr Duration shortest_lease = 1500ms;
-/// Commands within this time after a hold belong to its release.
-constexpr Duration release_time = 100ms;
-constexpr Duration longest_gap_in_request = 1ms;
+using Scope = LockOperation::Scope;
 
-/// One or more requests that a client sent together.
-struct Sent {
-  const Event* event;
-  WorldTime complete;
+/// A lock that is free again sooner after a crash was released with the process.
+constexpr Duration shortest_measured_lease = 1500ms;
+/// Replicas start up to a second apart, so a point of their start is visited within this time.
+constexpr Duration time_of_a_start = 1500ms;
+
+/// The events after which other nodes can see a change.
+std::vector<bool> effects_of(const EventLog& log) {
+  std::vector<bool> effects(log.events.size());
+  for (const Event& event : log.events) {
+    const bool has_written = std::ranges::any_of(
+        event.accesses, [](const DataAccess& one) { return one.writes() && one.has_effect; });
+    if (has_written && is_sql(event.protocol) && event.committed_by)
+      effects[*event.committed_by] = true;
+    const bool has_locked = std::ranges::any_of(event.locks, [](const LockOperation& lock) {
+      return lock.succeeded && lock.scope != Scope::transaction && lock.scope != Scope::row &&
+             lock.kind != LockOperation::Kind::check;
+    });
+    const bool is_opaque = event.protocol == Protocol::unknown || event.protocol == Protocol::http;
+    if ((has_written && !is_sql(event.protocol)) || has_locked ||
+        (is_opaque && may_change(event)) || event.action == Event::Action::received) {
+      effects[event.index] = true;
+    }
+  }
+  return effects;
+}
+
+/// The events that come next after an effect: on their connection, and in their request or job. If
+/// that is not known, any effect of the node counts.
+std::vector<bool> successors_of(const std::vector<bool>& effects, const EventLog& log) {
+  std::vector<bool> successors(effects.size());
+  std::map<std::string, bool> of_node;
+  std::map<std::size_t, bool> of_unit;
+  std::map<std::optional<std::size_t>, bool> of_connection;
+  for (const Event& event : log.events) {
+    if (is_preamble(event) || !log.is_from_application(event)) continue;
+    const bool is_effect = effects[event.index];
+    const bool in_node = std::exchange(of_node[event.client], is_effect);
+    const bool in_connection = std::exchange(of_connection[event.connection], is_effect);
+    const bool in_unit = event.unit ? std::exchange(of_unit[*event.unit], is_effect) : in_node;
+    const bool begins_job = event.unit && effects[*event.unit] && in_node &&
+                            log.is_from_application(log.events[*event.unit]);
+    successors[event.index] =
+        in_unit || begins_job || (!event.unit && event.connection && in_connection);
+  }
+  return successors;
+}
+
+struct Hold {
+  std::string client;
+  WorldTime from;
+  WorldTime to;
 };
 
-std::vector<Sent> commands_of(const Outcome& outcome, const std::string& client) {
-  std::vector<Sent> sent;
-  if (!outcome.record.events) return sent;
-  const std::vector<std::string> servers = node_names(outcome.scenario).servers;
-  for (const Event& event : outcome.record.events->events) {
-    const bool is_request =
-        std::ranges::count(servers, event.server) > 0 && event.action != Event::Action::received;
-    if (event.client != client || (!is_request && event.protocol != Protocol::file)) continue;
-    const bool continues = is_request && !sent.empty() &&
-                           sent.back().event->server == event.server &&
-                           sent.back().event->answered > event.sent &&
-                           event.sent - sent.back().complete < longest_gap_in_request;
-    if (!continues) sent.push_back({&event, {}});
-    sent.back().complete = event.sent_fully;
+/// A transaction's locks end with what they protect, so they count only if a hold is reported.
+std::vector<Hold> holds_of(const Record& record) {
+  std::vector<Hold> holds;
+  for (const Belief& belief : record.beliefs) {
+    if (!is_reported(belief)) continue;
+    holds.push_back({record.processes.at(static_cast<std::size_t>(belief.process)), belief.from,
+                     std::min(belief.to, record.ended_at)});
   }
-  return sent;
+  for (const ObservedGrant* grant : guarding_grants(record)) {
+    if (grant->scope == Scope::transaction) continue;
+    const WorldTime end = grant->hold.release ? grant->to : std::min(grant->to, grant->from + 1s);
+    holds.push_back({record.events->events[grant->hold.acquire].client, grant->from, end});
+  }
+  return holds;
 }
 
-/// Whether a query is followed by a statement that changes data, as in "insert if there is no row".
-bool checks_before_writing(const Event& event, const Event& next) {
-  return is_data_store(event.protocol) && event.protocol != Protocol::redis &&
-         event.action == Event::Action::read && next.action == Event::Action::write;
+void describe_request(Point& point, const Event& event) {
+  using Access = DataAccess::Kind;
+  point.protocol = event.protocol;
+  point.server = event.server;
+  point.changes |= may_change(event);
+  point.overwrites |=
+      event.locks.empty() && std::ranges::any_of(event.accesses, [](const auto& one) {
+        return one.kind == Access::overwrite || one.kind == Access::remove;
+      });
+  point.is_in_transaction |= event.transaction && *event.transaction != event.index;
+  point.ends_something |= event.action == Event::Action::commit ||
+                          event.action == Event::Action::rollback ||
+                          std::ranges::any_of(event.locks, [](const LockOperation& lock) {
+                            return lock.kind == LockOperation::Kind::release ||
+                                   lock.kind == LockOperation::Kind::release_all;
+                          });
 }
 
-Duration retry_interval_of(const Outcome& outcome, const Hold& first) {
+Duration retry_interval_of(const EventLog& log, const Hold& first) {
+  std::map<std::string, WorldTime> previous;
   Duration longest{};
-  for (const std::string& client : node_names(outcome.scenario).clients) {
-    if (client == first.working.client) continue;
-    const std::vector<Sent> sent = commands_of(outcome, client);
-    for (std::size_t i = 1; i < sent.size() && sent[i].event->sent < first.to; ++i) {
-      longest = std::max(longest, sent[i].event->sent - sent[i - 1].event->sent);
-    }
+  for (const PointVisit& visit : log.visits) {
+    if (visit.client == first.client || visit.at > first.to) continue;
+    const WorldTime before =
+        std::exchange(previous.try_emplace(visit.client, visit.at).first->second, visit.at);
+    longest = std::max(longest, visit.at - before);
   }
   return longest;
 }
 
-Hold hold_of(const Record& record, const Belief& belief) {
-  const WorldTime to = std::min(belief.to, record.ended_at);
-  WorldTime working = belief.from;
-  for (const ResourceEvent& event : record.resource) {
-    if (event.process != belief.process || event.at < belief.from || event.at > to) continue;
-    if (!event.access.write) working = event.at;
-    break;
+/// Whether the holder of a transaction's lock called another server, which that lock cannot undo.
+bool reaches_beyond_store(const ObservedGrant& grant, const EventLog& log) {
+  const Event& acquire = log.events[grant.hold.acquire];
+  for (std::size_t i = acquire.index; i < log.events.size() && log.events[i].sent < grant.to; ++i) {
+    const Event& event = log.events[i];
+    if (event.client == acquire.client && event.unit == acquire.unit &&
+        event.server != acquire.server && may_change(event)) {
+      return true;
+    }
   }
-  // The reply to the read is then on its way, so a pause leaves the holder with stale data.
-  const std::string& client = record.processes.at(static_cast<std::size_t>(belief.process));
-  return {{client, working + 1ns}, belief.from, to};
+  return false;
 }
 
-/// Redis looks for expired keys every 100 ms, so it reports an expiry up to that much too late.
-Duration without_expiry_delay(Duration length) {
-  constexpr Duration period = 100ms;
-  return length < period ? length : length / period * period;
+void learn_lock(const Record& record, Profile& profile) {
+  constexpr Duration shortest_real_lease = 300ms;
+  LockType& type = profile.type;
+  type.lifetime = profile.has_unreadable_protocol ? Lifetime::connection : Lifetime::transaction;
+  Duration longest{};
+  bool shows_end = false;
+  for (const ObservedGrant* grant : guarding_grants(record)) {
+    const Duration lease = grant->hold.lease;
+    const bool ends_with_connection =
+        grant->scope == Scope::session ||
+        (grant->scope == Scope::transaction &&
+         (profile.reports_holds || reaches_beyond_store(*grant, *record.events)));
+    if (ends_with_connection) type.lifetime = Lifetime::connection;
+    if (grant->scope != Scope::transaction && type.lifetime != Lifetime::connection) {
+      type.lifetime = Lifetime::lease;
+    }
+    shows_end |= ends_with_connection || lease > 0s;
+    longest = std::max(longest, lease);
+    if (lease >= shortest_real_lease &&
+        (profile.shortest_lease == 0s || lease < profile.shortest_lease)) {
+      profile.shortest_lease = lease;
+    }
+  }
+  type.hides_grants = profile.reports_holds && !shows_end;
+  if (type.hides_grants && !type.has_simulated_service) type.lifetime = Lifetime::connection;
+  if (longest > 0s && !type.lease_is_known) type.lease = longest;
+  type.lease_is_known |= longest > 0s;
 }
 
-/// A command with its rank. The lower the rank, the likelier a fault after it exposes a bug.
-using Ranked = std::pair<std::size_t, Command>;
-
-void add_commands(const Outcome& outcome, const Hold& hold, std::set<std::string>& seen,
-                  std::vector<Ranked>& ranked) {
-  const std::vector<Sent> sent = commands_of(outcome, hold.working.client);
-  const auto count_until = [&](WorldTime at) {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(sent, [at](const Sent& one) { return one.event->sent < at; }));
+void learn_servers(const Outcome& outcome, Profile& profile) {
+  const NodeNames names = node_names(outcome.scenario);
+  const auto add = [](std::vector<std::string>& list, const std::string& node) {
+    if (std::ranges::count(list, node) == 0) list.push_back(node);
   };
-  const std::size_t granted = count_until(hold.from);
-  const std::size_t released = count_until(hold.to);
-  // Going backwards keeps the successful attempt out of a waiter's many equal ones.
-  for (std::size_t i = count_until(hold.to + release_time); i-- > 0;) {
-    const bool after_work = i >= released;
-    const Event& event = *sent[i].event;
-    const Event* const next = i + 1 < sent.size() ? sent[i + 1].event : nullptr;
-    const bool is_check = next != nullptr && checks_before_writing(event, *next);
-    const char* role = is_check ? "check " : after_work ? "release " : "";
-    if (!seen.insert(role + event.shape).second) continue;
-    const std::size_t distance = i < granted ? granted - 1 - i : after_work ? i - released : 0;
-    ranked.push_back({is_check ? 0 : distance + 1,
-                      {{hold.working.client, sent[i].complete},
-                       event.connection.has_value(),
-                       after_work,
-                       next != nullptr && checks_owner(event, *next)}});
+  const auto group_of = [](const std::string& node) { return node.substr(0, node.rfind('-')); };
+  for (const ObservedConnection& connection : outcome.record.events->connections) {
+    if (connection.origin != ObservedConnection::Origin::application) continue;
+    if (connection.client != connection.server &&
+        group_of(connection.client) == group_of(connection.server)) {
+      add(profile.peers, connection.client);
+      add(profile.peers, connection.server);
+    }
+    if (std::ranges::count(names.servers, connection.server) == 0) continue;
+    add(profile.servers, connection.server);
+    profile.has_unreadable_protocol |= !connection.is_readable;
+    // What only answers HTTP is another party's API, unless it may be the lock service.
+    if (connection.protocol != Protocol::http || profile.reports_holds)
+      add(profile.stores, connection.server);
+    if (is_sql(connection.protocol)) add(profile.type.durable_servers, connection.server);
   }
+  for (auto* list : {&profile.peers, &profile.servers, &profile.stores}) std::ranges::sort(*list);
 }
 
 }  // namespace
 
-bool checks_owner(const Event& event, const Event& next) {
-  if (event.protocol != Protocol::redis || event.action != Event::Action::read) return false;
-  if (!event.script.empty() || !next.script.empty()) return false;
-  return std::ranges::any_of(next.accesses, [&](const DataAccess& change) {
-    return (change.kind == DataAccess::Kind::remove || change.kind == DataAccess::Kind::expire) &&
-           std::ranges::count(event.accesses, change.object, &DataAccess::object) > 0;
+std::vector<Point> points_of(const Record& record) {
+  if (!record.events) return {};
+  const EventLog& log = *record.events;
+  const std::vector<bool> effects = effects_of(log);
+  const std::vector<bool> successors = successors_of(effects, log);
+  const std::vector<Hold> holds = holds_of(record);
+  std::vector<Point> points;
+  std::map<std::string, std::size_t> numbers;
+  std::map<std::string, bool> has_reported;
+  for (const PointVisit& visit : log.visits) {
+    if (visit.at > record.healed_at) break;
+    const auto [known, is_new] = numbers.try_emplace(visit.point, points.size());
+    if (is_new)
+      points.push_back({.name = visit.point,
+                        .kind = visit.kind,
+                        .request = std::string(request_of_point(visit.point)),
+                        .first = visit.at,
+                        .last = visit.at});
+    Point& point = points[known->second];
+    if (++point.visits == 2) point.second = visit.at;
+    point.longest_gap = std::max(point.longest_gap, visit.at - std::exchange(point.last, visit.at));
+    point.opens_connection = visit.is_first_on_connection;
+    // The report of a hold stands for the request after it.
+    const bool follows_report =
+        std::exchange(has_reported[visit.client], visit.kind == PointVisit::Kind::hold);
+    point.follows_effect |= visit.event ? successors[*visit.event] && !follows_report
+                                        : visit.kind != PointVisit::Kind::request;
+    point.is_in_hold =
+        point.is_in_hold || std::ranges::any_of(holds, [&](const Hold& hold) {
+          return hold.from <= visit.at && visit.at <= hold.to && hold.client == visit.client;
+        });
+    if (!visit.event) continue;
+    describe_request(point, log.events[*visit.event]);
+    point.takes_effect |= effects[*visit.event];
+  }
+  for (Point& point : points) {
+    point.recurs = point.last - point.first > time_of_a_start &&
+                   record.healed_at - point.last <= 2 * point.longest_gap + 200ms;
+  }
+  // If each request or job is one statement, nothing follows an effect but the next of them.
+  const bool has_sequences = std::ranges::any_of(points, [](const Point& point) {
+    return point.recurs && point.follows_effect && point.kind != PointVisit::Kind::answer;
   });
+  for (Point& point : points)
+    point.follows_effect |= !has_sequences && point.recurs && point.takes_effect;
+  return points;
 }
 
-Profile profile_of(const Outcome& traced) {
-  Profile profile{.scenario = traced.scenario, .uses_resource = !traced.record.resource.empty()};
-  for (const Belief& belief : traced.record.beliefs) {
-    profile.holds.push_back(hold_of(traced.record, belief));
+Profile profile_of(const Outcome& outcome, LockType type) {
+  const Record& record = outcome.record;
+  Profile profile{.type = std::move(type),
+                  .reports_holds = std::ranges::any_of(record.beliefs, is_reported),
+                  .has_invariants = !record.application.invariants.empty(),
+                  .uses_resource = !record.resource.empty()};
+  const std::vector<Hold> holds = holds_of(record);
+  profile.has_holds = !holds.empty();
+  if (profile.has_holds) profile.first_hold = holds.front().from;
+  for (const Hold& hold : holds) profile.work = std::max(profile.work, hold.to - hold.from);
+  if (!record.events) {
+    profile.servers = profile.stores = node_names(outcome.scenario).servers;
+    profile.type.hides_grants = true;
+    return profile;
   }
-  if (!profile.holds.empty()) profile.retry_interval = retry_interval_of(traced, profile.holds[0]);
-  // The first holder finds the lock free, and the next ones have to wait for it.
-  constexpr std::size_t first_holds = 3;
-  std::set<std::string> seen;
-  std::vector<Ranked> ranked;
-  for (std::size_t i = 0; i < std::min(profile.holds.size(), first_holds); ++i) {
-    add_commands(traced, profile.holds[i], seen, ranked);
+  if (profile.has_holds) profile.retry_interval = retry_interval_of(*record.events, holds.front());
+  std::set<std::string> started;
+  for (const PointVisit& visit : record.events->visits) {
+    if (started.empty()) profile.first_request = visit.at;
+    if (started.insert(visit.client).second) profile.all_started = visit.at;
   }
-  sort_stably_by(ranked, &Ranked::first);
-  for (Ranked& one : ranked) profile.commands.push_back(std::move(one.second));
-  const Settings& settings = traced.scenario.lock_settings;
-  const std::string service = settings.contains("service") ? settings.text("service") : "";
-  profile.uses_service = std::ranges::any_of(profile.commands, &Command::is_request);
-  profile.has_simulated_redis = profile.uses_service && names_redis_servers(service);
+  learn_servers(outcome, profile);
+  learn_lock(record, profile);
   return profile;
 }
 
-std::vector<Moment> takeover_commands(const Outcome& traced) {
-  constexpr std::size_t most_commands = 5;
-  const Record& record = traced.record;
-  const auto crashed = std::ranges::find(record.beliefs, BeliefEnd::crashed, &Belief::end);
-  if (record.beliefs.end() - crashed < 2) return {};
-  const Hold next = hold_of(record, *std::next(crashed));
-  std::vector<Moment> moments;
-  for (const Sent& sent : commands_of(traced, next.working.client)) {
-    const bool is_takeover = sent.complete < next.from && next.from - sent.complete < release_time;
-    if (is_takeover) moments.push_back({next.working.client, sent.complete});
+bool did_work(const Outcome& outcome) {
+  const Record& record = outcome.record;
+  if (outcome.stats.holds > 0 || !record.resource.empty() || !record.leaders.empty()) return true;
+  if (!record.events) return false;
+  const EventLog& log = *record.events;
+  const std::vector<bool> effects = effects_of(log);
+  const auto is_own = [&](const ObservedConnection& one) {
+    return one.origin == ObservedConnection::Origin::application;
+  };
+  if (std::ranges::none_of(log.connections, is_own)) {
+    return std::ranges::count(record.application.requests, RequestResult::succeeded,
+                              &LoadRequest::result) > 0;
   }
-  std::ranges::reverse(moments);
-  moments.resize(std::min(moments.size(), most_commands));
-  return moments;
+  return std::ranges::any_of(log.events, [&](const Event& event) {
+    return effects[event.index] && log.is_from_application(event);
+  });
 }
 
 std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval) {
-  const Record& record = outcome.record;
-  if (record.beliefs.empty()) return {};
-  const Belief& first = record.beliefs.front();
-  std::map<std::string, WorldTime> started;
-  for (const ServiceEvent& event : record.service) {
-    const std::string key = event.server + " " + event.lock;
-    if (event.change == GrantChange::granted || event.change == GrantChange::renewed) {
-      started[key] = event.at;
-    } else if (event.change == GrantChange::expired && started.contains(key)) {
-      if (event.at > first.to) return without_expiry_delay(event.at - started[key]);
-    }
-  }
-  const auto next = std::ranges::find(record.beliefs.begin() + 1, record.beliefs.end(), first.lock,
-                                      &Belief::lock);
-  if (next == record.beliefs.end()) return {};
-  if (next->from - first.from < std::max(shortest_lease, retry_interval * 5 / 4)) return {};
+  const std::vector<Belief>& holds = outcome.record.beliefs;
   // A single client restarts only when the probe ends, so its next hold says nothing.
-  if (outcome.scenario.clients == 1) return {};
-  return std::chrono::floor<std::chrono::milliseconds>(next->from - first.from);
+  if (holds.empty() || outcome.scenario.clients == 1) return {};
+  const auto next =
+      std::ranges::find(holds.begin() + 1, holds.end(), holds.front().lock, &Belief::lock);
+  if (next == holds.end()) return {};
+  const Duration wait = next->from - holds.front().from;
+  if (wait < std::max(shortest_measured_lease, retry_interval * 5 / 4)) return {};
+  return std::chrono::floor<std::chrono::milliseconds>(wait);
 }
 
 }  // namespace lockstep::assess

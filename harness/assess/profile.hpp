@@ -1,59 +1,69 @@
 #pragma once
-// What a traced run without faults shows about a program: its holds and the commands around them.
+// What a run shows about a program: the points of its conversation, and its type of lock.
 
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/events.hpp"
-#include "core/outcome.hpp"
+#include "harness/assess/contract.hpp"
 
 namespace lockstep::assess {
 
-/// An instant at which to inject a fault into a client. Runs are deterministic, so a run with the
-/// same seed reaches the same state at this instant.
-struct Moment {
-  std::string client;
-  WorldTime at{};
+/// Each flag is true if it was so at any visit.
+struct Point {
+  std::string name;
+  PointVisit::Kind kind{};
+  Protocol protocol = Protocol::unknown;
+  std::string request{};  // equal for points that differ only in what came before
+  std::string server{};
+  std::uint32_t visits = 0;
+  WorldTime first{};
+  WorldTime second{};
+  WorldTime last{};
+  Duration longest_gap{};
+  bool recurs = false;  // until the end of the run; the others belong to a start or to fresh state
+  bool opens_connection = false;
+  bool changes = false;     // The request writes, locks or commits.
+  bool overwrites = false;  // A later request could hide what it did.
+  bool takes_effect =
+      false;  // Others see its change, which a transaction shows only at its commit.
+  bool follows_effect = false;  // A crash here leaves other state than one at the point before.
+  bool is_in_hold = false;
+  bool is_in_transaction = false;
+  bool ends_something = false;  // a transaction or a hold
 };
 
-/// A request to the lock service, or a call on a shared file.
-struct Command {
-  Moment sent;
-  bool is_request = false;    // it goes over the network
-  bool after_work = false;    // it is part of a release
-  bool checks_owner = false;  // it reads a Redis key that the next command changes
-};
-
-struct Hold {
-  Moment working;  // the holder has read the data if it reads any, and has not written yet
-  WorldTime from{};
-  WorldTime to{};
-};
+/// In the order of their first visits.
+std::vector<Point> points_of(const Record& record);
 
 struct Profile {
-  Scenario scenario;
-  std::vector<Hold> holds{};
-  /// One command of each sort. Reads that are followed by a write come first, and then the commands
-  /// next to a grant or a release.
-  std::vector<Command> commands{};
-  /// The longest time between two commands of a client that was waiting for the first holder.
+  LockType type;
+  Duration work{};  // the longest hold
+  /// The longest time between two requests of a client that was waiting for the first holder.
   Duration retry_interval{};
+  Duration shortest_lease{};  // that its requests show; zero if they show none
+  WorldTime first_request{};
+  WorldTime first_hold{};
+  WorldTime all_started{};
+  bool has_holds = false;
+  bool reports_holds = false;
+  bool has_invariants = false;
   bool uses_resource = false;
-  bool uses_service = false;
-  bool has_simulated_redis = false;  // and uses it
+  bool has_unreadable_protocol = false;
+  std::vector<std::string> servers{};  // that the programs talk to
+  std::vector<std::string> stores{};   // those of them that may keep locks or data
+  std::vector<std::string> peers{};    // replicas that talk to each other
 };
 
-/// Whether the event reads a Redis key that the client's next command deletes or renews.
-bool checks_owner(const Event& event, const Event& next);
+/// `type` has what is known before the run.
+Profile profile_of(const Outcome& outcome, LockType type);
 
-Profile profile_of(const Outcome& traced);
+/// Whether the programs held a lock, or changed or served anything.
+bool did_work(const Outcome& outcome);
 
-/// The last commands with which a waiter took over the lock of a crashed holder, latest first.
-std::vector<Moment> takeover_commands(const Outcome& traced);
-
-/// The lease of the first hold in a run whose first holder crashed: from the grant to its expiry in
-/// the service's log, or else to the next hold. Returns nothing if neither shows a lease.
+/// The lease of the first hold in a run whose first holder crashed: the time until the next hold.
+/// Returns nothing if the lock was freed with the process, or never.
 std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_interval);
 
 }  // namespace lockstep::assess

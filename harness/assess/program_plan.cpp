@@ -1,20 +1,62 @@
+// The plan for real programs: observe, measure the lease if no request shows it, and try every
+// point. Later passes repeat that with other seeds.
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "backends/backend.hpp"
+#include "core/program_settings.hpp"
+#include "harness/assess/cluster_trials.hpp"
 #include "harness/assess/plan.hpp"
-#include "harness/assess/profile.hpp"
-#include "harness/assess/program_trials.hpp"
+#include "harness/assess/point_trials.hpp"
 #include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
 
 namespace lockstep::assess {
 namespace {
 
 constexpr Duration usual_lease = 10s;
-constexpr Duration probe_duration = 12s;
-/// Simulated time costs nothing while the only client is dead.
-constexpr Duration longest_lease = 25h;
+constexpr Duration duration_for_plugin = 12s;
 constexpr std::int64_t crowd = 6;
+/// A cluster may fail to start with only some offsets between its servers.
+constexpr int most_starts_of_cluster = 3;
+constexpr std::uint64_t seeds_per_pass = 100;
+
+/// Long enough for another client to do its work, and too short for a lease to expire.
+Duration tolerated_delay_of(const Profile& profile) {
+  const LockType& type = profile.type;
+  Duration delay = profile.has_unreadable_protocol ? 1s : 2s;
+  if (profile.reports_holds) delay = std::max<Duration>(profile.retry_interval * 5 / 4, 600ms);
+  const Duration lease = profile.shortest_lease > 0s ? profile.shortest_lease : type.lease;
+  const Duration spare = !type.lease_is_known || !type.hides_grants ? lease / 3
+                         : profile.work < lease / 2                 ? lease / 5
+                                                                    : lease / 20;
+  return std::chrono::floor<std::chrono::milliseconds>(std::min(delay, spare));
+}
+
+/// A plugin sends no bytes, so the steps of its protocol stand for its points.
+std::vector<Point> steps_as_points() {
+  std::vector<Point> points;
+  for (const char* step : {"granted", "read", "wrote", "releasing"}) {
+    points.push_back({.name = step,
+                      .kind = PointVisit::Kind::hold,
+                      .visits = 1,
+                      .follows_effect = true,
+                      .is_in_hold = true});
+  }
+  return points;
+}
+
+/// The first trial of each list, then the second of each, and so on.
+std::vector<Trial> interleaved(std::vector<std::vector<Trial>> lists) {
+  std::vector<Trial> trials;
+  for (std::size_t i = 0; !lists.empty(); ++i) {
+    std::erase_if(lists, [i](const std::vector<Trial>& list) { return list.size() <= i; });
+    for (std::vector<Trial>& list : lists) trials.push_back(std::move(list[i]));
+  }
+  return trials;
+}
 
 class ProgramPlan final : public Plan {
  public:
@@ -22,110 +64,209 @@ class ProgramPlan final : public Plan {
       : options_(options), backend_(*find_backend(options.base.lock)) {
     Scenario& base = options_.base;
     base.faults.clear();
-    if (!is_given("duration")) base.duration = probe_duration;
-    type_.is_program = backend_.guests != nullptr;
-    type_.lease_is_known = is_given(backend_.lease);
+    if (!is_given("duration")) base.duration = duration_for_plugin;
+    aim::put_if_there(base.lock_settings, all_waiters_setting, true);
+    if (!is_given(traffic_setting)) {
+      aim::put_if_there(base.lock_settings, traffic_setting, std::string(traffic::steady));
+    }
+    LockType& type = profile_.type;
+    type.is_program = backend_.guests != nullptr;
+    type.lease_is_known = is_given(backend_.lease);
     const bool has_lease = base.lock_settings.contains(backend_.lease);
-    type_.lease = has_lease ? base.lock_settings.duration(backend_.lease) : usual_lease;
+    type.lease = has_lease ? base.lock_settings.duration(backend_.lease) : usual_lease;
+    type.has_simulated_service = type.is_program && harmless_to(base, "redis-error").empty();
+    is_cluster_ = !server_groups_of(base).empty();
   }
 
   std::vector<Trial> next_round() override {
-    switch (stage_) {
-      case Stage::first_runs: stage_ = Stage::lease; return runs_without_faults();
-      case Stage::lease: stage_ = Stage::faults; return lease_probes();
-      case Stage::faults: stage_ = Stage::other_seed; break;
-      case Stage::other_seed: {
-        stage_ = Stage::faults;
-        ++repetition_;
-        std::vector<Trial> trials = paused_takeovers(profile_, type_, std::exchange(takeover_, {}));
-        std::ranges::move(runs_without_faults(), std::back_inserter(trials));
-        return trials;
-      }
+    if (stage_ == Stage::faults || (stage_ == Stage::observation && !observed_)) {
+      const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster : 1);
+      if (stage_ == Stage::observation && !may_start_again) return {};
+      stage_ = Stage::observation;
+      return observations();
     }
-    std::vector<Trial> trials = single_faults(profile_, type_, repetition_);
-    if (repetition_ == 0) {
-      for (const Trial& trial : trials) conditions_.push_back(trial.conditions.front());
-      if (type_.lease_is_known) trials.push_back(takeover_probe(profile_, type_));
-    } else {
-      std::ranges::move(pairs_of_faults(profile_, type_, repetition_), std::back_inserter(trials));
+    const bool needs_lease = profile_.type.hides_grants && !profile_.type.lease_is_known;
+    if (needs_lease && !std::exchange(has_measured_lease_, true)) {
+      stage_ = Stage::lease;
+      return {lease_probe()};
     }
+    stage_ = Stage::faults;
+    is_complete_ = true;
+    return faults();
+  }
+
+  void learn(const Trial&, const Outcome& outcome) override {
+    if (stage_ == Stage::lease) return learn_lease(outcome);
+    if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
+    if (!observed_) observed_ = std::make_unique<Outcome>(outcome);
+    if (profile_.type.tolerated_delay == 0s) {
+      profile_ = profile_of(outcome, profile_.type);
+      profile_.type.tolerated_delay = tolerated_delay_of(profile_);
+      inferred_ = outcome.record.application.inferred;
+    }
+    Observation& seen = observations_.emplace_back(
+        Observation{outcome.scenario,
+                    profile_.type.is_program ? points_of(outcome.record) : steps_as_points()});
+    std::erase_if(seen.points,
+                  [this](const Point& point) { return !known_.insert(point.name).second; });
+    for (const Point& point : seen.points) {
+      if (point.recurs) recurring_.insert(point.name);
+    }
+  }
+
+  std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run,
+                               bool is_conclusive) const override {
+    std::vector<Trial> trials = retries_of(trial, run, is_conclusive);
+    if (!trial.seeks_new_points || !is_conclusive) return trials;
+    std::ranges::move(
+        trials_at_new_points(trial, run, recurring_.empty() ? known_ : recurring_, profile_),
+        std::back_inserter(trials));
     return trials;
   }
 
-  void learn(const Trial& probe, const Outcome& outcome) override {
-    if (probe.scenario.faults.empty()) {
-      Profile profile = profile_of(outcome);
-      if (!profile.holds.empty()) profile_ = std::move(profile);
-    } else if (stage_ == Stage::other_seed) {
-      takeover_ = takeover_commands(outcome);
-    } else if (const auto lease = measured_lease(outcome, profile_.retry_interval);
-               lease && !type_.lease_is_known) {
-      type_.lease = *lease;
-      type_.lease_is_known = true;
-    }
-    // The setting scales the time that the checker waits before it reports a deadlock.
-    for (Scenario* scenario : {&options_.base, &profile_.scenario}) {
-      aim::put_if_there(scenario->lock_settings, backend_.lease, type_.lease);
-    }
+  bool is_complete() const override { return is_complete_; }
+  LockType type() const override { return profile_.type; }
+  std::string digest() const override {
+    return observed_ ? fmt::format("{:016x}", observed_->digest) : "";
   }
-
-  LockType type() const override { return type_; }
-
-  std::vector<Condition> conditions() const override { return conditions_; }
+  std::vector<std::string> inferred() const override { return inferred_; }
 
   std::vector<std::string> left_out() const override {
-    std::vector<std::string> names{"failover", "clock drift", "code that these runs did not reach"};
-    if (!profile_.uses_resource) names.emplace_back("the data (the program uses no resource)");
+    std::vector<std::string> names{"code that these runs did not reach"};
+    if (!is_cluster_) names.insert(names.begin(), {"failover", "clock drift"});
+    if (is_cluster_) names.emplace_back("membership changes");
+    if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
+      names.emplace_back("faults that target the leader (no server reported that it leads)");
+    }
+    if (!profile_.has_invariants && !profile_.uses_resource) {
+      names.emplace_back(runs_deployment(options_.base)
+                             ? "the data (no invariant is stated)"
+                             : "the data (the program uses no resource)");
+    }
+    if (profile_.type.lease > longest_tested_lease) {
+      names.push_back(
+          fmt::format("faults that outlast the lease of {}", to_text(profile_.type.lease)));
+    }
     return names;
   }
 
  private:
-  enum class Stage : std::uint8_t { first_runs, lease, faults, other_seed };
+  enum class Stage : std::uint8_t { observation, lease, faults };
 
   bool is_given(std::string_view name) const {
     return std::ranges::count(options_.given, name) > 0;
   }
 
-  std::vector<Trial> runs_without_faults() const {
-    Trial usual{.scenario = options_.base, .conditions = {contention}, .is_probe = true};
-    usual.scenario.seed += 2 * repetition_;
-    Trial crowded{.scenario = usual.scenario, .conditions = {simultaneous_starts}};
+  /// Requests that collide take branches that others do not, so the second run is watched too.
+  std::vector<Trial> observations() {
+    observed_.reset();
+    observations_.clear();
+    known_.clear();
+    Trial usual{.scenario = options_.base,
+                .conditions = {conditions::contention},
+                .is_probe = true,
+                .ends_when_seen = !is_given("duration")};
+    usual.scenario.seed += seeds_per_pass * static_cast<std::uint64_t>(starts_++);
+    if (is_cluster_) return {usual};
+    Trial crowded = usual;
+    crowded.conditions = {conditions::simultaneous_starts};
     ++crowded.scenario.seed;
+    Settings& settings = crowded.scenario.lock_settings;
+    aim::put_if_there(settings, traffic_setting, std::string(traffic::bursts));
     if (!is_given("clients")) crowded.scenario.clients = crowd;
-    crowded.prolongs_waits = crowded.scenario.clients > usual.scenario.clients;
     return {usual, crowded};
   }
 
-  /// Both probes kill the first holder. With one client, the simulated Redis shows when the key
-  /// expires, however long that takes. With any other service, the next holder shows it.
-  std::vector<Trial> lease_probes() const {
-    if (profile_.holds.empty()) return {};
+  /// The first holder crashes, and the next hold shows how long its grant lasted.
+  Trial lease_probe() const {
+    Trial probe{.scenario = observed_->scenario,
+                .conditions = {conditions::client_crash},
+                .is_probe = true};
     Fault crash = aim::fault_of("crash", {"self"});
     crash.when.step = "granted";
-    Trial waiting{.scenario = profile_.scenario, .conditions = {client_crash}, .is_probe = true};
-    waiting.prolongs_waits = true;
-    waiting.scenario.faults = {crash};
-    waiting.scenario.duration = (profile_.holds.front().from - WorldTime{}) + 1s;
-    if (!profile_.has_simulated_redis) return {waiting};
-    Trial alone = waiting;
-    alone.scenario.clients = 1;
-    alone.scenario.duration = longest_lease;
-    return {alone};
+    probe.scenario.faults = {crash};
+    const Record& record = observed_->record;
+    probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
+        (record.beliefs.empty() ? 0s : record.beliefs.front().from - record.cluster.ready_at) + 1s);
+    return probe;
+  }
+
+  void learn_lease(const Outcome& outcome) {
+    LockType& type = profile_.type;
+    const std::optional<Duration> lease = measured_lease(outcome, profile_.retry_interval);
+    if (!lease) return;
+    type.lease = *lease;
+    type.lease_is_known = true;
+    type.lifetime = Lifetime::session;
+    type.tolerated_delay = tolerated_delay_of(profile_);
+  }
+
+  /// Slow commits and slow links widen the races inside a server, where there is no point.
+  std::vector<Trial> slow_runs(const Scenario& base) const {
+    std::vector<Trial> trials;
+    if (is_cluster_ || profile_.stores.empty()) return trials;
+    const auto add = [&](const Condition& condition, Fault fault, Duration amount) {
+      fault.amount = Duration(std::chrono::ceil<std::chrono::milliseconds>(amount)).count();
+      const std::vector<LoadRequest>& requests = observed_->record.application.requests;
+      fault.when.at = requests.empty() ? profile_.first_request : requests.front().sent - 1ns;
+      trials.push_back({.scenario = base, .conditions = {condition}});
+      trials.back().scenario.faults = {std::move(fault)};
+    };
+    const Duration tolerated = profile_.type.tolerated_delay;
+    if (!profile_.type.durable_servers.empty()) {
+      add(conditions::slow_commits, aim::fault_of("slow-disk", profile_.type.durable_servers),
+          tolerated / 4);
+    }
+    for (const std::string& store :
+         std::span(profile_.stores).first(std::min<std::size_t>(profile_.stores.size(), 2))) {
+      add(conditions::message_delay, aim::fault_of("delay", {store}), tolerated / 40);
+    }
+    return trials;
+  }
+
+  std::vector<Trial> faults() {
+    // The setting scales the time that the checker waits before it reports a deadlock.
+    const Duration lease = profile_.type.lease;
+    if (profile_.type.lease_is_known &&
+        (lease <= longest_tested_lease || is_given(backend_.lease))) {
+      aim::put_if_there(observed_->scenario.lock_settings, backend_.lease, lease);
+      for (Observation& seen : observations_)
+        aim::put_if_there(seen.scenario.lock_settings, backend_.lease, lease);
+    }
+    std::vector<std::vector<Trial>> lists = cluster_trials(*observed_, profile_);
+    std::ranges::move(point_trials(observations_.front(), profile_, !recurring_.empty()),
+                      std::back_inserter(lists));
+    lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
+    std::vector<Trial> trials = interleaved(std::move(lists));
+    for (Observation& seen : std::span(observations_).subspan(1)) {
+      // Only what collisions reveal is new: other requests, and not the same ones in another order.
+      std::erase_if(seen.points, [this](const Point& point) {
+        return std::ranges::count(observations_.front().points, point.request, &Point::request) > 0;
+      });
+      std::ranges::move(interleaved(point_trials(seen, profile_, true)),
+                        std::back_inserter(trials));
+    }
+    return trials;
   }
 
   DrawOptions options_;
   const Backend& backend_;
-  LockType type_;
   Profile profile_;
-  std::vector<Moment> takeover_;
-  std::vector<Condition> conditions_{contention, simultaneous_starts, client_crash};
-  Stage stage_ = Stage::first_runs;
-  std::uint64_t repetition_ = 0;
+  std::unique_ptr<Outcome> observed_;  // the first usable run of this pass
+  std::vector<Observation> observations_;
+  std::set<std::string> known_;
+  std::set<std::string> recurring_;
+  std::vector<std::string> inferred_;
+  Stage stage_ = Stage::observation;
+  int starts_ = 0;
+  bool is_cluster_ = false;
+  bool has_measured_lease_ = false;
+  bool is_complete_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<Plan> plan_for_program(const DrawOptions& options) {
+std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options) {
   return std::make_unique<ProgramPlan>(options);
 }
 

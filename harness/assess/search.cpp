@@ -1,142 +1,172 @@
 #include "harness/assess/search.hpp"
 
+#include <algorithm>
+#include <deque>
 #include <mutex>
-#include <optional>
 #include <utility>
 
-#include "core/violation.hpp"
-#include "harness/plug_in.hpp"
+#include "core/cancellation.hpp"
+#include "harness/assess/director.hpp"
 
 namespace lockstep::assess {
 namespace {
 
-// The work for one second of the budget. Two cores need about half of that second for it.
-constexpr std::uint64_t program_runs_per_second = 3;
-constexpr std::uint64_t cluster_events_per_second = 15'000;
-constexpr std::uint64_t seconds_per_cluster_run = 6;
+// A model's work for one second of the budget. Two cores need about half of that second for it.
 constexpr std::uint64_t model_runs_per_second = 150;
 constexpr std::uint64_t model_events_per_second = 300'000;
+/// After a bug, a longer budget does not delay the answer.
+constexpr Duration longest_search_after_bug = 60s;
 
-/// A program's runs are slow, so the search for a second bug does not delay the answer for long.
-constexpr std::size_t program_runs_after_bug = 10;
+/// A short run takes about as long as this many attempts.
+constexpr std::uint64_t attempts_per_short_run = 6;
 
-/// A plan needs these to try every condition once. Only the clock can cut them short.
-constexpr std::uint64_t required_program_rounds = 3;
-constexpr std::uint64_t required_model_rounds = 2;
-
-bool work_is_done(const Findings& findings, std::uint64_t rounds, const LockType& type,
-                  const SearchOptions& options) {
-  const bool is_program = type.is_program;
-  if (rounds < (is_program ? required_program_rounds : required_model_rounds)) return false;
-  if (options.runs) return findings.runs >= *options.runs;
-  const auto seconds = static_cast<std::uint64_t>(options.budget / 1s);
-  if (type.is_cluster) {
-    return findings.runs >= seconds / seconds_per_cluster_run ||
-           findings.events >= seconds * cluster_events_per_second;
-  }
-  if (is_program) return findings.runs >= seconds * program_runs_per_second;
-  return findings.runs >= seconds * model_runs_per_second ||
-         findings.events >= seconds * model_events_per_second;
+std::uint64_t work_of(const Trial& trial) {
+  if (trial.is_probe) return 0;
+  const std::uint64_t pairs = trial.seeks_new_points ? 2 : 0;
+  return 1 + pairs + trial.attempts.size() / attempts_per_short_run + trial.episode_faults.size();
 }
 
-/// Runs trials on several threads, and adds their results in the order of the trials.
+/// Runs a round's trials on several threads, and adds their results in the order of the trials.
 class Round {
  public:
   Round(Plan& plan, const SearchOptions& options, Findings& findings)
-      : plan_(plan),
-        options_(options),
-        findings_(findings),
-        trials_(plan.next_round()),
-        type_(plan.type()),
-        finished_(trials_.size()) {}
-
-  std::size_t size() const { return trials_.size(); }
-
-  void run(std::size_t index) {
-    if (!should_run(index)) return;
-    const Trial& trial = trials_[index];
-    Outcome outcome = trial.is_probe ? probe(trial) : run_trial(trial.scenario, options_.bounds);
-    Finished finished{result_of(outcome, trial, type_)};
-    if (trial.is_probe) finished.probe = std::move(outcome);
-    const std::lock_guard lock(mutex_);
-    finished_[index] = std::move(finished);
-    for (; added_ < limit_ && finished_[added_]; ++added_) add(added_);
+      : plan_(plan), options_(options), findings_(findings) {
+    std::vector<Trial> all = plan.next_round();
+    type_ = plan.type();
+    size_ = all.size();
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (!all[i].is_probe && i % options.shards != options.shard) continue;
+      progress_.work_planned += work_of(all[i]);
+      lanes_.emplace_back().steps.push_back({std::move(all[i])});
+    }
+    limit_ = lanes_.size();
+    progress_.runs = findings.runs;
+    if (!type_.is_program) {  // A model's rounds are alike, so the estimate covers all of them.
+      progress_.work_done = findings.runs;
+      progress_.work_planned =
+          options.runs.value_or(static_cast<std::uint64_t>(options.budget / 1s) *
+                                model_runs_per_second) /
+              options.shards +
+          progress_.work_planned;
+    }
+    progress_.is_new_round = type_.is_program;
+    if (options.on_progress) options.on_progress(progress_, std::nullopt);
+    progress_.is_new_round = false;
   }
 
-  /// After a stop, some results wait behind a trial that never ran.
-  void add_remaining() {
-    for (; added_ < limit_; ++added_) add(added_);
+  std::size_t trials_of_all_shards() const { return size_; }
+
+  void run(WorkerPool& pool) {
+    pool.for_each(lanes_.size(), [this](std::size_t index) { run_lane(index); });
+    // After a stop, some results wait behind a trial that never ran.
+    for (; added_ < limit_; ++added_) add(lanes_[added_]);
+    for (; added_ < lanes_.size(); ++added_) add_unmade(lanes_[added_].steps.front().trial);
   }
 
  private:
-  struct Finished {
-    TrialResult result;
-    std::optional<Outcome> probe{};
+  struct Step {
+    Trial trial;
+    std::optional<TrialResult> result{};
+  };
+  /// A trial of the round, and those that follow from it.
+  struct Lane {
+    std::deque<Step> steps;
+    std::optional<Outcome> probe;
+    bool is_finished = false;
   };
 
-  bool should_run(std::size_t index) {
+  void run_lane(std::size_t index) {
+    const CancellationScope scope(options_.should_stop);
+    Lane& lane = lanes_[index];
+    for (std::size_t i = 0; i < lane.steps.size() && is_wanted(index); ++i) {
+      const Trial& trial = lane.steps[i].trial;
+      // The first probe also shows whether a program is deterministic, because it is run twice.
+      TrialRun made = run_trial(trial, options_.bounds, is_first_ && index == 0);
+      if (CancellationScope::is_cancelled()) return;
+      TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
+      for (Trial& next : plan_.follow_up(trial, made, result.is_conclusive)) {
+        lane.steps.push_back({std::move(next)});
+      }
+      if (trial.is_probe) lane.probe = made.outcome;
+      if (result.symptom && type_.is_program)
+        result.run = std::make_shared<TrialRun>(std::move(made));
+      const std::lock_guard lock(mutex_);
+      ++progress_.runs;
+      if (i + 1 == lane.steps.size()) progress_.work_done += work_of(lane.steps.front().trial);
+      if (options_.on_progress) options_.on_progress(progress_, result.symptom);
+    }
     const std::lock_guard lock(mutex_);
-    if (index >= limit_) return false;
-    if (!findings_.was_stopped && options_.should_stop) {
-      findings_.was_stopped = options_.should_stop(findings_);
-    }
-    return !findings_.was_stopped;
+    lane.is_finished = true;
+    for (; added_ < limit_ && lanes_[added_].is_finished; ++added_) add(lanes_[added_]);
   }
 
-  Outcome probe(const Trial& trial) const {
-    // The first probe also shows whether a program is deterministic, because it is run twice.
-    if (is_first_) return watched_run(trial.scenario, {.trace = true}, options_.bounds);
-    return run_traced(trial.scenario, options_.bounds);
+  bool is_wanted(std::size_t index) {
+    const std::lock_guard lock(mutex_);
+    return index < limit_ && !CancellationScope::is_cancelled();
   }
 
-  void add(std::size_t index) {
-    const std::optional<Finished> finished = std::exchange(finished_[index], std::nullopt);
-    if (!finished) return;
-    findings_.add(trials_[index], finished->result);
-    if (const std::optional<Outcome>& probe = finished->probe) plan_.learn(trials_[index], *probe);
-    if (type_.is_program && findings_.has_bug()) {
-      limit_ = std::min(limit_, index + 1 + (type_.is_cluster ? 0 : program_runs_after_bug));
+  void add_unmade(const Trial& trial) {
+    findings_.plan(trial);
+    if (type_.is_program && trial.attempts.empty()) ++findings_.missing_runs;
+  }
+
+  void add(Lane& lane) {
+    for (const Step& step : lane.steps) {
+      if (!step.result) {
+        findings_.was_stopped = true;
+        add_unmade(step.trial);
+        continue;
+      }
+      findings_.plan(step.trial);
+      findings_.add(step.trial, *step.result);
+      const bool is_lost =
+          !step.result->is_conclusive && step.trial.attempts.empty() && !step.trial.is_probe;
+      if (type_.is_program && is_lost) ++findings_.missing_runs;
     }
+    if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);
+    if (options_.runs && type_.is_program && findings_.has_bug())
+      limit_ = std::min(limit_, added_ + 1);
+    lane = {};
   }
 
   Plan& plan_;
   const SearchOptions& options_;
   Findings& findings_;
   const bool is_first_ = findings_.runs == 0;
-  const std::vector<Trial> trials_;
-  const LockType type_;
+  LockType type_;
   std::mutex mutex_;
-  std::vector<std::optional<Finished>> finished_;
+  std::deque<Lane> lanes_;
+  SearchProgress progress_;
+  std::size_t size_ = 0;
   std::size_t added_ = 0;
-  std::size_t limit_ = trials_.size();  // Later trials do not count, even if they have run.
+  std::size_t limit_ = 0;  // Later lanes do not count, even if they have run.
 };
+
+/// `trials` are those of all shards, so that they all make the same rounds.
+bool is_enough(const Findings& findings, std::uint64_t trials, const Plan& plan,
+               const SearchOptions& options) {
+  if (options.runs && findings.has_bug()) return true;
+  if (!plan.is_complete()) return false;
+  if (options.runs) return trials >= *options.runs;
+  if (plan.type().is_program) return true;
+  const Duration budget =
+      findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;
+  const auto seconds = static_cast<std::uint64_t>(budget / 1s);
+  return trials >= seconds * model_runs_per_second ||
+         findings.events * options.shards >= seconds * model_events_per_second;
+}
 
 }  // namespace
 
-Outcome run_trial(const Scenario& scenario, const Bounds& bounds) {
-  // All trials of a program share a few seeds, so run_by_origin() might run each of them twice.
-  if (!needs_plug_in(scenario)) return run(scenario, {.event_limit = bounds.events});
-  Outcome outcome = run_by_origin(scenario, bounds);
-  // A plugin runs in a child process, which returns no record. Only a failure needs one.
-  if (first_violation_of(outcome) == nullptr) return outcome;
-  return watched_run(scenario, {}, bounds);
-}
-
-Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {
-  if (needs_plug_in(scenario)) return watched_run(scenario, {.trace = true}, bounds);
-  return run(scenario, {.trace = true, .event_limit = bounds.events});
-}
-
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool) {
   Findings findings;
-  const LockType type = plan.type();
-  for (std::uint64_t rounds = 0;; ++rounds) {
-    if (plan.has_tried_each_condition() && work_is_done(findings, rounds, type, options)) break;
+  for (std::uint64_t trials = 0; !is_enough(findings, trials, plan, options);) {
     Round round(plan, options, findings);
-    if (round.size() == 0) break;
-    pool.for_each(round.size(), [&](std::size_t index) { round.run(index); });
-    round.add_remaining();
-    if (findings.was_stopped || findings.has_bug() || !findings.divergence.empty()) break;
+    findings.has_all_rounds = plan.is_complete();
+    if (round.trials_of_all_shards() == 0) break;
+    trials += round.trials_of_all_shards();
+    round.run(pool);
+    if (findings.was_stopped || !findings.divergence.empty()) break;
   }
   return findings;
 }

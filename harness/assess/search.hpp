@@ -1,5 +1,5 @@
 #pragma once
-// Runs the rounds of a plan until one of them shows a bug, or the work for the budget is done.
+// Runs the rounds of a plan on several threads.
 
 #include <functional>
 #include <optional>
@@ -11,21 +11,30 @@
 
 namespace lockstep::assess {
 
+struct SearchProgress {
+  std::uint64_t runs = 0;
+  /// Of the faults, in units of about one short run. Both are zero during the observation.
+  std::uint64_t work_done = 0;
+  std::uint64_t work_planned = 0;
+  bool is_new_round = false;
+};
+
 struct SearchOptions {
-  /// Decides the number of runs, so that a fast machine reports the same on every call.
+  /// Decides the number of a model's runs, so that a fast machine reports the same on every call.
   Duration budget{};
-  std::optional<std::uint64_t> runs{};  // replaces that number; the last round is finished
+  /// The least number of runs. With it, the search ends soon after the first bug.
+  std::optional<std::uint64_t> runs{};
   Bounds bounds{};
-  /// Called before each run, by one thread at a time. Returns true to end the search early.
-  std::function<bool(const Findings& so_far)> should_stop{};
+  /// This search makes every `shards`-th trial of a round, and all probes.
+  std::uint64_t shard = 0;
+  std::uint64_t shards = 1;
+  /// Called by all threads, also during runs. Once it has returned true, it must keep doing so.
+  std::function<bool()> should_stop{};
+  /// Called by one thread at a time, when a round begins and after each run.
+  std::function<void(const SearchProgress&, const std::optional<Symptom>&)> on_progress{};
 };
 
 /// The result does not depend on the number of workers, unless `should_stop` ends the search.
 Findings search(Plan& plan, const SearchOptions& options, WorkerPool& pool);
-
-/// Runs a scenario, and keeps the record that classify() needs.
-Outcome run_trial(const Scenario& scenario, const Bounds& bounds);
-/// Like run_trial(), with a trace.
-Outcome run_traced(const Scenario& scenario, const Bounds& bounds);
 
 }  // namespace lockstep::assess

@@ -218,6 +218,14 @@ std::string to_text(const Shard& shard) {
   return fmt::format("{}-of-{}", shard.index + 1, shard.count);
 }
 
+std::string with_shard(std::string path, const Shard& shard) {
+  const std::string_view mark = "{shard}";
+  if (const auto at = path.find(mark); at != std::string::npos) {
+    path.replace(at, mark.size(), to_text(shard));
+  }
+  return path;
+}
+
 std::uint64_t runs_of(const Shard& shard, std::uint64_t runs) {
   return runs <= shard.index ? 0 : (runs - shard.index - 1) / shard.count + 1;
 }

@@ -30,6 +30,9 @@ tl::expected<Shard, std::string> choose_shard(const std::string& flag,
 /// "2-of-4".
 std::string to_text(const Shard& shard);
 
+/// Replaces the placeholder {shard}.
+std::string with_shard(std::string path, const Shard& shard);
+
 /// How many of the first `runs` runs of a campaign are the shard's.
 std::uint64_t runs_of(const Shard& shard, std::uint64_t runs);
 

@@ -77,6 +77,14 @@ bool DeploymentCluster::is_cluster_starting() {
   return false;
 }
 
+void DeploymentCluster::note_exit(const Env& server, const programs::ExitStatus& ending,
+                                  bool is_restarted) {
+  parts_->servers.on_exit(
+      world().node(server.id()),
+      {ending, last_output_of(server.id()), ends_in_stack_trace(server.id()), is_restarted});
+  if (parts_->servers.is_hopeless()) world().stop();
+}
+
 bool DeploymentCluster::on_server_exit(Env& server, const programs::ExitStatus& ending) {
   parts_->leaders.on_exit(world().node(server.id()));
   const RestartPolicy policy = parts_->nodes.find(server.id())->group->restart;
@@ -89,6 +97,7 @@ bool DeploymentCluster::on_server_exit(Env& server, const programs::ExitStatus& 
     give_up_on_cluster(*group, server.name() + " " + ending.describe());
     return false;
   }
+  note_exit(server, ending, restarts);
   // Without a fault, a restart would hide that the setup is broken.
   return restarts && (!has_failed || !host().record.faults.empty());
 }
@@ -105,6 +114,7 @@ void DeploymentCluster::note_failure_of_member(const Env& env, const programs::E
     give_up(fmt::format("{} {} without a fault{}", env.name(), ending.describe(),
                         output.empty() ? "" : ": " + output));
   }
+  note_exit(env, ending, true);
   WorkerCluster::note_failure(env, ending);
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/checked_objects.hpp"
+#include "core/program_settings.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/service_kinds.hpp"
@@ -40,7 +41,8 @@ DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, progra
       tools(run),
       load(loaded, nodes, run, tools),
       checker(loaded, tools, load, events),
-      leaders(record) {}
+      leaders(record),
+      servers(record) {}
 
 void DeploymentCluster::introduce_services() {
   Launcher::introduce_services();
@@ -53,6 +55,37 @@ void DeploymentCluster::introduce_services() {
         {.name = invariant.name, .values = "the run ended before it was checked"});
   }
   watch_wire();
+  if (host().record.cluster.groups.empty()) return;
+  programs().on_message = [this](NodeId from, NodeId to) {
+    parts_->servers.on_message(world().node(from), world().node(to));
+    if (parts_->servers.is_hopeless()) world().stop();
+  };
+}
+
+/// A lease row and a transaction's lock end by themselves, so they keep nobody out for good.
+void DeploymentCluster::watch_waits_in(const Event& event, Env& client) {
+  using Kind = LockOperation::Kind;
+  if (has_protocol_holds() || !parts_->deployment.infers_holds) return;
+  sim::Node& node = world().node(client.id());
+  for (const LockOperation& lock : event.locks) {
+    const bool counts =
+        lock.scope == LockOperation::Scope::key || lock.scope == LockOperation::Scope::session;
+    if (!counts || !lock.is_identified || lock.is_shared) continue;
+    if (lock.kind == Kind::acquire) {
+      starvation().on_attempt(node, lock.lock);
+      lock.succeeded ? starvation().on_grant(node, lock.lock)
+                     : starvation().on_refusal(node, lock.lock);
+    } else if (lock.kind == Kind::release || lock.kind == Kind::remove) {
+      starvation().on_release(node, lock.lock);
+      starvation().on_idle(node);
+    }
+  }
+}
+
+std::string DeploymentCluster::traffic_pattern() const {
+  const Settings& settings = host().scenario.lock_settings;
+  return settings.contains(traffic_setting) ? settings.text(traffic_setting)
+                                            : std::string(traffic::plain);
 }
 
 void DeploymentCluster::watch_wire() {
@@ -63,6 +96,7 @@ void DeploymentCluster::watch_wire() {
   };
   recorder().on_answer = [this](const Event& event, Env& client) {
     locks_.on_answer(event, client);
+    watch_waits_in(event, client);
   };
   locks_.on_step = [this](Env& client, std::string_view step) {
     active_.insert(client.id());
@@ -102,7 +136,7 @@ Task<void> DeploymentCluster::wait_for_turn(Env& env) {
 }
 
 void DeploymentCluster::start_own_nodes() {
-  parts_->load.start(world(), start_date().value_or(0s));
+  parts_->load.start(world(), start_date().value_or(0s), traffic_pattern());
   for (std::size_t i = 0; i < invariants_.size(); ++i) {
     if (parts_->deployment.invariants[i].every == 0s) continue;
     world().add(
@@ -166,13 +200,14 @@ void DeploymentCluster::give_up_if_not_started() {
   }
 }
 
-/// Returns false if the run has become inconclusive.
+/// Returns false if the run has become inconclusive, or if a server has failed for good.
 bool DeploymentCluster::run_while(const std::function<bool()>& condition, Duration longest) {
   const WorldTime limit = now() + longest;
-  while (now() < limit && undecided().empty() && condition()) {
+  const auto may_go_on = [this] { return undecided().empty() && !parts_->servers.is_hopeless(); };
+  while (now() < limit && may_go_on() && condition()) {
     world().run_until(std::min(limit, now() + 50ms));
   }
-  return undecided().empty();
+  return may_go_on();
 }
 
 bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
@@ -185,16 +220,21 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   if (!parts_ || !run_while(is_starting, longest_start - (healed - WorldTime{}))) return true;
   give_up_if_not_started();
   LoadGenerator& load = parts_->load;
-  if (!host().record.faults.empty()) load.expect_recovery();
+  // Later requests could repair what a fault at the end has left behind.
+  const bool ends_load = traffic_pattern() == traffic::ending && !load.requests().empty();
+  if (ends_load) load.stop();
+  if (!ends_load && !host().record.faults.empty()) load.expect_recovery();
   const auto is_recovering = [&] {
     const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
     return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
-           awaits_cluster_progress(healed) ||
-           (!has_protocol_holds() &&
+           awaits_cluster_progress(healed) || parts_->servers.is_undecided(now()) ||
+           (!has_protocol_holds() && !ends_load &&
             !locks_.stuck_attempts(recorder().log(), healed, now()).empty());
   };
   if (!run_while(is_recovering, liveness_bound + 1ms)) return true;
   recovery_ = load.recovery();
+  load.avoid_paused_replicas();
+  if (!ends_load && !load.is_finished()) check_for_starvation(liveness_bound);
   load.stop();
   Duration timeout{};
   for (const Load& one : parts_->deployment.loads)
@@ -253,6 +293,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
   events::InferredLocks inferred;
   if (tracks) inferred = events::track_grants(event_log, record, now());
+  event_log.grants = inferred.grants;
   add_statements(inferred, event_log, log);
   if (tracks) {
     add_holds(inferred.grants, locks_.stuck_attempts(event_log, record.healed_at, now()), event_log,
@@ -260,6 +301,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   }
   if (!has_reported_holds) inferred_ = std::move(inferred);
   parts_->leaders.complete(record);
+  parts_->servers.complete(record.cluster);
   grant_warning_ = parts_->grants.complete(record);
 }
 

@@ -11,6 +11,7 @@
 #include "programs/deployment/load_generator.hpp"
 #include "programs/deployment/lock_watch.hpp"
 #include "programs/deployment/reported_grants.hpp"
+#include "programs/deployment/server_watch.hpp"
 #include "programs/events/grants.hpp"
 
 namespace lockstep::deployment {
@@ -36,6 +37,7 @@ class DeploymentCluster final : public Launcher {
     LoadGenerator load;
     InvariantChecker checker;
     LeaderWatch leaders;
+    ServerWatch servers;
     ReportedGrants grants;
   };
 
@@ -50,7 +52,10 @@ class DeploymentCluster final : public Launcher {
   events::NodeRole role_of(NodeId node) const override;
 
   void watch_wire();
+  void watch_waits_in(const Event& event, Env& client);
   void start_own_nodes();
+  std::string traffic_pattern() const;
+  void note_exit(const Env& server, const programs::ExitStatus& ending, bool is_restarted);
   void give_up(const std::string& why);
   void give_up_if_not_started();
   void handle_server_line(const programs::Line& line, const NodeGroup& service);

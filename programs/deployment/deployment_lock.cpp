@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "backends/additions.hpp"
+#include "core/program_settings.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/worker_lock.hpp"
 #include "programs/workers/start_date.hpp"
@@ -94,7 +95,9 @@ void add_deployment_lock() {
        {"command", std::string(), "the command of a program that this text does not describe"},
        {"directory", std::string(), "the directory that its paths are relative to"},
        {"services", std::string(), "the values of --service, one per line"},
-       {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"}});
+       {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"},
+       {traffic_setting, std::string(traffic::plain),
+        "how the load is sent: plain, steady, bursts or ending"}});
   lock.steps = {"committing"};
   lock.client_names = program_nodes;
   lock.server_groups = clusters_in;

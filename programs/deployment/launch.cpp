@@ -53,7 +53,22 @@ Variables placeholders_of(const NodeGroup& service, const std::string& node) {
           {"args", fmt::format("{}", fmt::join(arguments, " "))}};
 }
 
-/// {each:TEXT} becomes TEXT for each node of the group, joined by commas.
+/// A shell's ${name} is no placeholder.
+std::string fill_in_node(const std::string& text, const NodeGroup& service,
+                         const std::string& node) {
+  const std::string listed = with_each_node(text, service);
+  const Variables values = placeholders_of(service, node);
+  std::string filled;
+  std::string_view rest = listed;
+  for (std::size_t at = rest.find("${"); at != std::string_view::npos; at = rest.find("${")) {
+    filled += fill_in(rest.substr(0, at), values) + "${";
+    rest.remove_prefix(at + 2);
+  }
+  return filled + fill_in(rest, values);
+}
+
+}  // namespace
+
 std::string with_each_node(std::string text, const NodeGroup& service) {
   constexpr std::string_view each = "{each:";
   for (std::size_t open = text.find(each); open != std::string::npos;) {
@@ -70,22 +85,6 @@ std::string with_each_node(std::string text, const NodeGroup& service) {
   }
   return text;
 }
-
-/// A shell's ${name} is no placeholder.
-std::string fill_in_node(const std::string& text, const NodeGroup& service,
-                         const std::string& node) {
-  const std::string listed = with_each_node(text, service);
-  const Variables values = placeholders_of(service, node);
-  std::string filled;
-  std::string_view rest = listed;
-  for (std::size_t at = rest.find("${"); at != std::string_view::npos; at = rest.find("${")) {
-    filled += fill_in(rest.substr(0, at), values) + "${";
-    rest.remove_prefix(at + 2);
-  }
-  return filled + fill_in(rest, values);
-}
-
-}  // namespace
 
 programs::Program program_in(const NodeGroup& group, const std::string& command) {
   programs::Program program = workers::program_of(command, group.directory);

@@ -81,7 +81,7 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
 programs::Program Launcher::program_for(const Env& client) const {
   const NodeGroup& group = deployment().group_of(client.name());
   if (group.cluster) return cluster_program(group, client.name(), group.command, program_data_);
-  return program_in(group, group.command);
+  return program_in(group, with_each_node(group.command, group));
 }
 
 void Launcher::handle_line(const programs::Line& line) {

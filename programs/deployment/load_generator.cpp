@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "core/program_settings.hpp"
 #include "programs/deployment/http_client.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/text.hpp"
@@ -15,11 +16,14 @@ namespace {
 constexpr std::int64_t failures_of_a_broken_replica = 3;
 /// The exit code with which a command says that it certainly had no effect (EX_TEMPFAIL).
 constexpr int exit_code_of_failure = 75;
+constexpr Duration longest_backoff = 700ms;
 
 }  // namespace
 
-void LoadGenerator::start(sim::World& world, Duration start_date) {
+void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern) {
   world_ = &world;
+  avoids_paused_ = pattern != traffic::plain;
+  sends_bursts_ = pattern == traffic::bursts;
   const auto add_node = [&](const std::string& name, sim::Node::Main main) {
     own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
     run_.proxies.push_back(own_nodes_.back());
@@ -57,7 +61,7 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number) {
   } while (!is_stopped_ && !have_programs_started());
   has_begun_ = true;
   for (;;) {
-    co_await env.sleep_for(env.random().between(Duration(), 2 * load.interval));
+    co_await env.sleep_for(time_to_next_request(env, load));
     if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
     ++counts_[number];
     loads_.push_back(number);
@@ -69,13 +73,32 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number) {
   if (--senders_ == 0 && !is_stopped_) world_->stop();
 }
 
-/// As a load balancer does, it skips replicas that are down, and cannot know which are paused.
+/// The first requests during a pause show most of its races, so later ones come less often.
+Duration LoadGenerator::time_to_next_request(Env& env, const Load& load) {
+  const WorldTime now = world_->now();
+  if (sends_bursts_) {
+    const Duration period = std::max<Duration>(load.interval, 1ms);
+    return period - now.time_since_epoch() % period;
+  }
+  const bool has_paused_replica = std::ranges::any_of(nodes_.all(), [this](const auto& member) {
+    return world_->node(member.first).state() == sim::NodeState::paused;
+  });
+  if (!has_paused_replica || !avoids_paused_) all_ran_at_ = now;
+  return env.random().between(Duration(), 2 * load.interval) +
+         std::min<Duration>((now - all_ran_at_) / 2, longest_backoff);
+}
+
+/// As a load balancer does, it skips replicas that are down. Only one with health checks knows
+/// which are paused. Without those, all senders soon wait for the paused replica.
 NodeId LoadGenerator::next_replica(const Load& load) {
   const std::vector<NodeId> replicas = nodes_.of_group(load.group);
   const std::uint16_t port = deployment_.find(load.group)->ready.port;
   for (std::size_t tries = 1;; ++tries) {
     const NodeId replica = replicas[turn_++ % replicas.size()];
-    if (world_->node(replica).listens_on(port) || tries == replicas.size()) return replica;
+    const sim::Node& node = world_->node(replica);
+    const bool is_avoided = avoids_paused_ && node.state() == sim::NodeState::paused;
+    const bool is_up = node.listens_on(port) || (avoids_paused_ && !load.command.empty());
+    if ((is_up && !is_avoided) || tries == replicas.size()) return replica;
   }
 }
 

@@ -19,8 +19,11 @@ class LoadGenerator {
         tools_(tools),
         counts_(deployment.loads.size()) {}
 
-  /// Adds the senders. They begin when all programs have started.
-  void start(sim::World& world, Duration start_date);
+  /// Adds the senders. They begin when all programs have started. `pattern` is a value of
+  /// traffic_setting.
+  void start(sim::World& world, Duration start_date, std::string_view pattern);
+  /// From now on, no request goes to a paused replica.
+  void avoid_paused_replicas() { avoids_paused_ = true; }
   /// From now on, each replica that gets HTTP requests must serve one.
   void expect_recovery();
   bool awaits_recovery() const { return !is_finished() && !unrecovered_.empty(); }
@@ -49,6 +52,7 @@ class LoadGenerator {
   Task<void> run_sender(Env& env, std::size_t number);
   Task<void> send_request(Env& env, Load load, NodeId replica);
   Task<void> run_command(Env& env, Load load, NodeId replica);
+  Duration time_to_next_request(Env& env, const Load& load);
   NodeId next_replica(const Load& load);
   bool have_programs_started();
 
@@ -66,6 +70,9 @@ class LoadGenerator {
   std::size_t turn_ = 0;
   std::int64_t senders_ = 0;
   std::string page_;
+  WorldTime all_ran_at_{};  // when a sender last saw no paused replica
+  bool avoids_paused_ = false;
+  bool sends_bursts_ = false;
   bool has_direct_success_ = false;
   bool has_begun_ = false;
   bool expects_recovery_ = false;

@@ -13,12 +13,14 @@
 #include <mutex>
 #include <sstream>
 
+#include "core/cancellation.hpp"
 #include "core/digest.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/preparation.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/descriptor.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -206,14 +208,19 @@ Result<std::string> prepared_data(const Deployment& deployment, Duration start_d
   static std::mutex mutex;
   static std::map<std::pair<const Deployment*, Duration>, Result<std::string>> results;
   const std::lock_guard lock(mutex);
-  const auto [result, is_new] = results.try_emplace({&deployment, start_date});
+  const std::pair key(&deployment, start_date);
+  if (const auto known = results.find(key); known != results.end()) return known->second;
+  Result<std::string> data;
   try {
-    if (is_new) result->second = find_or_prepare(deployment, start_date);
+    data = find_or_prepare(deployment, start_date);
   } catch (const fs::filesystem_error& error) {
-    result->second = fail(ErrorCode::invalid,
-                          fmt::format("the services' data cannot be cached: {}", error.what()));
+    data = fail(ErrorCode::invalid,
+                fmt::format("the services' data cannot be cached: {}", error.what()));
+  } catch (const sim::GaveUp& error) {
+    data = fail(ErrorCode::invalid, fmt::format("the services' preparation {}", error.what()));
   }
-  return result->second;
+  if (!CancellationScope::is_cancelled()) results.emplace(key, data);
+  return data;
 }
 
 }  // namespace lockstep::deployment

@@ -6,6 +6,7 @@
 
 #include "backends/additions.hpp"
 #include "backends/redis/locks/entry.hpp"
+#include "core/program_settings.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/launcher.hpp"
 #include "programs/workers/start_date.hpp"
@@ -42,7 +43,10 @@ void add_worker_lock() {
                      {"lease", Duration(10s),
                       "the program's lease (TTL), which determines the length of generated faults"},
                      {"start_date", std::string(workers::default_start_date),
-                      "the date on the programs' clocks when a run starts, or now"}};
+                      "the date on the programs' clocks when a run starts, or now"},
+                     {all_waiters_setting, false,
+                      "after the faults, check each waiting client for starvation, and not only "
+                      "those that have waited for half of the run"}};
   lock.server_names = service_nodes;
   lock.interpret = redis::interpret_any_key;  // workers::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;

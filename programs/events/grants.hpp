@@ -14,17 +14,7 @@
 
 namespace lockstep::events {
 
-struct Grant {
-  std::string lock{};  // with its database or server, if another lock has the same name
-  std::string key{};   // LockOperation::lock
-  std::string method{};
-  LockOperation::Scope scope{};
-  /// Its numbers are indices into EventLog::events.
-  InferredHold hold{};
-  WorldTime from = never;
-  WorldTime to = never;
-  BeliefEnd end = BeliefEnd::run_ended;
-};
+using Grant = ObservedGrant;
 
 struct InferredLocks {
   std::vector<Grant> grants{};  // in the order of `from`

@@ -7,6 +7,7 @@
 #include "backends/redis/as_typed.hpp"
 #include "core/cut.hpp"
 #include "formats/protocols/conversation.hpp"
+#include "formats/protocols/failed_calls.hpp"
 #include "formats/protocols/redis_commands.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/events/redis_copy.hpp"
@@ -23,6 +24,12 @@ struct InFlight {
   Event* event;
   std::uint64_t bytes;
 };
+
+bool can_fail(const Event& event, CallFailure failure) {
+  if (failure == CallFailure::http_error) return event.protocol == Protocol::http;
+  return is_sql(event.protocol) && event.action != Event::Action::commit &&
+         event.action != Event::Action::rollback;
+}
 
 }  // namespace
 
@@ -59,6 +66,36 @@ class EventRecorder::Link final : public protocols::EventSink {
     replied_ += bytes.size();
     conversation_.from_server(bytes);
     return describe(bytes);
+  }
+
+  /// Applies a fault that waits for a call of this client. `first` is the index of the first event
+  /// that these bytes have added.
+  void spoil_request(std::string& bytes, std::size_t first) {
+    const std::deque<Event>& events = recorder_.log_->events;
+    if (recorder_.failures_.empty() || !has_server_tap || failure_) return;
+    std::size_t chosen = first;
+    while (chosen < events.size() && is_preamble(events[chosen])) ++chosen;
+    for (auto one = recorder_.failures_.begin(); one != recorder_.failures_.end(); ++one) {
+      const auto [client, failure] = one->first;
+      if (client != client_.id() || chosen == events.size()) continue;
+      if (!can_fail(events[chosen], failure)) continue;
+      if (failure != CallFailure::http_error &&
+          !protocols::spoil_statement(observed_.protocol, chosen - first, bytes)) {
+        continue;
+      }
+      failure_ = failure;
+      return recorder_.failures_.extract(one).mapped()();
+    }
+  }
+
+  void spoil_reply(std::string& bytes) {
+    if (!failure_) return;
+    if (failure_ == CallFailure::http_error) {
+      // The response closes the connection, so nothing of the server follows it.
+      bytes = std::exchange(is_muted_, true) ? "" : protocols::gateway_timeout_response();
+    } else if (protocols::replace_sql_error(observed_.protocol, *failure_, bytes)) {
+      failure_.reset();
+    }
   }
 
   void client_receives(std::string_view bytes) {
@@ -207,6 +244,8 @@ class EventRecorder::Link final : public protocols::EventSink {
   Event unrecorded_;
   std::vector<std::string> parts_;
   std::string mentioned_;
+  std::optional<CallFailure> failure_;  // whose reply is yet to be replaced
+  bool is_muted_ = false;
   bool has_events_ = false;
 };
 
@@ -222,9 +261,17 @@ class EventRecorder::EndTap final : public programs::Tap {
     if (!recorder_.is_finished_) link_->close(is_server_);
   }
 
-  std::string sent(std::string_view bytes, const ThreadId& thread) override {
+  std::string sent(std::string& bytes, const ThreadId& thread) override {
     if (recorder_.is_finished_) return {};
-    return is_server_ ? link_->server_sends(bytes, thread) : link_->client_sends(bytes, thread);
+    // The events show what the client sent and what it got.
+    if (is_server_) {
+      link_->spoil_reply(bytes);
+      return link_->server_sends(bytes, thread);
+    }
+    const std::size_t first = recorder_.log_->events.size();
+    std::string text = link_->client_sends(bytes, thread);
+    link_->spoil_request(bytes, first);
+    return text;
   }
   void received(std::string_view bytes) override {
     if (recorder_.is_finished_) return;
@@ -269,6 +316,12 @@ void EventRecorder::add(Env& env, Event event) {
   const WorldTime now = static_cast<sim::Node&>(env).world().now();
   event.replied = event.answered = now;
   store(std::move(event), env.name(), now);
+}
+
+void EventRecorder::fail_next_call(NodeId client, CallFailure failure,
+                                   const std::function<void()>& done) {
+  failures_.erase({client, failure});
+  if (done) failures_[{client, failure}] = done;
 }
 
 RedisCopy& EventRecorder::copy_of(const std::string& store) {

@@ -41,6 +41,9 @@ class EventRecorder {
   /// Adds a call on a file, or a line of output.
   void add(Env& env, Event event);
 
+  /// See sim::KernelHooks::fail_next_call.
+  void fail_next_call(NodeId client, CallFailure failure, const std::function<void()>& done);
+
   const EventLog& log() const { return *log_; }
   /// Ends the recording. It completes the locks, proxies and units of work, which need all events.
   std::shared_ptr<EventLog> finish();
@@ -63,6 +66,7 @@ class EventRecorder {
   std::set<Speaker> serving_;
   /// By node and protocol, the connections with which it forwards requests.
   std::map<std::pair<std::string, Protocol>, std::vector<std::size_t>> forwarding_;
+  std::map<std::pair<NodeId, CallFailure>, std::function<void()>> failures_;
   bool is_finished_ = false;
 };
 

@@ -121,6 +121,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
     progress.reply = answer_now(thread);
   }
   if (progress.shared_file == CallProgress::SharedFile::latency_due) {
+    shared_file_calls_.before_call(thread);
     co_await run_at(thread, env_.steady_now() + draw_shared_file_latency(env_.random()));
     progress.shared_file = CallProgress::SharedFile::latency_passed;
     last_shared_file_call_ = node().world().now();

@@ -101,6 +101,9 @@ class Kernel final : private sim::KernelHooks {
   sim::Admission admit(NodeId from, Ports ports, std::size_t queued) override;
   void on_wall_clock_set() override { timers_.on_wall_clock_set(); }
   void on_sigterm() override;
+  void fail_next_call(CallFailure failure, const std::function<void()>& done) override {
+    if (run_.on_call_failure) run_.on_call_failure(env_, failure, done);
+  }
   Task<void> deliver_sigterm();
   bool has_process(std::string_view name) const override;
   void set_paused(std::string_view name, bool is_paused) override;

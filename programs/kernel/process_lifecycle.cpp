@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/cancellation.hpp"
 #include "core/sorting.hpp"
 #include "programs/arch/arch.hpp"
 #include "programs/kernel/kernel.hpp"
@@ -197,6 +198,10 @@ Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pen
     }
     if (either[0].revents != 0 || either[1].revents != 0) return nullptr;
     if (count != 0) continue;
+    if (CancellationScope::is_cancelled() && !threads_.empty()) {
+      give_up(*threads_.front(), "was interrupted");
+      return nullptr;
+    }
     if (detectors.empty()) {
       for (const auto& thread : threads_) detectors.emplace_back(thread->tid);
     }

@@ -251,7 +251,7 @@ class CallReader {
     if (command == F_SETLK && find_lock_holder(file, wanted, thread_.process->pid) != 0) {
       call.result = "EAGAIN";
     }
-    if (command == F_OFD_SETLK && wanted.l_type != F_UNLCK) {  // as in `flock`
+    if (is_left_to_linux_ && command == F_OFD_SETLK && wanted.l_type != F_UNLCK) {  // as in `flock`
       call.result = result_of(::fcntl(file.base.number(), command, &wanted));
     }
     return call;
@@ -295,6 +295,11 @@ int lowest_free_descriptor(const Process& process) {
 }
 
 }  // namespace
+
+void SharedFileCalls::before_call(const Thread& thread) {
+  const auto& listener = kernel_.shared_run().before_shared_file_call;
+  if (listener) listener(kernel_.env(), CallReader(kernel_, thread, false).read().event);
+}
 
 void SharedFileCalls::before_reply(const Thread& thread, const Reply& reply) {
   if (!kernel_.shared_run().on_shared_file_call) return;

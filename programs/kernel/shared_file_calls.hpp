@@ -31,6 +31,8 @@ class SharedFileCalls {
 
   explicit SharedFileCalls(Kernel& kernel) : kernel_(kernel) {}
 
+  /// Call this before `thread` waits for the file server.
+  void before_call(const Thread& thread);
   /// Call this before `thread` gets the reply to a call on the shared directory.
   void before_reply(const Thread& thread, const Reply& reply);
   /// Call this whenever a thread has run. It reports that call, and any locked file that was

@@ -71,6 +71,8 @@ struct CallProgress {
   enum class SharedFile : std::uint8_t { not_used, latency_due, latency_passed };
   SharedFile shared_file = SharedFile::not_used;
   bool must_wait = false;
+  bool was_previewed = false;  // by Tap::before_send
+  bool must_yield = false;
   bool has_socket_timeout = false;  // Such a call is never restarted after a signal (signal(7)).
   std::optional<Reply> reply;       // held back while the process is stopped
 };

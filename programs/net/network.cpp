@@ -361,8 +361,14 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
   for (const Host& host : kernel_.shared_run().hosts()) {
     const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
     if (!is_meant) continue;
+    report_message(host.node);
     return kernel_.env().post(host.node, make_frame(Packet{ports, to, std::move(bytes)}));
   }
+}
+
+void Network::report_message(NodeId to) const {
+  const auto& listener = kernel_.shared_run().on_message;
+  if (listener) listener(kernel_.env().id(), to);
 }
 
 void Network::deliver(Socket& socket, Address from, const std::string& bytes) {
@@ -395,8 +401,11 @@ void Network::send_datagrams(Socket& socket) {
 
 void Network::send_written(Socket& socket, bool ended) {
   if (!socket.connection) return;
-  const std::string_view fresh = std::string_view(socket.written).substr(socket.tapped);
-  std::string text = socket.tap && !fresh.empty() ? socket.tap->sent(fresh, socket.writer) : "";
+  std::string text;
+  if (socket.tap && socket.written.size() > socket.tapped) {
+    std::string copy = socket.codec ? socket.written.substr(socket.tapped) : "";
+    text = socket.tap->sent(socket.codec ? copy : socket.written, socket.writer);
+  }
   bool is_refused = false;
   if (socket.codec) {
     while (Frame frame = socket.codec->take(socket.written)) {
@@ -405,6 +414,7 @@ void Network::send_written(Socket& socket, bool ended) {
   } else if (!socket.written.empty()) {
     const Frame bytes = make_frame(Bytes{std::exchange(socket.written, {}), std::move(text)});
     is_refused = !socket.connection->send(bytes);
+    report_message(socket.connection->peer());
   }
   socket.tapped = socket.written.size();
   if (ended && !socket.codec) (void)socket.connection->send(make_frame(Bytes{}));

@@ -66,6 +66,7 @@ class Network {
   Task<void> dial(Socket& socket, NodeId to);
   Task<void> pump(Socket& socket);
   Task<void> receive_datagrams();
+  void report_message(NodeId to) const;
   void deliver(Socket& socket, Address from, const std::string& bytes);
   void settle(Socket& socket, int error);
   void break_connection(Socket& socket, int error);

@@ -194,6 +194,17 @@ Task<Reply> write_output(Kernel& kernel, Thread& thread, WriteRequest request,
   co_return report_written(thread, text.size());
 }
 
+/// Shows the bytes to the tap, once for each call.
+bool must_yield_before(Kernel& kernel, Thread& thread, const WriteRequest& request,
+                       Socket& socket) {
+  CallProgress& progress = thread.progress;
+  if (kernel.shared_run().previews_calls && socket.tap && socket.connection &&
+      !std::exchange(progress.was_previewed, true)) {
+    progress.must_yield = socket.tap->before_send(read_chunk(thread, request, 0));
+  }
+  return progress.must_yield;
+}
+
 std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteRequest& request,
                                   const Location& file) {
   if (file.is(S_IFREG)) {
@@ -205,6 +216,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
     Socket* const socket = kernel.network().find(file.status.stx_ino);
     if (const std::optional<Reply> sent = send_to_address(kernel, thread, socket)) return sent;
     if (socket && socket->error != 0) return failed(socket->take_error(file.base));
+    if (socket && must_yield_before(kernel, thread, request, *socket)) return std::nullopt;
     if (socket) socket->writer = {thread.process->node_pid, thread.serial};
     if (socket && socket->codec) socket->codec->set_sender(thread.serial);
     if (socket && !socket->datagrams && socket->peer.port == 0) return failed(EPIPE);
@@ -224,10 +236,20 @@ Task<Reply> answer_with(Reply reply) {
   co_return reply;
 }
 
+Task<Reply> await_write(Kernel& kernel, Thread& thread);
+
+Task<Reply> yield_and_write(Kernel& kernel, Thread& thread) {
+  co_await kernel.env().sleep_for(1us);
+  thread.progress.must_yield = false;
+  const Reply reply = co_await await_write(kernel, thread);
+  co_return reply;
+}
+
 Task<Reply> await_write(Kernel& kernel, Thread& thread) {
   Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
   WriteRequest request = write_request_of(thread);
   if (const auto reply = try_write_to(kernel, thread, request, file)) return answer_with(*reply);
+  if (thread.progress.must_yield) return yield_and_write(kernel, thread);
   if (file.is(S_IFREG)) return write_file_and_sync(kernel, std::move(request), std::move(file));
   const Output::Stream stream = kernel.output().stream_of(file);
   if (stream != Output::none) return write_output(kernel, thread, std::move(request), stream);

@@ -80,40 +80,9 @@ decltype(programs::Host::codec) WorkerCluster::server_codec(bool is_simulated) {
   return [this](Env& client) { return make_redis_codec(programs_, client); };
 }
 
-void WorkerCluster::record_events() {
-  events_.role_of = [this](NodeId node) { return role_of(node); };
-  events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
-  programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
-    return events_.tap(env, end);
-  };
-}
-
-events::NodeRole WorkerCluster::role_of(NodeId node) const {
-  using Origin = ObservedConnection::Origin;
-  if (clients_.contains(node)) return {Origin::application};
-  return {std::ranges::count(host_->servers, node, &Place::node) > 0 ? Origin::server
-                                                                     : Origin::tool};
-}
-
-/// A client's call on a shared file counts as a command, like a message to a lock server.
-void WorkerCluster::watch_shared_files() {
-  if (programs_.on_shared_file_call) return;
-  const bool counts = std::ranges::any_of(
-      host_->scenario.faults, [](const Fault& fault) { return fault.when.step == command_step; });
-  if (!counts && !world_->tracing()) return;
-  programs_.on_shared_file_call = [this, counts](Env& env, Event call) {
-    if (world_->tracing()) {
-      const std::string result = call.result.text.empty() ? "" : " = " + call.result.text;
-      world_->trace(TraceKind::disk, world_->node(env.id()), env.id(),
-                    cut(call.text + result, longest_text));
-    }
-    if (clients_.contains(env.id())) events_.add(env, std::move(call));
-    if (counts && clients_.contains(env.id())) host_->reached(env, command_step);
-  };
-}
-
 Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
   tails_.erase(server.id());
+  holding_servers_.erase(server.id());
   auto ended = co_await programs::run_program(server, programs_, program);
   while (ended && !is_terminating(server) && on_server_exit(server, *ended)) {
     if (ended->status != 0 || ended->signal != 0) {
@@ -121,6 +90,9 @@ Task<void> WorkerCluster::run_server(Env& server, programs::Program program) {
           {server.name(), true, ended->describe(), last_output_of(server.id()), now()});
     }
     restarts_.push_back({server.name(), "process dead", now()});
+    if (auto holder = holding_servers_.extract(server.id())) {
+      std::ranges::copy(holder.mapped().session->end(false), std::back_inserter(abandoned_));
+    }
     co_await server.sleep_for(first_restart);
     restarts_.push_back({server.name(), "up", now()});
     ended = co_await programs::run_program(server, programs_, program);
@@ -152,11 +124,13 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   client.finished = false;
   tails_.erase(env.id());
   failures_.started(env.name(), now());
+  starvation_.on_exit(world_->node(env.id()));
   programs::Program program = program_for(env);
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));
   const std::unique_ptr<WorkerSession> session = std::move(client.session);
+  starvation_.on_exit(world_->node(env.id()));
   client.finished = ended && ended->status == 0 && ended->signal == 0;
   const std::vector<std::uint64_t> left = session->end(client.finished);
   abandoned_.insert(abandoned_.end(), left.begin(), left.end());
@@ -188,19 +162,39 @@ void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& end
   tails_.erase(env.id());
 }
 
+WorkerCluster::Client* WorkerCluster::reporter_of(const programs::Line& line,
+                                                  const protocols::OutputLine& output) {
+  const NodeId node = line.env.id();
+  if (session_of(node) != nullptr) {
+    return clients_.contains(node) ? &clients_.at(node) : &holding_servers_.at(node);
+  }
+  if (role_of(node).cluster.empty() || clients_.contains(node)) return nullptr;
+  const std::vector<ProtocolMessage> messages = protocols::ProtocolReader().read(output);
+  if (messages.empty() || messages.front().kind != ProtocolMessage::Kind::holds ||
+      !messages.front().error.empty()) {
+    return nullptr;
+  }
+  return &(holding_servers_[node] = {
+               {line.env.name(), node},
+               std::make_unique<WorkerSession>(line.env, host_->begin_process(line.env), *host_)});
+}
+
 void WorkerCluster::handle_line(const programs::Line& line) {
   const NodeId node = line.env.id();
   const protocols::OutputLine output{line.text, line.is_error, now(),
                                      last_change_of_state(host_->record, line.env.name())};
-  const bool has_session = session_of(node) != nullptr;
+  Client* const reporter = reporter_of(line, output);
+  const bool has_session = reporter != nullptr;
   std::vector<ProtocolMessage> messages =
-      has_session ? clients_.at(node).reader.read(output) : std::vector<ProtocolMessage>();
+      has_session ? reporter->reader.read(output) : std::vector<ProtocolMessage>();
   if (has_session && messages.empty()) messages = translate(line);
   trace(line, !messages.empty());
   if (world_->tracing() && clients_.contains(node) && !line.text.empty()) {
     events_.add(line.env, protocols::output_event(line.text, !messages.empty()));
   }
-  for (const ProtocolMessage& message : messages) apply(clients_.at(node), message, line.pid);
+  for (std::size_t i = 0; has_session && i < messages.size(); ++i) {
+    apply(*reporter, messages[i], line.pid);
+  }
   if (!messages.empty()) return;
   tails_[node].add(output);
   for (const auto kind : {ProtocolMessage::Kind::holds, ProtocolMessage::Kind::releases}) {
@@ -224,7 +218,12 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
   const std::vector<OpenHold> holds = client.session->open_holds();
   cpu_times_.sample(client.session->process(), programs_.activity_of(client.seen.node).cpu_time,
                     holds.empty() ? 0 : holds.back().section);
+  const std::size_t beliefs = host_->record.beliefs.size();
   client.session->apply(message, pid);
+  watch_waits(client, message);
+  if (points_ && host_->record.beliefs.size() > beliefs && clients_.contains(client.seen.node)) {
+    points_->on_hold(world_->node(client.seen.node));
+  }
   released_late_.merge(client.session->released_late());
   if (const std::string& lock = client.session->ambiguous_lock(); !lock.empty()) {
     problems_.distrust = fmt::format(
@@ -243,8 +242,11 @@ void WorkerCluster::note_message(NodeId server, NodeId from, NodeId to) {
 }
 
 WorkerSession* WorkerCluster::session_of(NodeId client) const {
-  const auto at = clients_.find(client);
-  return at == clients_.end() ? nullptr : at->second.session.get();
+  for (const auto* reporters : {&clients_, &holding_servers_}) {
+    if (const auto at = reporters->find(client); at != reporters->end())
+      return at->second.session.get();
+  }
+  return nullptr;
 }
 
 WorldTime WorkerCluster::now() const {
@@ -303,7 +305,9 @@ void WorkerCluster::leave(Record& record) {
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
   const std::shared_ptr<EventLog> log = events_.finish();
+  if (points_) points_->complete(*log);
   record.events = log;
+  record.starvation = starved_;
   complete_record(record, *log);
   collect_problems(record);
   problems_.cpu_time_as_pauses =
@@ -352,7 +356,8 @@ void WorkerCluster::collect_problems(const Record& record) {
                                "docs/workers.md for the lines to print";
   }
   for (ProgramError& error : problems_.errors) {
-    error.fatal = error.fatal && programs_.undecided().empty();
+    // A server's failure after a fault is a result, and no flaw of the set-up.
+    error.fatal = error.fatal && programs_.undecided().empty() && !record.cluster.failure;
     if (!error.fatal) continue;
     const bool loops = !error.server && !nothing_happened;
     problems_.distrust = (loops ? "a program failed at every start: " : "") + describe(error);
@@ -374,15 +379,6 @@ void WorkerCluster::warn_about_waiting(const Record& record) {
         "no lock was acquired after {} s, although {} was still running. It may be idle or "
         "deadlocked: print `wants` lines to find out",
         to_text(last.from), clients.front().name));
-    return;
-  }
-  for (const UnfinishedClient& client : clients) {
-    if (client.wanted_lock.empty() || !acquired_after_faults(record, client.wanted_lock)) continue;
-    if (now() - client.wanted_since < host_->scenario.duration / 2) continue;
-    problems_.warnings.push_back(
-        fmt::format("{} may be starved: it has waited for {} since {} s, while others acquired it",
-                    client.name, client.wanted_lock, to_text(client.wanted_since)));
-    return;
   }
 }
 

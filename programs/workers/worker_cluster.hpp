@@ -9,12 +9,14 @@
 #include "core/guests.hpp"
 #include "formats/protocols/output_tail.hpp"
 #include "formats/protocols/worker_protocol.hpp"
+#include "programs/events/point_watch.hpp"
 #include "programs/events/recorder.hpp"
 #include "programs/program.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
 #include "programs/workers/redis_watch.hpp"
 #include "programs/workers/resource_log.hpp"
+#include "programs/workers/starvation_watch.hpp"
 #include "programs/workers/waiters.hpp"
 #include "programs/workers/worker_session.hpp"
 #include "sim/world.hpp"
@@ -31,6 +33,7 @@ class WorkerCluster : public Guests {
   std::optional<Duration> start_date() const override { return start_date_; }
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
+  void check_for_starvation(Duration liveness_bound) override;
 
  protected:
   /// Makes the servers known to the programs.
@@ -45,7 +48,7 @@ class WorkerCluster : public Guests {
   /// Whether a cluster's own output is enough to check the run, without a lock or an invariant.
   virtual bool has_checked_cluster(const Record&) const { return false; }
   /// Adds what was observed besides the protocol lines, before the run's problems are collected.
-  virtual void complete_record(Record&, EventLog&) {}
+  virtual void complete_record(Record& record, EventLog& log);
   virtual events::NodeRole role_of(NodeId node) const;
 
   /// Empty for a real server, whose bytes need no translation.
@@ -68,6 +71,8 @@ class WorkerCluster : public Guests {
   const Host& host() const { return *host_; }
   programs::Run& programs() { return programs_; }
   events::EventRecorder& recorder() { return events_; }
+  StarvationWatch& starvation() { return starvation_; }
+  bool ends_in_stack_trace(NodeId node) { return tails_[node].ends_in_stack_trace(); }
 
  private:
   struct Client {
@@ -79,7 +84,12 @@ class WorkerCluster : public Guests {
   };
 
   void apply(Client& client, const ProtocolMessage& message, int pid);
+  void watch_waits(Client& client, const ProtocolMessage& message);
+  /// The state of a client, or of a server that has reported a hold; null for other nodes.
+  Client* reporter_of(const programs::Line& line, const protocols::OutputLine& output);
   void record_events();
+  std::unique_ptr<programs::Tap> watch_points(Env& env, const programs::ConnectionEnd& end,
+                                              std::unique_ptr<programs::Tap> tap);
   void watch_shared_files();
   WorkerSession* session_of(NodeId client) const;
   std::vector<UnfinishedClient> unfinished_clients() const;
@@ -89,11 +99,15 @@ class WorkerCluster : public Guests {
   void warn_about_waiting(const Record& record);
   void warn_about_output();
 
-  events::EventRecorder events_;  // It must outlive the programs' sockets.
+  events::EventRecorder events_;                // It must outlive the programs' sockets.
+  std::unique_ptr<events::PointWatch> points_;  // null if no fault can wait for a point
   programs::Run programs_;
   std::unique_ptr<Host> host_;
   sim::World* world_ = nullptr;  // known once the first node has started
   std::map<NodeId, Client> clients_;
+  std::map<NodeId, Client> holding_servers_;
+  StarvationWatch starvation_;
+  std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
   RedisWatch redis_{events_.log()};
   ResourceLog resource_;

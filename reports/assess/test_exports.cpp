@@ -23,7 +23,24 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
   json.field("reproduce", finding.reproduce);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
-  json.end();
+  if (finding.found_after_cpu) json.field("found_after_cpu_ms", *finding.found_after_cpu / 1ms);
+  json.field("severity", name_of(diagnosis.severity)).end();
+}
+
+void write_coverage(JsonWriter& json, const TestReport& report) {
+  const CoverageCounts counts = coverage_of(report);
+  json.key("coverage").object().field("points", counts.points);
+  json.field("covered_points", counts.covered_points).field("trials", counts.trials);
+  json.field("made_trials", counts.made_trials);
+  json.field("faults", std::vector(report.faults.begin(), report.faults.end()));
+  json.key("by_point").array();
+  for (const auto& [point, coverage] : report.points) {
+    json.object().field("point", point).field("trials", coverage.planned);
+    json.field("made_trials", coverage.made).end();
+  }
+  json.end().end();
+  json.field("shard", report.shard).field("shards", report.shards).field("command", report.command);
+  json.field("plan", report.plan);
 }
 
 CheckCase case_of(const TestFinding& finding) {
@@ -61,6 +78,7 @@ std::string test_json(const TestReport& report) {
   json.field("first_seed", report.seed).field("runs", report.runs);
   json.field("cut_short", report.was_cut_short).key("first_bug_ms");
   report.first_bug ? json.value(*report.first_bug / 1ms) : json.null();
+  write_coverage(json, report);
   json.field("wall_ms", report.wall / 1ms).end();
   return json.text() + "\n";
 }

@@ -55,6 +55,7 @@ std::string test_page(const TestReport& report) {
                       {"summary", printable(summary_of(report))},
                       {"remedy", status == TestStatus::unknown ? report.remedy : ""},
                       {"findings", findings},
+                      {"coverage", coverage_text(report)},
                       {"tested", listed(report.tested)},
                       {"not_tested", listed(report.not_tested)},
                       {"warnings", report.warnings}});

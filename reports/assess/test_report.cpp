@@ -3,7 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <numeric>
+#include <tuple>
 
+#include "core/sorting.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -30,6 +33,50 @@ bool is_open(const TestFinding& finding) {
   return finding.kind != FindingKind::note && !finding.accepted;
 }
 
+std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool is_cluster) {
+  std::vector<std::size_t> order(findings.size());
+  std::iota(order.begin(), order.end(), 0);
+  sort_stably_by(order, [&](std::size_t index) {
+    const TestFinding& one = findings[index];
+    const bool is_bug = one.kind == FindingKind::bug;
+    // The first bug names the result, so it must be one that damages data if there is any. Whoever
+    // tests a cluster asks about its failover first.
+    return std::tuple(
+        one.kind, one.accepted, is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
+        !is_cluster || one.id != "failover", std::ranges::find(risk_types, one.id, &RiskType::id));
+  });
+  const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
+  std::set<std::string> seen;
+  std::vector<std::size_t> kept;
+  for (const std::size_t index : order) {
+    const TestFinding& one = findings[index];
+    if ((!has_bug || one.kind == FindingKind::bug) && seen.insert(one.id).second)
+      kept.push_back(index);
+  }
+  return kept;
+}
+
+CoverageCounts coverage_of(const TestReport& report) {
+  CoverageCounts counts{.points = report.points.size()};
+  for (const auto& [point, coverage] : report.points) {
+    counts.covered_points += coverage.made >= coverage.planned ? 1 : 0;
+    counts.trials += coverage.planned;
+    counts.made_trials += coverage.made;
+  }
+  return counts;
+}
+
+std::string coverage_text(const TestReport& report) {
+  std::string shard =
+      report.shards > 1 ? fmt::format("shard {} of {}", report.shard, report.shards) : "";
+  if (report.points.empty()) return shard;
+  const CoverageCounts counts = coverage_of(report);
+  return fmt::format("{} of {}, {} of fault, {} of {}{}", counts.covered_points,
+                     counted(counts.points, "point"), counted(report.faults.size(), "kind"),
+                     counts.made_trials, counted(counts.trials, "trial"),
+                     shard.empty() ? "" : ", in " + shard);
+}
+
 TestStatus status_of(const TestReport& report) {
   if (!report.findings.empty() && is_open(report.findings.front())) {
     return report.findings.front().kind == FindingKind::bug ? TestStatus::bug : TestStatus::risk;
@@ -54,7 +101,9 @@ std::string summary_of(const TestReport& report) {
     case TestStatus::pass: break;
   }
   const auto accepted = std::ranges::count(report.findings, true, &TestFinding::accepted);
-  const std::string runs = counted(report.runs, "run");
+  const std::string part =
+      report.shards > 1 ? fmt::format(" of shard {}/{}", report.shard, report.shards) : "";
+  const std::string runs = counted(report.runs, "run") + part;
   if (accepted == 0) return "no bugs or risks found in " + runs;
   return fmt::format("no bugs found in {}; {} accepted", runs,
                      counted(static_cast<std::uint64_t>(accepted), "risk"));

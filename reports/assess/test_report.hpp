@@ -2,7 +2,9 @@
 // The result of `lockstep test`, and its renderings.
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,8 +27,10 @@ struct TestFinding {
   Diagnosis diagnosis{};   // of the shrunk run; empty for a note
   std::uint64_t seed = 0;
   std::string reproduce{};  // a command
-  /// The real time until a run first showed it. It is set only for a cluster, whose runs are slow.
+  /// The real time until a run first showed it. It is set only for real programs.
   std::optional<Duration> found_after{};
+  std::optional<Duration>
+      found_after_cpu{};  // the CPU time of Lockstep and the programs until then
 };
 
 struct TestReport {
@@ -46,7 +50,28 @@ struct TestReport {
   std::optional<Duration> first_bug{};  // the real time until a run showed a bug
   Duration wall{};
   std::vector<std::string> inferred{};  // the locks that an application was seen to use
+  std::uint64_t shard = 1;              // counted from 1
+  std::uint64_t shards = 1;
+  std::string command{};  // that runs the whole test
+  std::string plan{};     // a digest of what it observed, which all shards of a test share
+  std::map<std::string, PointCoverage> points{};
+  bool was_interrupted = false;
+  std::set<std::string> faults{};  // those of `tested` that are faults
 };
+
+/// The findings to report, as indices in the order of TestReport::findings. Each identifier comes
+/// once, and a bug leaves out all risks.
+std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool is_cluster);
+
+struct CoverageCounts {
+  std::uint64_t points = 0;
+  std::uint64_t covered_points = 0;  // at which every planned fault was injected
+  std::uint64_t trials = 0;
+  std::uint64_t made_trials = 0;
+};
+CoverageCounts coverage_of(const TestReport& report);
+/// "34 of 34 points, 7 kinds of fault, 212 of 212 trials"; empty for a model.
+std::string coverage_text(const TestReport& report);
 
 /// An accepted risk does not count.
 TestStatus status_of(const TestReport& report);

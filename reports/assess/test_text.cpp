@@ -115,8 +115,9 @@ class TestText {
 
   std::string coverage(bool with_tested) const {
     std::string text = field("Inferred", report_.inferred);
+    text += labelled(style_.bold("Coverage"), coverage_text(report_), field_indent);
     if (with_tested) text += field("Tested", report_.tested);
-    // The search stops at a bug, so the list would be long and of no use yet.
+    // Beside a bug, the list is of no use yet.
     if (status_ != TestStatus::bug || is_full()) text += field("Not tested", report_.not_tested);
     if (report_.lease && is_full()) text += field("Lease", {brief(*report_.lease)});
     return text;
@@ -142,7 +143,9 @@ class TestText {
         options_.exit_code ? fmt::format(" (exit {})", *options_.exit_code) : "";
     return text + fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,
                               counted(report_.runs, "run"),
-                              report_.was_cut_short ? " until the time was up" : "");
+                              report_.was_interrupted ? " until it was interrupted"
+                              : report_.was_cut_short ? " until the time was up"
+                                                      : "");
   }
 
   const TestReport& report_;

@@ -24,7 +24,11 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
   // These are checked at the end of a run, so the holds at that time say nothing about them.
   if (verdict.property == "invariants" || verdict.property == "replicas-recover")
     return std::nullopt;
-  if (verdict.property == "single-leader") return std::nullopt;  // It is not about holds.
+  // These are not about holds.
+  if (verdict.property == "single-leader" || verdict.property == "servers-survive" ||
+      verdict.property == "no-message-storm" || verdict.property == "no-database-deadlock") {
+    return std::nullopt;
+  }
   auto incident = find_incident(outcome.record, verdict);
   if (incident || !is_noticed_later(outcome.record, verdict)) return incident;
   for (const Verdict& other : outcome.verdicts) {

@@ -49,6 +49,12 @@ constexpr PropertyWords property_words[] = {
     {"invariants", "an invariant fails", "an invariant failed"},
     {"replicas-recover", "a replica does not recover", "a replica did not recover"},
     {"single-leader", "two servers lead the cluster", "two servers led the cluster"},
+    {"no-database-deadlock", "a request fails with a database deadlock",
+     "a request failed with a database deadlock"},
+    {"servers-survive", "a server aborts or cannot restart",
+     "a server aborted or could not restart"},
+    {"no-message-storm", "servers exchange messages without end",
+     "servers exchanged messages without end"},
     {"program-error", "the program exits with an error", "the program exited with an error"},
 };
 

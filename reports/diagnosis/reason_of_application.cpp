@@ -86,7 +86,9 @@ class ApplicationFailure {
   std::optional<Reason> lost_grant(const Belief& one, const Belief& other) const {
     const InferredHold* grant = grant_of(one);
     if (grant == nullptr) return std::nullopt;
-    const Belief& loser = grant->loss != GrantLoss::none ? one : other;
+    // A lease may expire in any lock, but a release that then ends the next grant is a mistake.
+    const bool ended_next = grant->release && grant_of(other)->deleted_by == grant->release;
+    const Belief& loser = grant->loss != GrantLoss::none && !ended_next ? one : other;
     grant = grant_of(loser);
     const std::string& server = log_.statements[grant->acquire].server;
     Reason reason{.decisive = source_of(record_.beliefs, loser)};

@@ -250,7 +250,27 @@ Source decisive_evidence(const Record& record, const Verdict& verdict) {
   return source_of(verdict, decisive == verdict.witness.end() ? verdict.witness.back() : *decisive);
 }
 
+/// These checks observe the failure itself, so their verdict says all that is known.
+std::optional<Reason> observed_reason(const Verdict& verdict) {
+  const bool starves = verdict.breach.kind == BreachKind::starvation;
+  const bool is_deadlock = verdict.property == "no-database-deadlock";
+  if (!starves && !is_deadlock && verdict.property != "servers-survive" &&
+      verdict.property != "no-message-storm") {
+    return std::nullopt;
+  }
+  Reason reason{.clause = verdict.explanation, .title = starves ? "One client starves" : ""};
+  if (reason.clause.ends_with('.')) reason.clause.pop_back();  // of a quoted error
+  if (is_deadlock) {
+    reason.fix = "Lock rows in the same order in every transaction, or retry a transaction that "
+                 "fails with a deadlock.";
+  }
+  return reason;
+}
+
 Reason reason_without_quotes(const Outcome& outcome, const Failure& failure) {
+  if (failure.verdict != nullptr) {
+    if (auto observed = observed_reason(*failure.verdict)) return *observed;
+  }
   if (auto of_cluster = cluster_reason(outcome, failure)) return *of_cluster;
   if (auto of_application = application_reason(outcome, failure)) return *of_application;
   Reason reason;

@@ -65,12 +65,13 @@ const std::set<std::string_view> missed_locks{"etcd-wait-rev", "etcd-renew-after
                                               "raft-commit-old-term"};
 
 void expect_right_status(const std::string& lock) {
-  if (missed_locks.contains(lock)) return;
   const bool is_bug = !correct_locks.contains(lock);
   const std::uint64_t runs = is_bug ? 9000 : tests::sample_of(400, 9000);
   const nlohmann::json result =
       run_json({"test", lock, "--budget", "1h", "--runs", std::to_string(runs)});
-  if (is_bug) {
+  if (missed_locks.contains(lock)) {
+    EXPECT_EQ(result.at("status"), "risk") << lock << " is a known miss; remove it from the list";
+  } else if (is_bug) {
     EXPECT_EQ(result.at("status"), "bug") << lock;
   } else {
     EXPECT_THAT(result.at("status"), testing::AnyOf("risk", "pass")) << result.dump(2);

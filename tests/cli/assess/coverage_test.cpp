@@ -4,22 +4,21 @@
 #include "backends/backend.hpp"
 #include "harness/assess/findings.hpp"
 #include "harness/assess/model_injections.hpp"
-#include "harness/assess/plan.hpp"
 
 namespace lockstep::assess {
 namespace {
 
 TEST(TestCoverage, DependsOnTheConditionAndNotOnItsSummary) {
   Findings findings;
-  findings.add({.scenario = {}, .conditions = {{"client-clock-jump", "clock jumps"}}},
-               {.is_conclusive = true});
+  const Condition jumps{"client-clock-jump", "clock jumps"};
+  findings.add({.scenario = {}, .conditions = {jumps}}, {.is_conclusive = true, .tested = {jumps}});
   EXPECT_TRUE(findings.has_tested({"client-clock-jump", "reworded"}));
   EXPECT_FALSE(findings.has_tested({"server-clock-jump", "clock jumps"}));
 }
 
 TEST(TestCoverage, EachConditionHasOneSummaryOfItsOwn) {
   for (const Backend& backend : all_backends()) {
-    std::vector<Condition> all{contention, simultaneous_starts, client_crash};
+    std::vector<Condition> all{conditions::contention, conditions::simultaneous_starts};
     for (const Injection& injection : injections_for(backend)) all.push_back(injection.condition);
     for (const Condition& a : all) {
       for (const Condition& b : all) {

@@ -101,6 +101,21 @@ TEST_F(TestCommand, ABudgetThatAllowsNoRunIsUnknown) {
   EXPECT_THAT(result.at("remedy").get<std::string>(), HasSubstr("--budget"));
 }
 
+TEST_F(TestCommand, AFaultThatAScenariosSettingsRuleOutIsNotTestedAndNoBug) {
+  const nlohmann::json result = run_json(test_of({"write-after-pause"}));
+  EXPECT_EQ(result.at("status"), "risk");
+  EXPECT_THAT(result.at("not_tested").dump(), HasSubstr("failover"));
+}
+
+TEST_F(TestCommand, ResultsOfDifferentTestsAreNotMerged) {
+  lockstep_with(test_of({"pg-xact", "--shard", "1/2", "-o", path("a")}));
+  lockstep_with(test_of({"redlock", "--shard", "2/2", "-o", path("b")}));
+  const Ran ran = lockstep_with({"merge", path("all"), path("a"), path("b")});
+  EXPECT_EQ(ran.code, ExitCode::bad_file);
+  EXPECT_THAT(ran.err, HasSubstr("different tests"));
+  EXPECT_EQ(lockstep_with({"merge", path("a"), path("b")}).code, ExitCode::usage) << "a is a shard";
+}
+
 TEST_F(TestCommand, ASingleClientIsUnknown) {
   EXPECT_EQ(run_json(test_of({"pg-xact", "--clients", "1"})).at("status"), "unknown");
 }
@@ -170,7 +185,7 @@ TEST(TestOfLockCauses, TheFirstFindingNamesTheFlawOfTheVariant) {
                                     std::pair("sem-zset-fair-2trip", "old rank"),
                                     std::pair("sem-permit-expirable", "clock jumped"),
                                     std::pair("etcd-wall-heap", "clock jumped")}) {
-    const nlohmann::json result = run_json({"test", lock, "--budget", "1h"});
+    const nlohmann::json result = run_json({"test", lock, "--runs", "9000"});
     EXPECT_THAT(result.at("findings").at(0).at("cause").get<std::string>(),
                 testing::HasSubstr(cause))
         << lock;

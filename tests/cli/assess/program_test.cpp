@@ -99,6 +99,16 @@ def release():
              "foreign-release");
 }
 
+TEST_F(TestOfProgram, TheSavedRunOfAForeignReleaseFails) {
+  const std::string worker = file("worker.py", prelude + std::string(R"(
+def release():
+    if call("GET", "job") == token: call("DEL", "job")
+)") + main_loop);
+  lockstep_with({"test", "/usr/bin/python3 -S " + worker, "--runs", "1", "-o", path("out")});
+  EXPECT_EQ(lockstep_with({"run", path("out/finding.foreign-release.toml")}).code,
+            ExitCode::violation);
+}
+
 TEST_F(TestOfProgram, AnErrorWithoutFaultsIsABugWithItsText) {
   const nlohmann::json result = test_worker(R"(
 def release(): call("INCR", "job")

@@ -133,7 +133,8 @@ notable = "start"
   EXPECT_THAT(outcome.program_errors.front().text, HasSubstr("stale pid file"));
   const Outcome without =
       run(scenario_with(group + "restart = 'never'\n", {after_ready("crash", "db-1", 1s)}));
-  EXPECT_THAT(without.gave_up, HasSubstr("stale pid file"));
+  EXPECT_THAT(without.record.cluster.failure.value_or(ServerFailure{}).text,
+              HasSubstr("stale pid file"));
 }
 
 TEST_F(Clusters, PreparedFilesAreThereInEveryRun) {

@@ -25,6 +25,12 @@ def call(*words):
         return wire.recv(999).split()[-1].decode().lstrip(":+").replace("$-1", "")
 def acquire(key="lock", ms=4000):
     while not call("SET", key, os.urandom(4).hex(), "NX", "PX", ms): time.sleep(0.05)
+def locked(work, ms=4000):
+    token = os.urandom(4).hex()
+    while not call("SET", "lock", token, "NX", "PX", ms): time.sleep(0.05)
+    work()
+    call("EVAL", "if redis.call('get', KEYS[1]) == ARGV[1] then "
+         "return redis.call('del', KEYS[1]) end return 0", 1, "lock", token)
 def add():
     count = int(call("GET", "count") or 0)
     time.sleep(0.2)
@@ -51,8 +57,7 @@ at_most = "{succeeded} + {unknown}"
 )";
 
 TEST_F(Deployments, ACorrectLockIsInferredAndIsOnlyARisk) {
-  const std::string app =
-      deploy(redis, server_with("def handle(n): acquire(); add(); call('DEL', 'lock')"), counted);
+  const std::string app = deploy(redis, server_with("def handle(n): locked(add)"), counted);
   EXPECT_THAT(said_by({"run", app}),
               AllOf(StartsWith("PASS"), HasSubstr("lock on cache-1 (SET NX, lease 4 s)"),
                     HasSubstr("0 failed, 0 unknown")));
@@ -73,11 +78,17 @@ TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
   }
 }
 
-TEST_F(Deployments, ALeaseShorterThanTheWorkIsTheRiskLongWork) {
-  const std::string app = deploy(
-      redis, server_with("def handle(n): acquire(ms=100); add(); call('DEL', 'lock')"), counted);
-  EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("work outlasts the lease"),
-                                 HasSubstr("100 ms lease")));
+TEST_F(Deployments, AReleaseWithoutACheckOfTheOwnerIsABugAsItIsForAModel) {
+  const std::string app =
+      deploy(redis, server_with("def handle(n): acquire(); add(); call('DEL', 'lock')"), counted);
+  EXPECT_EQ(run_json({"test", app, "--runs", "1"}).at("findings").at(0).at("id"),
+            "foreign-release");
+}
+
+TEST_F(Deployments, ALeaseShorterThanTheWorkIsABugBecauseItNeedsNoFault) {
+  const std::string app = deploy(redis, server_with("def handle(n): locked(add, ms=100)"), counted);
+  EXPECT_THAT(tested(app),
+              AllOf(StartsWith("BUG"), HasSubstr("without any fault"), HasSubstr("100 ms lease")));
 }
 
 TEST_F(Deployments, ACrashBetweenSetnxAndExpireIsADeadlock) {

@@ -43,14 +43,14 @@ class TestNetwork {
   void wait(Duration length) { world_.run_until(world_.now() + length); }
   WallTime clock() { return node("app-1").wall_now(); }
 
-  void request(Connection& connection, const std::string& bytes) {
+  void request(Connection& connection, std::string bytes) {
     wait(1ms);
     connection.client->sent(bytes, connection.client_thread);
     wait(1ms);
     connection.server->received(bytes);
     connection.server->read_by(connection.server_thread);
   }
-  void reply(Connection& connection, const std::string& bytes) {
+  void reply(Connection& connection, std::string bytes) {
     connection.server->sent(bytes, connection.server_thread);
     wait(1ms);
     connection.client->received(bytes);

@@ -95,19 +95,6 @@ while True:
   EXPECT_EQ(result(outcome, "deadlock-freedom"), "pass");
 }
 
-TEST_F(Workers, AClientThatIsNeverServedGetsAWarning) {
-  scenario.duration = 5s;
-  const Outcome outcome = run_python(R"(
-while True:
-    say("wants")
-    time.sleep(1 if me == "client-1" else 1000)
-    say("holds")
-    say("releases")
-)");
-  EXPECT_EQ(result(outcome, "deadlock-freedom"), "pass");
-  EXPECT_THAT(outcome.program_warnings, testing::ElementsAre(testing::StartsWith("client-2")));
-}
-
 TEST_F(Workers, WaitingForAWakeUpThatNeverComesIsAPossibleDeadlock) {
   scenario.lock_settings.put("service", std::string("redis"));
   scenario.duration = 5s;

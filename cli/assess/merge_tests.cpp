@@ -1,0 +1,82 @@
+#include "cli/assess/merge_tests.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/assess/test_runner.hpp"
+#include "cli/output/explained_run.hpp"
+#include "cli/output/folder.hpp"
+#include "formats/history/detect.hpp"
+#include "reports/assess/test_merge.hpp"
+
+namespace lockstep {
+namespace {
+
+Checked<OutputFile> file_of_shard(const std::string& directory, const std::string& name) {
+  const std::string path = path_in(directory, name);
+  FileResult<std::string> text = read_file(path);
+  if (!text) return bad_file(path, {}, text.error());
+  return OutputFile{name, std::move(*text)};
+}
+
+std::optional<reports::TestReport> result_in(const std::string& directory) {
+  const Checked<OutputFile> file = file_of_shard(directory, "test.json");
+  return file ? reports::read_test_json(file->content) : std::nullopt;
+}
+
+}  // namespace
+
+bool names_test_results(const MergeRequest& request) {
+  return std::ranges::any_of(request.files, [](const std::string& directory) {
+    std::error_code absent;
+    return std::filesystem::is_directory(directory, absent);
+  });
+}
+
+Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext context) {
+  if (const Checked<void> ok = check_output(request.out); !ok) return complain(ok.error());
+  if (const auto earlier = result_in(request.out); earlier && earlier->shards > 1) {
+    return wrong_usage("the output directory has the result of a shard", request.out,
+                       "name the output directory first: lockstep merge OUT SHARD...");
+  }
+  std::vector<reports::TestReport> results;
+  for (const std::string& directory : request.files) {
+    std::optional<reports::TestReport> result = result_in(directory);
+    if (!result) {
+      return complain({ExitCode::bad_file,
+                       "this directory has no result of a shard",
+                       directory,
+                       {},
+                       "write one with: lockstep test --shard I/N -o DIR"});
+    }
+    results.push_back(std::move(*result));
+  }
+  Result<reports::MergedTest> merged = reports::merge_tests(results);
+  if (!merged) return complain({ExitCode::bad_file, merged.error().text, {}, {}, {}});
+  reports::TestReport& report = merged->report;
+  std::vector<OutputFile> files;
+  for (std::size_t i = 0; i < report.findings.size(); ++i) {
+    reports::TestFinding& finding = report.findings[i];
+    if (finding.kind == FindingKind::note) continue;
+    for (const std::string& name : {scenario_file_of(finding), timeline_file_of(finding)}) {
+      Checked<OutputFile> file = file_of_shard(request.files[merged->sources[i]], name);
+      if (!file) return complain(file.error());
+      files.push_back(std::move(*file));
+    }
+    finding.reproduce = context.command("explain", path_in(request.out, scenario_file_of(finding)));
+  }
+  files.insert(files.end(), {{"test.json", test_json(report)}, {"index.html", test_page(report)}});
+  const ExitCode code = exit_code_of(status_of(report));
+  reports::TextOptions text = text_options(context, false);
+  text.exit_code = static_cast<int>(code);
+  text.report = path_in(request.out, "index.html");
+  if (!report.findings.empty() && is_open(report.findings.front()))
+    text.reproduce = report.findings.front().reproduce;
+  context.terminal.out << (context.json ? test_json(report) : test_text(report, text))
+                       << std::flush;
+  const Checked<void> written = write_output(request.out, files, context.terminal);
+  if (!written) return complain(written.error());
+  return code;
+}
+
+}  // namespace lockstep

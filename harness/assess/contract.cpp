@@ -1,0 +1,99 @@
+#include "harness/assess/contract.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace lockstep::assess {
+namespace {
+
+struct ContractRow {
+  Stress stress;
+  std::array<Allowance, 4> by_lifetime;  // lease, session, connection, transaction
+};
+
+constexpr Allowance safe = Allowance::nothing;
+constexpr Allowance expiry = Allowance::lease_expires;
+constexpr Allowance lost = Allowance::grant_is_lost;
+constexpr Allowance any = Allowance::anything;
+
+constexpr ContractRow contracts[] = {
+    {Stress::none, {safe, safe, safe, safe}},
+    {Stress::clock, {safe, safe, safe, safe}},
+    {Stress::delay, {expiry, expiry, expiry, expiry}},
+    {Stress::failed_call, {expiry, expiry, expiry, expiry}},
+    // TCP sends lost packets again, so they are no reason to give up a connection.
+    {Stress::packet_loss, {expiry, expiry, safe, safe}},
+    // A lock is gone with its connection, and the holder finds out only at its next command.
+    {Stress::reset, {expiry, expiry, lost, expiry}},
+    {Stress::failover, {safe, safe, lost, safe}},
+    // A session may expire while its client looks for a server that is up.
+    {Stress::restart, {safe, expiry, lost, safe}},
+    {Stress::state_loss, {safe, expiry, safe, safe}},
+    // PostgreSQL and MySQL cancel a statement outside a transaction only if somebody asks for that.
+    {Stress::timeout, {any, any, any, any}},
+};
+
+struct FaultRow {
+  std::string_view kind;
+  Condition at_client;
+  Condition at_server;
+};
+
+/// A lock that compares timestamps is a legitimate design, and no program says whether it is one.
+constexpr FaultRow program_faults[] = {
+    {"gc-pause", conditions::long_pause, conditions::server_pause},
+    {"process-pause", conditions::long_pause, conditions::server_pause},
+    {"crash", conditions::client_crash, conditions::server_restart},
+    {"power-loss", conditions::client_crash, conditions::server_restart},
+    {"sigterm", conditions::sigterm, conditions::server_restart},
+    {"partition", conditions::partition, conditions::server_partition},
+    {"delay", conditions::message_delay.with(Stress::delay),
+     conditions::message_delay.with(Stress::delay)},
+    {"loss", conditions::lost_packets, conditions::lost_packets},
+    {"slow-disk", conditions::slow_commits, conditions::slow_commits},
+    {"connection-reset", conditions::connection_reset, conditions::connection_reset},
+    {"release-race", conditions::release_race, conditions::release_race},
+    {"redis-error", conditions::redis_error, conditions::redis_error},
+    {"sql-error", conditions::sql_error, conditions::sql_error},
+    {"http-error", conditions::http_error, conditions::http_error},
+    {"clock-jump", conditions::client_clock.assumed_away(),
+     conditions::server_clock.assumed_away()},
+    {"clock-drift", conditions::clock_drift.assumed_away(), conditions::clock_drift.assumed_away()},
+};
+
+}  // namespace
+
+Allowance allowance_of(const Condition& condition, Lifetime lifetime) {
+  const ContractRow& row = *std::ranges::find(contracts, condition.stress, &ContractRow::stress);
+  return std::max(row.by_lifetime.at(static_cast<std::size_t>(lifetime)),
+                  condition.breaks_assumption ? lost : safe);
+}
+
+Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {
+  const Fault& planned = outcome.scenario.faults.at(fault.fault);
+  if (fault.kind == "delay" || fault.kind == "slow-disk") return Duration(planned.amount);
+  if (fault.kind == "release-race") return {};  // It only makes the work longer.
+  return std::min(planned.lasts, std::min(fault.to, outcome.record.ended_at) - fault.from);
+}
+
+Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const LockType& type) {
+  const Record& record = outcome.record;
+  const auto* const row = std::ranges::find(program_faults, fault.kind, &FaultRow::kind);
+  if (row == std::end(program_faults)) return conditions::lost_state.assumed_away();
+  if (fault.kind == "sql-error" && !outcome.scenario.faults.at(fault.fault).detail.empty()) {
+    return conditions::sql_timeout;
+  }
+  const std::string& target = fault.targets.front();
+  if (record.cluster.group_of(target) != nullptr) {
+    const bool keeps_grants =
+        std::ranges::all_of(record.cluster.groups, &ServerGroup::keeps_grants);
+    return row->at_server.assumed_away(row->at_server.breaks_assumption || !keeps_grants);
+  }
+  if (std::ranges::count(record.processes, target) > 0) return row->at_client;
+  if (fault.kind == "delay" && delay_of(outcome, fault) > type.lease) return conditions::long_work;
+  if (row->at_server.stress != Stress::restart) return row->at_server;
+  if (type.has_simulated_service) return conditions::lost_state.assumed_away();
+  return row->at_server.assumed_away(std::ranges::count(type.durable_servers, target) == 0);
+}
+
+}  // namespace lockstep::assess

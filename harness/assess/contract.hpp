@@ -1,0 +1,47 @@
+#pragma once
+// What each type of lock must tolerate.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/outcome.hpp"
+#include "harness/assess/conditions.hpp"
+
+namespace lockstep::assess {
+
+/// The worst that may happen to a correct lock of the tested type. Later values allow more.
+enum class Allowance : std::uint8_t {
+  nothing,
+  lease_expires,  // a holder's lease may expire while it works
+  grant_is_lost,  // the service may forget a grant, or end it early
+  anything        // the lock may even stay taken
+};
+
+/// What ends a grant besides a release. `transaction` also stands for a program without locks.
+enum class Lifetime : std::uint8_t { lease, session, connection, transaction };
+
+/// What is known about the lock, and decides what counts as a bug.
+struct LockType {
+  Lifetime lifetime = Lifetime::lease;
+  Duration lease{};
+  bool lease_is_known = false;  // it was given, seen or measured, and is not just the default
+  bool has_deadline = false;    // a holder stops by its own clock before the lease can expire
+
+  // The rest is about real programs, which declare nothing.
+  bool is_program = false;
+  Duration tolerated_delay{};  // No lease is assumed to be as short as this.
+  bool hides_grants = false;   // It reports holds, but its requests do not show their grants.
+  bool has_simulated_service = false;
+  std::vector<std::string> durable_servers{};  // They keep what they have committed.
+};
+
+Allowance allowance_of(const Condition& condition, Lifetime lifetime);
+
+/// The condition that a fault in a run of real programs stands for.
+Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const LockType& type);
+
+/// The longest time for which the fault may have held something up.
+Duration delay_of(const Outcome& outcome, const FaultSpan& fault);
+
+}  // namespace lockstep::assess

@@ -1,0 +1,174 @@
+#include "harness/assess/director.hpp"
+
+#include <algorithm>
+
+#include "backends/backend.hpp"
+#include "core/violation.hpp"
+#include "harness/fault_director.hpp"
+#include "harness/plug_in.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+using Placement = Attempt::Placement;
+
+/// A fault that waits for a reply may never end, and must not hold up the others.
+constexpr Duration longest_overrun = 5s;
+constexpr Duration grace_period = 30s;
+
+constexpr std::size_t holds_to_see = 6;
+constexpr Duration shortest_observation = 3s;
+constexpr Duration usual_observation = 12s;
+constexpr Duration observation_of_cluster = 8s;
+constexpr Duration longest_observation = 60s;
+
+bool has_seen_enough(const Record& record, WorldTime now) {
+  const Duration elapsed = now - record.cluster.ready_at;
+  if (record.beliefs.size() >= holds_to_see) {
+    return now - record.beliefs.front().from >= shortest_observation;
+  }
+  if (!record.cluster.groups.empty()) return elapsed >= observation_of_cluster;
+  return elapsed >= (record.beliefs.empty() ? longest_observation : usual_observation);
+}
+
+class Director final : public FaultDirector {
+ public:
+  Director(const Trial& trial, TrialRun& run)
+      : trial_(trial), run_(run), is_open_(trial.attempts.size(), true) {}
+
+  std::optional<Fault> fault_at(const std::string& point, std::uint32_t occurrence,
+                                const Record& record, WorldTime now) override {
+    first_visit_ = std::min(first_visit_, now);
+    if (awaited_ && trial_.attempts[*awaited_].main.fault.when.step == point) {
+      return inject(*awaited_, false, now);
+    }
+    const bool is_calm = !awaited_ && !has_made_last_ && now >= calm_at(record, now);
+    const bool awaits_exact = has_open(Placement::exact);
+    for (std::size_t i = 0; i < is_open_.size(); ++i) {
+      const Attempt& attempt = trial_.attempts[i];
+      const Trigger& when = attempt.setup.value_or(attempt.main).fault.when;
+      if (!is_open_[i] || when.step != point) continue;
+      const bool is_due = attempt.placement == Placement::exact
+                              ? when.occurrence == occurrence
+                              : is_calm && !awaits_exact && now >= attempt.not_before;
+      if (is_due) return inject(i, attempt.setup.has_value(), now);
+    }
+    return std::nullopt;
+  }
+
+  bool ends_at_grant() const override { return newest_ != nullptr && newest_->ends_at_grant; }
+
+  bool is_done(const Record& record, WorldTime now) override {
+    if (trial_.ends_when_seen) return has_seen_enough(record, now);
+    if (trial_.is_probe && trial_.scenario.faults.empty()) return has_outlasted_start(record, now);
+    if (has_made_last_) return now >= end_of_newest(record, now);
+    const WorldTime calm = calm_at(record, now);
+    if (awaited_ && now > calm + trial_.pacing.patience) {
+      awaited_.reset();
+      gave_up_at_ = now;
+    }
+    const WorldTime least_end = record.cluster.ready_at + trial_.scenario.duration;
+    if (now < least_end || now < calm + trial_.pacing.tail || awaited_) return false;
+    for (std::size_t i = 0; i < is_open_.size(); ++i) {
+      const WorldTime since =
+          std::max({calm, least_end, gave_up_at_, trial_.attempts[i].not_before});
+      if (is_open_[i] && now <= since + trial_.pacing.patience) return false;
+    }
+    return true;
+  }
+
+ private:
+  /// A server may need longer to start than the whole duration, which would leave no time for
+  /// faults.
+  bool has_outlasted_start(const Record& record, WorldTime now) const {
+    const Duration duration = trial_.scenario.duration;
+    const WorldTime begin = record.cluster.ready_at;
+    const bool awaits_start = first_visit_ == never && record.cluster.groups.empty();
+    if (awaits_start) return now >= begin + std::max(duration, longest_observation);
+    const bool started_late = first_visit_ != never && first_visit_ > begin + duration / 2;
+    // Such a start costs more than the work after it, and a longer run shows which points recur.
+    return now >=
+           (started_late ? first_visit_ + std::max(duration, usual_observation) : begin + duration);
+  }
+
+  bool has_open(Placement placement) const {
+    for (std::size_t i = 0; i < is_open_.size(); ++i) {
+      if (is_open_[i] && trial_.attempts[i].placement == placement) return true;
+    }
+    return false;
+  }
+
+  Fault inject(std::size_t index, bool is_setup, WorldTime now) {
+    const Attempt& attempt = trial_.attempts[index];
+    is_open_[index] = false;
+    run_.was_made[index] = !is_setup;
+    run_.attempts_of_faults.push_back(index);
+    awaited_ = is_setup ? std::optional(index) : std::nullopt;
+    has_made_last_ = attempt.placement == Placement::last;
+    newest_ = is_setup && attempt.setup ? &*attempt.setup : &attempt.main;
+    const Fault& fault = newest_->fault;
+    injected_at_ = now;
+    if (fault.kind == "delay") delivered_at_ = now + fault.lasts + Duration(fault.amount);
+    latest_end_ =
+        std::max(latest_end_,
+                 now + fault.lasts + (fault.kind == "sigterm" ? grace_period : longest_overrun));
+    return fault;
+  }
+
+  WorldTime end_of_newest(const Record& record, WorldTime now) const {
+    WorldTime end = std::max(delivered_at_, injected_at_ + 1ms);
+    for (const FaultSpan& span : record.faults) {
+      end = std::max(end, span.to != never ? span.to : std::min(now + 1ms, latest_end_));
+    }
+    return end;
+  }
+
+  WorldTime calm_at(const Record& record, WorldTime now) const {
+    return newest_ == nullptr ? WorldTime{} : end_of_newest(record, now) + trial_.pacing.gap;
+  }
+
+  const Trial& trial_;
+  TrialRun& run_;
+  std::vector<bool> is_open_;
+  std::optional<std::size_t> awaited_;  // the attempt whose setup was injected
+  const PointFault* newest_ = nullptr;
+  WorldTime first_visit_ = never;
+  WorldTime injected_at_{};
+  WorldTime delivered_at_{};
+  WorldTime latest_end_{};
+  WorldTime gave_up_at_{};
+  bool has_made_last_ = false;
+};
+
+/// A plugin runs in a child process, which returns no record. Only a failure needs one.
+Outcome run_model(const Scenario& scenario, const Bounds& bounds, bool needs_record) {
+  if (!needs_plug_in(scenario)) return run(scenario, {.event_limit = bounds.events});
+  if (needs_record) return watched_run(scenario, {}, bounds);
+  Outcome outcome = run_by_origin(scenario, bounds);
+  if (first_violation_of(outcome) == nullptr) return outcome;
+  return watched_run(scenario, {}, bounds);
+}
+
+}  // namespace
+
+TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
+  TrialRun made{.outcome = {}, .was_made = std::vector<bool>(trial.attempts.size())};
+  if (find_backend(trial.scenario.lock)->guests == nullptr) {
+    made.outcome = run_model(trial.scenario, bounds, trial.is_probe);
+    return made;
+  }
+  Director director(trial, made);
+  const bool is_directed = trial.is_probe || !trial.attempts.empty();
+  const RunOptions options{.event_limit = bounds.events,
+                           .director = is_directed ? &director : nullptr};
+  made.outcome =
+      is_checked ? watched_run(trial.scenario, options, bounds) : run(trial.scenario, options);
+  return made;
+}
+
+Outcome run_traced(const Scenario& scenario, const Bounds& bounds) {
+  if (needs_plug_in(scenario)) return watched_run(scenario, {.trace = true}, bounds);
+  return run(scenario, {.trace = true, .event_limit = bounds.events});
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,16 @@
+#pragma once
+// Makes a trial's attempts one after the other, each when its point comes up and the programs have
+// recovered from the one before.
+
+#include "harness/assess/trial.hpp"
+#include "harness/contained.hpp"
+
+namespace lockstep::assess {
+
+/// With `is_checked`, real programs run twice, to see whether they are deterministic.
+TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked = false);
+
+/// Runs a scenario with a trace.
+Outcome run_traced(const Scenario& scenario, const Bounds& bounds);
+
+}  // namespace lockstep::assess

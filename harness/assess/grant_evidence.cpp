@@ -1,0 +1,131 @@
+#include "harness/assess/grant_evidence.hpp"
+
+#include <algorithm>
+
+#include "core/checked_objects.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+const std::string& holder_of(const ObservedGrant& grant, const EventLog& log) {
+  return log.events[grant.hold.acquire].client;
+}
+
+bool belongs_to(const ObservedGrant& grant, const Belief& belief, const Record& record) {
+  return record.processes.at(static_cast<std::size_t>(belief.process)) ==
+             holder_of(grant, *record.events) &&
+         grant.from <= belief.from && belief.from <= grant.to;
+}
+
+bool uses_checked_data(const ObservedGrant& grant, const EventLog& log,
+                       const std::set<std::string>& checked) {
+  // A key that is never released is a marker, and the work follows it at once.
+  const WorldTime end = grant.hold.release ? grant.to : std::min(grant.to, grant.from + 1s);
+  for (std::size_t i = grant.hold.acquire; i < log.events.size() && log.events[i].sent <= end;
+       ++i) {
+    const Event& event = log.events[i];
+    if (event.client != holder_of(grant, log)) continue;
+    const auto is_checked = [&](const DataAccess& one) { return checked.contains(one.object); };
+    if (std::ranges::any_of(event.accesses, is_checked) || !is_data_store(event.protocol)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+bool has_expired(const ObservedGrant& grant, WorldTime by) {
+  return (grant.hold.loss == GrantLoss::expired || grant.end == BeliefEnd::deadline) &&
+         grant.hold.lost_at <= by;
+}
+
+}  // namespace
+
+bool may_change(const Event& event) {
+  if (event.protocol == Protocol::http) return event.name != "GET" && event.name != "HEAD";
+  if (event.action == Event::Action::received) return false;
+  return event.protocol == Protocol::unknown || event.action == Event::Action::commit ||
+         !event.script.empty() || event.action == Event::Action::write ||
+         std::ranges::any_of(event.accesses, &DataAccess::writes) ||
+         std::ranges::any_of(event.locks, [](const LockOperation& lock) {
+           return lock.kind != LockOperation::Kind::check;
+         });
+}
+
+/// An inferred hold has its own number as its holder.
+bool is_reported(const Belief& belief) {
+  return belief.holder.empty() || belief.holder != belief.owner;
+}
+
+std::vector<const ObservedGrant*> guarding_grants(const Record& record) {
+  std::vector<const ObservedGrant*> guarding;
+  if (!record.events) return guarding;
+  const std::set<std::string> checked = checked_objects(*record.events);
+  const bool has_reports = std::ranges::any_of(record.beliefs, is_reported);
+  // A key that nobody ever releases is a marker, which a client may set just before its hold.
+  std::set<std::string> released;
+  for (const ObservedGrant& grant : record.events->grants) {
+    if (grant.hold.release || grant.scope != LockOperation::Scope::key)
+      released.insert(grant.method);
+  }
+  for (const ObservedGrant& grant : record.events->grants) {
+    const auto is_its_hold = [&](const Belief& belief) {
+      return belongs_to(grant, belief, record);
+    };
+    if (has_reports
+            ? released.contains(grant.method) && std::ranges::any_of(record.beliefs, is_its_hold)
+            : checked.empty() || uses_checked_data(grant, *record.events, checked)) {
+      guarding.push_back(&grant);
+    }
+  }
+  return guarding;
+}
+
+bool lease_ran_out(const Record& record, const Verdict& violation, const LockType& type) {
+  const WorldTime at = violation.at.value_or(record.ended_at);
+  const Breach& breach = violation.breach;
+  const auto takes_part = [&](const Belief& belief) {
+    return !breach.first || &belief == &record.beliefs.at(*breach.first) ||
+           (breach.second && &belief == &record.beliefs.at(*breach.second));
+  };
+  if (type.hides_grants) {
+    // A lease starts shortly before the program reports its hold, and libraries subtract a margin.
+    return std::ranges::any_of(record.beliefs, [&](const Belief& belief) {
+      return takes_part(belief) && std::min(belief.to, at) - belief.from >= type.lease * 9 / 10;
+    });
+  }
+  const std::vector<const ObservedGrant*> grants = guarding_grants(record);
+  return std::ranges::any_of(grants, [&](const ObservedGrant* grant) {
+    if (!has_expired(*grant, at)) return false;
+    if (breach.first) {
+      return std::ranges::any_of(record.beliefs, [&](const Belief& belief) {
+        return takes_part(belief) && belongs_to(*grant, belief, record);
+      });
+    }
+    // Losing a lock that nobody else took explains nothing.
+    return std::ranges::any_of(grants, [&](const ObservedGrant* other) {
+      return other->lock == grant->lock && other->from > grant->from && other->from < grant->to;
+    });
+  });
+}
+
+bool waited_out_lease(const Record& record, const Verdict& violation, const LockType& type) {
+  const std::optional<std::size_t> first = violation.breach.first;
+  if (!type.hides_grants || !type.lease_is_known || !first || !record.events) return false;
+  const Belief& hold = record.beliefs.at(*first);
+  const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));
+  WorldTime last_change{};
+  for (const Event& event : record.events->events) {
+    if (event.sent > hold.from) break;
+    if (event.client == holder && may_change(event)) last_change = event.sent;
+  }
+  return hold.from - last_change >= type.lease / 2 &&
+         violation.at.value_or(hold.from) - last_change >= type.lease * 9 / 10;
+}
+
+bool awaits_expiry(const Record& record) {
+  if (!record.events || record.events->grants.empty()) return false;
+  const ObservedGrant& last = record.events->grants.back();
+  return last.end == BeliefEnd::crashed && last.from + last.hold.lease > record.ended_at;
+}
+
+}  // namespace lockstep::assess

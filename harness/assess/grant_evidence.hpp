@@ -1,0 +1,32 @@
+#pragma once
+// What a run of real programs shows about their grants. Only a grant that takes part in a violation
+// can explain it.
+
+#include <vector>
+
+#include "core/events.hpp"
+#include "harness/assess/contract.hpp"
+
+namespace lockstep::assess {
+
+/// Whether the request writes, locks or commits, or may do so unseen.
+bool may_change(const Event& event);
+
+/// Whether the program reported the hold itself. The others are inferred from its requests.
+bool is_reported(const Belief& belief);
+
+/// The grants under which a client reported a hold, or used the data that is checked. Frameworks
+/// have locks of their own, which say nothing about that data.
+std::vector<const ObservedGrant*> guarding_grants(const Record& record);
+
+/// Whether the lease of a hold that takes part in the violation had run out.
+bool lease_ran_out(const Record& record, const Verdict& violation, const LockType& type);
+
+/// Whether the first of two holders had waited for about a lease since its last request that could
+/// have begun or renewed one. A crash of the holder before it causes such a wait.
+bool waited_out_lease(const Record& record, const Verdict& violation, const LockType& type);
+
+/// Whether the run ended while a grant was waiting to expire, so that nobody could have the lock.
+bool awaits_expiry(const Record& record);
+
+}  // namespace lockstep::assess

@@ -1,0 +1,215 @@
+#include "harness/assess/point_rules.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/redis_fault.hpp"
+#include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+using PointFaults = std::vector<PointFault>;
+
+constexpr Duration restart_time = 500ms;
+
+PointFault on_self(std::string kind, Duration lasts = {}, std::string detail = {}) {
+  PointFault made{aim::fault_of(std::move(kind), {"self"}, lasts)};
+  made.fault.detail = std::move(detail);
+  return made;
+}
+
+Duration rounded_up(Duration length) {
+  return std::chrono::ceil<std::chrono::milliseconds>(length / 100) * 100;
+}
+
+/// Long enough for the next holder to finish its work.
+Duration beyond_lease(const Profile& profile) {
+  const Duration lease = profile.type.lease;
+  return rounded_up(lease * 11 / 10 + std::min(profile.work, lease) + 1s);
+}
+
+bool can_outlast_lease(const Profile& profile) {
+  return profile.type.lease <= longest_tested_lease;
+}
+
+bool calls_a_server(const Point& point, const Scenario& scenario) {
+  return point.kind == PointVisit::Kind::request && !point.server.empty() &&
+         std::ranges::count(node_names(scenario).resources, point.server) == 0;
+}
+
+/// The first point after each change that a holder makes, or that a program without locks makes.
+bool starts_a_phase(const Point& point, const Profile& profile) {
+  return point.follows_effect && (point.is_in_hold || !profile.has_holds);
+}
+
+/// A stale client does most harm while another one holds the lock, and other harm after that.
+PointFaults pauses(Duration length, const Profile& profile) {
+  PointFaults faults{on_self("gc-pause", length)};
+  if (profile.has_holds) faults.push_back({faults.front().fault, true});
+  return faults;
+}
+
+/// Whether a rival comes along during a pause is partly luck, so a write gets a second one.
+PointFaults short_pauses(const Point& point, const Profile& profile, const Scenario&) {
+  const Duration length = profile.type.tolerated_delay;
+  if (!point.changes) return {on_self("gc-pause", length)};
+  if (profile.has_holds) return pauses(length, profile);
+  return {on_self("gc-pause", length), on_self("gc-pause", rounded_up(length / 4))};
+}
+
+PointFaults crashes(const Point& point, const Profile&, const Scenario&) {
+  if (!point.follows_effect && !point.takes_effect) return {};
+  return {on_self("crash", restart_time)};
+}
+
+PointFaults deploys(const Point& point, const Profile&, const Scenario&) {
+  if (!point.follows_effect) return {};
+  return {on_self("sigterm", restart_time)};
+}
+
+PointFaults resets(const Point& point, const Profile&, const Scenario& scenario) {
+  if (!calls_a_server(point, scenario)) return {};
+  return {on_self("connection-reset")};
+}
+
+/// A client can do nothing about a release that fails, and a failed commit is like a lost reply.
+PointFaults sql_errors(const Point& point, const Profile&, const Scenario&) {
+  if (!is_sql(point.protocol) || point.ends_something || !point.is_in_transaction) return {};
+  return {on_self("sql-error")};
+}
+
+PointFaults sql_timeouts(const Point& point, const Profile&, const Scenario&) {
+  if (!is_sql(point.protocol) || point.ends_something || point.is_in_transaction) return {};
+  return {on_self("sql-error", {}, "timeout")};
+}
+
+PointFaults http_errors(const Point& point, const Profile&, const Scenario& scenario) {
+  if (point.protocol != Protocol::http || !calls_a_server(point, scenario)) return {};
+  return {on_self("http-error")};
+}
+
+/// The errors last until after the release, which they then hit.
+PointFaults redis_errors(const Point& point, const Profile& profile, const Scenario&) {
+  const LockType& type = profile.type;
+  if (!type.has_simulated_service || point.kind != PointVisit::Kind::hold ||
+      profile.servers.empty())
+    return {};
+  PointFaults faults;
+  for (const std::string_view error : redis_error_names) {
+    const Duration lasts = rounded_up(std::min(profile.work, type.lease / 2) + 500ms);
+    faults.push_back(on_self("redis-error", lasts, std::string(error)));
+    faults.back().fault.targets = {profile.servers.front()};
+  }
+  return faults;
+}
+
+PointFaults release_races(const Point& point, const Profile& profile, const Scenario&) {
+  if (!profile.uses_resource || profile.servers.empty() || point.kind != PointVisit::Kind::hold ||
+      !can_outlast_lease(profile)) {
+    return {};
+  }
+  const Duration limit = profile.type.lease * 17 / 20;
+  return {on_self("release-race", limit), on_self("release-race", limit, "slow-reply")};
+}
+
+/// Without a known lock, there may still be a timeout after which another client takes over.
+PointFaults long_pauses(const Point& point, const Profile& profile, const Scenario&) {
+  if (!can_outlast_lease(profile)) return {};
+  const PointFaults one{on_self("gc-pause", beyond_lease(profile))};
+  if (!profile.type.lease_is_known) return starts_a_phase(point, profile) ? one : PointFaults();
+  if (point.is_in_hold && (point.changes || point.kind == PointVisit::Kind::hold)) {
+    return pauses(beyond_lease(profile), profile);
+  }
+  // A client may have decided to take the lock, or have taken a part of it.
+  return point.takes_effect || point.follows_effect ? one : PointFaults();
+}
+
+/// A program's work cannot be lengthened from outside, but a server that it uses can be slow.
+PointFaults long_work(const Point& point, const Profile& profile, const Scenario&) {
+  if (!point.is_in_hold || point.kind != PointVisit::Kind::request || point.ends_something ||
+      point.changes || point.server.empty() || !can_outlast_lease(profile) ||
+      !profile.type.lease_is_known) {
+    return {};
+  }
+  PointFault slow = on_self("delay", 10ms, "one-way");
+  slow.fault.targets = {point.server, "self"};
+  slow.fault.amount = (profile.type.lease * 12 / 5).count();
+  return {slow};
+}
+
+PointFaults partitions(const Point& point, const Profile& profile, const Scenario&) {
+  if (!starts_a_phase(point, profile) || !can_outlast_lease(profile) || profile.servers.empty())
+    return {};
+  PointFault cut = on_self("partition", beyond_lease(profile), "pair");
+  constexpr std::size_t most_servers = 15;
+  std::copy_n(profile.servers.begin(), std::min(profile.servers.size(), most_servers),
+              std::back_inserter(cut.fault.targets));
+  return {cut};
+}
+
+/// Servers with one name and different numbers restart together.
+PointFaults restarts(const Point& point, const Profile& profile, const Scenario&) {
+  if (!point.follows_effect) return {};
+  std::map<std::string, std::vector<std::string>> groups;
+  for (const std::string& store : profile.stores)
+    groups[store.substr(0, store.rfind('-'))].push_back(store);
+  const Duration downtime = std::min<Duration>(rounded_up(profile.type.lease / 20), 200ms);
+  PointFaults faults;
+  for (const auto& [name, servers] : groups)
+    faults.push_back({aim::fault_of("crash", servers, downtime)});
+  return faults;
+}
+
+PointFaults clock_jumps(std::vector<std::string> nodes, const Point& point,
+                        const Profile& profile) {
+  if (nodes.empty() || !starts_a_phase(point, profile)) return {};
+  PointFault jump{aim::fault_of("clock-jump", std::move(nodes))};
+  jump.fault.amount = (profile.type.lease * 2).count();
+  return {jump};
+}
+
+/// A jump of all clocks makes the holder's timestamps look old to every other client.
+PointFaults client_jumps(const Point& point, const Profile& profile, const Scenario& scenario) {
+  return clock_jumps(node_names(scenario).clients, point, profile);
+}
+
+PointFaults server_jumps(const Point& point, const Profile& profile, const Scenario&) {
+  return clock_jumps(profile.stores, point, profile);
+}
+
+bool overwrites(const Point& point) {
+  return point.overwrites;
+}
+
+bool interrupts_changes(const Point& point) {
+  return point.follows_effect && !point.ends_something;
+}
+
+using Rank = PointRule::Rank;
+const PointRule all_point_rules[] = {
+    {conditions::short_pause, Rank::main, short_pauses, false, overwrites},
+    {conditions::client_crash, Rank::main, crashes, true, interrupts_changes},
+    {conditions::long_pause, Rank::usual, long_pauses, true},
+    {conditions::connection_reset, Rank::main, resets, true},
+    {conditions::sql_error, Rank::not_for_clusters, sql_errors, true},
+    {conditions::http_error, Rank::not_for_clusters, http_errors, true},
+    {conditions::sigterm, Rank::not_for_clusters, deploys},
+    {conditions::redis_error, Rank::not_for_clusters, redis_errors},
+    {conditions::release_race, Rank::not_for_clusters, release_races},
+    {conditions::server_restart.assumed_away(), Rank::not_for_clusters, restarts},
+    {conditions::long_work, Rank::not_for_clusters, long_work, true},
+    {conditions::sql_timeout, Rank::not_for_clusters, sql_timeouts},
+    {conditions::partition, Rank::not_for_clusters, partitions},
+    {conditions::server_clock.assumed_away(), Rank::not_for_clusters, server_jumps},
+    {conditions::client_clock.assumed_away(), Rank::not_for_clusters, client_jumps},
+};
+
+}  // namespace
+
+std::span<const PointRule> point_rules() {
+  return all_point_rules;
+}
+
+}  // namespace lockstep::assess

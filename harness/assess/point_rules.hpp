@@ -1,0 +1,33 @@
+#pragma once
+// Which faults are tried at which points of a program.
+
+#include <span>
+#include <vector>
+
+#include "harness/assess/profile.hpp"
+#include "harness/assess/trial.hpp"
+
+namespace lockstep::assess {
+
+/// A run with a longer pause would take too long, unless the user asks for it.
+constexpr Duration longest_tested_lease = 10min;
+
+struct PointRule {
+  /// A point that does not recur needs a run for each fault, so only the main faults go there. The
+  /// others do if the program has no recurring point for them.
+  enum class Rank : std::uint8_t { main, usual, not_for_clusters };
+
+  Condition condition;
+  Rank rank;
+  /// Returns no fault if this one would show nothing new at the point.
+  std::vector<PointFault> (*faults_at)(const Point& point, const Profile& profile,
+                                       const Scenario& scenario);
+  bool reveals_points = false;  // It makes the program handle an error or take over a lock.
+  /// Whether the fault is also tried as the last event of a run; null if never.
+  bool (*is_tried_last)(const Point& point) = nullptr;
+};
+
+/// The most productive come first. The first two are the pause and the crash.
+std::span<const PointRule> point_rules();
+
+}  // namespace lockstep::assess

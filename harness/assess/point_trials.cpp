@@ -1,0 +1,253 @@
+#include "harness/assess/point_trials.hpp"
+
+#include <algorithm>
+
+#include "core/program_settings.hpp"
+#include "harness/injection/aim.hpp"
+#include "harness/run.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+using Placement = Attempt::Placement;
+
+/// More would save little time, and a run that fails would take longer to shrink.
+constexpr std::size_t attempts_per_run = 16;
+constexpr std::size_t most_new_points_per_run = 4;
+constexpr Duration longest_wait_for_lease = 65s;
+
+Attempt attempt_at(const Point& point, PointFault fault, Condition condition) {
+  fault.fault.when = {.step = point.name};
+  return {std::move(fault), condition};
+}
+
+/// A pause at a read of the start only makes a replica start later.
+bool deserves_own_run(const Point& point, const Observation& seen, bool has_recurring_points) {
+  const bool is_handshake =
+      point.kind == PointVisit::Kind::request && point.protocol == Protocol::unknown;
+  if (has_recurring_points && is_handshake) return false;
+  const bool recurs_later =
+      point.opens_connection && std::ranges::any_of(seen.points, [&](const Point& other) {
+        return other.recurs && other.request == point.request;
+      });
+  return !recurs_later && (point.changes || point.follows_effect || point.is_in_hold);
+}
+
+Pacing pacing_of(const Observation& seen, const Profile& profile, const PointRule& rule) {
+  Duration longest_gap{};
+  for (const Point& point : seen.points) {
+    if (point.recurs) longest_gap = std::max(longest_gap, point.longest_gap);
+  }
+  const bool is_pause = rule.condition.covers(conditions::short_pause);
+  const Duration lease = profile.has_holds ? profile.type.lease * 11 / 10 : 0s;
+  const Duration work = std::min(profile.work, profile.type.lease);
+  return {is_pause ? work + 200ms : work + 1s,
+          2 * longest_gap + 2s + std::min(lease, longest_wait_for_lease),
+          profile.has_holds && !profile.reports_holds && !is_pause
+              ? std::min<Duration>(3 * longest_gap, 6s)
+              : 0s};
+}
+
+struct Attempts {
+  std::vector<Attempt> anywhere;
+  std::vector<Attempt> exact;
+  std::vector<Attempt> last;
+};
+
+void add_exact(const Point& point, const std::vector<PointFault>& faults, const PointRule& rule,
+               std::size_t clients, std::vector<Attempt>& exact) {
+  const bool is_pause = rule.condition.covers(conditions::short_pause);
+  // The last visit is where a quota or a stock runs out, unless each replica came by just once.
+  const bool tries_last = is_pause && point.changes && point.visits > clients;
+  for (const PointFault& fault : faults) {
+    if (is_pause && &fault != &faults.front() && !fault.ends_at_grant) continue;
+    exact.push_back(attempt_at(point, fault, rule.condition));
+    exact.back().placement = Placement::exact;
+    exact.back().not_before = point.last;
+    if (!tries_last || &fault != &faults.front()) continue;
+    exact.push_back(exact.back());
+    exact.back().main.fault.when.occurrence = point.visits;
+  }
+}
+
+Attempts attempts_for(const PointRule& rule, const Observation& seen, const Profile& profile,
+                      bool has_recurring_points) {
+  const std::size_t clients = node_names(seen.scenario).clients.size();
+  const bool only_answers = std::ranges::all_of(
+      seen.points, [](const Point& point) { return point.kind == PointVisit::Kind::answer; });
+  Attempts attempts;
+  for (const Point& point : seen.points) {
+    // The state after an answer is that after the request before it.
+    if (point.kind == PointVisit::Kind::answer && !only_answers) continue;
+    const std::vector<PointFault> faults = rule.faults_at(point, profile, seen.scenario);
+    if (faults.empty()) continue;
+    if (!point.recurs) {
+      const bool is_due = rule.rank == PointRule::Rank::main || !has_recurring_points ||
+                          point.kind == PointVisit::Kind::hold;
+      if (is_due && deserves_own_run(point, seen, has_recurring_points)) {
+        add_exact(point, faults, rule, clients, attempts.exact);
+      }
+      continue;
+    }
+    for (const PointFault& fault : faults) {
+      attempts.anywhere.push_back(attempt_at(point, fault, rule.condition));
+      // The first visit finds empty caches and no rival. What else it finds makes other points.
+      attempts.anywhere.back().not_before =
+          std::clamp(profile.all_started, point.second, point.last);
+    }
+    if (!profile.has_invariants || rule.is_tried_last == nullptr || !rule.is_tried_last(point))
+      continue;
+    Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition));
+    last.placement = Placement::last;
+    last.not_before = point.last;
+    if (last.main.fault.kind == "crash") last.main.fault.lasts = 1ms;
+  }
+  return attempts;
+}
+
+/// A model has no director, and its steps need none.
+Trial with_fault_in_scenario(Trial trial) {
+  const Fault& fault = trial.attempts.front().main.fault;
+  trial.scenario.faults = {fault};
+  trial.scenario.duration += fault.lasts;
+  trial.attempts.clear();
+  return trial;
+}
+
+std::vector<Trial> packed(Attempts attempts, const Trial& empty) {
+  std::vector<Trial> trials;
+  for (Attempt& attempt : attempts.exact) {
+    trials.push_back(empty);
+    trials.back().attempts.push_back(std::move(attempt));
+  }
+  const std::size_t runs = (attempts.anywhere.size() + attempts_per_run - 1) / attempts_per_run;
+  trials.resize(std::max(trials.size(), runs), empty);
+  for (std::size_t i = 0; i < attempts.anywhere.size(); ++i) {
+    trials[i % runs].attempts.push_back(std::move(attempts.anywhere[i]));
+  }
+  // Startup points would each lead to the same error paths.
+  for (std::size_t i = runs; runs > 0 && i < trials.size(); ++i) trials[i].seeks_new_points = false;
+  for (Attempt& attempt : attempts.last) {
+    Trial& trial = trials.emplace_back(empty);
+    trial.attempts.push_back(std::move(attempt));
+    trial.seeks_new_points = false;
+    aim::put_if_there(trial.scenario.lock_settings, traffic_setting, std::string(traffic::ending));
+  }
+  return trials;
+}
+
+Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
+  Trial retry = trial;
+  retry.attempts = std::move(attempts);
+  retry.is_retry = true;
+  return retry;
+}
+
+}  // namespace
+
+std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
+                                             bool has_recurring_points) {
+  const bool is_cluster = !server_groups_of(seen.scenario).empty();
+  std::vector<std::vector<Trial>> lists;
+  for (const PointRule& rule : point_rules()) {
+    if (is_cluster && rule.rank == PointRule::Rank::not_for_clusters) continue;
+    const bool loses_state =
+        profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
+    Trial empty{
+        .scenario = seen.scenario,
+        .conditions = {loses_state ? conditions::lost_state.assumed_away() : rule.condition},
+        .pacing = pacing_of(seen, profile, rule),
+        .seeks_new_points = rule.reveals_points && !is_cluster};
+    // Only an invariant can depend on how long the programs run.
+    if (profile.has_holds && !profile.has_invariants && !is_cluster) {
+      const Duration needed = profile.first_hold.time_since_epoch() + 2 * profile.work + 1s;
+      empty.scenario.duration = std::min<Duration>(empty.scenario.duration,
+                                                   std::chrono::ceil<std::chrono::seconds>(needed));
+    }
+    PointRule used = rule;
+    used.condition = empty.conditions.front();
+    std::vector<Trial> trials =
+        packed(attempts_for(used, seen, profile, has_recurring_points), empty);
+    if (!profile.type.is_program)
+      std::ranges::transform(trials, trials.begin(), with_fault_in_scenario);
+    lists.push_back(std::move(trials));
+  }
+  return lists;
+}
+
+std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive) {
+  std::vector<Trial> retries;
+  if (!is_conclusive) {
+    // Only the occurrence of an exact attempt depends on the seed.
+    const bool needs_seed = std::ranges::any_of(trial.attempts, [](const Attempt& attempt) {
+      return attempt.placement != Placement::anywhere || attempt.setup;
+    });
+    if (trial.attempts.size() > 1) {
+      const auto middle = trial.attempts.begin() + std::ssize(trial.attempts) / 2;
+      if (trial.has_other_seed) return {};
+      retries = {retry_of(trial, {trial.attempts.begin(), middle}),
+                 retry_of(trial, {middle, trial.attempts.end()})};
+    } else if (trial.attempts.size() == 1 && !needs_seed && !trial.has_other_seed) {
+      retries = {retry_of(trial, trial.attempts)};
+      ++retries.back().scenario.seed;
+    }
+    for (Trial& retry : retries) retry.has_other_seed = true;
+    return retries;
+  }
+  std::vector<Attempt> left;
+  for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
+    if (run.was_made[i]) continue;
+    Attempt attempt = trial.attempts[i];
+    const bool was_set_up = std::ranges::count(run.attempts_of_faults, i) > 0;
+    if (!attempt.setup || (!was_set_up && !run.attempts_of_faults.empty())) {
+      left.push_back(std::move(attempt));
+      continue;
+    }
+    attempt.setup.reset();
+    attempt.placement = Placement::exact;
+    attempt.not_before = attempt.main.fault.when.at;
+    retries.emplace_back(retry_of(trial, {attempt})).scenario.faults = attempt.known_way;
+  }
+  // The first attempt of a run sees the points of the run without faults, so each retry has fewer.
+  if (!left.empty() && left.size() < trial.attempts.size()) {
+    retries.push_back(retry_of(trial, std::move(left)));
+  }
+  for (Trial& retry : retries) retry.seeks_new_points = false;
+  return retries;
+}
+
+std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
+                                        const std::set<std::string>& usual,
+                                        const Profile& profile) {
+  const Record& record = run.outcome.record;
+  const std::vector<Fault>& faults = run.outcome.scenario.faults;
+  std::vector<Attempt> attempts;
+  std::set<std::string> requests;
+  for (const Point& point : points_of(record)) {
+    const auto cause = std::find_if(record.faults.rbegin(), record.faults.rend(),
+                                    [&](const FaultSpan& span) { return span.from < point.first; });
+    if (usual.contains(point.name) || !point.changes || cause == record.faults.rend()) continue;
+    if (requests.size() == most_new_points_per_run || !requests.insert(point.request).second)
+      continue;
+    const Attempt& earlier = trial.attempts.at(run.attempts_of_faults.at(cause->fault));
+    for (const PointRule& rule : point_rules().first(2)) {
+      const std::vector<PointFault> choices = rule.faults_at(point, profile, trial.scenario);
+      if (choices.empty()) continue;
+      // The pause that ends at a grant is the last of its rule.
+      Attempt& attempt = attempts.emplace_back(
+          attempt_at(point, profile.has_holds ? choices.back() : choices.front(), rule.condition));
+      attempt.setup = earlier.main;
+      attempt.not_before = earlier.not_before;
+      attempt.known_way.assign(faults.begin(),
+                               faults.begin() + static_cast<std::ptrdiff_t>(cause->fault) + 1);
+      attempt.main.fault.when.at = point.first;
+    }
+  }
+  if (attempts.empty()) return {};
+  Trial next = trial;
+  next.attempts = std::move(attempts);
+  next.seeks_new_points = next.is_retry = false;
+  return {next};
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,30 @@
+#pragma once
+// Packs the attempts at a program's points into as few runs as possible. A run has one kind of
+// fault, so that a known risk cannot hide a bug, and no crash repairs what an error has broken.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/assess/point_rules.hpp"
+
+namespace lockstep::assess {
+
+/// A run without faults, and the points that no earlier one showed.
+struct Observation {
+  Scenario scenario;
+  std::vector<Point> points;
+};
+
+/// One list of trials for each rule that applies.
+std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
+                                             bool has_recurring_points);
+
+/// Trials for the attempts that a run did not make, or whose result it could not check.
+std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive);
+
+/// A pause and a crash at each point that the run's faults have led to, apart from `usual` ones.
+std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
+                                        const std::set<std::string>& usual, const Profile& profile);
+
+}  // namespace lockstep::assess

@@ -1,0 +1,150 @@
+#include "harness/assess/reduction.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "checker/check_result.hpp"
+#include "core/cancellation.hpp"
+#include "core/violation.hpp"
+#include "harness/assess/director.hpp"
+#include "harness/shrink.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// Whether a rival comes along during a fault is partly luck.
+constexpr int tries_alone = 3;
+
+}  // namespace
+
+Reduction::Reduction(const Finding& finding, const LockType& type, const Bounds& bounds)
+    : finding_(finding),
+      type_(type),
+      bounds_(bounds),
+      symptom_(finding.symptom),
+      scenario_(finding.run ? finding.run->outcome.scenario : finding.trial.scenario),
+      best_(finding.run) {
+  if (best_) runs_.push_back(best_);
+}
+
+std::shared_ptr<const TrialRun> Reduction::run(const Trial& trial) {
+  const auto known = std::ranges::find_if(runs_, [&](const auto& one) {
+    return trial.attempts.empty() && one->outcome.scenario == trial.scenario;
+  });
+  if (known != runs_.end()) return *known;
+  auto made = std::make_shared<const TrialRun>(run_trial(trial, bounds_));
+  if (type_.is_program && !CancellationScope::is_cancelled()) runs_.push_back(made);
+  return made;
+}
+
+Outcome Reduction::outcome_of(const Scenario& scenario) {
+  if (!type_.is_program) return watched_run(scenario);
+  return run({.scenario = scenario})->outcome;
+}
+
+bool Reduction::keep(const Trial& trial) {
+  if (CancellationScope::is_cancelled()) return false;
+  const std::shared_ptr<const TrialRun> made = run(trial);
+  if (CancellationScope::is_cancelled()) return false;
+  const std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
+  if (!symptom) return false;
+  const bool was_misnamed =
+      type_.is_program && symptom_.kind == FindingKind::risk &&
+      (symptom->kind == FindingKind::bug ||
+       (symptom->kind == symptom_.kind && symptom->property == symptom_.property));
+  if (*symptom != symptom_ && !was_misnamed) return false;
+  symptom_ = *symptom;
+  scenario_ = made->outcome.scenario;
+  best_ = made;
+  return true;
+}
+
+bool Reduction::keep(Scenario scenario) {
+  return keep(Trial{.scenario = std::move(scenario)});
+}
+
+/// The first faults of a run repeat exactly without the later ones, so a binary search finds the
+/// one with which it begins to fail. That one is then tried in a run of its own.
+void Reduction::isolate_attempt() {
+  const TrialRun& whole = *finding_.run;
+  const Trial& trial = finding_.trial;
+  const Record& record = whole.outcome.record;
+  if (whole.attempts_of_faults.size() != record.faults.size() || trial.attempts.size() < 2) return;
+  std::size_t passing = 0;
+  std::size_t failing = record.faults.size();
+  while (passing + 1 < failing) {
+    const std::size_t count = (passing + failing) / 2;
+    Scenario first_faults = whole.outcome.scenario;
+    first_faults.faults.resize(count);
+    const Duration until_next = record.faults[count].from - record.cluster.ready_at;
+    first_faults.duration = std::max<Duration>(
+        std::chrono::ceil<std::chrono::milliseconds>(until_next), trial.scenario.duration);
+    (keep(std::move(first_faults)) ? failing : passing) = count;
+  }
+  if (failing < 2) return;
+  Trial alone = trial;
+  alone.attempts = {trial.attempts.at(whole.attempts_of_faults[failing - 1])};
+  for (int tries = 0; tries < tries_alone && !keep(alone); ++tries) {
+    alone.attempts.front().not_before += trial.pacing.gap + 300ms;
+  }
+}
+
+/// Drops the faults and the time after a violation that has a time of its own.
+void Reduction::end_at_failure() {
+  const Outcome& outcome = best_->outcome;
+  const Verdict* const verdict = violation_of(outcome, symptom_.property);
+  if (verdict == nullptr || !verdict->at || !is_safety_property(verdict->property)) return;
+  Scenario shorter = scenario_;
+  shorter.faults.clear();
+  for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
+    const auto span = std::ranges::find(outcome.record.faults, i, &FaultSpan::fault);
+    if (span != outcome.record.faults.end() && span->from <= *verdict->at) {
+      shorter.faults.push_back(scenario_.faults[i]);
+    }
+  }
+  const Duration needed = *verdict->at - outcome.record.cluster.ready_at + 1s;
+  shorter.duration =
+      std::min<Duration>(shorter.duration, std::chrono::ceil<std::chrono::seconds>(needed));
+  if (shorter != scenario_) keep(std::move(shorter));
+}
+
+/// Versions that lack something, with those that save the most first.
+std::vector<Scenario> Reduction::smaller_scenarios() const {
+  std::vector<Scenario> smaller;
+  if (scenario_.faults.size() > 1 && !type_.is_program) {
+    smaller.push_back(scenario_);
+    smaller.back().faults.clear();
+  }
+  const std::string operations = "operations";
+  const std::int64_t count = scenario_.workload_settings.number(operations);
+  for (Scenario& one : smaller_by_one(scenario_)) {
+    // With a single replica, a fix that only works within one process would pass the saved case.
+    const bool keeps_rivals =
+        !type_.is_program || one.clients == scenario_.clients || one.clients > 1;
+    if (one.workload_settings.number(operations) == count && keeps_rivals)
+      smaller.push_back(std::move(one));
+  }
+  for (std::int64_t fewer = 1; !type_.is_program && fewer <= 8; fewer *= 2) {
+    if (count != 0 && fewer >= count) break;
+    smaller.push_back(scenario_);
+    smaller.back().workload_settings.put(operations, fewer);
+  }
+  std::erase_if(smaller, [](const Scenario& one) { return !problems_of(one).empty(); });
+  return smaller;
+}
+
+void Reduction::shrink() {
+  if (finding_.run) {
+    isolate_attempt();
+    end_at_failure();
+    Scenario calm = scenario_;
+    calm.faults.clear();
+    if (!scenario_.faults.empty()) keep(std::move(calm));
+  }
+  for (bool has_shrunk = true; has_shrunk;) {
+    has_shrunk =
+        std::ranges::any_of(smaller_scenarios(), [this](const Scenario& one) { return keep(one); });
+  }
+}
+
+}  // namespace lockstep::assess

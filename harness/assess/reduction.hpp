@@ -1,0 +1,46 @@
+#pragma once
+// Shrinks a finding to the faults that it needs, which decide whether it is a bug or a risk.
+
+#include <memory>
+#include <vector>
+
+#include "harness/assess/findings.hpp"
+#include "harness/contained.hpp"
+
+namespace lockstep::assess {
+
+/// Lockstep's general shrinker also changes faults, which could turn a bug into a failure that the
+/// design allows. This one only removes things. A CancellationScope ends it with what it has.
+class Reduction {
+ public:
+  Reduction(const Finding& finding, const LockType& type, const Bounds& bounds);
+
+  void shrink();
+  const Scenario& scenario() const { return scenario_; }
+  /// It differs from the finding's if the failure needs other faults than those that it was named
+  /// after, or none.
+  const Symptom& symptom() const { return symptom_; }
+  /// The run of scenario(), without a trace. It is null for a model that was not shrunk.
+  const Outcome* outcome() const { return best_ ? &best_->outcome : nullptr; }
+  /// Runs a scenario, unless that was done before.
+  Outcome outcome_of(const Scenario& scenario);
+
+ private:
+  std::shared_ptr<const TrialRun> run(const Trial& trial);
+  /// Makes it the smallest case if it has the symptom.
+  bool keep(const Trial& trial);
+  bool keep(Scenario scenario);
+  void isolate_attempt();
+  void end_at_failure();
+  std::vector<Scenario> smaller_scenarios() const;
+
+  const Finding& finding_;
+  const LockType& type_;
+  const Bounds& bounds_;
+  Symptom symptom_;
+  Scenario scenario_;
+  std::shared_ptr<const TrialRun> best_;
+  std::vector<std::shared_ptr<const TrialRun>> runs_;  // of real programs
+};
+
+}  // namespace lockstep::assess

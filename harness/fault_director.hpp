@@ -1,0 +1,28 @@
+#pragma once
+// Chooses the faults of a run of real programs while it runs, so that one start of the programs
+// serves many faults. Outcome::scenario then has those faults and the duration, and repeats the
+// run.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/record.hpp"
+#include "core/scenario.hpp"
+
+namespace lockstep {
+
+class FaultDirector {
+ public:
+  virtual ~FaultDirector() = default;
+
+  /// A client is at a point, which clients have now reached `occurrence` times.
+  virtual std::optional<Fault> fault_at(const std::string& point, std::uint32_t occurrence,
+                                        const Record& record, WorldTime now) = 0;
+  /// Whether the newest fault should end as soon as a client other than its target gets a lock.
+  virtual bool ends_at_grant() const = 0;
+  /// Whether the faults should end. This replaces Scenario::duration.
+  virtual bool is_done(const Record& record, WorldTime now) = 0;
+};
+
+}  // namespace lockstep

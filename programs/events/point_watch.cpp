@@ -1,0 +1,173 @@
+#include "programs/events/point_watch.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/cut.hpp"
+#include "core/digest.hpp"
+#include "core/point.hpp"
+#include "formats/protocols/conversation.hpp"
+#include "formats/protocols/values.hpp"
+#include "sim/world.hpp"
+
+namespace lockstep::events {
+namespace {
+
+constexpr std::size_t longest_shape = 72;
+/// The shapes of an unknown protocol may contain random bytes, so further ones count as one.
+constexpr std::size_t most_undecoded_shapes = 12;
+/// A request is recorded within so many events after its thread was allowed to send it.
+constexpr std::size_t most_events_between = 2000;
+
+/// Long statements often differ only at their end, so a hash stands for what is cut off
+/// or is not plain text.
+std::string short_shape(const Event& event) {
+  // Aliases, savepoints and temporary tables may have generated names. A script's hash is no ID.
+  const std::string shape = event.script.empty() && event.protocol != Protocol::unknown
+                                ? protocols::without_ids(event.shape)
+                                : event.shape;
+  std::string text = shape;
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  if (text == shape && text.size() <= longest_shape) return text;
+  Digest digest;
+  digest.fold(std::string_view(shape));
+  return fmt::format("{} #{:04x}", cut(text, longest_shape), digest.value() & 0xffff);
+}
+
+/// The kinds of replies that programs tell apart.
+std::string kind_of_reply(const Event& event) {
+  const EventResult& result = event.result;
+  if (result.status == EventResult::Status::pending) return "no reply";
+  if (event.protocol == Protocol::http) return result.code;
+  if (!result.is_ok()) return result.code.empty() ? "an error" : result.code;
+  const bool is_one_value = result.rows.size() == 1 && result.rows.front().size() == 1;
+  if (is_one_value)
+    return protocols::is_truthy(result.rows.front().front()) ? "a value" : "nothing";
+  const bool counts_rows =
+      event.action == Event::Action::read || event.action == Event::Action::write;
+  if (!result.row_count || !counts_rows) return "success";
+  return *result.row_count > 0 ? "a row" : "no row";
+}
+
+std::string after(const Event& previous) {
+  return fmt::format("{}{} returned {}", before_history, short_shape(previous),
+                     kind_of_reply(previous));
+}
+
+}  // namespace
+
+/// It has a decoder of its own, because a request that a crash prevents must not become an event.
+class PointWatch::PointTap final : public programs::Tap {
+ public:
+  PointTap(PointWatch& watch, Env& client, std::string server, std::unique_ptr<programs::Tap> tap)
+      : watch_(watch), client_(client), server_(std::move(server)), tap_(std::move(tap)) {}
+
+  bool before_send(std::string_view bytes) override {
+    if (server_.empty()) {
+      return std::exchange(has_request_, false) &&
+             watch_.visit(client_, {"answers a request", PointVisit::Kind::answer});
+    }
+    const std::size_t known = decoded_.events.size();
+    conversation_.from_client(bytes);
+    const Event* next = nullptr;
+    const Event* const previous = previous_;
+    for (std::size_t i = known; i < decoded_.events.size(); ++i) {
+      const Event& event = decoded_.events[i];
+      if (is_preamble(event) || event.action == Event::Action::received) continue;
+      if (next == nullptr) next = &event;
+      if (event.protocol != Protocol::unknown) previous_ = &event;
+    }
+    if (next == nullptr) return false;
+    std::string name = fmt::format("sends {} to {}{}", watch_.bounded_shape(server_, *next),
+                                   server_, previous == nullptr ? "" : after(*previous));
+    return watch_.visit(client_,
+                        {.point = std::move(name), .is_first_on_connection = previous == nullptr},
+                        next->shape);
+  }
+
+  std::string sent(std::string& bytes, const ThreadId& thread) override {
+    return tap_->sent(bytes, thread);
+  }
+
+  void received(std::string_view bytes) override {
+    has_request_ = true;
+    if (!server_.empty() && conversation_.is_readable()) conversation_.from_server(bytes);
+    tap_->received(bytes);
+  }
+
+  void read_by(const ThreadId& thread) override { tap_->read_by(thread); }
+
+ private:
+  PointWatch& watch_;
+  Env& client_;
+  std::string server_;  // empty if the client has accepted the connection
+  std::unique_ptr<programs::Tap> tap_;
+  protocols::EventList decoded_;
+  protocols::Conversation conversation_{decoded_};
+  const Event* previous_ = nullptr;
+  bool has_request_ = false;
+};
+
+std::unique_ptr<programs::Tap> PointWatch::watch_requests(Env& client, std::string server,
+                                                          std::unique_ptr<programs::Tap> tap) {
+  return std::make_unique<PointTap>(*this, client, std::move(server), std::move(tap));
+}
+
+std::unique_ptr<programs::Tap> PointWatch::watch_answers(Env& client,
+                                                         std::unique_ptr<programs::Tap> tap) {
+  return watch_requests(client, "", std::move(tap));
+}
+
+void PointWatch::before_file_call(Env& client, const Event& call) {
+  const std::string& previous = last_file_calls_[client.id()];
+  visit(client,
+        {.point = "calls " + short_shape(call) + previous,
+         .kind = PointVisit::Kind::file_call,
+         .is_first_on_connection = previous.empty()},
+        call.shape);
+}
+
+void PointWatch::after_file_call(const Env& client, const Event& call) {
+  last_file_calls_[client.id()] = after(call);
+}
+
+void PointWatch::on_hold(Env& client) {
+  visit(client, {"has reported a hold", PointVisit::Kind::hold});
+}
+
+std::string PointWatch::bounded_shape(const std::string& server, const Event& event) {
+  if (event.protocol != Protocol::unknown) return short_shape(event);
+  std::set<std::string>& shapes = undecoded_[server];
+  if (shapes.size() < most_undecoded_shapes) shapes.insert(event.shape);
+  return shapes.contains(event.shape) ? short_shape(event) : "other bytes";
+}
+
+bool PointWatch::visit(Env& client, PointVisit visit, const std::string& shape) {
+  visit.point = fmt::format("{}{} {}", point_prefix, group_of_node(client.name()), visit.point);
+  visit.client = client.name();
+  visit.at = static_cast<sim::Node&>(client).world().now();
+  visit.event = log_.events.size();
+  shapes_.push_back(shape);
+  return listener_(client, visits_.emplace_back(std::move(visit)).point);
+}
+
+void PointWatch::complete(EventLog& log) {
+  for (std::size_t i = 0; i < visits_.size(); ++i) {
+    PointVisit& visit = visits_[i];
+    const std::size_t first = std::exchange(visit.event, std::nullopt).value_or(0);
+    const std::size_t end = std::min(log.events.size(), first + most_events_between);
+    for (std::size_t index = first; index < end && !visit.event && !shapes_[i].empty(); ++index) {
+      const Event& event = log.events[index];
+      if (event.client == visit.client && event.shape == shapes_[i]) visit.event = index;
+    }
+  }
+  log.visits = std::exchange(visits_, {});
+}
+
+std::string group_of_node(const std::string& node) {
+  return node.substr(0, node.rfind('-'));
+}
+
+}  // namespace lockstep::events

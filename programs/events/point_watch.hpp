@@ -1,0 +1,56 @@
+#pragma once
+// Names the points that programs reach (core/point.hpp). It decodes each request before the program
+// has sent it, so that a fault can come between the program's decision and its effect.
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+#include "programs/program.hpp"
+
+namespace lockstep::events {
+
+class PointWatch {
+ public:
+  using Listener = std::function<bool(Env& client, const std::string& point)>;
+
+  /// Both must outlive this object.
+  PointWatch(const Listener& listener, const EventLog& log) : listener_(listener), log_(log) {}
+
+  /// Watches the requests on a client's connection, and passes everything on to `tap`. `server` is
+  /// the peer's name in points.
+  std::unique_ptr<programs::Tap> watch_requests(Env& client, std::string server,
+                                                std::unique_ptr<programs::Tap> tap);
+  /// The same for a connection on which the client answers.
+  std::unique_ptr<programs::Tap> watch_answers(Env& client, std::unique_ptr<programs::Tap> tap);
+
+  void before_file_call(Env& client, const Event& call);
+  void after_file_call(const Env& client, const Event& call);
+  /// The client has reported that it holds a lock.
+  void on_hold(Env& client);
+
+  /// Adds the visits to the finished log.
+  void complete(EventLog& log);
+
+ private:
+  class PointTap;
+
+  bool visit(Env& client, PointVisit visit, const std::string& shape = {});
+  std::string bounded_shape(const std::string& server, const Event& event);
+
+  const Listener& listener_;
+  const EventLog& log_;
+  std::vector<PointVisit> visits_;
+  std::vector<std::string> shapes_;                         // of each visit's event
+  std::map<NodeId, std::string> last_file_calls_;           // with their results
+  std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
+};
+
+/// "app" for "app-2".
+std::string group_of_node(const std::string& node);
+
+}  // namespace lockstep::events

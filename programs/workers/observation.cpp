@@ -1,0 +1,105 @@
+// The part of WorkerCluster that connects the programs to what observes them: the event log, the
+// points, and the watch for starvation.
+#include <algorithm>
+
+#include "core/cut.hpp"
+#include "core/program_settings.hpp"
+#include "formats/protocols/values.hpp"
+#include "programs/events/grants.hpp"
+#include "programs/workers/worker_cluster.hpp"
+
+namespace lockstep::workers {
+
+void WorkerCluster::record_events() {
+  events_.role_of = [this](NodeId node) { return role_of(node); };
+  events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
+  programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
+    return watch_points(env, end, events_.tap(env, end));
+  };
+  programs_.on_call_failure = [this](Env& env, CallFailure failure, const auto& done) {
+    events_.fail_next_call(env.id(), failure, done);
+  };
+  if (!host_->reached_point) return;
+  points_ = std::make_unique<events::PointWatch>(host_->reached_point, events_.log());
+  programs_.previews_calls = true;
+  programs_.before_shared_file_call = [this](Env& env, const Event& call) {
+    if (clients_.contains(env.id())) points_->before_file_call(env, call);
+  };
+}
+
+/// The messages among the replicas of one program depend on timing, and not on a place in its code.
+std::unique_ptr<programs::Tap> WorkerCluster::watch_points(Env& env,
+                                                           const programs::ConnectionEnd& end,
+                                                           std::unique_ptr<programs::Tap> tap) {
+  if (!points_ || !tap || !clients_.contains(env.id())) return tap;
+  const std::string& peer = world_->node(end.peer).name();
+  if (events::group_of_node(peer) == events::group_of_node(env.name())) return tap;
+  if (end.is_server) return points_->watch_answers(env, std::move(tap));
+  const bool is_one_of_many = clients_.contains(end.peer) || !role_of(end.peer).cluster.empty();
+  return points_->watch_requests(env, is_one_of_many ? events::group_of_node(peer) : peer,
+                                 std::move(tap));
+}
+
+events::NodeRole WorkerCluster::role_of(NodeId node) const {
+  using Origin = ObservedConnection::Origin;
+  if (clients_.contains(node)) return {Origin::application};
+  return {std::ranges::count(host_->servers, node, &Place::node) > 0 ? Origin::server
+                                                                     : Origin::tool};
+}
+
+/// A client's call on a shared file counts as a command, like a message to a lock server.
+void WorkerCluster::watch_shared_files() {
+  if (programs_.on_shared_file_call) return;
+  const bool counts = std::ranges::any_of(
+      host_->scenario.faults, [](const Fault& fault) { return fault.when.step == command_step; });
+  if (!counts && !world_->tracing() && !points_) return;
+  programs_.on_shared_file_call = [this, counts](Env& env, Event call) {
+    if (world_->tracing()) {
+      const std::string result = call.result.text.empty() ? "" : " = " + call.result.text;
+      world_->trace(TraceKind::disk, world_->node(env.id()), env.id(),
+                    cut(call.text + result, protocols::longest_text));
+    }
+    if (!clients_.contains(env.id())) return;
+    if (points_) points_->after_file_call(env, call);
+    events_.add(env, std::move(call));
+    if (counts) host_->reached(env, command_step);
+  };
+}
+
+void WorkerCluster::complete_record(Record& record, EventLog& log) {
+  log.grants = events::track_grants(log, record, now()).grants;
+}
+
+/// A program prints `releases` before it releases, so only its next `wants` shows that it is idle.
+void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) {
+  using Kind = ProtocolMessage::Kind;
+  sim::Node& node = world_->node(client.seen.node);
+  const bool holds_nothing = client.session->open_holds().empty();
+  if (message.kind == Kind::wants) {
+    if (holds_nothing && !starvation_.has_open_attempt(node)) starvation_.on_idle(node);
+    starvation_.on_attempt(node, message.lock);
+  } else if (message.kind == Kind::holds) {
+    starvation_.on_grant(node, message.lock);
+  } else if (message.kind == Kind::failed || message.kind == Kind::unsure) {
+    starvation_.on_refusal(node, message.lock);
+  } else if (std::ranges::none_of(host_->record.beliefs, [&](const Belief& hold) {
+               return hold.to == never && hold.lock == message.lock;
+             })) {
+    starvation_.on_release(node, message.lock);
+  }
+}
+
+void WorkerCluster::check_for_starvation(Duration liveness_bound) {
+  const Scenario& scenario = host_->scenario;
+  const Settings& settings = scenario.lock_settings;
+  const bool checks_all =
+      settings.contains(all_waiters_setting) && settings.flag(all_waiters_setting);
+  const WorldTime healed = host_->record.healed_at;
+  // If nobody has got a lock since the faults, the run has already waited for the whole bound.
+  if (world_ == nullptr || now() - healed >= liveness_bound) return;
+  starved_ = starvation_.check(*world_, checks_all ? healed : healed - scenario.duration / 2,
+                               settings.duration("lease"), liveness_bound,
+                               [this] { return undecided().empty(); });
+}
+
+}  // namespace lockstep::workers

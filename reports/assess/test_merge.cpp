@@ -1,0 +1,163 @@
+#include "reports/assess/test_merge.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+
+namespace lockstep::reports {
+namespace {
+
+Duration milliseconds_in(const nlohmann::json& value) {
+  return std::chrono::milliseconds(value.get<std::int64_t>());
+}
+
+TestFinding finding_in(const nlohmann::json& json) {
+  TestFinding finding{.id = json.at("id"),
+                      .kind = FindingKind::note,
+                      .accepted = json.at("accepted"),
+                      .runs = json.at("runs"),
+                      .seed = json.at("seed"),
+                      .reproduce = json.at("reproduce")};
+  for (const FindingKind kind : {FindingKind::bug, FindingKind::risk}) {
+    if (json.at("kind") == name_of(kind)) finding.kind = kind;
+  }
+  Diagnosis& diagnosis = finding.diagnosis;
+  for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
+    if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;
+  }
+  diagnosis.property = json.at("property");
+  diagnosis.result = json.at("result");
+  diagnosis.cause = json.at("cause");
+  const nlohmann::json& fix = json.at("fix");
+  diagnosis.fix = {fix.at("text"), fix.at("verified"), fix.at("command")};
+  for (const nlohmann::json& step : json.at("evidence")) {
+    diagnosis.evidence.push_back({.at = WorldTime(Duration(step.at("at_ns").get<std::int64_t>())),
+                                  .who = step.at("node"),
+                                  .text = step.at("text"),
+                                  .mark = step.at("mark"),
+                                  .importance = Importance::essential});
+  }
+  return finding;
+}
+
+TestReport report_in(const nlohmann::json& json) {
+  TestReport report{.subject = json.at("target"),
+                    .unknown = json.at("unknown"),
+                    .remedy = json.at("remedy"),
+                    .tested = json.at("tested"),
+                    .not_tested = json.at("not_tested"),
+                    .warnings = json.at("warnings"),
+                    .seed = json.at("first_seed"),
+                    .runs = json.at("runs"),
+                    .was_cut_short = json.at("cut_short"),
+                    .wall = milliseconds_in(json.at("wall_ms")),
+                    .inferred = json.at("inferred"),
+                    .shard = json.at("shard"),
+                    .shards = json.at("shards"),
+                    .command = json.at("command"),
+                    .plan = json.at("plan"),
+                    .faults = json.at("coverage").at("faults")};
+  if (!json.at("lease_ms").is_null()) report.lease = milliseconds_in(json.at("lease_ms"));
+  for (const nlohmann::json& finding : json.at("findings"))
+    report.findings.push_back(finding_in(finding));
+  for (const nlohmann::json& point : json.at("coverage").at("by_point")) {
+    report.points[point.at("point")] = {point.at("trials"), point.at("made_trials")};
+  }
+  return report;
+}
+
+void add_new(std::vector<std::string>& list, const std::vector<std::string>& more) {
+  for (const std::string& item : more) {
+    if (std::ranges::count(list, item) == 0) list.push_back(item);
+  }
+}
+
+void add_shard(TestReport& whole, const TestReport& part) {
+  if (whole.unknown.empty()) {
+    whole.unknown = part.unknown;
+    whole.remedy = part.remedy;
+  }
+  add_new(whole.tested, part.tested);
+  add_new(whole.not_tested, part.not_tested);
+  add_new(whole.warnings, part.warnings);
+  whole.runs += part.runs;
+  whole.was_cut_short |= part.was_cut_short;
+  whole.wall = std::max(whole.wall, part.wall);
+  whole.faults.insert(part.faults.begin(), part.faults.end());
+  for (const auto& [point, coverage] : part.points) {
+    whole.points[point].planned += coverage.planned;
+    whole.points[point].made += coverage.made;
+  }
+}
+
+}  // namespace
+
+std::optional<TestReport> read_test_json(std::string_view text) {
+  try {
+    TestReport report = report_in(nlohmann::json::parse(text));
+    // An identifier becomes a part of a file's name.
+    const bool has_plain_ids = std::ranges::all_of(report.findings, [](const TestFinding& one) {
+      return one.id.find_first_not_of("abcdefghijklmnopqrstuvwxyz-") == std::string::npos;
+    });
+    if (has_plain_ids && report.shard >= 1 && report.shard <= report.shards) return report;
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+Result<MergedTest> merge_tests(const std::vector<TestReport>& results) {
+  const TestReport& first = results.front();
+  std::map<std::uint64_t, std::size_t> by_shard;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const TestReport& one = results[i];
+    if (one.command != first.command || one.shards != first.shards) {
+      return fail(
+          ErrorCode::invalid,
+          fmt::format(
+              "these are results of different tests: `{} --shard {}/{}` and `{} --shard {}/{}`",
+              first.command, first.shard, first.shards, one.command, one.shard, one.shards));
+    }
+    if (!one.plan.empty() && !first.plan.empty() && one.plan != first.plan) {
+      return fail(ErrorCode::invalid,
+                  "the shards made different plans, so their programs or their versions of "
+                  "Lockstep differ");
+    }
+    by_shard.emplace(one.shard, i);
+  }
+  MergedTest merged{{.subject = first.subject,
+                     .lease = first.lease,
+                     .seed = first.seed,
+                     .inferred = first.inferred,
+                     .command = first.command,
+                     .plan = first.plan},
+                    {}};
+  std::vector<TestFinding> findings;
+  std::vector<std::size_t> sources;
+  for (const auto& [shard, index] : by_shard) {
+    add_shard(merged.report, results[index]);
+    std::ranges::copy(results[index].findings, std::back_inserter(findings));
+    sources.resize(findings.size(), index);
+  }
+  std::erase_if(merged.report.not_tested, [&](const std::string& condition) {
+    return std::ranges::count(merged.report.tested, condition) > 0;
+  });
+  if (by_shard.size() < first.shards) {
+    std::uint64_t missing = 1;
+    while (by_shard.contains(missing)) ++missing;
+    merged.report.unknown = fmt::format("only {} of {} shards were merged, and shard {} is missing",
+                                        by_shard.size(), first.shards, missing);
+    merged.report.remedy = "Run the missing shards, and merge all results again.";
+    merged.report.warnings.push_back(
+        "the coverage and the findings are those of a part of the plan: " + merged.report.unknown);
+  }
+  for (const std::size_t index : order_of(findings, false)) {
+    merged.report.findings.push_back(findings[index]);
+    merged.sources.push_back(sources[index]);
+  }
+  return merged;
+}
+
+}  // namespace lockstep::reports

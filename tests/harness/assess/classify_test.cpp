@@ -1,0 +1,192 @@
+// The classifier on outcomes that are written by hand.
+#include "harness/assess/classify.hpp"
+
+#include <gmock/gmock.h>
+
+#include "core/events.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+constexpr WorldTime at(Duration since_start) {
+  return WorldTime{} + since_start;
+}
+
+LockType program_with(Lifetime lifetime) {
+  return {.lifetime = lifetime,
+          .lease = 6s,
+          .lease_is_known = true,
+          .is_program = true,
+          .tolerated_delay = 2s,
+          .durable_servers = {"db-1"}};
+}
+
+/// Two replicas hold "job" from 1 s and from 8 s, and the property is violated at 9 s.
+class FailedRun {
+ public:
+  explicit FailedRun(const std::string& property) {
+    outcome_.scenario.lock = "redis-setpx";
+    Record& record = outcome_.record;
+    record.processes = {"app-1", "app-2"};
+    record.ended_at = at(20s);
+    record.events = log_;
+    record.beliefs = {
+        {.process = 0, .lock = "job", .owner = "#1", .from = at(1s), .to = at(10s), .holder = "#1"},
+        {.process = 1, .lock = "job", .owner = "#2", .from = at(8s), .to = at(9s), .holder = "#2"}};
+    Verdict verdict{.property = property,
+                    .status = Status::violated,
+                    .explanation = {},
+                    .witness = {},
+                    .at = at(9s)};
+    if (property == "belief-exclusion") verdict.breach = {BreachKind::two_holds, 0, 1};
+    outcome_.verdicts = {verdict};
+  }
+
+  FailedRun& after(Fault fault, Duration from = 2s) {
+    outcome_.record.faults.push_back({outcome_.scenario.faults.size(), fault.kind, fault.targets,
+                                      "", at(from), at(from + fault.lasts)});
+    outcome_.scenario.faults.push_back(std::move(fault));
+    return *this;
+  }
+
+  /// The first grant of `lock` expires at 7 s. If `is_taken_over`, the other replica gets it.
+  FailedRun& with_expiry_of(const std::string& lock, bool is_taken_over) {
+    for (const char* client : {"app-1", "app-2"})
+      log_->events.push_back({.index = log_->events.size(), .client = client});
+    log_->grants = {{.lock = lock,
+                     .hold = {0, 0, 6s, GrantLoss::expired, at(7s)},
+                     .from = at(1s),
+                     .to = at(10s)}};
+    if (is_taken_over)
+      log_->grants.push_back({.lock = lock, .hold = {1, 1, 6s}, .from = at(8s), .to = at(9s)});
+    return *this;
+  }
+
+  Outcome& outcome() { return outcome_; }
+
+  /// "bug data-damage", "risk pause" or "nothing".
+  std::string result(const LockType& type,
+                     const Condition& condition = conditions::contention) const {
+    const std::optional<Symptom> symptom =
+        classify(outcome_, {.scenario = {}, .conditions = {condition}}, type);
+    return symptom ? std::string(name_of(symptom->kind)) + " " + symptom->id : "nothing";
+  }
+
+ private:
+  std::shared_ptr<EventLog> log_ = std::make_shared<EventLog>();
+  Outcome outcome_;
+};
+
+Fault fault(std::string kind, std::string target, Duration lasts = {}, std::string detail = {}) {
+  return {.kind = std::move(kind),
+          .targets = {std::move(target)},
+          .when = {},
+          .lasts = lasts,
+          .detail = std::move(detail)};
+}
+
+struct Row {
+  Fault fault;
+  Lifetime lifetime;
+  std::string expected;
+};
+
+TEST(Classifier, DamageIsABugExactlyIfTheTypeOfLockToleratesTheFault) {
+  const std::string bug = "bug data-damage";
+  for (const Row& row : std::vector<Row>{
+           {fault("crash", "app-1", 1s), Lifetime::lease, bug},
+           {fault("sigterm", "app-1", 1s), Lifetime::connection, bug},
+           {fault("gc-pause", "app-1", 2s), Lifetime::lease, bug},
+           {fault("gc-pause", "app-1", 7s), Lifetime::lease, "risk pause"},
+           {fault("partition", "app-1", 7s), Lifetime::lease, "risk partition"},
+           {fault("connection-reset", "app-1"), Lifetime::lease, bug},
+           {fault("connection-reset", "app-1"), Lifetime::transaction, bug},
+           {fault("connection-reset", "app-1"), Lifetime::connection, "risk connection-reset"},
+           {fault("sql-error", "app-1"), Lifetime::connection, bug},
+           {fault("sql-error", "app-1", {}, "timeout"), Lifetime::connection, "risk sql-timeout"},
+           {fault("http-error", "app-1"), Lifetime::transaction, bug},
+           {fault("slow-disk", "db-1", 5s), Lifetime::transaction, bug},
+           {fault("crash", "db-1", 200ms), Lifetime::transaction, bug},
+           {fault("crash", "db-1", 200ms), Lifetime::connection, "risk server-restart"},
+           {fault("crash", "cache-1", 200ms), Lifetime::lease, "risk server-restart"},
+           {fault("clock-jump", "app-1"), Lifetime::lease, "risk client-clock-jump"},
+           {fault("clock-jump", "cache-1"), Lifetime::lease, "risk server-clock-jump"}}) {
+    EXPECT_EQ(FailedRun("invariants").after(row.fault).result(program_with(row.lifetime)),
+              row.expected)
+        << row.fault.kind << " of " << row.fault.targets.front();
+  }
+}
+
+TEST(Classifier, AFailureWithoutAFaultIsABugEvenIfALeaseRanOut) {
+  const LockType type = program_with(Lifetime::lease);
+  EXPECT_EQ(FailedRun("invariants").with_expiry_of("job", true).result(type), "bug data-damage");
+  EXPECT_EQ(FailedRun("belief-exclusion").with_expiry_of("job", true).result(type),
+            "bug two-holders");
+}
+
+TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
+  const LockType type = program_with(Lifetime::lease);
+  const Fault pause = fault("gc-pause", "app-1", 1s);
+  EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("job", true).result(type),
+            "risk pause");
+  EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("throttle", false).result(type),
+            "bug data-damage");
+}
+
+TEST(Classifier, AFaultAfterTheViolationExcusesNothing) {
+  EXPECT_EQ(FailedRun("belief-exclusion")
+                .after(fault("gc-pause", "app-1", 7s), 12s)
+                .result(program_with(Lifetime::lease)),
+            "bug two-holders");
+}
+
+TEST(Classifier, TwoHoldersAreOnlyANoteIfAnInvariantShowsThatTheDataIsIntact) {
+  FailedRun run("belief-exclusion");
+  run.after(fault("gc-pause", "app-1", 7s));
+  EXPECT_EQ(run.result(program_with(Lifetime::lease)), "risk pause");
+  run.outcome().record.application.invariants = {{.name = "sum", .status = Status::holds}};
+  EXPECT_EQ(run.result(program_with(Lifetime::lease)), "note pause");
+}
+
+TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
+  for (const auto& [property, id] : {std::pair("deadlock-freedom", "bug deadlock"),
+                                     std::pair("replicas-recover", "bug no-recovery"),
+                                     std::pair("servers-survive", "bug server-failure"),
+                                     std::pair("no-message-storm", "bug message-storm")}) {
+    EXPECT_EQ(FailedRun(property)
+                  .after(fault("crash", "cache-1", 1s))
+                  .result(program_with(Lifetime::lease)),
+              id);
+  }
+}
+
+TEST(Classifier, AModelAndAProgramGetOneResult) {
+  struct Pair {
+    Condition condition;
+    Fault fault;
+  };
+  for (const Lifetime lifetime : {Lifetime::lease, Lifetime::session, Lifetime::connection}) {
+    for (const Pair& pair : std::vector<Pair>{
+             {conditions::client_crash, fault("crash", "app-1", 1s)},
+             {conditions::sigterm, fault("sigterm", "app-1", 1s)},
+             {conditions::long_pause, fault("gc-pause", "app-1", 7s)},
+             {conditions::partition, fault("partition", "app-1", 7s)},
+             {conditions::server_restart.assumed_away(), fault("crash", "cache-1", 1s)}}) {
+      FailedRun run("belief-exclusion");
+      run.after(pair.fault);
+      EXPECT_EQ(run.result({.lifetime = lifetime}, pair.condition),
+                run.result(program_with(lifetime)))
+          << pair.condition.summary;
+    }
+  }
+}
+
+TEST(Classifier, AnErrorInLockstepIsNoFinding) {
+  FailedRun run("belief-exclusion");
+  run.outcome().scenario.workload = "counter";
+  run.outcome().failure = "no node named \"redis-2\"";
+  EXPECT_EQ(run.result({}), "nothing");
+}
+
+}  // namespace
+}  // namespace lockstep::assess
