@@ -138,6 +138,12 @@ do_test() {
   run_tests "$root/build/$preset" "${choice[@]}" "$@"
 }
 
+do_accuracy() {
+  need program accuracy
+  do_build release
+  exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/release/lockstep" "$@"
+}
+
 do_bench() {
   need program bench
   if [[ -f $root/build/release/build.ninja ]]; then

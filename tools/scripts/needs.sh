@@ -86,6 +86,26 @@ nodejs               | browser | runs those tests
 npm                  | npm     | installs the browser driver and node-postgres for the tests
 graphviz             | browser | draws the graphs that are exported
 libxml2-utils        | browser | reads JUnit's XML
+python3              | accuracy | scores the cases
+postgresql           | accuracy | a database of the cases
+mariadb-server       | accuracy | another one
+redis-server         | accuracy | their Redis
+gunicorn             | accuracy | serves a case in Python
+python3-flask        | accuracy | its framework
+python3-psycopg2     | accuracy | a driver for Python
+python3-pymysql      | accuracy | another one
+php-cli              | accuracy | runs the cases in PHP
+php-mysql            | accuracy | a driver for PHP
+php-pgsql            | accuracy | another one
+php-redis            | accuracy | a Redis client for PHP
+ruby-webrick         | accuracy | serves the cases in Ruby
+ruby-pg              | accuracy | a driver for Ruby
+ruby-redis           | accuracy | a Redis client for Ruby
+nodejs               | accuracy | runs the cases in JavaScript
+golang-go            | accuracy | builds the cases in Go
+default-jdk-headless | accuracy | builds the cases in Java
+libpostgresql-jdbc-java | accuracy | a driver for Java
+libpq-dev            | accuracy | a driver for C
 libbenchmark-dev     | bench   | measures time per operation
 libsimgrid-dev       | bench   | the simulator that benchmarks compare with
 clang-19             | clang   | the second compiler
@@ -106,6 +126,7 @@ e2fsprogs            | arm64-vm | creates its disk
 libstdc++-12-dev-arm64-cross | lint | lets clang-tidy check the arm64 port
 clang-format-19      | format  | formats C++
 clang-tidy-19        | lint    | static checks of C++
+libpq-dev            | lint    | lets clang-tidy check the accuracy case that uses it
 python3              | lint    | runs clang-tidy and caches its results
 git                  | new     | finds the files that the linters check
 shellcheck           | shell   | checks new shell scripts
@@ -207,7 +228,7 @@ need() {
 
 do_doctor() {
   local set row state
-  for set in program tests real browser playground library bench docs deb clang arm64 arm64-vm fuzz format lint new shell scripts \
+  for set in program tests real browser playground library bench accuracy docs deb clang arm64 arm64-vm fuzz format lint new shell scripts \
     python; do
     printf '%s\n' "$(purpose_of "$set")"
     while IFS= read -r row; do
@@ -234,6 +255,7 @@ purpose_of() {
     playground) echo "The playground (./dev playground)" ;;
     library) echo "Published lock libraries (./dev libraries, lockstep libraries)" ;;
     bench) echo "The benchmarks (./dev bench)" ;;
+    accuracy) echo "The programs with known bugs (./dev accuracy)" ;;
     docs) echo "The documentation site (./dev docs)" ;;
     deb) echo "The packages (./dev package)" ;;
     clang) echo "The second compiler (./dev test --preset clang, ./dev digests)" ;;

@@ -1,0 +1,3 @@
+module spoolcompactor
+
+go 1.19
