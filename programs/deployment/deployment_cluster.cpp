@@ -224,7 +224,13 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   const bool ends_load = traffic_pattern() == traffic::ending && !load.requests().empty();
   if (ends_load) load.stop();
   if (!ends_load && !host().record.faults.empty()) load.expect_recovery();
+  const Settings& settings = host().scenario.lock_settings;
+  const bool awaits_attempts = settings.contains(all_waiters_setting) &&
+                               settings.flag(all_waiters_setting) && !ends_load &&
+                               !host().record.faults.empty() && !has_protocol_holds();
   const auto is_recovering = [&] {
+    if (awaits_attempts && !load.is_finished() && locks_.has_abandoned_lock(healed, now()))
+      return true;
     const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
     return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
            awaits_cluster_progress(healed) || parts_->servers.is_undecided(now()) ||

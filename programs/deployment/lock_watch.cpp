@@ -65,12 +65,27 @@ void LockWatch::note_success(const Event& event, const LockOperation& lock, Env&
   using Kind = LockOperation::Kind;
   Waiters& waiters = waiters_[{event.database, lock.lock}];
   if (lock.kind == Kind::acquire || lock.kind == Kind::renew) {
-    waiters = {{}, lock.lease > 0s ? event.sent + lock.lease : WorldTime{}};
+    const auto& holder = static_cast<const sim::Node&>(client);
+    waiters = {
+        {}, lock.lease > 0s ? event.sent + lock.lease : WorldTime{}, &holder, holder.incarnation()};
     if (lock.kind == Kind::acquire) on_step(client, "granted");
   } else if (lock.scope != LockOperation::Scope::transaction) {
     waiters.expiry = {};
+    waiters.holder = nullptr;
     on_step(client, "releasing");
   }
+}
+
+bool LockWatch::has_abandoned_lock(WorldTime healed, WorldTime now) const {
+  return std::ranges::any_of(waiters_, [&](const auto& lock) {
+    const Waiters& waiters = lock.second;
+    const std::vector<LockAttempt>& attempts = waiters.attempts;
+    const bool is_held =
+        waiters.holder != nullptr && waiters.holder->incarnation() == waiters.incarnation;
+    return !is_held && waiters.expiry <= now && attempts.size() >= refusals_of_a_waiter &&
+           attempts.back().lease <= longest_awaited_lease &&
+           attempts.back().event->answered <= healed && now - healed < longest_retry_interval;
+  });
 }
 
 std::vector<LockAttempt> LockWatch::stuck_attempts(const EventLog& log, WorldTime healed,

@@ -10,6 +10,7 @@
 
 #include "core/env.hpp"
 #include "core/events.hpp"
+#include "sim/node.hpp"
 
 namespace lockstep::deployment {
 
@@ -31,12 +32,17 @@ class LockWatch {
   /// no lease will end the wait.
   std::vector<LockAttempt> stuck_attempts(const EventLog& log, WorldTime healed,
                                           WorldTime now) const;
+  /// Whether clients keep asking for a lock that no running process is known to hold. Unlike
+  /// stuck_attempts, it does not wait for an attempt after the faults.
+  bool has_abandoned_lock(WorldTime healed, WorldTime now) const;
 
  private:
   /// The attempts at one lock since it was last granted or renewed.
   struct Waiters {
     std::vector<LockAttempt> attempts;
     WorldTime expiry{};  // of the current grant; zero if it has none, or if nobody holds it
+    const sim::Node* holder = nullptr;
+    std::uint64_t incarnation = 0;  // of the holder's process
   };
   using LockName = std::pair<std::string, std::string>;  // the database and the lock
 
