@@ -1,5 +1,7 @@
 // The part of WorkerCluster that connects the programs to what observes them: the event log, the
 // points, and the watch for starvation.
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "core/cut.hpp"
@@ -97,9 +99,19 @@ void WorkerCluster::check_for_starvation(Duration liveness_bound) {
   const WorldTime healed = host_->record.healed_at;
   // If nobody has got a lock since the faults, the run has already waited for the whole bound.
   if (world_ == nullptr || now() - healed >= liveness_bound) return;
-  starved_ = starvation_.check(*world_, checks_all ? healed : healed - scenario.duration / 2,
-                               settings.duration("lease"), liveness_bound,
-                               [this] { return undecided().empty(); });
+  const WorldTime long_ago = healed - scenario.duration / 2;
+  const std::vector<UnfinishedClient> clients = unfinished_clients();
+  const auto overtaken = std::ranges::find_if(clients, [&](const UnfinishedClient& client) {
+    return !client.wanted_lock.empty() && client.wanted_since <= long_ago &&
+           acquired_after_faults(host_->record, client.wanted_lock);
+  });
+  starved_ = starvation_.check(*world_, checks_all ? healed : long_ago, settings.duration("lease"),
+                               liveness_bound, [this] { return undecided().empty(); });
+  if (starved_ || overtaken == clients.end()) return;
+  problems_.warnings.push_back(
+      fmt::format("the lock may be unfair: {} waited for {} from {} s until the faults ended, "
+                  "while others acquired it",
+                  overtaken->name, overtaken->wanted_lock, to_text(overtaken->wanted_since)));
 }
 
 }  // namespace lockstep::workers

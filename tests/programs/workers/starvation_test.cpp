@@ -9,7 +9,8 @@ namespace {
 /// client-1 takes the lock again at once after each release, so that a poller never finds it free.
 constexpr const char* greedy_client = R"(
 while me == "client-1":
-    say("wants"); acquire("job"); say("holds"); time.sleep(0.7); say("releases"); redis("DEL", "job")
+    say("wants"); acquire("job"); say("holds"); time.sleep(0.7)
+    say("releases"); redis("DEL", "job")
 time.sleep(0.2)
 say("wants")
 )";
@@ -40,6 +41,7 @@ TEST_F(Starving, AnUnluckyClientGetsTheLockOnceItsRivalIsStopped) {
   EXPECT_EQ(result(outcome, "deadlock-freedom"), "pass");
   const Belief& last = outcome.record.beliefs.back();
   EXPECT_EQ(outcome.record.processes.at(static_cast<std::size_t>(last.process)), "client-2");
+  EXPECT_THAT(outcome.program_warnings, testing::ElementsAre(testing::HasSubstr("unfair")));
   EXPECT_GT(last.from, outcome.record.healed_at);
 }
 
