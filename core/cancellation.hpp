@@ -24,6 +24,7 @@ class CancellationScope {
 
  private:
   static const CancellationScope*& current() {
+    // house: this can only end a run, and the caller discards the outcome of such a run
     thread_local const CancellationScope* scope = nullptr;
     return scope;
   }

@@ -161,14 +161,22 @@ class Run {
       world_.call_at(world_.now(), strike);
     };
     guests_ = backend_.guests();
-    Guests::Host host{scenario_, outcome_.record, recorder_, std::move(servers),
-                      std::move(resources), std::move(clients), reached, options_.fresh_start};
+    Guests::Host host{scenario_,
+                      outcome_.record,
+                      recorder_,
+                      std::move(servers),
+                      std::move(resources),
+                      std::move(clients),
+                      reached,
+                      options_.fresh_start};
     if (options_.director != nullptr || has_fault_at_point(scenario_)) {
       host.reached_point = [this](Env& client, const std::string& point) {
         return reach_point(world_.node(client.id()), point);
       };
     }
-    host.begin_process = [this](Env& env) { return recorder_.begin_process(world_.node(env.id())); };
+    host.begin_process = [this](Env& env) {
+      return recorder_.begin_process(world_.node(env.id()));
+    };
     guests_->arrive(std::move(host));
     wall_start_ = guests_->start_date().value_or(wall_start_);
   }
@@ -194,7 +202,8 @@ class Run {
       return;
     }
     Duration& lasts = scenario_.faults.back().lasts;
-    const auto until_now = std::chrono::ceil<std::chrono::microseconds>(world_.now() - spans.back().from);
+    const auto until_now =
+        std::chrono::ceil<std::chrono::microseconds>(world_.now() - spans.back().from);
     lasts = std::min<Duration>(lasts, until_now + 1us);
     nemesis_->shorten_newest();
   }
@@ -464,7 +473,7 @@ class Run {
   const Backend& backend_;
   const Workload& workload_;
   Outcome outcome_;
-  Scenario& scenario_ = outcome_.scenario;  // A director adds to it.
+  Scenario& scenario_ = outcome_.scenario;       // A director adds to it.
   std::map<std::string, std::uint32_t> visits_;  // by point
   std::int64_t clients_ = 0;
   std::int64_t clients_done_ = 0;

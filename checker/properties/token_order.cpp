@@ -41,15 +41,16 @@ std::optional<Verdict> repeated_token(const Case& judged) {
   std::map<std::pair<std::string, std::uint64_t>, const Belief*> first_with;
   for (const Belief& belief : judged.record.beliefs) {
     if (belief.token == 0 || belief.shared) continue;
-    const Belief& first = *first_with.try_emplace({belief.lock, belief.token}, &belief).first->second;
+    const Belief& first =
+        *first_with.try_emplace({belief.lock, belief.token}, &belief).first->second;
     Story story(judged);
     if (story.who(first.process) == story.who(belief.process)) continue;
     story.believed(first);
     story.believed(belief);
-    std::string what = fmt::format(
-        "a token was issued twice: {} received token {} for {} at {}, as {} had at {}",
-        story.who(belief.process), belief.token, belief.lock, at_text(belief.from),
-        story.who(first.process), at_text(first.from));
+    std::string what =
+        fmt::format("a token was issued twice: {} received token {} for {} at {}, as {} had at {}",
+                    story.who(belief.process), belief.token, belief.lock, at_text(belief.from),
+                    story.who(first.process), at_text(first.from));
     return violated(true, belief.from, std::move(what), std::move(story));
   }
   return std::nullopt;
