@@ -37,9 +37,12 @@ const Event* failed_request_of(const Event& statement, const EventLog& log) {
 Verdict judge_database_deadlocks(const Case& judged) {
   const Record& record = judged.record;
   const WorldTime first_fault = record.faults.empty() ? never : record.faults.front().from;
+  bool saw_statement = false;
   for (std::size_t i = 0; record.events && i < record.events->events.size(); ++i) {
     const Event& event = record.events->events[i];
-    if (!is_deadlock_victim(event) || event.answered >= first_fault) continue;
+    if (event.answered >= first_fault) continue;
+    saw_statement |= event.protocol == Protocol::postgres || event.protocol == Protocol::mysql;
+    if (!is_deadlock_victim(event)) continue;
     const Event* const request = failed_request_of(event, *record.events);
     if (request == nullptr) continue;
     return {.property = {},
@@ -54,6 +57,7 @@ Verdict judge_database_deadlocks(const Case& judged) {
                                              request->result.code)}},
             .at = event.replied};
   }
+  if (!saw_statement) return not_tested(true, "no SQL statement was answered without a fault");
   return holds(true, "no request failed with a database deadlock before the first fault");
 }
 

@@ -9,7 +9,12 @@ namespace lockstep {
 namespace {
 
 Verdict judge_survival(const Case& judged) {
-  const std::optional<ServerFailure>& failure = judged.record.cluster.failure;
+  const Record& record = judged.record;
+  const std::optional<ServerFailure>& failure = record.cluster.failure;
+  const bool saw_traffic = record.events && !record.events->events.empty();
+  if (!failure && !saw_traffic && record.cluster.groups.empty()) {
+    return not_tested(true, "no server received a request");
+  }
   if (!failure) return holds(true, "no server aborted or failed to restart");
   const std::string event = failure->ending + (failure->text.empty() ? "" : ": " + failure->text);
   return {.property = {},
@@ -22,6 +27,7 @@ Verdict judge_survival(const Case& judged) {
 }
 
 Verdict judge_messages(const Case& judged) {
+  if (judged.record.cluster.groups.empty()) return not_tested(true, "no cluster ran");
   const std::optional<MessageStorm>& storm = judged.record.cluster.storm;
   if (!storm) return holds(true, "no two servers exchanged messages without a break");
   const std::string what = fmt::format("{} messages with {} in {}", storm->messages, storm->second,

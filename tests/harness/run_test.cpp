@@ -143,7 +143,9 @@ TEST(Run, EveryFaultHasEndedOnceHealed) {
 TEST(Draw, IsAFunctionOfOptionsAndSeed) {
   DrawOptions options;
   options.base = small("redis-setpx");
-  for (const FaultKind& kind : all_fault_kinds()) options.faults.emplace_back(kind.name);
+  for (const FaultKind& kind : all_fault_kinds()) {
+    if (harmless_to(options.base, kind.name).empty()) options.faults.emplace_back(kind.name);
+  }
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const Scenario scenario = draw(options, seed);
     EXPECT_EQ(scenario, draw(options, seed));
