@@ -34,8 +34,8 @@ const Event* failed_request_of(const Event& statement, const EventLog& log) {
   return has_failed ? request : nullptr;
 }
 
-Verdict judge_database_deadlocks(const Case& judged) {
-  const Record& record = judged.record;
+Verdict check_database_deadlocks(const Case& tested_run) {
+  const Record& record = tested_run.record;
   const WorldTime first_fault = record.faults.empty() ? never : record.faults.front().from;
   bool saw_statement = false;
   for (std::size_t i = 0; record.events && i < record.events->events.size(); ++i) {
@@ -69,8 +69,8 @@ Property properties::no_database_deadlock() {
           .summary = "without a fault, no request fails with a deadlock in the database",
           .question = Question::progress,
           .needs = "a deployment",
-          .applies = [](const Case& judged) { return runs_deployment(judged.scenario); },
-          .judge = judge_database_deadlocks};
+          .applies = [](const Case& tested_run) { return runs_deployment(tested_run.scenario); },
+          .judge = check_database_deadlocks};
 }
 
 }  // namespace lockstep

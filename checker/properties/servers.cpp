@@ -8,8 +8,8 @@
 namespace lockstep {
 namespace {
 
-Verdict judge_survival(const Case& judged) {
-  const Record& record = judged.record;
+Verdict check_server_survival(const Case& tested_run) {
+  const Record& record = tested_run.record;
   const std::optional<ServerFailure>& failure = record.cluster.failure;
   const bool saw_traffic = record.events && !record.events->events.empty();
   if (!failure && !saw_traffic && record.cluster.groups.empty()) {
@@ -26,9 +26,9 @@ Verdict judge_survival(const Case& judged) {
           .at = failure->at};
 }
 
-Verdict judge_messages(const Case& judged) {
-  if (judged.record.cluster.groups.empty()) return not_tested(true, "no cluster ran");
-  const std::optional<MessageStorm>& storm = judged.record.cluster.storm;
+Verdict check_message_storm(const Case& tested_run) {
+  if (tested_run.record.cluster.groups.empty()) return not_tested(true, "no cluster ran");
+  const std::optional<MessageStorm>& storm = tested_run.record.cluster.storm;
   if (!storm) return holds(true, "no two servers exchanged messages without a break");
   const std::string what = fmt::format("{} messages with {} in {}", storm->messages, storm->second,
                                        length_text(storm->to - storm->from));
@@ -48,18 +48,19 @@ Property properties::servers_survive() {
           .summary = "no server aborts after a fault, and each can start again",
           .question = Question::progress,
           .needs = "a deployment",
-          .applies = [](const Case& judged) { return runs_deployment(judged.scenario); },
-          .judge = judge_survival};
+          .applies = [](const Case& tested_run) { return runs_deployment(tested_run.scenario); },
+          .judge = check_server_survival};
 }
 
 Property properties::no_message_storm() {
-  return {.name = "no-message-storm",
-          .code = "A5",
-          .summary = "no two servers exchange messages without a break after a fault has ended",
-          .question = Question::progress,
-          .needs = "a cluster",
-          .applies = [](const Case& judged) { return !judged.record.cluster.groups.empty(); },
-          .judge = judge_messages};
+  return {
+      .name = "no-message-storm",
+      .code = "A5",
+      .summary = "no two servers exchange messages without a break after a fault has ended",
+      .question = Question::progress,
+      .needs = "a cluster",
+      .applies = [](const Case& tested_run) { return !tested_run.record.cluster.groups.empty(); },
+      .judge = check_message_storm};
 }
 
 }  // namespace lockstep

@@ -10,7 +10,7 @@
 namespace lockstep {
 namespace {
 
-/// Why a result without findings is no pass, and what to do about it.
+/// Why a result without findings is not a PASS, and what to do about it.
 struct MissingEvidence {
   std::string reason{};
   std::string remedy{};

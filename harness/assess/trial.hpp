@@ -1,5 +1,5 @@
 #pragma once
-// One run of `lockstep test`: what is planned for it, and what came of it.
+// One run of `lockstep test`: its plan and its result.
 
 #include <cstdint>
 #include <optional>

@@ -62,7 +62,7 @@ void DeploymentCluster::introduce_services() {
   };
 }
 
-/// A lease row and a transaction's lock end by themselves, so they keep nobody out for good.
+/// A lease row and a transaction's lock end by themselves, so they never block permanently.
 void DeploymentCluster::watch_waits_in(const Event& event, Env& client) {
   using Kind = LockOperation::Kind;
   if (has_protocol_holds() || !parts_->deployment.infers_holds) return;
@@ -200,7 +200,7 @@ void DeploymentCluster::give_up_if_not_started() {
   }
 }
 
-/// Returns false if the run has become inconclusive, or if a server has failed for good.
+/// Returns false if the run has become inconclusive, or if a server has failed permanently.
 bool DeploymentCluster::run_while(const std::function<bool()>& condition, Duration longest) {
   const WorldTime limit = now() + longest;
   const auto may_go_on = [this] { return undecided().empty() && !parts_->servers.is_hopeless(); };

@@ -30,7 +30,7 @@ programs::Program tool_program(const NodeGroup& service, const std::string& node
 programs::Program client_program(const NodeGroup& service, const std::string& node,
                                  const Words& words, const Variables& values);
 
-/// {each:TEXT} becomes TEXT for each node of the group, joined by commas.
+/// {each:TEXT} becomes TEXT for each node of the group, as a comma-separated list.
 std::string with_each_node(std::string text, const NodeGroup& service);
 
 }  // namespace lockstep::deployment

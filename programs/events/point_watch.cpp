@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t longest_shape = 72;
 /// The shapes of an unknown protocol may contain random bytes, so further ones count as one.
 constexpr std::size_t most_undecoded_shapes = 12;
-/// A request is recorded within so many events after its thread was allowed to send it.
+/// A request is recorded within this number of events after its thread was allowed to send it.
 constexpr std::size_t most_events_between = 2000;
 
 /// Long statements often differ only at their end, so a hash stands for what is cut off
