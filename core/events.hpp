@@ -168,6 +168,7 @@ struct Event {
   std::string script{};             // the SHA-1 of a Redis script, or the name of a function
   bool is_observed = true;          // false if the commands that the script called are unknown
   bool takes_job = false;           // it takes items from a queue, or tries to
+  bool has_timeout = false;         // its SQL session has set a timeout for statements or locks
   std::vector<DataAccess> accesses{};
   std::vector<LockOperation> locks{};
   EventResult result{};

@@ -11,7 +11,7 @@ namespace lockstep {
 enum class FindingKind : std::uint8_t {
   bug,   // a correct lock of this type would not do this
   risk,  // data is exposed under a condition that this design cannot tolerate
-  note   // the design's limit was reached, but the data was protected
+  note   // the data was protected at the design's limit, or the condition needs an unused setting
 };
 
 constexpr std::string_view name_of(FindingKind kind) {

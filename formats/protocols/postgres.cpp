@@ -116,6 +116,7 @@ class PostgresDecoder final : public Decoder {
     while (!reader.rest().empty()) {
       const std::string_view name = reader.c_string();
       settings[name] = reader.c_string();
+      session_.note_setting(name == "options" ? settings[name] : name);
     }
     session_.set_database(
         std::string(settings[settings["database"].empty() ? "user" : "database"]));

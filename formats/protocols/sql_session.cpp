@@ -69,6 +69,7 @@ void SqlSession::reply(const Request& request, EventResult result) {
     fail();
   }
   event.isolation = transaction_.isolation;
+  event.has_timeout = has_timeout_;
   sink_.complete(event);
 }
 
@@ -126,8 +127,17 @@ void SqlSession::apply_transaction_statement(const SqlNode& tree, Event& event) 
   }
 }
 
+/// These are the settings of PostgreSQL, MariaDB and MySQL that cancel a statement.
+void SqlSession::note_setting(std::string_view text) {
+  for (const std::string_view name : {"statement_timeout", "lock_timeout", "lock_wait_timeout",
+                                      "max_statement_time", "max_execution_time"}) {
+    has_timeout_ |= text.find(name) != std::string_view::npos;
+  }
+}
+
 void SqlSession::apply_setting(const SqlNode& tree) {
   const std::string name = to_lower(tree["name"].text);
+  note_setting(name);
   const bool is_mysql = dialect_ == Protocol::mysql;
   if (is_mysql && name == "database") {
     database_ = tree["args"].front()["A_Const"]["sval"]["sval"].text;

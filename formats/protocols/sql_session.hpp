@@ -23,6 +23,8 @@ class SqlSession {
   SqlSession(EventSink& sink, Protocol dialect) : sink_(sink), dialect_(dialect) {}
 
   void set_database(std::string name) { database_ = std::move(name); }
+  /// Call it for the name of each setting that the client changes, or for a list of options.
+  void note_setting(std::string_view text);
   Request request(SharedStatement statement, std::vector<Datum> parameters = {});
   /// Results must come in the order of their requests.
   void reply(const Request& request, EventResult result);
@@ -67,6 +69,7 @@ class SqlSession {
   Isolation default_isolation_ = Isolation::unknown;
   std::optional<Isolation> next_isolation_;  // from MySQL's SET TRANSACTION
   bool is_open_ = false;
+  bool has_timeout_ = false;
   Transaction transaction_;
   Event* last_ = nullptr;
   std::map<std::string, SharedStatement> prepared_;  // by the SQL command PREPARE

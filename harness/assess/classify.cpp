@@ -316,7 +316,14 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
   }
   const Classifier classifier(outcome, trial, type);
   if (std::optional<Symptom> bug = classifier.bug()) return bug;
-  return trial.reports_risks ? classifier.limit_of_design() : std::nullopt;
+  std::optional<Symptom> limit = trial.reports_risks ? classifier.limit_of_design() : std::nullopt;
+  // No SQL server has a statement timeout by default.
+  const std::shared_ptr<const EventLog>& log = outcome.record.events;
+  if (limit && limit->id == conditions::sql_timeout.id && log &&
+      std::ranges::none_of(log->events, &Event::has_timeout)) {
+    limit->kind = FindingKind::note;
+  }
+  return limit;
 }
 
 bool shows_more_damage(const Symptom& a, const Symptom& b) {

@@ -90,6 +90,9 @@ std::string summary_of(const TestFinding& finding) {
     case FindingKind::risk: return fmt::format("unsafe if {}", when_of(finding));
     case FindingKind::note: break;
   }
+  if (finding.id == "sql-timeout") {
+    return "unsafe if a SQL statement times out, but the program sets no timeout";
+  }
   return fmt::format("two holders if {}; the resource protected the data", when_of(finding));
 }
 

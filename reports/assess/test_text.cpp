@@ -94,12 +94,15 @@ class TestText {
   /// `explained` is the number of findings that were shown in detail.
   std::string finding_lists(std::size_t explained) const {
     std::string bugs;
+    std::string timeout;
     std::vector<std::string> risks;
     std::vector<std::string> accepted;
     std::vector<std::string> notes;
     for (std::size_t i = 0; i < report_.findings.size(); ++i) {
       const TestFinding& finding = report_.findings[i];
-      if (finding.kind == FindingKind::note) {
+      if (finding.kind == FindingKind::note && finding.id == "sql-timeout") {
+        timeout = field("Note", {"It is " + summary_of(finding) + "."});
+      } else if (finding.kind == FindingKind::note) {
         notes.push_back(finding.id);
       } else if (finding.kind == FindingKind::risk) {
         (finding.accepted ? accepted : risks).push_back(finding.id);
@@ -110,7 +113,8 @@ class TestText {
     if (!notes.empty()) {
       notes.front().insert(0, "Two clients held the lock, but the resource protected the data: ");
     }
-    return bugs + field("Risks", risks) + field("Accepted", accepted) + field("Note", notes);
+    return bugs + field("Risks", risks) + field("Accepted", accepted) + field("Note", notes) +
+           timeout;
   }
 
   std::string coverage(bool with_tested) const {

@@ -127,6 +127,15 @@ TEST_F(PostgresConversations, ASavepointUndoesTheWritesAndLocksAfterIt) {
   EXPECT_FALSE(at(5).committed_by);
 }
 
+TEST_F(PostgresConversations, AStatementKnowsWhetherItsSessionHasSetATimeout) {
+  for (const char* setting : {"SET search_path = shop", "SET statement_timeout = '2s'"}) {
+    exchange(pg::query(setting), pg::done("SET") + pg::ready());
+    exchange(pg::query("DELETE FROM a"), pg::done("DELETE 1") + pg::ready());
+  }
+  EXPECT_FALSE(at(1).has_timeout);
+  EXPECT_TRUE(at(3).has_timeout);
+}
+
 TEST_F(PostgresConversations, AFailedTransactionLosesItsLocksAtOnceAndCannotCommit) {
   exchange(pg::query("BEGIN; SELECT pg_advisory_xact_lock(1); DELETE FROM a; SELECT 1 / 0"),
            pg::done("BEGIN") + pg::value("", pg::text) + pg::done("DELETE 1") + pg::error("22012") +

@@ -62,6 +62,11 @@ class FailedRun {
     return *this;
   }
 
+  FailedRun& with_statement_timeout() {
+    log_->events.push_back({.has_timeout = true});
+    return *this;
+  }
+
   Outcome& outcome() { return outcome_; }
 
   /// "bug data-damage", "risk pause" or "nothing".
@@ -103,7 +108,7 @@ TEST(Classifier, DamageIsABugExactlyIfTheTypeOfLockToleratesTheFault) {
            {fault("connection-reset", "app-1"), Lifetime::transaction, bug},
            {fault("connection-reset", "app-1"), Lifetime::connection, "risk connection-reset"},
            {fault("sql-error", "app-1"), Lifetime::connection, bug},
-           {fault("sql-error", "app-1", {}, "timeout"), Lifetime::connection, "risk sql-timeout"},
+           {fault("sql-error", "app-1", {}, "timeout"), Lifetime::connection, "note sql-timeout"},
            {fault("http-error", "app-1"), Lifetime::transaction, bug},
            {fault("slow-disk", "db-1", 5s), Lifetime::transaction, bug},
            {fault("crash", "db-1", 200ms), Lifetime::transaction, bug},
@@ -115,6 +120,14 @@ TEST(Classifier, DamageIsABugExactlyIfTheTypeOfLockToleratesTheFault) {
               row.expected)
         << row.fault.kind << " of " << row.fault.targets.front();
   }
+}
+
+TEST(Classifier, AStatementTimeoutIsARiskIfTheProgramSetsOne) {
+  EXPECT_EQ(FailedRun("invariants")
+                .after(fault("sql-error", "app-1", {}, "timeout"))
+                .with_statement_timeout()
+                .result(program_with(Lifetime::connection)),
+            "risk sql-timeout");
 }
 
 TEST(Classifier, AFailureWithoutAFaultIsABugEvenIfALeaseRanOut) {
