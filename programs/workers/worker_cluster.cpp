@@ -13,6 +13,7 @@
 #include "programs/workers/lock_keys.hpp"
 #include "programs/workers/simulated_redis.hpp"
 #include "programs/workers/start_date.hpp"
+#include "programs/workers/unwound_holds.hpp"
 #include "sim/world.hpp"
 
 namespace lockstep::workers {
@@ -134,6 +135,8 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   client.finished = ended && ended->status == 0 && ended->signal == 0;
   const std::vector<std::uint64_t> left = session->end(client.finished);
   abandoned_.insert(abandoned_.end(), left.begin(), left.end());
+  if (!client.finished || is_terminating(env))
+    unwound_.insert(unwound_.end(), left.begin(), left.end());
   if (client.finished || session->was_active()) failures_.made_progress(env.name(), now());
   if (ended && is_terminating(env)) {
     client.finished = false;
@@ -305,6 +308,7 @@ void WorkerCluster::leave(Record& record) {
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
   const std::shared_ptr<EventLog> log = events_.finish();
+  for (const std::uint64_t section : unwound_) end_hold_at_release(section, *log, record);
   if (points_) points_->complete(*log);
   record.events = log;
   record.starvation = starved_;

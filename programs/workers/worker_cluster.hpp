@@ -115,6 +115,7 @@ class WorkerCluster : public Guests {
   CpuTimeWatch cpu_times_;
   std::optional<Duration> start_date_;
   std::vector<std::uint64_t> abandoned_;              // holds of programs that ended
+  std::vector<std::uint64_t> unwound_;                // those of them that failed or got SIGTERM
   std::vector<NodeSpan> restarts_;                    // of programs that failed
   std::map<std::uint64_t, WorldTime> released_late_;  // see WorkerSession::released_late
   std::map<std::string, WorldTime> unserved_;  // locks, and their first `wants` since a `holds`

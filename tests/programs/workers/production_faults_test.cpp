@@ -79,6 +79,22 @@ TEST_F(ProgramUnderFault, AProgramWithoutAHandlerDiesOfSigtermAtOnce) {
   EXPECT_LT(first.to - first.from, 1ms);
 }
 
+TEST_F(ProgramUnderFault, AHoldEndsWithTheReleaseThatAFinallyBlockSendsBeforeTheExit) {
+  lines_of(at_grant("sigterm"), R"(
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+call(connect(), "SET job me NX")
+try:
+    say("holds")
+    time.sleep(2)
+    say("releases")
+finally:
+    call(connect(), "DEL job")
+    time.sleep(0.2)
+)");
+  const Belief& first = outcome.record.beliefs.at(0);
+  EXPECT_LT(first.to - first.from, 100ms);
+}
+
 TEST_F(ProgramUnderFault, AProgramThatIgnoresSigtermIsKilledAfterTheGracePeriod) {
   Fault fault = at_grant("sigterm");
   fault.amount = Duration(3s).count();
