@@ -188,6 +188,11 @@ struct ScoreboardRequest {
 };
 struct ReplayRequest {
   std::string run;
+  std::string until{};  // "1.5s", "step:4" or "end"; empty: compare the whole run
+  std::vector<std::string> queries{};
+  std::vector<std::string> commands{};
+  bool wait = false;
+  OutputFolder output{};
 };
 struct CheckRequest {
   std::vector<std::string> files;  // and folders
@@ -242,6 +247,7 @@ struct LessonRequest {
   bool markdown = false;
   bool all = false;  // as one site
   OutputFolder output;
+  bool answer = false;
 };
 struct DoctorRequest {};
 struct VersionRequest {};

@@ -104,6 +104,10 @@ lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds e
   html/libraries_page html/prevention html/picture/lanes html/picture/moments
   html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
   html/picture/steps html/picture/transfer_values html/picture/waits text/summary)
+lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_steps
+  diagnosis/cause/cause_words diagnosis/cause/conflicts diagnosis/cause/damage
+  diagnosis/cause/interruption diagnosis/cause/lock_gap diagnosis/cause/two_holders
+  diagnosis/cause/units diagnosis/cause/waiting)
 lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)

@@ -66,7 +66,8 @@ struct DataAccess {
   Duration ttl{};               // zero if it sets none
   /// Set if it selects rows whose column is earlier than a time, as a lease's takeover does.
   std::optional<Field> earlier_than{};
-  bool server_picks_rows = false;  // by a subquery or LIMIT, so `where` does not identify them
+  bool has_other_condition = false;  // than the equalities in `where`
+  bool server_picks_rows = false;    // by a subquery or LIMIT, so `where` does not identify them
 
   bool writes() const { return kind != Kind::read; }
 };

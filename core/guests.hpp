@@ -41,6 +41,7 @@ class Guests {
     std::function<bool(Env& client, const std::string& point)> reached_point{};
     /// Gives a server that holds a lock itself a number in Record::processes.
     std::function<std::int64_t(Env& server)> begin_process{};
+    Inspection* inspection = nullptr;
   };
 
   /// What went wrong with the programs themselves.
@@ -86,6 +87,10 @@ class Guests {
   /// Called last. If a client has not got a lock that others have had, the run continues until it
   /// is known whether that was only bad luck.
   virtual void check_for_starvation(Duration /*liveness_bound*/) {}
+  /// Called instead of the rest of the run. The programs cannot continue afterwards.
+  virtual void freeze(Freeze& /*request*/) {}
+  /// Empty unless the run has a trace.
+  virtual std::vector<NodeLog> logs() const { return {}; }
 };
 
 }  // namespace lockstep

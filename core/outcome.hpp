@@ -2,10 +2,13 @@
 // What run() gives back: plain data, from which every report is made.
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/inspection.hpp"
 #include "core/record.hpp"
 #include "core/scenario.hpp"
 #include "core/trace.hpp"
@@ -60,6 +63,13 @@ struct Counterfactual {
   std::string fix{};                     // what its sibling does better; empty: it is none
   bool calm = false;                     // it lacks all of several faults
   std::optional<std::size_t> left_out_fault{};  // the index of `left_out` in Scenario::faults
+  std::shared_ptr<const EventLog> events{};     // of that run, if it had real programs
+};
+
+/// The period in which an invariant was first broken, as shorter runs of the scenario show.
+struct Onset {
+  WorldTime after{};  // It holds in a run that ends here.
+  WorldTime by{};     // It fails in a run whose programs have written nothing since.
 };
 
 struct Outcome {
@@ -80,6 +90,9 @@ struct Outcome {
   std::vector<ProgramError> program_errors{};
   std::vector<std::string> program_warnings{};  // other problems with real programs, one each
   Nondeterminism nondeterminism{};              // only with RunOptions::find_nondeterminism
+  std::vector<NodeLog> logs{};                  // of real programs; only with a trace
+  std::optional<Onset> onset{};                 // empty unless asked for
+  std::map<std::size_t, CallStack> stacks{};    // by Event::index; empty unless asked for
 };
 
 }  // namespace lockstep

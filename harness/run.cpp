@@ -60,6 +60,7 @@ class Run {
     } catch (...) {
       outcome_.failure = "the code threw an exception that is not a std::exception";
     }
+    if (guests_ && freeze() != nullptr) guests_->freeze(*freeze());
     close();
     return std::move(outcome_);
   }
@@ -67,7 +68,13 @@ class Run {
   const std::vector<Fault>& cpu_time_as_pauses() const { return cpu_time_as_pauses_; }
 
  private:
+  Freeze* freeze() const {
+    Inspection* const inspection = options_.inspection;
+    return inspection != nullptr && inspection->freeze ? &*inspection->freeze : nullptr;
+  }
+
   void set_up() {
+    if (freeze() != nullptr) world_.give_up_at(freeze()->at);
     world_.set_observer(&recorder_);
     const NodeNames names = node_names(scenario_);
     clients_ = std::ssize(names.clients);
@@ -177,6 +184,7 @@ class Run {
     host.begin_process = [this](Env& env) {
       return recorder_.begin_process(world_.node(env.id()));
     };
+    host.inspection = options_.inspection;
     guests_->arrive(std::move(host));
     wall_start_ = guests_->start_date().value_or(wall_start_);
   }
@@ -356,6 +364,7 @@ class Run {
       Guests::Problems problems = guests_->problems();
       cpu_time_as_pauses_ = std::move(problems.cpu_time_as_pauses);
       if (options_.find_nondeterminism) outcome_.nondeterminism = guests_->find_nondeterminism();
+      outcome_.logs = guests_->logs();
       outcome_.program_errors = std::move(problems.errors);
       outcome_.program_warnings = std::move(problems.warnings);
       const std::string undecided = guests_->undecided();

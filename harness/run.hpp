@@ -34,6 +34,7 @@ struct RunOptions {
   bool find_nondeterminism = false;  // fill in Outcome::nondeterminism
   bool check_cpu_time = true;        // repeat the run if real CPU time could change its result
   FaultDirector* director = nullptr;  // adds faults, and decides the duration
+  Inspection* inspection = nullptr;   // The outcome of a run that freezes has no meaning.
 };
 
 /// Runs a Scenario and judges it. The same Scenario gives the same Outcome, byte for byte, traced

@@ -23,6 +23,7 @@
 #include "core/call_failure.hpp"
 #include "core/env.hpp"
 #include "core/events.hpp"
+#include "core/inspection.hpp"
 #include "programs/files/host_files.hpp"
 
 namespace lockstep::programs {
@@ -156,6 +157,9 @@ class Run {
   /// Called before each such call, which has no result yet. The program then yields.
   std::function<void(Env& env, const Event& call)> before_shared_file_call;
   bool previews_calls = false;  // see Tap::before_send
+  /// Called while a thread is in a call that sends bytes or uses the shared directory.
+  std::function<void(Env& env, const ThreadId& thread, const std::function<CallStack()>& stack)>
+      before_request;
   /// See sim::KernelHooks::fail_next_call.
   std::function<void(Env& env, CallFailure failure, const std::function<void()>& done)>
       on_call_failure;
@@ -190,6 +194,11 @@ class Run {
 
   /// A path under which Lockstep can read the node's `data_dir`; empty if it has no private disk.
   std::string data_of(NodeId node) const;
+
+  /// The node's processes and files, without its name.
+  FrozenNode state_of(NodeId node) const;
+  /// Stops the node's processes in a way that lets a debugger attach. They cannot run again.
+  void stop_for_debugger(NodeId node);
 
   /// The host's files that the programs have used.
   HostFiles& host_files() { return host_files_; }

@@ -83,6 +83,8 @@ Node* World::find(std::string_view name) {
 }
 
 void World::run_until(WorldTime end) {
+  const bool gives_up = end > last_instant_;
+  end = std::min(end, last_instant_);
   stopped_ = false;
   throw_failure();
   // A step of a real program takes a thousand times as long as one of a simulated client.
@@ -95,7 +97,9 @@ void World::run_until(WorldTime end) {
     }
     run_next();
   }
-  if (!stopped_) now_ = std::max(now_, end);
+  if (stopped_) return;
+  now_ = std::max(now_, end);
+  if (gives_up) throw GaveUp(events_);
 }
 
 bool World::run_next() {

@@ -102,6 +102,9 @@ class World {
   bool run_next();
   /// Ends run_until after the event under way.
   void stop() { stopped_ = true; }
+  /// The first run_until that would pass this time throws GaveUp there. It adds no event, so the
+  /// run is unchanged until then.
+  void give_up_at(WorldTime at) { last_instant_ = at; }
   /// Whether stop() has ended the latest run_until.
   bool was_stopped() const { return stopped_; }
 
@@ -183,6 +186,7 @@ class World {
 
   Options options_;
   WorldTime now_{};
+  WorldTime last_instant_ = WorldTime::max();
   Agenda agenda_;
   Digest digest_;
   std::uint64_t events_ = 0;

@@ -24,6 +24,17 @@ std::optional<reports::TestReport> result_in(const std::string& directory) {
   return file ? reports::read_test_json(file->content) : std::nullopt;
 }
 
+std::vector<std::string> files_of_finding(const std::string& directory,
+                                          const reports::TestFinding& finding) {
+  std::vector<std::string> names{scenario_file_of(finding), timeline_file_of(finding)};
+  std::error_code absent;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, absent)) {
+    const std::string name = entry.path().filename();
+    if (name.starts_with(log_prefix_of(finding)) && name.ends_with(".log")) names.push_back(name);
+  }
+  return names;
+}
+
 }  // namespace
 
 bool names_test_results(const MergeRequest& request) {
@@ -58,8 +69,9 @@ Checked<ExitCode> merge_test_results(const MergeRequest& request, VerbContext co
   for (std::size_t i = 0; i < report.findings.size(); ++i) {
     reports::TestFinding& finding = report.findings[i];
     if (finding.kind == FindingKind::note) continue;
-    for (const std::string& name : {scenario_file_of(finding), timeline_file_of(finding)}) {
-      Checked<OutputFile> file = file_of_shard(request.files[merged->sources[i]], name);
+    const std::string& shard = request.files[merged->sources[i]];
+    for (const std::string& name : files_of_finding(shard, finding)) {
+      Checked<OutputFile> file = file_of_shard(shard, name);
       if (!file) return complain(file.error());
       files.push_back(std::move(*file));
     }

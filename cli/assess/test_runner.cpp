@@ -11,6 +11,7 @@
 #include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
 #include "harness/analysis/counterfactual.hpp"
+#include "harness/analysis/source_lines.hpp"
 #include "harness/assess/director.hpp"
 #include "harness/assess/reduction.hpp"
 #include "harness/assess/search.hpp"
@@ -31,6 +32,15 @@ constexpr std::int64_t explain_percent = 100;
 std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
   return supports_default_faults(options.base) ? assess::plan_for_model(options)
                                                : assess::plan_for_programs(options);
+}
+
+/// What shrinking must keep. A smaller run that breaks an invariant in another way, for example
+/// because it is too short for any work, would also fail once the program is fixed.
+std::string cause_of_run(const Outcome& outcome) {
+  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
+  const auto broken = std::ranges::find(results, Status::violated, &InvariantResult::status);
+  const auto diagnosis = broken == results.end() ? std::nullopt : reports::diagnose(outcome);
+  return diagnosis ? broken->name + ": " + diagnosis->anomaly : "";
 }
 
 /// A finding that has been shrunk and explained.
@@ -79,6 +89,14 @@ class TestRun {
       report.findings.push_back(std::move(all[i]));
       finished.runs.push_back(std::move(explained[i].run));
     }
+    for (const auto& [fault, symptom] : findings.failures) {
+      reports::FaultResult& result = report.failures[fault] = {symptom.kind, symptom.id};
+      // Shrinking may have renamed the finding.
+      for (std::size_t i = 0; i < list.size(); ++i) {
+        if (list[i].symptom.id == symptom.id)
+          result = {explained[i].finding.kind, explained[i].finding.id};
+      }
+    }
     if (was_hurried_) {
       report.warnings.emplace_back(
           "there was no time to shrink every finding, so a saved run may have more faults than it "
@@ -119,6 +137,7 @@ class TestRun {
     }
     find_needed_faults(outcome, [&](const Scenario& other) { return reduction.outcome_of(other); });
     if (!CancellationScope::is_cancelled()) try_fixes(outcome, std::nullopt, {});
+    if (!CancellationScope::is_cancelled()) find_source_lines(outcome, job_.bounds);
     return outcome;
   }
 
@@ -128,7 +147,7 @@ class TestRun {
     const bool is_note = finding.symptom.kind == FindingKind::note;
     if (!is_note) {
       const CancellationScope scope([this] { return has_used(shrink_percent); });
-      reduction.shrink();
+      reduction.shrink(cause_of_run);
       if (CancellationScope::is_cancelled()) was_hurried_ = true;
     }
     const assess::Symptom& symptom = reduction.symptom();

@@ -19,7 +19,9 @@ std::vector<OutputFile> result_files(const FinishedTest& finished) {
     if (finding.kind == FindingKind::note) continue;
     const Outcome& run = finished.runs[i];
     files.push_back({scenario_file_of(finding), write_scenario(run.scenario)});
-    files.push_back({timeline_file_of(finding), reports::timeline_page(run, {})});
+    files.push_back(
+        {timeline_file_of(finding), reports::timeline_page(run, {.finding = finding.kind})});
+    std::ranges::move(log_files(run.logs, log_prefix_of(finding)), std::back_inserter(files));
   }
   return files;
 }

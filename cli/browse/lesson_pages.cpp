@@ -87,7 +87,8 @@ std::string result_after(const LessonRuns& shown) {
                      failures_text(shown, prevented), failures_text(shown, remaining));
 }
 
-std::string lesson_text(const LessonRuns& shown, const std::string& folder, std::size_t width) {
+std::string lesson_text(const LessonRuns& shown, const std::string& folder, std::size_t width,
+                        bool with_answer) {
   constexpr std::size_t indent = 10;
   const Lesson& lesson = shown.lesson;
   const auto field = [&](std::string_view label, const std::string& text) {
@@ -96,8 +97,11 @@ std::string lesson_text(const LessonRuns& shown, const std::string& folder, std:
   std::string text = fmt::format("Lesson {}. {}\n\n{}\n\n", lesson.number, lesson.title,
                                  wrapped(lesson.text, 0, width));
   text += field("Run", shown.story + " " + result_before(shown));
-  text += field("Question", lesson.question) + field("Answer", lesson.answer);
-  text += field("Fix", shown.fix + " " + result_after(shown));
+  text += field("Question", lesson.question);
+  text += with_answer
+              ? field("Answer", lesson.answer) + field("Fix", shown.fix + " " + result_after(shown))
+              : field("Answer", "To see the answer and the fix, add --answer.");
+  text += field("Exercise", lesson.task);
   text += reports::labelled_command("Try", lesson.command, indent);
   return text + reports::padded("Timeline", indent) + folder + "/index.html\n";
 }
@@ -129,7 +133,8 @@ std::string lesson_markdown(const LessonRuns& shown) {
   page += fmt::format("## Answer\n\n{}\n\n", wrapped(lesson.answer, 0));
   page += fmt::format("## The fix\n\n{}\n\n{}\n\n", wrapped(shown.fix, 0),
                       wrapped(result_after(shown), 0));
-  page += fmt::format("## Try it yourself\n\n    {}\n\n", lesson.command);
+  page += fmt::format("## Try it yourself\n\n{}\n\n    {}\n\n", wrapped(lesson.task, 0),
+                      lesson.command);
   return page + wrapped("Source: " + shown.source, 0) + "\n";
 }
 

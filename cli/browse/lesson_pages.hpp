@@ -25,7 +25,8 @@ std::string result_before(const LessonRuns& runs);
 std::string result_after(const LessonRuns& runs);
 
 /// `folder` is the directory that the lesson's files are saved to.
-std::string lesson_text(const LessonRuns& runs, const std::string& folder, std::size_t width);
+std::string lesson_text(const LessonRuns& runs, const std::string& folder, std::size_t width,
+                        bool with_answer);
 std::string lesson_json(const LessonRuns& runs, const std::string& folder);
 /// The context that the pages of the first run show.
 reports::Background background_of(const LessonRuns& runs);

@@ -45,6 +45,7 @@ std::string lesson_html(const LessonRuns& runs, const std::string& home,
                                {"result_after", result_after(runs)},
                                {"playground", lesson.scenario.empty() ? "" : playground},
                                {"scenario", lesson.scenario},
+                               {"task", lesson.task},
                                {"command", lesson.command},
                                {"script", reports::run_summary_script()}});
 }

@@ -164,7 +164,7 @@ Checked<ExitCode> lesson(const LessonRequest& request, VerbContext context) {
     return complain(kept.error());
   context.terminal.out << (context.json ? lesson_json(*shown, folder)
                                         : lesson_text(*shown, reports::printable(folder),
-                                                      context.terminal.width));
+                                                      context.terminal.width, request.answer));
   return ExitCode::met;
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
 #include "core/resource_alias.hpp"
@@ -15,25 +16,8 @@
 namespace lockstep {
 namespace {
 
-/// A client is stopped right after it has checked its lease, for longer than the lease lasts.
-Scenario pause_after_check(const std::string& lock, ResourcePolicy resource) {
-  Scenario scenario;
-  scenario.lock = lock;
-  scenario.workload = "counter";
-  scenario.resource = resource;
-  scenario.clients = 3;
-  scenario.duration = 30s;
-  scenario.seed = 42;
-  fill_defaults(scenario);
-  Fault pause;
-  pause.kind = "gc-pause";
-  pause.targets = {"self"};
-  pause.when.step = "checked";
-  pause.when.occurrence = 3;
-  pause.lasts = scenario.lock_settings.duration("lease") + 2400ms;
-  scenario.faults.push_back(pause);
-  return scenario;
-}
+/// The run of the first lesson, which the README shows too.
+constexpr std::string_view demo_scenario = "write-after-pause";
 
 struct Act {
   std::string name;
@@ -123,8 +107,8 @@ void tell_json(const std::vector<Act>& acts, Terminal& terminal) {
 
 Checked<ExitCode> demo(const DemoRequest& request, VerbContext context) {
   const std::vector<Act> acts = {
-      act("unfenced", pause_after_check("redis-setpx", ResourcePolicy::none), request.output),
-      act("fenced", pause_after_check("redis-fence-atomic", ResourcePolicy::fence_all),
+      act("unfenced", find_named_scenario(std::string(demo_scenario))->scenario, request.output),
+      act("fenced", find_named_scenario(fmt::format("{}-fixed", demo_scenario))->scenario,
           request.output)};
   const reports::Background beside{
       .fixed_outcome = std::make_shared<const Outcome>(acts[1].timed.outcome),

@@ -99,7 +99,11 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
     return code;
   }
   reports::TextOptions text = text_options(context, true);
-  if (named == nullptr) text.reproduce = context.command("replay", request.run);
+  // The scenario of a finding has no outcome.json to compare a replay with.
+  const bool has_outcome =
+      std::filesystem::exists(std::filesystem::path(saved->folder) / "outcome.json", absent);
+  if (named == nullptr)
+    text.reproduce = context.command(has_outcome ? "replay" : "run", request.run);
   if (keep) text.report = path_in(request.output, "timeline.html");
   reports::RunNotes notes{.appendix = steps_before(timed.outcome)};
   if (const NamedScenario* bug = known_bug_of(saved->scenario)) notes.background = bug->about.story;

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "cli/commands/freeze_run.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
@@ -132,6 +133,12 @@ void tell_json(const SavedOutcome& saved, const Outcome& now,
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
+  if (!request.until.empty()) return freeze_run(request, saved->scenario, context);
+  if (!request.queries.empty() || !request.commands.empty() || !request.output.empty() ||
+      request.wait) {
+    return wrong_usage("--query, --exec, --wait and -o need a frozen run", {},
+                       "add --until end, or a time");
+  }
   const Checked<SavedOutcome> before = load_outcome(*saved);
   if (!before) return complain(before.error());
   const Bounds bounds{.events = before->event_limit};

@@ -43,7 +43,21 @@ OptionGroups bind_shrink(Request& request) {
 }
 
 OptionGroups bind_replay(Request& request) {
-  return {saved_run_argument(request.verb.emplace<ReplayRequest>().run)};
+  auto& replay = request.verb.emplace<ReplayRequest>();
+  return {saved_run_argument(replay.run),
+          {"Freeze real programs",
+           {
+               Option{"--until", "WHEN", &replay.until,
+                      "Freeze at a time such as 1.5s, at step:N of the evidence, or at the end"}
+                   .suggest({"end", "step:1"}),
+               Option{"--query", "QUERY", &replay.queries,
+                      "Run a query there. With several services, begin it with NAME: and a space"},
+               Option{"--exec", "COMMAND", &replay.commands,
+                      "Run a shell command there, in the simulated network"},
+               Option{"--wait", "", &replay.wait,
+                      "Keep the processes for a debugger until a line is read from standard input"},
+               output_option(replay.output, "each node's log and files"),
+           }}};
 }
 
 OptionGroups bind_odds(Request& request) {
@@ -93,9 +107,10 @@ CommandGroup debug_commands() {
              "lockstep shrink write-after-pause --property no-lost-update"}},
            bind_shrink},
           {"replay",
-           "Verify that a saved run reproduces exactly",
+           "Verify that a saved run reproduces exactly, or freeze it",
            "Repeats the run and compares it with the saved result, step by step. Exits with 3 if "
-           "they differ.",
+           "they differ. With --until, it stops real programs at that moment and lists their "
+           "processes.",
            {{"Replay the run in out/", "lockstep replay out"},
             {"Print the comparison as JSON", "lockstep replay out/scenario.toml --json"}},
            bind_replay},

@@ -61,6 +61,7 @@ OptionGroups bind_lesson(Request& request) {
             .listed_in({"lessons"})}},
       {"Output",
        {
+           Option{"--answer", "", &lesson.answer, "Also print the answer and the fix"},
            Option{"--markdown", "", &lesson.markdown, "Print the lesson as Markdown"},
            Option{"--all", "", &lesson.all, "Write all lessons as a static website"},
            output_option(lesson.output, "the pages")

@@ -9,6 +9,7 @@
 #include "formats/scenario/lesson.hpp"
 #include "formats/scenario/toml.hpp"
 #include "harness/analysis/counterfactual.hpp"
+#include "harness/analysis/source_lines.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "reports/export/outcome_json.hpp"
@@ -43,6 +44,14 @@ std::vector<OutputFile> files_of(const Outcome& outcome, std::optional<Duration>
       files.push_back({name, written(report, outcome, background)});
     }
   }
+  std::ranges::move(log_files(outcome.logs), std::back_inserter(files));
+  return files;
+}
+
+std::vector<OutputFile> log_files(const std::vector<NodeLog>& logs, const std::string& prefix) {
+  std::vector<OutputFile> files;
+  files.reserve(logs.size());
+  for (const NodeLog& log : logs) files.push_back({prefix + log.node + ".log", log.text});
   return files;
 }
 
@@ -81,6 +90,7 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std
   }
   find_needed_faults(outcome);
   try_fixes(outcome, known, again);
+  find_source_lines(outcome);
 }
 
 reports::Background background_of(const Outcome& outcome, const NamedScenario& saved) {

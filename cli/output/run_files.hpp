@@ -42,4 +42,8 @@ struct TimedOutcome {
 };
 TimedOutcome timed_run(const Scenario& scenario, bool trace, const Bounds& bounds = {});
 
+/// One file for each node, such as node.db-1.log.
+std::vector<OutputFile> log_files(const std::vector<NodeLog>& logs,
+                                  const std::string& prefix = "node.");
+
 }  // namespace lockstep

@@ -144,14 +144,19 @@ class AccessFinder {
       for (const SqlNode& part : condition["BoolExpr"]["args"].children) {
         read_equalities(part, access);
       }
+      return;
     }
     const SqlNode& comparison = condition["A_Expr"];
-    if (comparison["kind"].text != "AEXPR_OP" || comparison["name"].last_name() != "=") return;
+    const bool is_equality =
+        comparison["kind"].text == "AEXPR_OP" && comparison["name"].last_name() == "=";
+    const std::size_t known = access.where.size();
     for (const auto& [column, value] : {std::pair("lexpr", "rexpr"), std::pair("rexpr", "lexpr")}) {
-      const std::string name = column_name(comparison[column]);
+      const std::string name = is_equality ? column_name(comparison[column]) : "";
+      if (name.empty()) continue;
       const std::optional<Datum> constant = values_.constant(comparison[value]);
-      if (!name.empty() && constant) access.where.push_back({name, *constant});
+      if (constant) access.where.push_back({name, *constant});
     }
+    access.has_other_condition |= access.where.size() == known;
   }
 
   const Event& event_;

@@ -51,6 +51,7 @@ FileResult<Lesson> read_lesson(std::string_view name, std::string_view text) {
                                                                    {"question", &lesson.question},
                                                                    {"answer", &lesson.answer},
                                                                    {"try", &lesson.command}};
+  if (table.contains("task")) fields.emplace_back("task", &lesson.task);
   if (table.contains("lock")) {
     fields.insert(fields.end(), {{"lock", &lesson.lock},
                                  {"instead", &lesson.instead},

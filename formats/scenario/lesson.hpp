@@ -29,6 +29,8 @@ struct Lesson {
   std::string story{};
   std::string fix{};
   std::string source{};
+
+  std::string task{};  // the question that `command` answers
 };
 
 /// Fails at the first place that is not TOML, and when something is missing.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
+#include "harness/analysis/onset.hpp"
 #include "harness/contained.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
@@ -36,6 +37,7 @@ std::optional<Counterfactual> compare_runs(const Outcome& outcome, const reports
   const bool recurs = reports::recurs_in(failure, other);
   if (!recurs && is_open(failure.property)) return std::nullopt;
   Counterfactual result{.change = {}, .violated = reports::violated_by(other)};
+  result.events = other.record.events;
   if (recurs && failure.error != nullptr) result.violated.push_back(failure.property);
   if (!recurs) result.prevented.push_back(failure.property);
   for (const std::string& property : reports::violated_by(outcome)) {
@@ -228,13 +230,17 @@ std::optional<KnownFix> same_store_for(const Outcome& outcome, const reports::Di
 }  // namespace
 
 void find_needed_faults(Outcome& outcome) {
-  find_needed_faults(outcome, [](const Scenario& scenario) { return watched_run(scenario); });
+  find_needed_faults(outcome, [](const Scenario& scenario) {
+    // The failing run has shown that real programs are deterministic, so these run only once.
+    return reports::uses_real_programs(scenario) ? run(scenario) : watched_run(scenario);
+  });
 }
 
 void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run) {
   outcome.counterfactuals.clear();
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
   if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, run).reduce();
+  find_onset(outcome, run);
 }
 
 void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again) {

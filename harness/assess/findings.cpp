@@ -113,6 +113,11 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   for (const std::string& point : result.points) ++points[point].made;
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
+  // Of the conditions of one run, a risk belongs to the one that it is named after.
+  const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
+  const Condition& condition = named == trial.conditions.end() ? trial.conditions.front() : *named;
+  Symptom& worst = failures.try_emplace(std::string(condition.summary), symptom).first->second;
+  if (symptom.kind < worst.kind) worst = symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);

@@ -46,6 +46,7 @@ struct Findings {
   std::vector<Condition> planned;
   std::vector<Condition> tested;  // the conditions of conclusive runs
   std::map<std::string, PointCoverage> points;
+  std::map<std::string, Symptom> failures;  // the worst one, by Condition::summary
   bool saw_contention = false;
   bool was_stopped = false;     // the search ended before its work was done
   bool has_all_rounds = false;  // that a pass needs

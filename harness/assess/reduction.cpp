@@ -53,6 +53,8 @@ bool Reduction::keep(const Trial& trial) {
       (symptom->kind == FindingKind::bug ||
        (symptom->kind == symptom_.kind && symptom->property == symptom_.property));
   if (*symptom != symptom_ && !was_misnamed) return false;
+  const bool compares_causes = cause_of_ && best_ && trial.scenario.faults == scenario_.faults;
+  if (compares_causes && cause_of_(made->outcome) != cause_of_(best_->outcome)) return false;
   symptom_ = *symptom;
   scenario_ = made->outcome.scenario;
   best_ = made;
@@ -133,7 +135,7 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
   return smaller;
 }
 
-void Reduction::shrink() {
+void Reduction::shrink(const std::function<std::string(const Outcome&)>& cause_of) {
   if (finding_.run) {
     isolate_attempt();
     end_at_failure();
@@ -141,6 +143,7 @@ void Reduction::shrink() {
     calm.faults.clear();
     if (!scenario_.faults.empty()) keep(std::move(calm));
   }
+  if (type_.is_program) cause_of_ = cause_of;
   for (bool has_shrunk = true; has_shrunk;) {
     has_shrunk =
         std::ranges::any_of(smaller_scenarios(), [this](const Scenario& one) { return keep(one); });

@@ -1,6 +1,7 @@
 #pragma once
 // Shrinks a finding to the faults that it needs, which decide whether it is a bug or a risk.
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -15,7 +16,8 @@ class Reduction {
  public:
   Reduction(const Finding& finding, const LockType& type, const Bounds& bounds);
 
-  void shrink();
+  /// Once the faults are minimal, a smaller case must also have the same `cause_of`.
+  void shrink(const std::function<std::string(const Outcome&)>& cause_of = {});
   const Scenario& scenario() const { return scenario_; }
   /// It differs from the finding's if the failure needs other faults than those that it was named
   /// after, or none.
@@ -40,6 +42,7 @@ class Reduction {
   Symptom symptom_;
   Scenario scenario_;
   std::shared_ptr<const TrialRun> best_;
+  std::function<std::string(const Outcome&)> cause_of_;
   std::vector<std::shared_ptr<const TrialRun>> runs_;  // of real programs
 };
 

@@ -15,6 +15,7 @@ class Launcher : public workers::WorkerCluster {
   Task<void> serve(Env& server, std::size_t number) final;
   Task<bool> play(Env& client, std::int64_t process) override;
   void on_send(NodeId from, NodeId to) override;
+  void freeze(Freeze& request) final;
 
  protected:
   void introduce_services() override;
@@ -29,6 +30,8 @@ class Launcher : public workers::WorkerCluster {
 
  private:
   programs::Program program_for(const Env& client) const final;
+  void pause_clients();
+  void run_probe(FrozenProbe& probe);
 
   std::shared_ptr<const Deployment> deployment_;
   std::unique_ptr<Nodes> nodes_;

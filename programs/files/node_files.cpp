@@ -61,6 +61,7 @@ void NodeFiles::before_write(const Location& file, std::uint64_t offset, std::ui
 }
 
 void NodeFiles::before_rewrite(Location& file, Instant now) {
+  written_paths_.insert(file.path);
   copy_up(file);
   times_for(file).on_modified(file, now.wall);
   if (file.storage != Storage::disk) return;
@@ -85,6 +86,7 @@ void NodeFiles::on_created(const Location& file, Instant now) {
 }
 
 void NodeFiles::on_linked(const Location& name, Instant now) {
+  written_paths_.insert(name.path);
   times_for(name).on_attributes_changed(name, now.wall);
   touch_parent(name, now);
   if (name.storage == Storage::disk) journal_.on_created(name.path, now.steady);
@@ -92,6 +94,7 @@ void NodeFiles::on_linked(const Location& name, Instant now) {
 }
 
 void NodeFiles::on_removed(const Location& name, Descriptor removed, Instant now) {
+  written_paths_.erase(name.path);
   touch_parent(name, now);
   created_in_memory_.erase(name.path);
   const Location file = paths_.locate(removed.duplicate());
@@ -101,6 +104,7 @@ void NodeFiles::on_removed(const Location& name, Descriptor removed, Instant now
 
 void NodeFiles::on_renamed(const Location& from, const Location& to, Descriptor replaced,
                            Instant now) {
+  written_paths_.insert(to.path);
   times_for(to).on_attributes_changed(to, now.wall);
   touch_parent(from, now);
   touch_parent(to, now);

@@ -36,6 +36,9 @@ class NodeFiles {
   /// Whether it is a unix socket that a program of this node has bound.
   bool is_own_socket(const Location& file) const { return own_sockets_.contains(file.id()); }
 
+  /// The paths that programs have created or rewritten. Some may no longer exist.
+  const std::set<std::string>& written_paths() const { return written_paths_; }
+
   // Call these before the kernel makes the change.
   void before_write(const Location& file, std::uint64_t offset, std::uint64_t size, Instant now);
   void before_rewrite(Location& file, Instant now);
@@ -67,6 +70,7 @@ class NodeFiles {
   DirtyPages pages_;
   Journal journal_{paths_, pages_, own_times_};
   std::set<std::string> created_in_memory_;
+  std::set<std::string> written_paths_;
   std::set<FileId> own_sockets_;
 };
 

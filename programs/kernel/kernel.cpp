@@ -125,6 +125,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
     co_await run_at(thread, env_.steady_now() + draw_shared_file_latency(env_.random()));
     progress.shared_file = CallProgress::SharedFile::latency_passed;
     last_shared_file_call_ = node().world().now();
+    announce_request(thread);
     progress.reply = answer_now(thread);
   }
   if (!progress.reply) {

@@ -94,6 +94,10 @@ class Kernel final : private sim::KernelHooks {
   /// Returns that number, or the error.
   Reply install_descriptor(const Thread& thread, const Descriptor& what, bool close_on_exec,
                            std::optional<int> number = std::nullopt) const;
+  /// Tells Run::before_request that the thread is about to send something.
+  void announce_request(Thread& thread);
+  /// The descriptor from which the syscalls of the node's threads are received.
+  int listener() const { return supervisor_.listener(); }
   /// Ends the run as UNKNOWN. `what` describes the thread's unsupported call or exceeded limit.
   void give_up(const Thread& thread, const std::string& what);
 

@@ -84,6 +84,7 @@ class CallReader {
   Call read() {
     Call call = read_call();
     call.event = std::move(event_);
+    call.event.sender = {thread_.process->node_pid, thread_.serial};
     return call;
   }
 

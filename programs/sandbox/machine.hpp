@@ -36,9 +36,9 @@ class Kernel;
 struct Machine {
   std::unique_ptr<Supervisor> supervisor;
   std::unique_ptr<NodeFiles> files;
-  const Kernel* kernel = nullptr;  // null unless programs are running
-  bool is_new = true;              // No program has run on it in this run.
-  std::string reuse_key;           // all inputs of its first program's startup
+  Kernel* kernel = nullptr;  // null unless programs are running
+  bool is_new = true;        // No program has run on it in this run.
+  std::string reuse_key;     // all inputs of its first program's startup
   std::optional<SteadyTime> handled_power_loss;
 
   /// If the node has lost power since the last call, drops what did not survive that.

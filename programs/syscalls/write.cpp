@@ -217,6 +217,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
     if (const std::optional<Reply> sent = send_to_address(kernel, thread, socket)) return sent;
     if (socket && socket->error != 0) return failed(socket->take_error(file.base));
     if (socket && must_yield_before(kernel, thread, request, *socket)) return std::nullopt;
+    if (socket && socket->tap) kernel.announce_request(thread);
     if (socket) socket->writer = {thread.process->node_pid, thread.serial};
     if (socket && socket->codec) socket->codec->set_sender(thread.serial);
     if (socket && !socket->datagrams && socket->peer.port == 0) return failed(EPIPE);

@@ -1,5 +1,5 @@
 // The part of WorkerCluster that connects the programs to what observes them: the event log, the
-// points, and the watch for starvation.
+// points, the logs, the stacks, and the watch for starvation.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -27,6 +27,40 @@ void WorkerCluster::record_events() {
   programs_.before_shared_file_call = [this](Env& env, const Event& call) {
     if (clients_.contains(env.id())) points_->before_file_call(env, call);
   };
+}
+
+/// A request becomes an event only when its thread yields, at the same simulated instant. So the
+/// stack is read at each of the thread's writes at that instant, and the last one counts.
+void WorkerCluster::read_stacks(Inspection& inspection) {
+  // A tool that cannot read a program may take seconds to say so.
+  constexpr int most_failures = 2;
+  programs_.before_request = [&, this, failures = std::map<NodeId, int>()](
+                                 Env& env, const ThreadId& thread, const auto& read) mutable {
+    std::optional<CallStack> stack;
+    for (const WantedStack& wanted : inspection.senders) {
+      const bool is_next = wanted.node == env.name() && wanted.thread == thread.thread &&
+                           wanted.event >= events_.log().events.size() && now() == wanted.sent;
+      if (!is_next || failures[env.id()] >= most_failures) continue;
+      if (!stack) {
+        stack = read();
+        if (stack->frames.empty()) ++failures[env.id()];
+      }
+      inspection.stacks[wanted.event] = *stack;
+    }
+  };
+}
+
+void WorkerCluster::add_to_log(const programs::Line& line) {
+  const bool is_tool = role_of(line.env.id()).origin == ObservedConnection::Origin::tool;
+  if (is_tool || !world_->tracing()) return;
+  logs_[line.env.name()] += fmt::format("{} {}\n", to_text(now()), line.text);
+}
+
+std::vector<NodeLog> WorkerCluster::logs() const {
+  std::vector<NodeLog> all;
+  all.reserve(logs_.size());
+  for (const auto& [node, text] : logs_) all.push_back({node, text});
+  return all;
 }
 
 /// The messages among the replicas of one program depend on timing, and not on a place in its code.

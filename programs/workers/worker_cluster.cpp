@@ -62,7 +62,11 @@ void WorkerCluster::arrive(Host host) {
   if (!date) return programs_.give_up(date.error().text);
   start_date_ = *date;
   record_events();
-  programs_.on_line = [this](const programs::Line& line) { handle_line(line); };
+  if (host_->inspection != nullptr) read_stacks(*host_->inspection);
+  programs_.on_line = [this](const programs::Line& line) {
+    add_to_log(line);
+    handle_line(line);
+  };
   programs_.on_child_ended = [this](Env& env, int pid) {
     if (WorkerSession* session = session_of(env.id())) session->on_child_ended(pid);
   };

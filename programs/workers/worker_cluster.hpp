@@ -34,6 +34,7 @@ class WorkerCluster : public Guests {
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
   void check_for_starvation(Duration liveness_bound) override;
+  std::vector<NodeLog> logs() const override;
 
  protected:
   /// Makes the servers known to the programs.
@@ -88,6 +89,8 @@ class WorkerCluster : public Guests {
   /// The state of a client, or of a server that has reported a hold; null for other nodes.
   Client* reporter_of(const programs::Line& line, const protocols::OutputLine& output);
   void record_events();
+  void read_stacks(Inspection& inspection);
+  void add_to_log(const programs::Line& line);
   std::unique_ptr<programs::Tap> watch_points(Env& env, const programs::ConnectionEnd& end,
                                               std::unique_ptr<programs::Tap> tap);
   void watch_shared_files();
@@ -109,6 +112,7 @@ class WorkerCluster : public Guests {
   StarvationWatch starvation_;
   std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
+  std::map<std::string, std::string> logs_;  // by node
   RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;

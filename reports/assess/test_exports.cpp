@@ -3,6 +3,7 @@
 
 #include "formats/syntax/json_writer.hpp"
 #include "reports/assess/test_report.hpp"
+#include "reports/export/diagnosis_json.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -19,7 +20,9 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
     json.object().field("at_ns", step.at.time_since_epoch().count()).field("node", step.who);
     json.field("text", step.text).field("mark", step.mark).end();
   }
-  json.end().key("fix").object().field("text", fix_of(finding));
+  json.end();
+  write_cause_data(json, diagnosis);
+  json.key("fix").object().field("text", fix_of(finding));
   json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
   json.field("reproduce", finding.reproduce);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
@@ -33,7 +36,15 @@ void write_coverage(JsonWriter& json, const TestReport& report) {
   json.field("covered_points", counts.covered_points).field("trials", counts.trials);
   json.field("made_trials", counts.made_trials);
   json.field("faults", std::vector(report.faults.begin(), report.faults.end()));
-  json.key("by_point").array();
+  json.key("failures").array();
+  for (const auto& [fault, result] : report.failures) {
+    json.object()
+        .field("fault", fault)
+        .field("kind", name_of(result.kind))
+        .field("id", result.id)
+        .end();
+  }
+  json.end().key("by_point").array();
   for (const auto& [point, coverage] : report.points) {
     json.object().field("point", point).field("trials", coverage.planned);
     json.field("made_trials", coverage.made).end();
@@ -48,7 +59,8 @@ CheckCase case_of(const TestFinding& finding) {
   std::string text = summary_of(finding);
   if (finding.kind != FindingKind::note) {
     text += ". " + finding.diagnosis.cause;
-    one.detail = fmt::format("Fix: {} Reproduce: {}", fix_of(finding), finding.reproduce);
+    const std::string fix = fix_of(finding);
+    one.detail = (fix.empty() ? "" : "Fix: " + fix + " ") + "Reproduce: " + finding.reproduce;
   }
   if (is_open(finding)) {
     one.failure = text;
@@ -56,10 +68,7 @@ CheckCase case_of(const TestFinding& finding) {
     one.remark = finding.accepted ? "accepted risk: " + text : text;
     one.otherwise = finding.accepted ? CheckResult::fail : CheckResult::pass;
   }
-  for (const StoryStep& step : finding.diagnosis.evidence) {
-    one.steps.push_back(
-        fmt::format("{}: {} {}", brief(step.at.time_since_epoch()), step.who, step.text));
-  }
+  add_evidence(one, finding.diagnosis);
   return one;
 }
 
@@ -94,7 +103,9 @@ CheckSuite test_suite(const TestReport& report) {
     suite.cases.push_back(std::move(no_bugs));
     suite.warnings.push_back("not tested: " + listed(report.not_tested));
   }
-  for (CheckCase& one : suite.cases) one.file = report.file;
+  for (CheckCase& one : suite.cases) {
+    if (one.file.empty()) one.file = report.file;
+  }
   suite.cases.back().wall = report.wall;
   return suite;
 }

@@ -6,6 +6,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "reports/export/diagnosis_json.hpp"
+
 namespace lockstep::reports {
 namespace {
 
@@ -13,16 +15,20 @@ Duration milliseconds_in(const nlohmann::json& value) {
   return std::chrono::milliseconds(value.get<std::int64_t>());
 }
 
+FindingKind kind_in(const nlohmann::json& json) {
+  for (const FindingKind kind : {FindingKind::bug, FindingKind::risk}) {
+    if (json.at("kind") == name_of(kind)) return kind;
+  }
+  return FindingKind::note;
+}
+
 TestFinding finding_in(const nlohmann::json& json) {
   TestFinding finding{.id = json.at("id"),
-                      .kind = FindingKind::note,
+                      .kind = kind_in(json),
                       .accepted = json.at("accepted"),
                       .runs = json.at("runs"),
                       .seed = json.at("seed"),
                       .reproduce = json.at("reproduce")};
-  for (const FindingKind kind : {FindingKind::bug, FindingKind::risk}) {
-    if (json.at("kind") == name_of(kind)) finding.kind = kind;
-  }
   Diagnosis& diagnosis = finding.diagnosis;
   for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
     if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;
@@ -39,6 +45,7 @@ TestFinding finding_in(const nlohmann::json& json) {
                                   .mark = step.at("mark"),
                                   .importance = Importance::essential});
   }
+  read_cause_data(json, diagnosis);
   return finding;
 }
 
@@ -62,6 +69,9 @@ TestReport report_in(const nlohmann::json& json) {
   if (!json.at("lease_ms").is_null()) report.lease = milliseconds_in(json.at("lease_ms"));
   for (const nlohmann::json& finding : json.at("findings"))
     report.findings.push_back(finding_in(finding));
+  for (const nlohmann::json& one : json.at("coverage").value("failures", nlohmann::json::array())) {
+    report.failures[one.at("fault")] = {kind_in(one), one.at("id")};
+  }
   for (const nlohmann::json& point : json.at("coverage").at("by_point")) {
     report.points[point.at("point")] = {point.at("trials"), point.at("made_trials")};
   }
@@ -86,6 +96,10 @@ void add_shard(TestReport& whole, const TestReport& part) {
   whole.was_cut_short |= part.was_cut_short;
   whole.wall = std::max(whole.wall, part.wall);
   whole.faults.insert(part.faults.begin(), part.faults.end());
+  for (const auto& [fault, result] : part.failures) {
+    FaultResult& worst = whole.failures.try_emplace(fault, result).first->second;
+    if (result.kind < worst.kind) worst = result;
+  }
   for (const auto& [point, coverage] : part.points) {
     whole.points[point].planned += coverage.planned;
     whole.points[point].made += coverage.made;

@@ -1,5 +1,10 @@
 // The result of `lockstep test` as an HTML page, which links to the timeline of each finding.
+#include <algorithm>
+#include <filesystem>
+
+#include "core/sorting.hpp"
 #include "reports/assess/test_report.hpp"
+#include "reports/html/evidence_diagram.hpp"
 #include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
 #include "reports_embedded.hpp"
@@ -7,38 +12,60 @@
 namespace lockstep::reports {
 namespace {
 
-TemplateData finding_section(const TestFinding& finding) {
+std::string kind_badge(FindingKind kind, bool is_accepted) {
+  if (kind == FindingKind::note) return badge(Severity::fine, "NOTE");
+  if (kind == FindingKind::bug) return badge(Severity::harm, "BUG");
+  return badge(Severity::warning, is_accepted ? "ACCEPTED RISK" : "RISK");
+}
+
+TemplateData finding_section(const TestFinding& finding, bool is_first) {
   const Diagnosis& diagnosis = finding.diagnosis;
-  std::vector<TemplateData> evidence;
-  evidence.reserve(diagnosis.evidence.size());
-  for (const StoryStep& step : diagnosis.evidence) {
-    evidence.push_back({{"at", brief(step.at.time_since_epoch())},
-                        {"node", step.who},
-                        {"event", printable(step.text)},
-                        {"mark", step.mark}});
-  }
+  // The page's headline has the summary of a first finding that is open.
+  const bool has_summary = !is_first || !is_open(finding);
   return {{"id", finding.id},
-          {"kind", finding.accepted ? "accepted risk" : name_of(finding.kind)},
-          {"finding_summary", printable(summary_of(finding))},
+          {"kind_html", kind_badge(finding.kind, finding.accepted)},
+          {"finding_summary", has_summary ? printable(summary_of(finding)) : ""},
           {"is_explained", finding.kind != FindingKind::note},
           {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding)},
           {"cause", printable(diagnosis.cause)},
           {"fix", printable(fix_of(finding))},
           {"fix_command", diagnosis.fix.command},
-          {"has_evidence", !evidence.empty()},
-          {"evidence", evidence},
+          {"diagram_html", is_first ? evidence_diagram(diagnosis) : ""},
           {"timeline", timeline_file_of(finding)},
           {"scenario", scenario_file_of(finding)}};
 }
 
-std::string status_badge(TestStatus status) {
-  switch (status) {
-    case TestStatus::bug: return badge(Severity::harm, "BUG");
-    case TestStatus::risk: return badge(Severity::warning, "RISK");
-    case TestStatus::pass: return badge(Severity::fine, "PASS");
-    case TestStatus::unknown: break;
+/// One row for each fault that led to a failure, worst first.
+std::vector<TemplateData> failure_rows(const TestReport& report) {
+  std::vector<std::pair<std::string, FaultResult>> failures(report.failures.begin(),
+                                                            report.failures.end());
+  sort_stably_by(failures, [](const auto& one) { return one.second.kind; });
+  std::vector<TemplateData> rows;
+  for (const auto& [fault, result] : failures) {
+    const auto finding = std::ranges::find(report.findings, result.id, &TestFinding::id);
+    const bool is_listed = finding != report.findings.end();
+    rows.push_back({{"fault", printable(fault)},
+                    {"result_html", kind_badge(result.kind, is_listed && finding->accepted)},
+                    {"id", result.id},
+                    {"is_listed", is_listed},
+                    {"what", is_listed ? printable(summary_of(*finding))
+                                       : "explained once the bug is fixed"}});
   }
-  return inconclusive_badge("UNKNOWN");
+  return rows;
+}
+
+std::string status_badge(TestStatus status) {
+  if (status == TestStatus::unknown) return inconclusive_badge("UNKNOWN");
+  if (status == TestStatus::pass) return badge(Severity::fine, "PASS");
+  return kind_badge(status == TestStatus::bug ? FindingKind::bug : FindingKind::risk, false);
+}
+
+/// Every application's file has the same name, so its directory names it.
+std::string title_of(const TestReport& report) {
+  std::error_code error;
+  const std::filesystem::path file = std::filesystem::weakly_canonical(report.file, error);
+  return file.filename() == "lockstep.toml" ? file.parent_path().filename().string()
+                                            : report.subject;
 }
 
 }  // namespace
@@ -46,18 +73,27 @@ std::string status_badge(TestStatus status) {
 std::string test_page(const TestReport& report) {
   std::vector<TemplateData> findings;
   findings.reserve(report.findings.size());
-  for (const TestFinding& finding : report.findings) findings.push_back(finding_section(finding));
+  for (const TestFinding& finding : report.findings) {
+    findings.push_back(finding_section(finding, findings.empty()));
+  }
+  std::vector<std::string> passed = report.tested;
+  std::erase_if(passed, [&](const std::string& fault) { return report.failures.contains(fault); });
   const TestStatus status = status_of(report);
-  return render_page(embedded::test_html, report.subject + ": test", PagePolicy::nothing,
-                     {{"subject", report.subject},
+  const std::string title = printable(title_of(report));
+  return render_page(embedded::test_html, title + ": test", PagePolicy::nothing,
+                     {{"style", embedded::evidence_css},
+                      {"subject", title},
                       {"runs", counted(report.runs, "run")},
                       {"status_html", status_badge(status)},
                       {"summary", printable(summary_of(report))},
                       {"remedy", status == TestStatus::unknown ? report.remedy : ""},
+                      {"failures", failure_rows(report)},
+                      {"passed", listed(passed)},
+                      {"passed_html", badge(Severity::fine, "NO FAILURE")},
+                      {"not_tested", listed(report.not_tested)},
+                      {"not_tested_html", inconclusive_badge("NOT TESTED")},
                       {"findings", findings},
                       {"coverage", coverage_text(report)},
-                      {"tested", listed(report.tested)},
-                      {"not_tested", listed(report.not_tested)},
                       {"warnings", report.warnings}});
 }
 

@@ -114,16 +114,17 @@ std::string summary_of(const TestReport& report) {
 
 std::string fix_of(const TestFinding& finding) {
   const Fix& fix = finding.diagnosis.fix;
-  if (!fix.text.empty() || finding.kind == FindingKind::note) return fix.text;
-  if (finding.kind == FindingKind::bug) {
-    return "Lockstep knows no standard fix for this bug. Change the code that the cause names.";
-  }
+  if (!fix.text.empty() || finding.kind != FindingKind::risk) return fix.text;
   return fmt::format("Lockstep knows no further fix. Prevent the cause, or add --accept {}.",
                      finding.id);
 }
 
 std::string scenario_file_of(const TestFinding& finding) {
   return fmt::format("finding.{}.toml", finding.id);
+}
+
+std::string log_prefix_of(const TestFinding& finding) {
+  return fmt::format("finding.{}.", finding.id);
 }
 
 std::string timeline_file_of(const TestFinding& finding) {

@@ -33,6 +33,12 @@ struct TestFinding {
       found_after_cpu{};  // the CPU time of Lockstep and the programs until then
 };
 
+/// The worst failure in the runs with one kind of fault.
+struct FaultResult {
+  FindingKind kind{};
+  std::string id{};  // of its finding, which a bug may have displaced from the report
+};
+
 struct TestReport {
   std::string subject;
   std::string file{};  // the tested program or scenario, if there is one
@@ -56,7 +62,8 @@ struct TestReport {
   std::string plan{};     // a digest of what it observed, which all shards of a test share
   std::map<std::string, PointCoverage> points{};
   bool was_interrupted = false;
-  std::set<std::string> faults{};  // those of `tested` that are faults
+  std::set<std::string> faults{};                 // those of `tested` that are faults
+  std::map<std::string, FaultResult> failures{};  // by entry of `tested`
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes
@@ -80,12 +87,14 @@ bool is_open(const TestFinding& finding);
 /// The result in one line, without the status and the subject.
 std::string summary_of(const TestReport& report);
 std::string summary_of(const TestFinding& finding);
-/// Never empty, because users must learn what to do next.
+/// Empty for a bug whose cause implies no fix.
 std::string fix_of(const TestFinding& finding);
 
 /// The files of a finding in the output directory.
 std::string scenario_file_of(const TestFinding& finding);
 std::string timeline_file_of(const TestFinding& finding);
+/// The start of the names of its logs.
+std::string log_prefix_of(const TestFinding& finding);
 
 std::string test_text(const TestReport& report, const TextOptions& options);
 std::string test_json(const TestReport& report);

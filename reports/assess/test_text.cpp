@@ -31,8 +31,9 @@ class TestText {
         {finding_lists(is_full() ? report_.findings.size() : 1) + coverage(is_full()), ending()});
     const std::size_t used = count_lines(answer + rest) + 2;
     const std::size_t room = std::max(max_brief_lines, used + min_evidence_lines) - used;
-    std::vector<std::string> blocks{answer, evidence_text(main.diagnosis.evidence, options_.colour,
-                                                          is_full() ? std::string::npos : room)};
+    std::vector<std::string> blocks{
+        answer, is_full() ? full_evidence_text(main.diagnosis, options_.colour)
+                          : evidence_text(main.diagnosis.evidence, options_.colour, room)};
     for (std::size_t i = 1; is_full() && i < report_.findings.size(); ++i) {
       blocks.push_back(details(report_.findings[i]));
     }
@@ -84,7 +85,7 @@ class TestText {
     return paragraphs(
         {labelled(style_.bold(upper(name_of(finding.kind))), title, diagnosis_indent) +
              cause_and_fix(finding),
-         evidence_text(finding.diagnosis.evidence, options_.colour)});
+         full_evidence_text(finding.diagnosis, options_.colour)});
   }
 
   std::string field(std::string_view label, const std::vector<std::string>& items) const {

@@ -78,14 +78,10 @@ std::string title_of(const Reason& reason, const Failure& failure) {
 std::vector<StoryStep> select_evidence(std::vector<StoryStep> steps) {
   std::erase_if(steps,
                 [](const StoryStep& step) { return step.importance == Importance::context; });
-  sort_stably_by(steps, &StoryStep::at);
   while (steps.size() > most_evidence_lines) {
     const auto least =
         std::ranges::min_element(steps.rbegin(), steps.rend(), {}, &StoryStep::importance);
     steps.erase(std::next(least).base());
-  }
-  for (StoryStep& step : steps) {
-    if (step.who == "nemesis") step.who = "network";
   }
   return steps;
 }
@@ -165,12 +161,38 @@ Fix recommended_fix(const Outcome& outcome, const Failure& failure, const Reason
                                       ? "Decide who gets a permit in one atomic script, with the "
                                         "server's own clock and counter."
                                       : remedy_for(Assumption::found_and_taken_at_once))};
+    case FixKind::none: return {};
     case FixKind::other: break;
   }
   return {.text = std::string(reason.assumption ? remedy_for(*reason.assumption) : "")};
 }
 
 }  // namespace
+
+std::vector<std::string> unit_lanes(const std::vector<StoryStep>& steps) {
+  std::vector<std::string> lanes;
+  for (const StoryStep& step : steps) {
+    const std::string& lane = step.detail.lane;
+    if (!lane.empty() && std::ranges::count(lanes, lane) == 0) lanes.push_back(lane);
+  }
+  return lanes;
+}
+
+std::string uncertainty_of(const std::vector<StoryStep>& steps) {
+  const auto is_uncertain = [](const StoryStep& step) { return step.detail.is_uncertain; };
+  const auto step = std::ranges::find_if(steps, is_uncertain);
+  if (step == steps.end()) return "";
+  return step->who +
+         " interleaves several tasks, so a step may belong to another one than the one shown.";
+}
+
+SourceLine main_source_line(const Diagnosis& diagnosis) {
+  const auto rank = [](const StoryStep& step) {
+    return std::pair(step.detail.code.file.empty(), step.mark.empty());
+  };
+  const auto step = std::ranges::min_element(diagnosis.evidence, {}, rank);
+  return step == diagnosis.evidence.end() ? SourceLine() : step->detail.code;
+}
 
 std::optional<Diagnosis> diagnose(const Outcome& outcome) {
   const std::optional<Failure> failure = failure_to_explain(outcome);
@@ -187,8 +209,11 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
                       .fix = recommended_fix(outcome, *failure, reason),
                       .property = failure->property,
                       .protection = story ? story->harm : "",
-                      .needs_no_fault = blame.needs_no_fault()};
-  std::vector<StoryStep> steps = reason.steps;
+                      .needs_no_fault = blame.needs_no_fault(),
+                      .anomaly = reason.anomaly,
+                      .mechanism = reason.mechanism};
+  std::vector<StoryStep> steps =
+      story && reason.is_whole_story ? std::vector<StoryStep>() : reason.steps;
   for (const FaultSpan* fault : blame.faults_to_name(reason.decisive)) {
     diagnosis.faults.push_back(fault->fault);
     if (story) continue;
@@ -196,7 +221,24 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
     steps.back().importance = Importance::essential;
   }
   if (story) steps.insert(steps.end(), story->steps.begin(), story->steps.end());
-  diagnosis.evidence = select_evidence(std::move(steps));
+  for (StoryStep& step : steps) {
+    if (step.who == "nemesis") step.who = "network";
+  }
+  sort_stably_by(steps, &StoryStep::at);
+  diagnosis.evidence = select_evidence(steps);
+  const auto has_lane = [](const StoryStep& step) { return !step.detail.lane.empty(); };
+  std::erase_if(steps, [&](const StoryStep& step) {
+    return !has_lane(step) && step.importance == Importance::context;
+  });
+  diagnosis.steps = std::ranges::any_of(steps, has_lane) ? std::move(steps) : diagnosis.evidence;
+  // A finding's headline must not name damage that its evidence does not show.
+  const bool shows_damage = !worst_harm({failure->property}).empty() || failure->incident;
+  if (!outcome.kept_for.empty() && !shows_damage) {
+    diagnosis.result = what_happened(outcome, failure->property);
+  }
+  for (const auto& [event, stack] : outcome.stacks) {
+    if (!stack.help.empty()) diagnosis.source_help = "To see the source lines, " + stack.help + ".";
+  }
   return diagnosis;
 }
 

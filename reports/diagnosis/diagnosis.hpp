@@ -34,7 +34,26 @@ struct Diagnosis {
   std::string property{};
   std::string protection{};     // a sentence if the resource rejected the stale holder; else empty
   bool needs_no_fault = false;  // the failure is known to happen without any fault
+  /// Such as "lost-update" and "no-lock". They are empty unless the events of real programs show
+  /// them.
+  std::string anomaly{};
+  std::string mechanism{};
+  /// The evidence, and all other events of its units of work. Reports number them from 1.
+  std::vector<StoryStep> steps{};
+  std::string source_help{};  // a sentence if a tool for source lines is missing
 };
+
+/// The step's unit of work, or else its node.
+inline const std::string& actor_of(const StoryStep& step) {
+  return step.detail.lane.empty() ? step.who : step.detail.lane;
+}
+/// The lanes of the units of work, in the order of their first steps.
+std::vector<std::string> unit_lanes(const std::vector<StoryStep>& steps);
+/// A sentence if some steps may belong to another unit than the one shown; else empty.
+std::string uncertainty_of(const std::vector<StoryStep>& steps);
+
+/// The line that a finding is reported at: that of the first marked step that has one.
+SourceLine main_source_line(const Diagnosis& diagnosis);
 
 /// Explains the incident that damaged data, or else the worst violation. Outcome::kept_for selects
 /// another property. The evidence needs Outcome::trace, and faults and verified fixes need

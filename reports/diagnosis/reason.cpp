@@ -192,8 +192,7 @@ class Reasoner {
               fmt::format("{} worked for longer than its {}", holder_, lease_text())};
     }
     return {std::nullopt, source(second_),
-            fmt::format("{} acquired the lock while {} still held it", other_, holder_),
-            std::string(title_for(Assumption::no_more_than_there_is))};
+            fmt::format("{} acquired the lock while {} still held it", other_, holder_)};
   }
 
   Reason not_granted(const Belief& belief, const std::string& client) const {

@@ -17,11 +17,9 @@ Reason overlap_reason(const Outcome& outcome, const Incident& incident, const Bl
 Reason stuck_reason(const Outcome& outcome, const Verdict& verdict);
 /// Why a store that checks the lock accepted an old write; nothing if it accepted none.
 std::optional<Reason> stale_write_reason(const Outcome& outcome);
-/// Improves `recorded`, the reason that the record gives, from the commands, file operations and
-/// output of real programs.
-Reason program_reason(const Outcome& outcome, const Failure& failure, Reason recorded);
-/// Why a deployment failed, from its statements; nothing if they do not show it.
-std::optional<Reason> application_reason(const Outcome& outcome, const Failure& failure);
+/// Replaces `reason`, which the record gives, if the events of real programs establish a cause. It
+/// adds those events as evidence in any case.
+Reason program_reason(const Outcome& outcome, const Failure& failure, Reason reason);
 
 // Reasons that several of these functions can find.
 

@@ -40,15 +40,7 @@ Reason two_leaders_reason(const Record& record, const Verdict& verdict) {
   const Evidence& elected = verdict.witness.at(1);
   const ServerGroup* const group = record.cluster.group_of(old);
   Reason reason{.clause = verdict.explanation, .title = "Split brain"};
-  if (group == nullptr || group->leader_claim == LeaderClaim::one_per_term) {
-    reason.fix =
-        "Let each server vote once in a term, and sync its term and its vote to disk before it "
-        "answers.";
-    return reason;
-  }
-  reason.fix =
-      "Make a leader renew its leadership only if it still has it, in one compare-and-swap, and "
-      "step down otherwise. If the servers are not your own, look for a version that does.";
+  if (group == nullptr || group->leader_claim == LeaderClaim::one_per_term) return reason;
   // What the old leader says when it should step down shows what it believes.
   const WorldTime resumed = std::max(elected.at, verdict.at.value_or(elected.at) - 5s);
   std::set<std::string> quoted;
@@ -98,9 +90,7 @@ std::optional<Reason> leaderless_reason(const Record& record) {
                       ? "no client acquired the lock, and no server reported that it was leader"
                       : fmt::format("{} had no leader after {} s", group.name, to_text(last)),
         .title = "No leader",
-        .fix =
-            "Make sure that the servers elect a leader, even after a split vote: wait "
-            "a random time before each new attempt."};
+        .fix_kind = FixKind::none};
   }
   return std::nullopt;
 }

@@ -235,7 +235,10 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
     const ServiceEvent& event = record.service[evidence.source.index];
     if (auto wrong = wrong_change(record, verdict.breach.kind, event)) return *wrong;
   }
-  return general_reason(verdict);
+  Reason reason = general_reason(verdict);
+  // A property's name says nothing about how a real program came to violate it.
+  if (uses_real_programs(outcome.scenario)) reason.fix_kind = FixKind::none;
+  return reason;
 }
 
 /// For a stuck lock, the decisive evidence is the first server event. Otherwise it is the server
@@ -252,44 +255,35 @@ Source decisive_evidence(const Record& record, const Verdict& verdict) {
 
 /// These checks observe the failure itself, so their verdict says all that is known.
 std::optional<Reason> observed_reason(const Verdict& verdict) {
-  const bool starves = verdict.breach.kind == BreachKind::starvation;
-  const bool is_deadlock = verdict.property == "no-database-deadlock";
-  if (!starves && !is_deadlock && verdict.property != "servers-survive" &&
-      verdict.property != "no-message-storm") {
+  const std::string& property = verdict.property;
+  if (verdict.breach.kind != BreachKind::starvation && property != "no-database-deadlock" &&
+      property != "servers-survive" && property != "no-message-storm") {
     return std::nullopt;
   }
-  Reason reason{.clause = verdict.explanation, .title = starves ? "One client starves" : ""};
+  Reason reason{.clause = verdict.explanation, .fix_kind = FixKind::none};
   if (reason.clause.ends_with('.')) reason.clause.pop_back();  // of a quoted error
-  if (is_deadlock) {
-    reason.fix = "Lock rows in the same order in every transaction, or retry a transaction that "
-                 "fails with a deadlock.";
-  }
+  if (blocks_progress(property)) reason.clause.insert(0, "the cause is not known: ");
   return reason;
 }
 
-Reason reason_without_quotes(const Outcome& outcome, const Failure& failure) {
-  if (failure.verdict != nullptr) {
-    if (auto observed = observed_reason(*failure.verdict)) return *observed;
-  }
+Reason recorded_reason(const Outcome& outcome, const Failure& failure) {
+  if (failure.verdict == nullptr) return {};
+  if (auto observed = observed_reason(*failure.verdict)) return *observed;
   if (auto of_cluster = cluster_reason(outcome, failure)) return *of_cluster;
-  if (auto of_application = application_reason(outcome, failure)) return *of_application;
-  Reason reason;
-  if (failure.incident) {
-    reason = overlap_reason(outcome, *failure.incident, Blame(outcome, failure));
-  } else if (failure.verdict != nullptr) {
-    reason = witness_reason(outcome, *failure.verdict);
-    if (reason.decisive == Source()) {
-      reason.decisive = decisive_evidence(outcome.record, *failure.verdict);
-    }
+  if (failure.incident) return overlap_reason(outcome, *failure.incident, Blame(outcome, failure));
+  Reason reason = witness_reason(outcome, *failure.verdict);
+  if (reason.decisive == Source()) {
+    reason.decisive = decisive_evidence(outcome.record, *failure.verdict);
   }
-  const bool is_real = failure.error != nullptr || uses_real_programs(outcome.scenario);
-  return is_real ? program_reason(outcome, failure, std::move(reason)) : reason;
+  return reason;
 }
 
 }  // namespace
 
 Reason find_reason(const Outcome& outcome, const Failure& failure) {
-  Reason reason = reason_without_quotes(outcome, failure);
+  Reason reason = recorded_reason(outcome, failure);
+  if (uses_real_programs(outcome.scenario))
+    reason = program_reason(outcome, failure, std::move(reason));
   // Whatever made a real cluster end a grant early, fencing protects the data from it.
   const bool has_fix = !reason.fix.empty() || reason.assumption;
   if (!has_fix && failure.incident && !outcome.record.cluster.groups.empty()) {

@@ -176,7 +176,12 @@ std::optional<Story> first_violation(const Outcome& outcome) {
   story.reason = find_reason(outcome, *failure);
   story.assumption = story.reason.assumption;
   story.why = blame.cause(story.reason);
-  if (const auto& incident = failure->incident) {
+  if (story.reason.is_whole_story) {
+    story.headline = failure->verdict->explanation;
+    story.steps = story.reason.steps;
+    story.from = std::ranges::min(story.steps, {}, &StoryStep::at).at;
+    story.to = std::ranges::max(story.steps, {}, &StoryStep::at).at;
+  } else if (const auto& incident = failure->incident) {
     auto [steps, to] = steps_of(outcome, *incident, story.at, story.reason.decisive, blame);
     story.steps = std::move(steps);
     story.from = story.steps.front().at;

@@ -52,6 +52,22 @@ enum class StepFlag : std::uint8_t {
 /// The short evidence of a diagnosis keeps the most important steps.
 enum class Importance : std::uint8_t { context, useful, important, essential };
 
+/// What the evidence of real programs knows about a step, beyond its short text.
+struct StepDetail {
+  std::string lane{};  // the unit of work: "app-1", or "app-1/b" if that node has several
+  std::optional<std::size_t> event{};  // index into EventLog::events
+  std::string request{};               // in full
+  std::string reply{};
+  std::string context{};  // "db-1, connection 4, transaction 17"
+  std::string lock{};     // whose grant begins or ends here
+  std::string holder{};   // the lane of that grant; "*" if it ends anybody's
+  bool acquires = false;
+  std::string object{};  // the data that it reads or writes
+  bool writes = false;
+  bool is_uncertain = false;  // that it belongs to this unit
+  SourceLine code{};
+};
+
 struct StoryStep {
   WorldTime at{};
   StepKind kind{};
@@ -61,10 +77,11 @@ struct StoryStep {
   Source source{};     // what this sentence tells
   StepFlag flag = StepFlag::none;
   Importance importance = Importance::context;
+  StepDetail detail{};
 };
 
 /// The fixes whose advice depends on the rest of the run.
-enum class FixKind : std::uint8_t { other, fencing, atomic_acquire };
+enum class FixKind : std::uint8_t { other, fencing, atomic_acquire, none };
 
 /// The mechanism of a failure.
 struct Reason {
@@ -75,6 +92,10 @@ struct Reason {
   std::string fix{};               // if empty, `fix_kind` or else the assumption decides
   std::vector<StoryStep> steps{};  // evidence that the record and the verdict do not have
   FixKind fix_kind = FixKind::other;
+  // The identifiers of a cause that was derived from the events of real programs.
+  std::string anomaly{};
+  std::string mechanism{};
+  bool is_whole_story = false;  // Only the faults are missing from `steps`.
 };
 
 struct Story {

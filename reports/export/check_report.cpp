@@ -104,12 +104,23 @@ std::string step_text(const StoryStep& step) {
 }
 
 void add_diagnosis(CheckCase& one, const Diagnosis& diagnosis) {
-  for (const StoryStep& step : diagnosis.evidence) one.steps.push_back(step_text(step));
+  add_evidence(one, diagnosis);
   const std::string fix = diagnosis.fix.text.empty() ? "" : "Fix: " + diagnosis.fix.text + "\n";
   one.detail = fmt::format("Cause: {}\n{}{}", diagnosis.cause, fix, one.detail);
 }
 
 }  // namespace
+
+void add_evidence(CheckCase& one, const Diagnosis& diagnosis) {
+  for (const StoryStep& step : diagnosis.evidence) {
+    one.steps.push_back(step_text(step));
+    one.step_lines.push_back(step.detail.code);
+  }
+  const SourceLine code = main_source_line(diagnosis);
+  if (code.file.empty()) return;
+  one.file = code.file;
+  one.line = code.line;
+}
 
 CheckResult result_of(const CheckCase& one) {
   if (!one.failure.empty()) return CheckResult::fail;
@@ -194,6 +205,7 @@ std::string github_annotations(const CheckSuite& suite) {
     ++annotated;
     text += "::error ";
     if (!one.file.empty()) text += fmt::format("file={},", in_command(one.file, true));
+    if (one.line > 0) text += fmt::format("line={},", one.line);
     const std::string more = one.detail.empty() ? one.failure : one.failure + "\n" + one.detail;
     text += fmt::format("title={}::{}\n", in_command(suite.name + ": " + one.name, true),
                         in_command(more, false));

@@ -8,6 +8,7 @@
 #include "checker/check_result.hpp"
 #include "core/outcome.hpp"
 #include "core/time.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 
 namespace lockstep::reports {
 
@@ -23,8 +24,13 @@ struct CheckCase {
   /// The result if there is no `failure` and the case is not `undecided`. Here `fail` means a
   /// violation of a property that the lock does not guarantee, which leaves the exit code alone.
   CheckResult otherwise = CheckResult::pass;
-  bool is_error = false;  // it is undecided because a program failed
+  bool is_error = false;                 // it is undecided because a program failed
+  int line = 0;                          // in `file`; 0 if it is unknown
+  std::vector<SourceLine> step_lines{};  // for each of `steps`, if any is known
 };
+
+/// Adds the evidence as steps, and points to its line of code if that is known.
+void add_evidence(CheckCase& one, const Diagnosis& diagnosis);
 
 CheckResult result_of(const CheckCase& one);
 

@@ -7,6 +7,7 @@
 #include "formats/scenario/fields.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
+#include "reports/export/diagnosis_json.hpp"
 #include "reports/report.hpp"
 
 namespace lockstep::reports {
@@ -178,6 +179,7 @@ void write_diagnosis(JsonWriter& json, const Outcome& outcome) {
   for (const std::size_t fault : diagnosis->faults) json.value(fault);
   json.end().field("needs_no_fault", diagnosis->needs_no_fault);
   write_story_steps(json, "evidence", diagnosis->evidence);
+  write_cause_data(json, *diagnosis);
   const Fix& fix = diagnosis->fix;
   json.key("fix").object().field("text", fix.text).field("verified", fix.verified);
   json.field("command", fix.command).end().end();

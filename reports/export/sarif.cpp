@@ -71,10 +71,11 @@ std::string uri_of(std::string_view path) {
 
 /// GitHub rejects a whole file if one result has no physical location. A sweep of a built-in lock
 /// has no file, so it names the one that `-o` writes.
-void write_physical_location(JsonWriter& json, const CheckCase& one) {
+void write_physical_location(JsonWriter& json, const CheckCase& one, const SourceLine& own = {}) {
+  const SourceLine code = own.file.empty() ? SourceLine{one.file, one.line} : own;
   json.key("physicalLocation").object().key("artifactLocation").object();
-  json.field("uri", one.file.empty() ? "scenario.toml" : uri_of(one.file)).end();
-  json.key("region").object().field("startLine", 1).end().end();
+  json.field("uri", code.file.empty() ? "scenario.toml" : uri_of(code.file)).end();
+  json.key("region").object().field("startLine", std::max(code.line, 1)).end().end();
 }
 
 void write_notification(JsonWriter& json, std::string_view level, const std::string& text) {
@@ -100,10 +101,11 @@ void write_steps(JsonWriter& json, const CheckCase& one) {
   if (one.steps.empty()) return;
   json.key("codeFlows").array().object().key("threadFlows").array().object();
   json.key("locations").array();
-  for (const std::string& step : one.steps) {
+  for (std::size_t i = 0; i < one.steps.size(); ++i) {
     json.object().key("location").object();
-    write_physical_location(json, one);
-    write_text(json, "message", step);
+    write_physical_location(json, one,
+                            i < one.step_lines.size() ? one.step_lines[i] : SourceLine());
+    write_text(json, "message", one.steps[i]);
     json.end().end();
   }
   json.end().end().end().end().end();

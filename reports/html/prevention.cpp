@@ -45,7 +45,7 @@ std::vector<TemplateData> fault_rows(const Outcome& outcome, const Diagnosis& di
 
 }  // namespace
 
-std::string prevention(const Outcome& outcome, const Picture& picture) {
+std::string prevention(const Outcome& outcome, const Picture& picture, bool with_evidence) {
   const std::optional<Diagnosis> diagnosis = diagnose(outcome);
   if (!diagnosis) return "";
   const Fix& fix = diagnosis->fix;
@@ -55,6 +55,8 @@ std::string prevention(const Outcome& outcome, const Picture& picture) {
                           {"verified_html", fix.verified ? badge(Severity::fine, "verified") : ""},
                           {"command", brief_text(fix.command, 1000)},
                           {"title", brief_text(diagnosis->title)},
+                          {"source_help", diagnosis->source_help},
+                          {"has_evidence", with_evidence},
                           {"evidence", evidence_rows(*diagnosis, picture)},
                           {"has_faults", !faults.empty()},
                           {"faults", faults}});

@@ -10,6 +10,6 @@ namespace lockstep::reports {
 
 /// Returns HTML with client names colored as in `picture`, or an empty string if nothing was
 /// violated.
-std::string prevention(const Outcome& outcome, const Picture& picture);
+std::string prevention(const Outcome& outcome, const Picture& picture, bool with_evidence = true);
 
 }  // namespace lockstep::reports

@@ -1,7 +1,9 @@
 #include "reports/html/run_summary.hpp"
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/template.hpp"
+#include "reports/wording/sentences.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -12,6 +14,12 @@ RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& backgro
   const bool shows_bug = !background.fixed && !background.cause.empty();
   if (shows_bug && original_.summary.severity == Severity::fine) {
     original_.summary.severity = severity_of(violated_by(outcome));
+  }
+  if (const auto diagnosis = background.finding ? diagnose(outcome) : std::nullopt) {
+    const bool is_bug = background.finding == FindingKind::bug;
+    const std::string result = diagnosis->result.substr(0, diagnosis->result.find(';'));
+    original_.summary = {is_bug ? Severity::harm : Severity::warning, false,
+                         is_bug ? "BUG" : "RISK", sentence_case(result) + ". " + diagnosis->cause};
   }
   if (!background.fixed_outcome) return;
   fixed_.emplace(Run{summarize(*background.fixed_outcome), Picture(*background.fixed_outcome)});
@@ -43,7 +51,8 @@ std::string RunSummaryView::picture_section() const {
 }
 
 std::string run_summary_style() {
-  return std::string(embedded::picture_css) + std::string(embedded::run_summary_css);
+  return std::string(embedded::picture_css) + std::string(embedded::run_summary_css) +
+         std::string(embedded::evidence_css);
 }
 
 std::string run_summary_script() {

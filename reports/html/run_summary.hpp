@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/finding.hpp"
 #include "core/outcome.hpp"
 #include "reports/html/picture/picture.hpp"
 #include "reports/text/summary.hpp"
@@ -21,9 +22,10 @@ struct Background {
   bool fixed = false;      // the run is the fixed version of the scenario
   /// The same run with the fix, which the reader can switch to. May be null.
   std::shared_ptr<const Outcome> fixed_outcome{};
-  std::string remedy = "With the fix";  // the label of that switch
-  std::string cause{};                  // the bug, in one line
-  std::string fix{};                    // what the fixed version does differently
+  std::string remedy = "With the fix";   // the label of that switch
+  std::string cause{};                   // the bug, in one line
+  std::string fix{};                     // what the fixed version does differently
+  std::optional<FindingKind> finding{};  // what `lockstep test` made of the run
 };
 
 class RunSummaryView {

@@ -8,8 +8,9 @@
 
 #include "core/program_settings.hpp"
 #include "formats/text/gzip.hpp"
-#include "reports/diagnosis/story.hpp"
+#include "reports/diagnosis/failure.hpp"
 #include "reports/diagnosis/warnings.hpp"
+#include "reports/html/evidence_diagram.hpp"
 #include "reports/html/html.hpp"
 #include "reports/html/picture/sentence.hpp"
 #include "reports/html/prevention.hpp"
@@ -106,10 +107,18 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
   const RunSummaryView view(outcome, background);
   const std::string name =
       background.title.empty() ? page_subject(outcome.scenario) : background.title;
+  // The picture of holds and counter values suits built-in locks, and workers with two holders.
+  const std::optional<Diagnosis> diagnosis =
+      outcome.record.events ? diagnose(outcome) : std::nullopt;
+  const bool has_picture =
+      !diagnosis || (outcome.record.cluster.groups.empty() && !outcome.record.resource.empty() &&
+                     failure_to_explain(outcome)->incident);
+  const bool has_diagram = diagnosis && (!has_picture || !unit_lanes(diagnosis->steps).empty());
   return render_timeline({.title = view.summary().title + ": " + name,
                           .header_html = run_header(outcome, background, view),
-                          .picture_html = view.picture_section(),
-                          .prevention_html = prevention(outcome, view.picture()),
+                          .picture_html = (has_picture ? view.picture_section() : "") +
+                                          (has_diagram ? evidence_diagram(*diagnosis) : ""),
+                          .prevention_html = prevention(outcome, view.picture(), !has_diagram),
                           .text_report = tell(outcome, {}),
                           .data = timeline_data(outcome)});
 }

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "checker/check_result.hpp"
+#include "core/events.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -112,6 +113,8 @@ class Page {
     time("ended", record_.ended_at);
     json_.key("verdicts").array();
     for (const Verdict& verdict : outcome_.verdicts) {
+      // Most checks of locks do not apply to an application.
+      if (record_.application.is_deployment && story_ && !verdict.tested) continue;
       json_.object();
       json_.field("property", verdict.property).field("status", name_of(verdict.status));
       json_.field("result", name_of(check_result(verdict)));
@@ -160,6 +163,15 @@ class Page {
     json_.end().end();
   }
 
+  /// The nodes on which Lockstep sends the load of a deployment, and checks its invariants.
+  bool is_own_node(const std::string& node) const {
+    if (!record_.events || !record_.application.is_deployment) return false;
+    const auto is_tool = [&](const ObservedConnection& one) {
+      return one.client == node && one.origin == ObservedConnection::Origin::tool;
+    };
+    return std::ranges::any_of(record_.events->connections, is_tool);
+  }
+
   /// Clients, servers and the resource: a node that is no client and grants nothing is a resource.
   void write_people() {
     json_.field("clients", record_.processes);
@@ -168,7 +180,7 @@ class Page {
     const auto add = [&](const std::string& node) {
       const bool known = std::ranges::find(record_.processes, node) != record_.processes.end() ||
                          std::ranges::find(servers, node) != servers.end();
-      if (known) return;
+      if (known || is_own_node(node)) return;
       if (node.starts_with("resource")) {
         if (resource.empty()) resource = node;
       } else {

@@ -67,7 +67,7 @@ std::vector<std::string_view> option_groups(std::string_view command) {
 
 std::string evidence_row(const StoryStep& step, std::size_t name_width, const AnsiStyle& style) {
   const std::string start =
-      fmt::format("{:>9} s  {}", to_text(step.at), padded(printable(step.who), name_width));
+      fmt::format("{:>9} s  {}", to_text(step.at), padded(printable(actor_of(step)), name_width));
   const std::size_t indent = columns(start) + 2;
   std::string row = start + "  " + wrapped_text(step.text, indent);
   if (step.mark.empty()) return row + "\n";
@@ -122,7 +122,8 @@ std::string labelled_command(std::string_view label, std::string_view command, s
 std::string evidence_text(std::span<const StoryStep> evidence, bool colour, std::size_t max_lines) {
   std::size_t name_width = 0;
   for (const StoryStep& step : evidence) {
-    name_width = std::max(name_width, std::min(columns(printable(step.who)), widest_node_name));
+    name_width =
+        std::max(name_width, std::min(columns(printable(actor_of(step))), widest_node_name));
   }
   std::vector<std::string> rows;
   std::size_t lines = 0;
@@ -148,7 +149,12 @@ std::string evidence_text(std::span<const StoryStep> evidence, bool colour, std:
 
 std::string cause_text(const Diagnosis& diagnosis, bool colour) {
   return labelled(AnsiStyle(colour).bold("Cause"), diagnosis.cause, diagnosis_indent) +
-         labelled("", diagnosis.protection, diagnosis_indent);
+         labelled("", diagnosis.protection, diagnosis_indent) + code_text(diagnosis, colour);
+}
+
+std::string full_evidence_text(const Diagnosis& diagnosis, bool colour) {
+  const std::string text = side_by_side_text(diagnosis, colour);
+  return text.empty() ? evidence_text(diagnosis.evidence, colour) : text;
 }
 
 std::string fix_text(const Fix& fix, bool colour) {
@@ -159,7 +165,7 @@ std::string fix_text(const Fix& fix, bool colour) {
 }
 
 std::string diagnosis_text(const Diagnosis& diagnosis, bool colour) {
-  return paragraphs({cause_text(diagnosis, colour), evidence_text(diagnosis.evidence, colour),
+  return paragraphs({cause_text(diagnosis, colour), full_evidence_text(diagnosis, colour),
                      fix_text(diagnosis.fix, colour)});
 }
 

@@ -27,6 +27,14 @@ std::string labelled_command(std::string_view label, std::string_view command, s
 std::string evidence_text(std::span<const StoryStep> evidence, bool colour,
                           std::size_t max_lines = std::string::npos);
 
+/// All steps, with a column for each unit of work. Empty if the diagnosis has no such units.
+std::string side_by_side_text(const Diagnosis& diagnosis, bool colour);
+/// The evidence in full: side by side if it has units of work, and else as one table.
+std::string full_evidence_text(const Diagnosis& diagnosis, bool colour);
+/// The Code line, or how to get it. Empty for a built-in lock.
+std::string code_text(const Diagnosis& diagnosis, bool colour);
+
+/// The Cause block, followed by the Code line.
 std::string cause_text(const Diagnosis& diagnosis, bool colour);
 std::string fix_text(const Fix& fix, bool colour);
 

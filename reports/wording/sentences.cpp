@@ -8,6 +8,7 @@ namespace lockstep::reports {
 
 std::string format_rounded(Duration length) {
   const std::int64_t tenths = (length + 50ms) / 100ms;
+  if (length >= 50us && length < 500us) return fmt::format("0.{} ms", (length + 50us) / 100us);
   if (length < 1s) return fmt::format("{} ms", (length + 500us) / 1ms);
   return tenths % 10 == 0 ? fmt::format("{} s", tenths / 10)
                           : fmt::format("{}.{} s", tenths / 10, tenths % 10);

@@ -97,7 +97,10 @@ class SentenceBuilder {
     const auto& faults = outcome_.scenario.faults;
     const bool checked = fault.fault < faults.size() && faults[fault.fault].when.step == "checked";
     if (fault.from == WorldTime()) text += ", so it starts late";
-    if (checked) text += ", right after it checked that it still holds the lock";
+    if (checked) {
+      text += record_.claims.checks_lease ? ", right after it checked that it still holds the lock"
+                                          : ", just before it writes";
+    }
     return text + describe_prolonged_pause(record_, fault) + ".";
   }
 

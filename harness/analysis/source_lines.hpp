@@ -1,0 +1,13 @@
+#pragma once
+// Finds the lines of code that sent the statements of the evidence.
+
+#include "core/outcome.hpp"
+#include "harness/contained.hpp"
+
+namespace lockstep {
+
+/// Repeats the run and reads the senders' stacks from outside. It sets Outcome::stacks only if that
+/// run has the same digest. Files below the current directory get relative paths.
+void find_source_lines(Outcome& outcome, const Bounds& bounds = {});
+
+}  // namespace lockstep

@@ -1,0 +1,133 @@
+#pragma once
+// The cause of a failure of real programs, as data. cause_words.cpp turns it into sentences, and
+// cause_steps.cpp into evidence. docs/diagnosis.md describes the method.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/cause/units.hpp"
+
+namespace lockstep::reports {
+
+/// What went wrong. Among the races, an earlier one is the more specific explanation.
+enum class Anomaly : std::uint8_t {
+  unknown,
+  lost_update,
+  double_insert,
+  stale_cache,
+  write_skew,
+  check_then_act,
+  write_order,
+  read_skew,
+  interrupted_job,
+  repeated_side_effect,
+  lost_write,
+  two_holders,
+  deadlock,
+  starvation
+};
+
+/// Why nothing prevented it.
+enum class Mechanism : std::uint8_t {
+  none,
+  // No lock ordered two units.
+  no_lock,
+  one_lock,
+  refused,
+  no_grant,
+  statement_lock,
+  shared_mode,
+  different_locks,
+  read_before_lock,
+  snapshot_before_lock,
+  released_before_write,
+  released_before_commit,
+  shared_grant,
+  not_atomic,
+  // A grant ended early.
+  expired,
+  taken_over,
+  renewal_failed,
+  renewal_stopped,
+  foreign_release,
+  release_after_expiry,
+  replaced,
+  file_deleted,
+  disconnected,
+  forgotten,
+  // Work was done again.
+  unrecorded,
+  failed_call,
+  lock_does_not_remember,
+  // A client cannot get a lock.
+  never_released,
+  holder_died,
+  release_failed,
+  release_in_failed_transaction,
+  release_on_other_connection,
+  same_error,
+  stopped_asking,
+  same_reply
+};
+
+/// Where the accesses went, as far as that decides which fix works.
+enum class Stores : std::uint8_t {
+  other,
+  sql_row,  // one SQL database, and a row that the read found
+  sql_key,  // one SQL database, and a read that selects only by equalities
+  sql,      // one SQL database
+  redis,    // one Redis database
+  http,
+  queue,             // the job was removed from a queue
+  sql_then_message,  // a commit, and a message to another store
+  message_then_sql,
+  marker_then_sql  // a key that marks the work as done, and the work in an SQL database
+};
+
+struct Cause {
+  Anomaly anomaly = Anomaly::unknown;
+  Mechanism mechanism = Mechanism::none;
+  Stores stores = Stores::other;
+  std::vector<const Unit*> units{};  // {a} and {b} of the sentences come first
+  /// The unit that {holder} stands for. {rival} is the other one.
+  const Unit* holder = nullptr;
+  std::map<std::string, std::string> facts{};   // the other placeholders, such as {object}
+  std::map<const Event*, std::string> marks{};  // the deciding events; a mark may be empty
+  std::vector<const Event*> omitted{};  // what the first unit never did, as another one did it
+  std::vector<StoryStep> steps{};       // what no event shows, such as an expiry
+};
+
+/// What the search for a cause looks at.
+struct Investigation {
+  const Outcome& outcome;
+  const Failure& failure;
+  std::vector<Unit> units = units_of(outcome.record);
+  Blame blame{outcome, failure};
+
+  const Record& record() const { return outcome.record; }
+  const EventLog& log() const { return *outcome.record.events; }
+};
+
+// Each of these returns Anomaly::unknown if the events do not establish a cause.
+
+/// Why an invariant failed. Even an unknown cause has units to show.
+Cause cause_of_damage(const Investigation& run);
+/// Why two clients held a lock. `recorded` is what the simulated service's own record says.
+Cause cause_of_two_holders(const Investigation& run, const Reason& recorded);
+/// Why a client never got a lock, or never served a request again.
+Cause cause_of_waiting(const Investigation& run);
+Cause cause_of_database_deadlock(const Investigation& run);
+/// A unit that a fault cut short, or the work that it made another unit repeat.
+Cause interruption_by(const Investigation& run, const FaultSpan& fault);
+/// The same side effect twice, of which the second came within [from, to].
+Cause repetition_in(const Investigation& run, WorldTime from, WorldTime to);
+
+/// The name of a unit in sentences: its node, with a letter if the cause has several units there.
+std::string label_of(const Cause& cause, const Unit* unit);
+/// Sets the clause, title, fix, anomaly and assumption.
+void put_into_words(const Cause& cause, Reason& reason);
+std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome);
+
+}  // namespace lockstep::reports

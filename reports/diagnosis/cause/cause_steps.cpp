@@ -1,0 +1,208 @@
+// The evidence of a Cause: every event of its units, with its connection, transaction and code.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/sorting.hpp"
+#include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t line_columns = 54;
+constexpr std::size_t most_shown_rows = 5;
+/// Of a longer unit, only the deciding events and those around them are shown.
+constexpr std::size_t most_events_of_unit = 24;
+
+/// The bytes of an unknown protocol are shown as a hex dump shows them, with dots.
+std::string request_of(const Event& event) {
+  if (event.protocol != Protocol::unknown) return event.text;
+  std::string bytes;
+  for (const char byte : event.text) {
+    const bool is_text = byte >= ' ' && byte <= '~';
+    if (is_text || !bytes.ends_with("..")) bytes += is_text ? byte : '.';
+  }
+  return fmt::format("sends {} \"{}\"", event.server, bytes);
+}
+
+/// Shortens the scripts, hashes and tokens of a Redis command, so that its options stay visible.
+std::string compact_request(const Event& event, std::size_t room) {
+  if (event.protocol != Protocol::redis || columns(event.text) <= room) {
+    return shortened(request_of(event), room);
+  }
+  std::string text = event.name;
+  for (const Datum& parameter : event.parameters) {
+    const bool is_key = &parameter == &event.parameters.front() && event.script.empty();
+    const bool is_code = parameter.bytes.find_first_of(" \n") != std::string::npos;
+    text += " " + (is_code ? "\"…\"" : shortened(parameter.bytes, is_key ? 20 : 8));
+  }
+  return shortened(text, room);
+}
+
+/// EventResult::text has only the first row.
+std::string whole_reply(const Event& event) {
+  const EventResult& result = event.result;
+  if (event.answered == never && result.text.empty() && event.protocol != Protocol::unknown)
+    return "(no reply)";
+  if (!is_sql(event.protocol) || result.rows.empty() || result.columns.empty()) return result.text;
+  std::vector<std::string> rows;
+  for (const std::vector<Datum>& row : result.rows) {
+    if (rows.size() == most_shown_rows) break;
+    std::vector<std::string> values;
+    for (std::size_t i = 0; i < std::min(row.size(), result.columns.size()); ++i) {
+      values.push_back(result.columns[i] + " = " +
+                       (row[i].is_null() ? "NULL" : shortened(row[i].bytes, 200)));
+    }
+    rows.push_back(fmt::format("{}", fmt::join(values, ", ")));
+  }
+  if (result.rows.size() > rows.size())
+    rows.push_back(counted(result.rows.size() - rows.size(), "more row"));
+  return fmt::format("{}", fmt::join(rows, "; "));
+}
+
+std::string context_of(const Event& event) {
+  constexpr std::string_view levels[] = {"", ", READ UNCOMMITTED", ", READ COMMITTED",
+                                         ", REPEATABLE READ", ", SERIALIZABLE"};
+  if (!event.connection) return "";
+  std::string text = fmt::format("{}, connection {}", event.server, *event.connection + 1);
+  if (!event.transaction) return text;
+  if (event.transaction == event.index && event.committed_by == event.index) {
+    return is_sql(event.protocol) ? text + ", autocommit" : text;
+  }
+  return fmt::format("{}, transaction {}{}", text, *event.transaction,
+                     levels[static_cast<std::size_t>(event.isolation)]);
+}
+
+/// If a helper function sends all requests, the line that matters is the one that calls it.
+SourceLine code_of(const Event& event, const Outcome& outcome) {
+  const auto stack = outcome.stacks.find(event.index);
+  if (stack == outcome.stacks.end() || stack->second.frames.empty()) return {};
+  for (const SourceLine& frame : stack->second.frames) {
+    const bool is_shared = std::ranges::any_of(outcome.stacks, [&](const auto& other) {
+      const std::vector<SourceLine>& frames = other.second.frames;
+      const Event& sibling = outcome.record.events->events[other.first];
+      return sibling.shape != event.shape && sibling.sent != event.sent && !frames.empty() &&
+             frames.front() == frame && frames != stack->second.frames;
+    });
+    if (!is_shared) return frame;
+  }
+  return stack->second.frames.front();
+}
+
+StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome) {
+  constexpr std::size_t longest_reply = 22;
+  const std::string reply = shortened(event.result.text, longest_reply);
+  StoryStep step{.at = time_of(event),
+                 .kind = StepKind::sent,
+                 .who = event.client,
+                 .text = compact_request(event, line_columns - 10 - columns(reply)) +
+                         (reply.empty() ? "" : " -> " + reply),
+                 .detail = {.lane = lane,
+                            .event = event.index,
+                            .request = request_of(event),
+                            .reply = whole_reply(event),
+                            .context = context_of(event),
+                            .code = code_of(event, outcome)}};
+  StepDetail& detail = step.detail;
+  const LockOperation* const acquire = operation_of(event, LockOperation::Kind::acquire);
+  const LockOperation* const release = release_of(event, {});
+  const auto is_lock = [&](const LockOperation* one) {
+    return one != nullptr && one->succeeded &&
+           (one->scope != LockOperation::Scope::key ||
+            std::ranges::count(outcome.record.events->grants, one->lock, &ObservedGrant::key) > 0);
+  };
+  if (is_lock(release) || is_lock(acquire)) {
+    detail.lock = (is_lock(acquire) ? acquire : release)->lock;
+    detail.holder = is_lock(release) && release->kind == LockOperation::Kind::remove ? "*" : lane;
+    detail.acquires = is_lock(acquire) && !is_lock(release);
+  }
+  const bool is_data = detail.lock.empty() || (is_sql(event.protocol) && acquire != nullptr);
+  if (is_data && !event.accesses.empty() && (acquire == nullptr || acquire->succeeded)) {
+    const DataAccess& access = event.accesses.front();
+    detail.object = access.object;
+    detail.writes = access.writes();
+  }
+  return step;
+}
+
+/// The unit's events, or of a long unit those that are closest to a deciding one.
+std::vector<const Event*> shown_events(const Unit& unit, const Cause& cause) {
+  std::vector<std::pair<std::size_t, const Event*>> by_distance;
+  std::vector<std::size_t> deciding;
+  for (std::size_t i = 0; i < unit.events.size(); ++i) {
+    if (cause.marks.contains(unit.events[i])) deciding.push_back(i);
+  }
+  for (std::size_t i = 0; i < unit.events.size(); ++i) {
+    std::size_t distance = deciding.empty() ? unit.events.size() - i : unit.events.size();
+    for (const std::size_t j : deciding)
+      distance = std::min(distance, std::max(i, j) - std::min(i, j));
+    by_distance.emplace_back(distance, unit.events[i]);
+  }
+  sort_stably_by(by_distance, [](const auto& one) { return one.first; });
+  by_distance.resize(std::min(by_distance.size(), most_events_of_unit));
+  std::vector<const Event*> events;
+  events.reserve(by_distance.size());
+  for (const auto& [distance, event] : by_distance) events.push_back(event);
+  return events;
+}
+
+}  // namespace
+
+std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
+  std::vector<StoryStep> steps = cause.steps;
+  std::map<const Event*, std::string> unshown = cause.marks;
+  for (const Unit* unit : cause.units) {
+    const std::string lane = label_of(cause, unit);
+    if (unit->request != nullptr) {
+      steps.push_back({.at = unit->request->read,
+                       .kind = StepKind::said,
+                       .who = unit->node,
+                       .text = "handles " + shortened(unit->request->text, line_columns),
+                       .importance = Importance::useful,
+                       .detail = {.lane = lane}});
+    }
+    const std::vector<const Event*> events = shown_events(*unit, cause);
+    for (const Event* event : events) {
+      // The record has its own steps for the resource.
+      if (event->server == "resource" && !cause.marks.contains(event)) continue;
+      StoryStep& step = steps.emplace_back(step_of(*event, lane, outcome));
+      step.detail.is_uncertain = !unit->is_certain;
+      const auto mark = unshown.extract(event);
+      // A cause that is not known has few deciding events, so the nearest ones fill its evidence.
+      const bool fills = cause.anomaly == Anomaly::unknown &&
+                         std::ranges::find(events, event) < events.begin() + 3;
+      if (mark) step.mark = mark.mapped();
+      step.importance = mark ? (step.mark.empty() ? Importance::important : Importance::essential)
+                        : fills ? Importance::useful
+                                : Importance::context;
+    }
+  }
+  for (const auto& [event, mark] : unshown) {
+    StoryStep& step = steps.emplace_back(step_of(*event, "", outcome));
+    step.mark = mark;
+    step.importance = Importance::essential;
+  }
+  for (const Event* event : cause.omitted) {
+    const Unit& unit = *cause.units.front();
+    // It failed or was rolled back, which the unit's own events show.
+    if (std::ranges::count(unit.events, event->shape, &Event::shape) > 0) continue;
+    StoryStep step = step_of(*event, label_of(cause, &unit), outcome);
+    const WorldTime death = death_between(outcome.record, unit.node, unit.from);
+    step.at = (death == never ? unit.to : std::max(death, unit.to)) + 1ns;
+    step.who = unit.node;
+    step.text = shortened(event->shape, line_columns - 10);
+    step.mark = "never sent";
+    step.importance = Importance::essential;
+    step.detail = {.lane = step.detail.lane,
+                   .event = event->index,
+                   .request = event->shape,
+                   .code = step.detail.code};
+    steps.push_back(std::move(step));
+  }
+  sort_stably_by(steps,
+                 [](const StoryStep& step) { return std::pair(step.at, step.detail.event); });
+  return steps;
+}
+
+}  // namespace lockstep::reports

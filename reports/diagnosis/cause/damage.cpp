@@ -1,0 +1,197 @@
+// Chooses the incident that broke an invariant, among the races, interruptions and repetitions.
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "core/checked_objects.hpp"
+#include "reports/diagnosis/cause/conflicts.hpp"
+#include "reports/diagnosis/cause/lock_gap.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t most_shown_units = 2;
+
+class DamageSearch {
+ public:
+  explicit DamageSearch(const Investigation& run)
+      : run_(run),
+        checked_(checked_objects(run.log())),
+        onset_(run.outcome.onset.value_or(Onset{{}, never})) {
+    for (const FaultSpan& fault : run.record().faults) {
+      if (!run.blame.is_cleared(fault)) faults_.push_back(&fault);
+    }
+  }
+
+  Cause find() const {
+    Cause race = best_race();
+    if (race.mechanism >= Mechanism::expired) return race;
+    for (const FaultSpan* fault : faults_) {
+      Cause cause = lost_write(*fault);
+      if (cause.anomaly == Anomaly::unknown) cause = interruption_by(run_, *fault);
+      if (cause.anomaly != Anomaly::unknown) return cause;
+    }
+    if (race.anomaly != Anomaly::unknown) return race;
+    const Cause repetition = repetition_in(run_, onset_.after, onset_.by);
+    return repetition.anomaly != Anomaly::unknown ? repetition : evidence_without_cause();
+  }
+
+ private:
+  bool is_checked(const Touch& touch) const {
+    return checked_.empty() || checked_.contains(touch.object());
+  }
+
+  bool has_checked_write(const Unit& unit, WorldTime since) const {
+    return std::ranges::any_of(
+        unit.writes, [&](const Touch& write) { return write.at >= since && is_checked(write); });
+  }
+
+  /// Whether a fault hit one of the two units, or its store, while the race was open.
+  bool is_hit(const Conflict& conflict) const {
+    return std::ranges::any_of(faults_, [&](const FaultSpan* fault) {
+      const auto targets = [&](const std::string& node) {
+        return std::ranges::count(fault->targets, node) > 0;
+      };
+      const WorldTime from = std::min(conflict.a->from, conflict.b->from);
+      return fault->from <= conflict.end() && fault->to >= from &&
+             (targets(conflict.a->node) || targets(conflict.b->node) ||
+              targets(conflict.a_first->event->server));
+    });
+  }
+
+  static auto kind_of(const Conflict& one) {
+    return std::tie(one.a_first->event->shape, one.b_write->event->shape, one.a_last->event->shape);
+  }
+
+  /// A race on other data counts only if it can have led to the damage, and was not seen before
+  /// without doing any.
+  bool is_relevant(const Conflict& conflict, const std::vector<Conflict>& all) const {
+    const WorldTime begin = std::max(conflict.a->from, conflict.b->from);
+    if (conflict.end() <= onset_.after || begin > onset_.by) return false;
+    const bool needs_fault = !faults_.empty() && !run_.outcome.counterfactuals.empty();
+    if (needs_fault && !run_.outcome.onset && conflict.end() < faults_.front()->from) return false;
+    if (conflict.anomaly == Anomaly::read_skew && !run_.outcome.onset && !is_hit(conflict))
+      return false;
+    if (is_checked(*conflict.a_last) || is_checked(*conflict.b_write)) return true;
+    const WorldTime safe = needs_fault ? faults_.front()->from : onset_.after;
+    const bool was_harmless = std::ranges::any_of(all, [&](const Conflict& other) {
+      return other.end() <= safe && kind_of(other) == kind_of(conflict);
+    });
+    return !was_harmless &&
+           (is_hit(conflict) || has_checked_write(*conflict.a, conflict.a_first->at));
+  }
+
+  Cause best_race() const {
+    const std::vector<Conflict> all = conflicts_among(run_.units, false);
+    const auto rank = [&](const Conflict& one) {
+      return std::tuple(!is_hit(one), !is_checked(*one.a_last) && !is_checked(*one.b_write),
+                        std::max(one.a->from, one.b->from) <= onset_.after,
+                        one.a_first->object() != one.a_last->object(), one.anomaly,
+                        !is_checked(*one.a_last), one.b_write->event->result.changed_rows == 0,
+                        one.a_last->at < one.b_write->at, one.end());
+    };
+    const Conflict* best = nullptr;
+    for (const Conflict& one : all) {
+      if ((best == nullptr || rank(one) < rank(*best)) && is_relevant(one, all)) best = &one;
+    }
+    if (best == nullptr) return {};
+    Cause cause = cause_of(*best);
+    if (best->anomaly == Anomaly::read_skew) return cause;
+    const auto read =
+        std::ranges::find_if(best->b->reads.rbegin(), best->b->reads.rend(), [&](const Touch& one) {
+          return one.event->index <= best->b_write->event->index && may_meet(one, *best->b_write);
+        });
+    const Touch& b_first = read == best->b->reads.rend() ? *best->b_write : *read;
+    find_lock_gap(
+        run_,
+        {best->a, best->a_first->at, best->a_last->at, best->a_first->event, best->a_last->event},
+        {best->b, b_first.at, best->b_write->at, b_first.event, best->b_write->event}, cause);
+    return cause;
+  }
+
+  /// A key that had a value before its server died has none afterwards.
+  Cause lost_write(const FaultSpan& fault) const {
+    std::map<std::string, const Event*> written;  // by key
+    const std::string& server = fault.targets.front();
+    const WorldTime death = death_between(run_.record(), server, fault.from, fault.to);
+    for (const Event& event : run_.log().events) {
+      if (death == never) break;
+      if (event.server != server || event.protocol != Protocol::redis) continue;
+      for (const DataAccess& access : event.accesses) {
+        const bool fills = access.kind == DataAccess::Kind::overwrite && access.ttl == 0s;
+        const auto before = written.find(access.object);
+        if (event.sent < death && fills && event.result.is_ok()) {
+          written[access.object] = &event;
+        } else if (before != written.end() && access.writes()) {
+          written.erase(before);
+        } else if (before != written.end() && event.sent > death && event.result.is_ok() &&
+                   !access.has_effect && access.where.empty()) {
+          const Event& write = *before->second;
+          Cause cause{.anomaly = Anomaly::lost_write,
+                      .facts = {{"server", server}, {"object", access.object}},
+                      .marks = {{&write, ""}, {&event, "gone"}}};
+          for (const Event* one : {&write, &event}) {
+            if (const Unit* unit = unit_with(run_.units, *one)) cause.units.push_back(unit);
+          }
+          return cause;
+        }
+      }
+    }
+    return {};
+  }
+
+  /// The units that a needed fault hit, or else those that ran when the invariant first broke.
+  Cause evidence_without_cause() const {
+    const WorldTime at =
+        !run_.outcome.onset && !faults_.empty() ? faults_.front()->from : onset_.after;
+    std::vector<const Unit*> units;
+    for (const Unit& unit : run_.units) units.push_back(&unit);
+    const auto rank = [&](const Unit* unit) {
+      const bool is_target = !faults_.empty() && faults_.front()->targets.front() == unit->node;
+      const Duration distance = std::max({unit->from - at, at - unit->to, 0ns});
+      return std::tuple(!is_target, unit->to < at && !is_target,
+                        !is_target && !has_checked_write(*unit, {}), distance);
+    };
+    Cause cause;
+    while (cause.units.size() < most_shown_units && !units.empty()) {
+      const auto next = std::ranges::min_element(units, {}, rank);
+      cause.units.push_back(*next);
+      for (const Touch& write : (*next)->writes) cause.marks[write.event];
+      units.erase(next);
+    }
+    mark_contrast(cause);
+    return cause;
+  }
+
+  /// Marks the first request and result that the passing run never has.
+  void mark_contrast(Cause& cause) const {
+    const auto kind = [](const Event& one) { return std::pair(one.shape, one.result.code); };
+    for (const Counterfactual& other : run_.outcome.counterfactuals) {
+      if (!other.calm || !other.events || other.prevented.empty()) continue;
+      std::set<std::pair<std::string, std::string>> usual;
+      for (const Event& event : other.events->events) usual.insert(kind(event));
+      for (const Unit& unit : run_.units) {
+        const auto novel = std::ranges::find_if(unit.events, [&](const Event* event) {
+          return event->protocol != Protocol::unknown && !usual.contains(kind(*event));
+        });
+        if (novel == unit.events.end()) continue;
+        if (std::ranges::count(cause.units, &unit) == 0) cause.units.back() = &unit;
+        cause.marks[*novel] = "not in a passing run";
+        return;
+      }
+    }
+  }
+
+  const Investigation& run_;
+  std::set<std::string> checked_;
+  Onset onset_;
+  std::vector<const FaultSpan*> faults_;  // that may be needed
+};
+
+}  // namespace
+
+Cause cause_of_damage(const Investigation& run) {
+  return DamageSearch(run).find();
+}
+
+}  // namespace lockstep::reports

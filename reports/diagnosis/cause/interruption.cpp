@@ -1,0 +1,254 @@
+// Compares a unit of work that a fault hit with one that ran to its end, and finds work that was
+// done twice.
+#include <algorithm>
+#include <tuple>
+
+#include "core/checked_objects.hpp"
+#include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+using Effects = std::vector<const Touch*>;
+
+/// What the unit has changed for others, with one entry for each event.
+Effects effects_of(const Unit& unit) {
+  Effects effects;
+  for (const Touch& write : unit.writes) {
+    const bool is_new = effects.empty() || effects.back()->event != write.event;
+    if (is_new && !write.is_locking) effects.push_back(&write);
+  }
+  return effects;
+}
+
+/// "INSERT on orders", or "POST /charges".
+std::string effect_names(const Effects& effects) {
+  std::vector<std::string> names;
+  for (const Touch* effect : effects) {
+    const Event& event = *effect->event;
+    std::string name =
+        event.name + (event.protocol == Protocol::http ? " " : " on ") + effect->object();
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return listed(names);
+}
+
+/// Whether doing it again adds something.
+bool accumulates(const Touch& effect) {
+  const DataAccess::Kind kind = effect.access->kind;
+  if (effect.event->protocol == Protocol::http) return effect.event->name == "POST";
+  if (kind == DataAccess::Kind::adjust) return true;
+  return kind == DataAccess::Kind::create && is_sql(effect.event->protocol);
+}
+
+bool has_same_request(const Event& one, const Event& other) {
+  return std::tie(one.shape, one.statement, one.parameters, one.server) ==
+         std::tie(other.shape, other.statement, other.parameters, other.server);
+}
+
+/// The first effect of the unit that has this shape; null if there is none.
+const Touch* effect_like(const Unit& unit, const Touch& effect) {
+  const auto found = std::ranges::find_if(unit.writes, [&](const Touch& one) {
+    return one.event != effect.event && one.event->shape == effect.event->shape;
+  });
+  return found == unit.writes.end() ? nullptr : &*found;
+}
+
+/// Whether two units worked on the same job: they share a request and its result, which nearly all
+/// other units with this effect lack.
+bool have_same_job(const std::vector<Unit>& units, const Unit& one, const Unit& other,
+                   const Touch& effect) {
+  std::vector<const Event*> signs = one.events;
+  if (one.request != nullptr) signs.push_back(one.request);
+  return std::ranges::any_of(signs, [&](const Event* sign) {
+    const auto matches = [&](const Event* event) {
+      return event != nullptr && has_same_request(*event, *sign) &&
+             (sign->protocol == Protocol::http || sign == effect.event ||
+              event->result.rows == sign->result.rows);
+    };
+    const auto has_sign = [&](const Unit& unit) {
+      return matches(unit.request) || std::ranges::any_of(unit.events, matches);
+    };
+    if (!has_sign(other)) return false;
+    constexpr std::ptrdiff_t most_attempts = 4;
+    std::ptrdiff_t with_sign = 0;
+    std::ptrdiff_t without = 0;
+    for (const Unit& unit : units) {
+      if (effect_like(unit, effect) != nullptr) ++(has_sign(unit) ? with_sign : without);
+    }
+    const bool is_only_repeat = with_sign == 1 && sign == effect.event;
+    return is_only_repeat || (with_sign < most_attempts && without > with_sign);
+  });
+}
+
+/// The first repetition of one of the unit's effects that comes within [from, to].
+Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, WorldTime to) {
+  const std::set<std::string> checked = checked_objects(run.log());
+  for (const Touch* effect : effects_of(unit)) {
+    const bool is_call = effect->event->protocol == Protocol::http;
+    if (!accumulates(*effect)) continue;
+    if (!is_call && !checked.empty() && !checked.contains(effect->object())) continue;
+    for (const Unit& other : run.units) {
+      const Touch* const again = other.to < from ? nullptr : effect_like(other, *effect);
+      if (again == nullptr || again->at <= effect->at || again->at < from || again->at > to)
+        continue;
+      const bool is_repeat = &other == &unit ? has_same_request(*again->event, *effect->event)
+                                             : have_same_job(run.units, unit, other, *effect);
+      if (!is_repeat) continue;
+      Cause cause{.anomaly = Anomaly::repeated_side_effect,
+                  .stores = is_call                           ? Stores::http
+                            : is_sql(effect->event->protocol) ? Stores::sql
+                                                              : Stores::redis,
+                  .units = {&unit},
+                  .holder = &unit,
+                  .facts = {{"effect", effect_names({effect})}},
+                  .marks = {{effect->event, ""}, {again->event, "again"}}};
+      if (&other != &unit) cause.units.push_back(&other);
+      return cause;
+    }
+  }
+  return {};
+}
+
+bool has_failed(const Event* event) {
+  return event->answered == never || event->result.is_error();
+}
+
+/// Whether the unit was open when its node died, or had a call fail during the fault.
+bool is_hit(const Investigation& run, const Unit& unit, const FaultSpan& fault) {
+  constexpr Duration longest_aftermath = 1s;
+  const WorldTime end = fault.to == never ? never : fault.to + longest_aftermath;
+  const auto targets = [&](const std::string& node) {
+    return std::ranges::count(fault.targets, node) > 0;
+  };
+  const WorldTime death =
+      targets(unit.node) ? death_between(run.record(), unit.node, fault.from, end) : never;
+  if (death != never && unit.from <= death) {
+    if (unit.request != nullptr)
+      return unit.request->replied >= death && unit.request->read <= death;
+    return std::ranges::none_of(run.units, [&](const Unit& next) {
+      return next.node == unit.node && next.from > unit.from && next.from <= death &&
+             next.events.front()->sender == unit.events.back()->sender;
+    });
+  }
+  return std::ranges::any_of(unit.events, [&](const Event* event) {
+    return has_failed(event) && event->sent <= end &&
+           event->sent >= fault.from - longest_aftermath &&
+           (targets(event->client) || targets(event->server));
+  });
+}
+
+/// The effects that the closest complete unit has beyond those that were `done`. It is empty if
+/// some complete unit has stopped where this one did.
+Effects omitted_effects(const Investigation& run, const Unit& unit, const Effects& done) {
+  const auto shape = [](const Touch* effect) -> const std::string& { return effect->event->shape; };
+  const auto shape_of_event = [](const Event* event) -> const std::string& { return event->shape; };
+  Effects best;
+  for (const Unit& other : run.units) {
+    const bool is_complete = &other != &unit && std::ranges::none_of(other.events, has_failed) &&
+                             std::ranges::none_of(run.record().faults, [&](const FaultSpan& fault) {
+                               return is_hit(run, other, fault);
+                             });
+    if (!is_complete) continue;
+    if (std::ranges::equal(other.events, unit.events, {}, shape_of_event, shape_of_event) &&
+        std::ranges::none_of(unit.events, has_failed) && effects_of(other).size() == done.size()) {
+      return {};
+    }
+    Effects rest = effects_of(other);
+    const bool has_all = std::ranges::all_of(done, [&](const Touch* effect) {
+      const auto same = std::ranges::find(rest, shape(effect), shape);
+      if (same == rest.end()) return false;
+      rest.erase(same);
+      return true;
+    });
+    if (has_all && !rest.empty() && (best.empty() || other.from < unit.from))
+      best = std::move(rest);
+  }
+  return best;
+}
+
+Stores stores_of(const Effects& done, const Effects& omitted) {
+  const Touch& first = *done.front();
+  const auto is_local = [&](const Touch* effect) { return effect->store == first.store; };
+  const auto is_in_sql = [](const Touch* effect) { return is_sql(effect->event->protocol); };
+  const auto is_message = [&](const Touch* effect) {
+    return !is_local(effect) && !is_in_sql(effect) && accumulates(*effect);
+  };
+  const DataAccess::Kind kind = first.access->kind;
+  if (kind == DataAccess::Kind::take) {
+    const bool keeps_copy = first.event->accesses.size() > 1 || first.event->name.starts_with('X');
+    return keeps_copy ? Stores::other : Stores::queue;
+  }
+  if (!std::ranges::all_of(done, is_local)) return Stores::other;
+  if (std::ranges::all_of(omitted, is_local)) {
+    return is_in_sql(&first)                          ? Stores::sql
+           : first.event->protocol == Protocol::redis ? Stores::redis
+                                                      : Stores::other;
+  }
+  if (is_in_sql(&first) && std::ranges::all_of(omitted, is_message))
+    return Stores::sql_then_message;
+  const bool is_marker = done.size() == 1 && kind == DataAccess::Kind::create && !is_in_sql(&first);
+  return is_marker && std::ranges::all_of(omitted, is_in_sql) ? Stores::marker_then_sql
+                                                              : Stores::other;
+}
+
+}  // namespace
+
+Cause interruption_by(const Investigation& run, const FaultSpan& fault) {
+  for (const Unit& unit : run.units) {
+    const Effects done = effects_of(unit);
+    if (done.empty() || !is_hit(run, unit, fault)) continue;
+    const Effects omitted = omitted_effects(run, unit, done);
+    Cause cause = repetition_of(run, unit, fault.from, never);
+    if (cause.anomaly == Anomaly::unknown && omitted.empty()) continue;
+    if (cause.anomaly == Anomaly::unknown) {
+      cause = {.anomaly = Anomaly::interrupted_job,
+               .stores = stores_of(done, omitted),
+               .units = {&unit}};
+      for (const Touch* effect : done) cause.marks[effect->event];
+    } else {
+      const bool call_failed = std::ranges::any_of(cause.marks, [](const auto& mark) {
+        return mark.second.empty() && has_failed(mark.first);
+      });
+      cause.mechanism = call_failed       ? Mechanism::failed_call
+                        : omitted.empty() ? Mechanism::none
+                                          : Mechanism::unrecorded;
+    }
+    cause.facts["done"] = effect_names(done);
+    cause.facts["omitted"] = effect_names(omitted);
+    for (const Touch* effect : omitted) cause.omitted.push_back(effect->event);
+    const auto failed = std::ranges::find_if(unit.events, has_failed);
+    if (failed != unit.events.end()) {
+      cause.marks[*failed] = (*failed)->answered == never ? "no reply" : "fails";
+    }
+    return cause;
+  }
+  return {};
+}
+
+Cause repetition_in(const Investigation& run, WorldTime from, WorldTime to) {
+  for (const Unit& unit : run.units) {
+    if (unit.from > to) break;
+    Cause cause = repetition_of(run, unit, from, to);
+    if (cause.anomaly == Anomaly::unknown) continue;
+    for (const Event* event : unit.events) {
+      const LockOperation* const lock = operation_of(*event, LockOperation::Kind::acquire);
+      const Event* const release = lock != nullptr ? release_in(unit, *event, lock->lock) : nullptr;
+      if (release == nullptr || cause.units.size() < 2) continue;
+      for (const Event* next : cause.units[1]->events) {
+        if (next->answered < release->sent ||
+            operation_of(*next, LockOperation::Kind::acquire, lock->lock) == nullptr) {
+          continue;
+        }
+        cause.mechanism = Mechanism::lock_does_not_remember;
+        cause.facts["lock"] = lock->lock;
+        cause.marks.insert({{release, ""}, {next, ""}});
+      }
+    }
+    return cause;
+  }
+  return {};
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,172 @@
+// Finds why two real programs held one lock, from the calls with which they acquired it.
+#include <algorithm>
+
+#include "reports/diagnosis/cause/conflicts.hpp"
+#include "reports/diagnosis/cause/lock_gap.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+bool is_lock_traffic(const Event& event) {
+  return event.server != "resource" && event.protocol != Protocol::unknown;
+}
+
+/// The unit whose call ended last before the hold began; null if there is none.
+const Unit* unit_of_hold(const Investigation& run, const Belief& hold) {
+  const std::string client = client_name(run.record(), hold.process);
+  const Unit* found = nullptr;
+  WorldTime last{};
+  for (const Unit& unit : run.units) {
+    for (const Event* event : unit.events) {
+      if (unit.node != client || event->answered > hold.from || event->answered < last) continue;
+      if (event->server == "resource") continue;
+      found = &unit;
+      last = event->answered;
+    }
+  }
+  return found;
+}
+
+/// Both read the lock before either wrote it.
+bool explain_race_for_lock(const Incident& incident, Cause& cause) {
+  const WorldTime end = incident.second->from;
+  for (const Conflict& conflict : conflicts_between(*cause.units[0], *cause.units[1], true)) {
+    const bool is_on_lock = conflict.end() <= end && is_lock_traffic(*conflict.a_first->event) &&
+                            conflict.a_first->event->action != Event::Action::lock;
+    const bool is_blind =
+        conflict.anomaly == Anomaly::lost_update ||
+        (conflict.anomaly == Anomaly::double_insert && is_sql(conflict.a_last->event->protocol));
+    if (!is_on_lock || !is_blind) continue;
+    cause = cause_of(conflict);
+    cause.anomaly = Anomaly::two_holders;
+    cause.mechanism = Mechanism::not_atomic;
+    std::erase_if(cause.marks, [end](const auto& mark) { return mark.first->sent > end; });
+    cause.marks[conflict.a_last->event] = "again";
+    return true;
+  }
+  return false;
+}
+
+/// Another unit deleted or replaced the key or the file on which a hold depended. A lock on a file
+/// belongs to the file that was opened, even if that has lost its name since.
+bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTime until,
+                           const Unit& holder, Cause& cause) {
+  for (const Event* own : holder.events) {
+    const bool opens = own->action == Event::Action::open;
+    const auto written = std::ranges::find(holder.writes, own, &Touch::event);
+    if (own->answered > hold.from || !is_lock_traffic(*own)) continue;
+    if (own->result.is_error() || (!opens && written == holder.writes.end())) continue;
+    const std::string& object = opens ? own->accesses.front().object : written->object();
+    for (const Unit& unit : run.units) {
+      for (const Touch& write : unit.writes) {
+        const bool removes = write.access->kind == DataAccess::Kind::remove;
+        const bool replaces = !opens && write.access->kind == DataAccess::Kind::overwrite &&
+                              write.access->where.empty() && !is_sql(write.event->protocol);
+        if (unit.node == holder.node || write.object() != object || (!removes && !replaces))
+          continue;
+        if (write.at < time_of(*own) || write.at > until || is_sql(write.event->protocol)) continue;
+        const bool is_file_lock = opens && own->locks.empty();
+        cause.mechanism = is_file_lock ? Mechanism::file_deleted
+                          : removes    ? Mechanism::foreign_release
+                                       : Mechanism::replaced;
+        cause.holder = &holder;
+        cause.facts.insert({{"lock", object}, {"remover", unit.node}});
+        cause.marks.insert({{own, ""}, {write.event, "in use"}});
+        if (std::ranges::count(cause.units, &unit) == 0) cause.units.push_back(&unit);
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+/// Compares the renewals of the hold that expired with those of the other holds.
+void explain_renewals(const Investigation& run, const Belief& hold, WorldTime until, Cause& cause) {
+  const Record& record = run.record();
+  const std::string client = client_name(record, hold.process);
+  std::vector<const Event*> own;
+  bool others_renew = false;
+  for (const Event& event : run.log().events) {
+    const bool is_renewal =
+        operation_of(event, LockOperation::Kind::renew) != nullptr ||
+        (!own.empty() && event.shape == own.back()->shape && event.script == own.back()->script);
+    if (!is_renewal || !run.log().is_from_application(event)) continue;
+    const auto covers = [&](const Belief& one) {
+      return one.from < event.sent && event.sent < one.to &&
+             client_name(record, one.process) == event.client;
+    };
+    if (covers(hold) && event.sent < until) own.push_back(&event);
+    others_renew = others_renew || (!covers(hold) && std::ranges::any_of(record.beliefs, covers));
+  }
+  if (own.empty() && !others_renew) return;
+  const bool has_failed = !own.empty() && own.back()->result.is_error();
+  const bool was_held_up = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
+    return fault.kind != "sigterm" && fault.from <= until && fault.to >= hold.from &&
+           !run.blame.is_cleared(fault);
+  });
+  if (!has_failed && was_held_up) return;
+  cause.mechanism = has_failed ? Mechanism::renewal_failed : Mechanism::renewal_stopped;
+  cause.holder = cause.units.front();
+  if (own.empty()) return;
+  cause.facts["error"] = own.back()->result.code;
+  cause.marks[own.back()] = "last renewal";
+}
+
+/// A lease may expire in any lock, but a release that then ends the next grant is a mistake. If
+/// leases expire without any fault, checking the owner would not help.
+Cause release_after_expiry(const Investigation& run) {
+  const EventLog& log = run.log();
+  if (run.blame.needs_no_fault() || !run.record().service.empty()) return {};
+  for (const ObservedGrant& victim : log.grants) {
+    const auto stale = std::ranges::find_if(log.grants, [&](const ObservedGrant& one) {
+      return victim.hold.deleted_by && one.hold.release == victim.hold.deleted_by &&
+             one.hold.loss == GrantLoss::expired;
+    });
+    if (stale == log.grants.end()) continue;
+    const Event& first = log.events[stale->hold.acquire];
+    const Event& second = log.events[victim.hold.acquire];
+    const Unit* const a = unit_with(run.units, first);
+    const Unit* const b = unit_with(run.units, second);
+    if (a == nullptr || b == nullptr || a == b) continue;
+    Cause cause{.anomaly = Anomaly::two_holders, .units = {a, b}};
+    find_lock_gap(run, {a, stale->from, stale->to}, {b, victim.from, victim.to}, cause);
+    if (cause.mechanism != Mechanism::expired) continue;
+    cause.mechanism = Mechanism::release_after_expiry;
+    cause.marks[&log.events[*victim.hold.deleted_by]] = "not the owner";
+    return cause;
+  }
+  return {};
+}
+
+}  // namespace
+
+Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
+  if (Cause cause = release_after_expiry(run); cause.anomaly != Anomaly::unknown) return cause;
+  const Incident& incident = *run.failure.incident;
+  const Belief& first = *incident.first;
+  const Belief& second = *incident.second;
+  const Unit* const a = unit_of_hold(run, first);
+  const Unit* const b = unit_of_hold(run, second);
+  if (a == nullptr || b == nullptr || a == b) return {};
+  Cause cause{.anomaly = Anomaly::two_holders, .units = {a, b}};
+  // A simulated service knows how it ended a grant, but not what a client's own protocol means.
+  const std::optional<Assumption> assumed = recorded.assumption;
+  const bool is_recorded =
+      incident.ended != nullptr && assumed != Assumption::found_and_taken_at_once;
+  if (!is_recorded) {
+    find_lock_gap(run, {a, first.from, first.to}, {b, second.from, second.to}, cause);
+    const bool is_explained = cause.mechanism != Mechanism::none ||
+                              explain_race_for_lock(incident, cause) ||
+                              explain_foreign_write(run, first, second.from, *a, cause) ||
+                              explain_foreign_write(run, second, second.from, *b, cause);
+    if (is_explained && cause.mechanism != Mechanism::expired) return cause;
+  }
+  const bool has_expired = cause.mechanism == Mechanism::expired ||
+                           assumed == Assumption::work_fits_the_lease ||
+                           assumed == Assumption::holder_learns_in_time;
+  if (has_expired) explain_renewals(run, first, second.from, cause);
+  if (cause.mechanism == Mechanism::none) cause.anomaly = Anomaly::unknown;
+  return cause;
+}
+
+}  // namespace lockstep::reports

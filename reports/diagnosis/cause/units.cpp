@@ -1,0 +1,259 @@
+#include "reports/diagnosis/cause/units.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "core/sorting.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+/// Simulated programs react to their input within this time.
+constexpr Duration reaction_time = 200us;
+/// A client may poll without end. The limit keeps the grouping linear in the number of events.
+constexpr std::size_t longest_unit = 500;
+
+bool is_work(const EventLog& log, const Event& event) {
+  return log.is_from_application(event) && event.protocol != Protocol::output &&
+         event.action != Event::Action::received && !is_preamble(event);
+}
+
+/// Whether the event selects other rows of a table than the unit has selected.
+bool changes_subject(const Unit& unit, const Event& event) {
+  for (const DataAccess& access : event.accesses) {
+    for (const Event* earlier : unit.events) {
+      for (const DataAccess& other : earlier->accesses) {
+        const bool differs = other.object == access.object && !other.where.empty() &&
+                             !access.where.empty() && other.where[0].name == access.where[0].name &&
+                             other.where[0].value.bytes != access.where[0].value.bytes;
+        if (differs) return true;
+      }
+    }
+  }
+  return false;
+}
+
+/// Event::unit is set only where the run proves it. Every other event continues the open unit of
+/// its process that fits best: by transaction, usual order of statements, cause and thread.
+class UnitBuilder {
+ public:
+  UnitBuilder(const Record& record, const std::set<std::string>& lock_keys)
+      : record_(record), log_(*record.events), lock_keys_(lock_keys) {}
+
+  std::vector<Unit> build() && {
+    learn_from_attributed_events();
+    for (const Event& event : log_.events) {
+      const Process server{event.server, event.reader.process};
+      if (event.read != never && !has_thread_per_request_.contains(server)) {
+        open_[server].push_back(unit_of_root(event));
+      }
+      if (!is_work(log_, event)) continue;
+      const std::size_t unit = event.unit ? unit_of_root(log_.events[*event.unit]) : infer(event);
+      units_[unit].events.push_back(&event);
+    }
+    std::erase_if(units_, [](const Unit& unit) { return unit.events.empty(); });
+    return std::move(units_);
+  }
+
+ private:
+  using Process = std::pair<std::string, int>;
+
+  void learn_from_attributed_events() {
+    std::map<std::size_t, const Event*> previous;  // by unit
+    for (const Event& event : log_.events) {
+      if (!event.unit || !is_work(log_, event)) continue;
+      const Event& root = log_.events[*event.unit];
+      const Event*& before = previous.try_emplace(root.index, &root).first->second;
+      successions_.emplace(before->shape, event.shape);
+      before = &event;
+      if (event.attribution == Attribution::thread && root.protocol == Protocol::http) {
+        has_thread_per_request_.emplace(event.client, event.sender.process);
+      }
+    }
+  }
+
+  std::size_t unit_of_root(const Event& root) {
+    const auto [known, is_new] = roots_.try_emplace(root.index, units_.size());
+    const bool is_request = root.protocol == Protocol::http;
+    if (is_new)
+      units_.push_back({is_request ? root.server : root.client, is_request ? &root : nullptr});
+    return known->second;
+  }
+
+  /// When the unit could send its next event.
+  WorldTime ready_at(const Unit& unit) const {
+    if (unit.events.empty()) return unit.request->read;
+    const Event& last = *unit.events.back();
+    if (!last.connection) return last.sent;
+    return std::min(last.answered, log_.connections[*last.connection].closed);
+  }
+
+  /// Higher is better. The first element is false if the event cannot belong to the unit.
+  auto fit(const Unit& unit, const Event& event) const {
+    const Event& last = unit.events.empty() ? *unit.request : *unit.events.back();
+    const WorldTime ready = ready_at(unit);
+    const bool same_connection = last.connection == event.connection;
+    const bool is_linked = (event.transaction && event.transaction == last.transaction) ||
+                           (same_connection && last.sent == event.sent);
+    const bool is_woken = ready <= event.sent && event.sent - ready < reaction_time;
+    const bool same_thread = last.sender == event.sender || unit.events.empty();
+    const bool is_request = unit.request != nullptr;
+    // Any bytes of an unknown protocol may be a message that needs no reply.
+    const bool is_idle = ready <= event.sent || last.protocol == Protocol::unknown;
+    return std::tuple(is_linked || (is_idle && (is_request || same_thread || is_woken)), is_linked,
+                      is_request && successions_.contains({last.shape, event.shape}),
+                      !is_request || !changes_subject(unit, event), is_woken && same_thread,
+                      !is_request && same_thread && same_connection, is_woken,
+                      is_request ? -ready.time_since_epoch() : Duration::min());
+  }
+
+  /// A loop begins its next turn by acquiring its lock again, or outside a hold with a request that
+  /// it has sent before. A retry does not begin one.
+  bool begins_turn(const Unit& unit, const Event& event) const {
+    if (unit.request != nullptr) return false;
+    const Event& last = *unit.events.back();
+    if (event.transaction && event.transaction == last.transaction) return false;
+    std::map<std::string_view, bool> is_held;  // by the locks that the unit has acquired
+    for (const Event* earlier : unit.events) {
+      for (const LockOperation& lock : earlier->locks) {
+        if (lock.kind == LockOperation::Kind::acquire && lock.succeeded &&
+            lock_keys_.contains(lock.lock)) {
+          is_held[lock.lock] = true;
+        } else if (lock.kind != LockOperation::Kind::check &&
+                   lock.kind != LockOperation::Kind::renew && is_held.contains(lock.lock)) {
+          is_held[lock.lock] = false;
+        }
+      }
+    }
+    for (const LockOperation& lock : event.locks) {
+      if (lock.kind == LockOperation::Kind::acquire && is_held.contains(lock.lock)) return true;
+    }
+    if (std::ranges::any_of(is_held, [](const auto& lock) { return lock.second; })) return false;
+    const bool only_waits = last.shape == event.shape &&
+                            std::ranges::none_of(last.accesses, [](const DataAccess& access) {
+                              return access.writes() && access.has_effect;
+                            });
+    return !only_waits && std::ranges::count(unit.events, event.shape, &Event::shape) > 0;
+  }
+
+  std::size_t infer(const Event& event) {
+    std::vector<std::size_t>& open = open_[{event.client, event.sender.process}];
+    std::erase_if(open, [&](std::size_t index) {
+      const Unit& unit = units_[index];
+      const Event& first = unit.request != nullptr ? *unit.request : *unit.events.back();
+      return (unit.request != nullptr && first.replied < event.sent) ||
+             death_between(record_, unit.node, first.sent, event.sent) != never;
+    });
+    std::size_t* best = nullptr;
+    int rivals = 0;
+    for (std::size_t& index : open) {
+      const auto score = fit(units_[index], event);
+      if (!std::get<0>(score)) continue;
+      ++rivals;
+      if (best == nullptr || score > fit(units_[*best], event)) best = &index;
+    }
+    const bool is_too_long = best != nullptr && units_[*best].events.size() == longest_unit;
+    if (best != nullptr && !is_too_long && !begins_turn(units_[*best], event)) {
+      Unit& unit = units_[*best];
+      if (rivals > 1 && !std::get<1>(fit(unit, event))) unit.is_certain = false;
+      return *best;
+    }
+    (best != nullptr ? *best : open.emplace_back()) = units_.size();
+    units_.push_back({event.client});
+    return units_.size() - 1;
+  }
+
+  const Record& record_;
+  const EventLog& log_;
+  const std::set<std::string>& lock_keys_;
+  std::vector<Unit> units_;
+  std::map<std::size_t, std::size_t> roots_;  // the units, by Event::unit
+  std::map<Process, std::vector<std::size_t>> open_;
+  std::set<std::pair<std::string_view, std::string_view>> successions_;  // of shapes
+  std::set<Process> has_thread_per_request_;
+};
+
+/// REPEATABLE READ, which is MySQL's default, reads what was committed at the first read of the
+/// transaction. A statement that also writes has read before it waited for its commit.
+WorldTime snapshot_of(const Event& read, const Unit& unit) {
+  if (!is_sql(read.protocol)) return read.replied;
+  if (read.action == Event::Action::write) return read.sent;
+  const bool is_mysql = read.protocol == Protocol::mysql;
+  const bool repeats = read.isolation >= Isolation::repeatable_read ||
+                       (is_mysql && read.isolation == Isolation::unknown);
+  if (!repeats || !read.locks.empty()) return read.replied;
+  const Event& first = **std::ranges::find_if(unit.events, [&](const Event* one) {
+    const bool is_plain_read = one->action == Event::Action::read && one->locks.empty();
+    return one == &read || (one->transaction == read.transaction && (!is_mysql || is_plain_read));
+  });
+  return first.locks.empty() ? first.replied : first.sent;
+}
+
+void add_touches(Unit& unit, const Event& event, const EventLog& log,
+                 const std::set<std::string>& lock_keys) {
+  const std::string store =
+      event.connection ? log.connections[*event.connection].store + "/" + event.database : "";
+  const bool is_lease_row =
+      std::ranges::count(event.locks, LockOperation::Scope::row, &LockOperation::scope) > 0;
+  // An HTTP call may have taken effect although its reply was lost, or is a gateway's error.
+  const bool was_served = event.read != never && !event.result.code.starts_with('4');
+  for (const DataAccess& access : event.accesses) {
+    Touch touch{&event, &access, store, time_of(event),
+                is_lease_row || (!is_sql(event.protocol) && lock_keys.contains(access.object))};
+    const bool is_committed = event.committed_by || event.protocol == Protocol::file;
+    const bool has_answer = event.result.is_ok() || event.protocol == Protocol::file;
+    if (has_answer &&
+        (!access.writes() || (access.kind == DataAccess::Kind::take && access.has_effect))) {
+      unit.reads.push_back(touch);
+      unit.reads.back().at = snapshot_of(event, unit);
+    }
+    if (!access.writes() || access.kind == DataAccess::Kind::expire) continue;
+    if (event.committed_by) touch.at = time_of(log.events[*event.committed_by]);
+    if (was_served || (is_committed && access.has_effect)) {
+      unit.writes.push_back(touch);
+    } else if (is_committed) {
+      unit.misses.push_back(touch);
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Unit> units_of(const Record& record) {
+  if (!record.events) return {};
+  const EventLog& log = *record.events;
+  // A key that is never released is a marker, and so it is data.
+  std::set<std::string> lock_keys;
+  for (const ObservedGrant& grant : log.grants) {
+    if (grant.hold.release) lock_keys.insert(grant.key);
+  }
+  std::vector<Unit> units = UnitBuilder(record, lock_keys).build();
+  for (Unit& unit : units) {
+    unit.from = unit.request != nullptr ? unit.request->sent : unit.events.front()->sent;
+    for (const Event* event : unit.events) {
+      unit.to = std::max(unit.to, time_of(*event));
+      add_touches(unit, *event, log, lock_keys);
+    }
+  }
+  sort_stably_by(units, &Unit::from);
+  return units;
+}
+
+const Unit* unit_with(const std::vector<Unit>& units, const Event& event) {
+  const auto found = std::ranges::find_if(
+      units, [&](const Unit& unit) { return std::ranges::count(unit.events, &event) > 0; });
+  return found == units.end() ? nullptr : &*found;
+}
+
+WorldTime death_between(const Record& record, const std::string& node, WorldTime from,
+                        WorldTime to) {
+  const auto span = std::ranges::find_if(record.nodes, [&](const NodeSpan& one) {
+    return one.node == node && one.from >= from && one.from <= to && one.state != "up" &&
+           one.state != "paused";
+  });
+  return span == record.nodes.end() ? never : span->from;
+}
+
+}  // namespace lockstep::reports

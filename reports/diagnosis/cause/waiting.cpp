@@ -1,0 +1,284 @@
+// Finds what a stuck client waits for: its last request, the lock's holder, and what that one does.
+#include <algorithm>
+
+#include "reports/diagnosis/cause/conflicts.hpp"
+#include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+using WaitKind = LockOperation::Kind;
+
+constexpr std::size_t longest_quote = 120;
+/// A request and its clean-up take less than this.
+constexpr Duration in_flight = 1s;
+
+/// The lock that the event asked for and did not get; null if there is none.
+const LockOperation* denied_lock(const Event& event) {
+  const LockOperation* const lock = operation_of(event, WaitKind::acquire);
+  return lock != nullptr && !lock->succeeded ? lock : nullptr;
+}
+
+class WaitSearch {
+ public:
+  explicit WaitSearch(const Investigation& run)
+      : run_(run), record_(run.record()), log_(run.log()) {}
+
+  Cause find() {
+    const Event* const last = last_request_of(stuck_client());
+    const Unit* const waiter = last == nullptr ? nullptr : unit_with(run_.units, *last);
+    if (waiter == nullptr) return {};
+    cause_ = {.anomaly = Anomaly::starvation,
+              .units = {waiter},
+              .facts = {{"server", last->server}, {"request", last->name}},
+              .marks = {{last, last->answered == never ? "no reply" : "last request"}}};
+    if (!explain_silence(*last) && !explain_holder(*last) && !explain_same_error(*last) &&
+        !explain_state(*waiter, *last)) {
+      cause_.anomaly = Anomaly::unknown;
+    }
+    return std::move(cause_);
+  }
+
+ private:
+  /// Empty if any client will do.
+  std::string stuck_client() const {
+    if (record_.starvation) return record_.starvation->client;
+    return run_.failure.property == "replicas-recover" ? record_.application.recovery.broken_replica
+                                                       : "";
+  }
+
+  bool is_open(const Event& event) const {
+    return event.answered == never && event.connection &&
+           log_.connections[*event.connection].closed == never &&
+           death_between(record_, event.client, event.sent) == never;
+  }
+
+  /// The last one that shows a problem, or else the very last.
+  const Event* last_request_of(const std::string& client) const {
+    const WorldTime since = record_.starvation        ? record_.starvation->since
+                            : record_.beliefs.empty() ? WorldTime{}
+                                                      : record_.beliefs.back().from;
+    // In an unknown protocol, what a client sends most often at the end is its heartbeat.
+    std::map<std::string_view, int> counts;
+    for (const Event& event : log_.events) {
+      if (event.protocol == Protocol::unknown && event.sent > since) ++counts[event.shape];
+    }
+    const auto rank = [&](const Event& event) {
+      constexpr int fewest_heartbeats = 20;
+
+      const bool hangs = is_open(event) && record_.ended_at - event.sent > in_flight;
+      const bool is_recent = hangs || event.sent >= since;
+      const bool is_denied = denied_lock(event) != nullptr &&
+                             (hangs || event.result.is_ok() || event.protocol == Protocol::file);
+      const bool fails = event.result.is_error() && event.sent >= record_.healed_at;
+      return std::tuple(is_recent && is_denied, fails, hangs,
+                        counts[event.shape] < fewest_heartbeats, event.answered != never,
+                        event.index);
+    };
+    const Event* last = nullptr;
+    for (const Unit& unit : run_.units) {
+      for (const Event* event : unit.events) {
+        if ((!client.empty() && unit.node != client) || event->server == "resource") continue;
+        if (last == nullptr || rank(*event) > rank(*last)) last = event;
+      }
+    }
+    return last;
+  }
+
+  /// The acquisition of the lock that is still in force. Those of a session are nested.
+  const Event* open_acquisition(const std::string& lock) const {
+    std::vector<const Event*> open;
+    for (const Event& event : log_.events) {
+      const LockOperation* const acquire = operation_of(event, WaitKind::acquire, lock);
+      const LockOperation* const release = release_of(event, lock);
+      if (acquire != nullptr && acquire->succeeded) {
+        if (!open.empty() && (open.back()->connection != event.connection ||
+                              acquire->scope != LockOperation::Scope::session)) {
+          open.clear();
+        }
+        open.push_back(&event);
+      }
+      if (release == nullptr || !release->succeeded || open.empty()) continue;
+      if (release->kind != WaitKind::release_all)
+        open.pop_back();
+      else if (open.back()->connection == event.connection)
+        open.clear();
+    }
+    return open.empty() ? nullptr : open.front();
+  }
+
+  /// Follows the wait-for graph from the waiter's request.
+  bool explain_holder(const Event& request) {
+    const LockOperation* const wanted = denied_lock(request);
+    const Event* const acquire = wanted == nullptr ? nullptr : open_acquisition(wanted->lock);
+    const Unit* const holder = acquire == nullptr ? nullptr : unit_with(run_.units, *acquire);
+    if (holder == nullptr) return false;
+    const LockOperation& held = *operation_of(*acquire, WaitKind::acquire, wanted->lock);
+    const bool is_key = held.scope == LockOperation::Scope::key;
+    const bool has_died = death_between(record_, holder->node, acquire->sent) != never;
+    const bool expires =
+        held.lease > 0s || std::ranges::any_of(holder->events, [&](const Event* one) {
+          const LockOperation* const renewal = operation_of(*one, WaitKind::renew, held.lock);
+          return renewal != nullptr && renewal->succeeded;
+        });
+    if (expires || (has_died && !is_key)) return false;
+    cause_.marks[acquire] = "still held";
+    cause_.holder = holder;
+    cause_.facts["lock"] = held.lock;
+    const bool closes_cycle = std::ranges::count(cause_.units, holder) > 0;
+    if (!closes_cycle) cause_.units.push_back(holder);
+    const Event& next = *holder->events.back();
+    if (denied_lock(next) != nullptr && is_open(next)) {
+      cause_.marks[&next] = "waits";
+      if (closes_cycle) cause_.anomaly = Anomaly::deadlock;
+      if (closes_cycle && cause_.units.size() > 1) cause_.stores = Stores::sql_row;
+      return closes_cycle || explain_holder(next);
+    }
+    const Event* const release = release_in(*holder, *acquire, held.lock);
+    if (release == nullptr) {
+      cause_.mechanism = has_died ? Mechanism::holder_died : Mechanism::never_released;
+      if (is_key && acquire->protocol == Protocol::redis) cause_.stores = Stores::redis;
+      cause_.marks.try_emplace(&next);
+      return true;
+    }
+    const bool follows_error = std::ranges::any_of(holder->events, [&](const Event* one) {
+      return one != release && one->transaction == release->transaction && one->result.is_error();
+    });
+    cause_.mechanism = !is_key && release->connection != acquire->connection
+                           ? Mechanism::release_on_other_connection
+                       : follows_error ? Mechanism::release_in_failed_transaction
+                                       : Mechanism::release_failed;
+    cause_.marks[release] = "fails";
+    return true;
+  }
+
+  /// The client's events that have the shape of `last`, back to the last one with another result.
+  std::vector<const Event*> repeats_of(const Event& last) const {
+    std::vector<const Event*> repeats;
+    for (const Event& event : log_.events) {
+      if (event.client != last.client || event.shape != last.shape || event.answered == never)
+        continue;
+      const bool is_same =
+          event.result.code == last.result.code && event.result.row_count == last.result.row_count;
+      is_same ? repeats.push_back(&event) : repeats.clear();
+    }
+    return repeats;
+  }
+
+  bool explain_same_error(const Event& last) {
+    const std::vector<const Event*> errors = repeats_of(last);
+    if (!last.result.is_error() || last.protocol == Protocol::file || errors.size() < 2)
+      return false;
+    cause_.mechanism = Mechanism::same_error;
+    cause_.facts["error"] = shortened(last.result.text, longest_quote);
+    cause_.marks = {{errors.front(), "first"}, {&last, counted(errors.size(), "time")}};
+    return true;
+  }
+
+  /// The clients kept trying, but only within their own processes.
+  bool explain_silence(const Event& last) {
+    const bool has_open = std::ranges::any_of(log_.events, [&](const Event& event) {
+      return event.client == last.client &&
+             (is_open(event) ||
+              (event.protocol != Protocol::output && event.sent > time_of(last) + in_flight));
+    });
+    const auto attempts = std::ranges::count_if(record_.history, [&](const Op& op) {
+      return op.f == "acquire" && op.type == OpType::fail && op.time > time_of(last) + in_flight &&
+             client_name(record_, op.process) == last.client;
+    });
+    if (has_open || attempts < 2) return false;
+    cause_.mechanism = Mechanism::stopped_asking;
+    cause_.steps.push_back(
+        {.at = record_.ended_at,
+         .kind = StepKind::witness,
+         .who = last.client,
+         .text = "has failed " + counted(static_cast<std::uint64_t>(attempts), "more time"),
+         .mark = "sends nothing",
+         .importance = Importance::essential});
+    return true;
+  }
+
+  /// The rows that every attempt uses were inserted twice.
+  bool explain_state(const Unit& waiter, const Event& last) {
+    for (const Conflict& conflict : conflicts_among(run_.units, true)) {
+      const auto is_used = [&](const Event* event) {
+        return std::ranges::count(event->accesses, conflict.a_last->object(), &DataAccess::object) >
+               0;
+      };
+      if (conflict.anomaly != Anomaly::double_insert || !is_sql(last.protocol)) continue;
+      const auto use = std::ranges::find_if(waiter.events.rbegin(), waiter.events.rend(), is_used);
+      if (use == waiter.events.rend()) continue;
+      cause_ = cause_of(conflict);
+      cause_.mechanism = Mechanism::same_reply;
+      cause_.facts["reply"] = shortened((*use)->result.text, longest_quote);
+      cause_.facts["request"] = (*use)->name;
+      cause_.marks[*use] = counted(repeats_of(**use).size(), "time");
+      return true;
+    }
+    return false;
+  }
+
+  const Investigation& run_;
+  const Record& record_;
+  const EventLog& log_;
+  Cause cause_;
+};
+
+/// Whether the two statements need a lock on the same row, or the same named lock.
+bool compete(const Event& one, const Event& other) {
+  const auto locks_rows = [](const Event& event, const DataAccess& access) {
+    return access.writes() || operation_of(event, WaitKind::acquire) != nullptr;
+  };
+  for (const DataAccess& first : one.accesses) {
+    for (const DataAccess& second : other.accesses) {
+      if (locks_rows(one, first) && locks_rows(other, second) &&
+          may_meet({&one, &first}, {&other, &second}))
+        return true;
+    }
+  }
+  const LockOperation* const lock = operation_of(one, WaitKind::acquire);
+  return lock != nullptr && operation_of(other, WaitKind::acquire, lock->lock) != nullptr;
+}
+
+/// The unit's finished statement in the transaction of `waiting` that blocks `request`.
+const Event* blocker_in(const Unit& unit, const Event& waiting, const Event& request) {
+  const auto found = std::ranges::find_if(unit.events, [&](const Event* event) {
+    return event->index < waiting.index && event->transaction == waiting.transaction &&
+           compete(*event, request);
+  });
+  return found == unit.events.end() ? nullptr : *found;
+}
+
+}  // namespace
+
+Cause cause_of_waiting(const Investigation& run) {
+  return WaitSearch(run).find();
+}
+
+Cause cause_of_database_deadlock(const Investigation& run) {
+  const auto victim = std::ranges::find_if(run.log().events, [&](const Event& event) {
+    return event.replied == run.failure.to && event.result.is_error();
+  });
+  const Unit* const a = victim == run.log().events.end() ? nullptr : unit_with(run.units, *victim);
+  if (a == nullptr) return {};
+  Cause cause{.units = {a}, .marks = {{&*victim, "deadlock"}}};
+  for (const Unit& b : run.units) {
+    for (const Event* waiting : b.events) {
+      if (&b == a || waiting->sent > victim->replied || waiting->replied < victim->replied - 1ms)
+        continue;
+      const Event* const held_by_a = blocker_in(*a, *victim, *waiting);
+      const Event* const held_by_b = blocker_in(b, *waiting, *victim);
+      if (held_by_a == nullptr || held_by_b == nullptr) continue;
+      cause.anomaly = Anomaly::deadlock;
+      // Both may also hold a shared lock on one row, which no order prevents.
+      cause.stores = compete(*held_by_a, *held_by_b) ? Stores::other : Stores::sql_row;
+      cause.units.push_back(&b);
+      cause.marks.insert({{held_by_a, ""}, {held_by_b, ""}, {waiting, "waits"}});
+      return cause;
+    }
+  }
+  return cause;
+}
+
+}  // namespace lockstep::reports

@@ -1,0 +1,83 @@
+// The units of work of a diagnosis on the terminal: one column for each, with their full requests.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "reports/text/ansi_style.hpp"
+#include "reports/text/diagnosis_text.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t first_lane_column = 15;
+constexpr std::size_t lane_columns = 40;
+
+/// The lanes overlap, because each row uses only one of them.
+std::size_t column_of(std::size_t lane, std::size_t lanes) {
+  const std::size_t spare = terminal_columns - first_lane_column - lane_columns;
+  return first_lane_column + (lanes < 2 ? 0 : spare * lane / (lanes - 1));
+}
+
+std::string place_of(const SourceLine& code) {
+  return fmt::format("{}:{}{}{}", code.file, code.line, code.function.empty() ? "" : ", in ",
+                     code.function);
+}
+
+}  // namespace
+
+std::string side_by_side_text(const Diagnosis& diagnosis, bool colour) {
+  const std::vector<std::string> lanes = unit_lanes(diagnosis.steps);
+  if (lanes.empty()) return "";
+  const AnsiStyle style(colour);
+  std::string out = "Step      Time";
+  std::size_t taken = out.size();
+  for (std::size_t i = 0; i < lanes.size(); ++i) {
+    const std::size_t column = std::max(column_of(i, lanes.size()), taken + 1);
+    out += std::string(column - taken, ' ') + style.bold(printable(lanes[i]));
+    taken = column + columns(printable(lanes[i]));
+  }
+  out += '\n';
+  std::map<std::string, std::string> contexts;  // the last one of each lane
+  for (std::size_t i = 0; i < diagnosis.steps.size(); ++i) {
+    const StoryStep& step = diagnosis.steps[i];
+    const StepDetail& detail = step.detail;
+    const auto lane =
+        static_cast<std::size_t>(std::ranges::find(lanes, actor_of(step)) - lanes.begin());
+    const bool has_lane = lane < lanes.size();
+    const std::size_t column = has_lane ? column_of(lane, lanes.size()) : first_lane_column;
+    const std::size_t end = has_lane && lanes.size() > 1 ? column + lane_columns : terminal_columns;
+    std::string start = fmt::format("{:>4} {:>7} s", i + 1, to_text(step.at));
+    const auto add = [&](const std::string& text, bool is_mark = false) {
+      const std::string lines = wrapped(printable(text), column, end);
+      out += padded(std::exchange(start, "") + " ", column) + (is_mark ? style.red(lines) : lines) +
+             "\n";
+    };
+    const std::string& text = detail.request.empty() ? step.text : detail.request;
+    add(has_lane ? text : step.who + " " + text);
+    if (!detail.reply.empty()) add("-> " + detail.reply);
+    if (!detail.context.empty() &&
+        std::exchange(contexts[detail.lane], detail.context) != detail.context) {
+      add("(" + detail.context + ")");
+    }
+    if (!detail.code.file.empty()) add("at " + place_of(detail.code));
+    if (!step.mark.empty()) add("<- " + step.mark, true);
+  }
+  return out + labelled("", uncertainty_of(diagnosis.steps), 0);
+}
+
+std::string code_text(const Diagnosis& diagnosis, bool colour) {
+  const std::string label = AnsiStyle(colour).bold("Code");
+  const SourceLine code = main_source_line(diagnosis);
+  if (code.file.empty()) return labelled(label, diagnosis.source_help, diagnosis_indent);
+  const std::string place = place_of(code);
+  const std::size_t room = terminal_columns - diagnosis_indent - 3;
+  const std::string text = columns(place) + 12 > room || code.text.empty()
+                               ? ""
+                               : ": " + shortened(code.text, room - columns(place));
+  return labelled(label, place + text, diagnosis_indent);
+}
+
+}  // namespace lockstep::reports
