@@ -77,7 +77,7 @@ lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::progra
   RUNS lockstep_witness)
 lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 600
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
-lockstep_test(events IN programs/events DEPENDS lockstep::events)
+lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::reports)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)

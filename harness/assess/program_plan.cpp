@@ -134,6 +134,7 @@ class ProgramPlan final : public Plan {
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{"code that these runs did not reach"};
     if (!is_cluster_) names.insert(names.begin(), {"failover", "clock drift"});
+    if (!is_complete_) names.insert(names.begin(), "all faults");
     if (is_cluster_) names.emplace_back("membership changes");
     if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");

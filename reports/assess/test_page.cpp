@@ -48,8 +48,10 @@ std::vector<TemplateData> failure_rows(const TestReport& report) {
                     {"result_html", kind_badge(result.kind, is_listed && finding->accepted)},
                     {"id", result.id},
                     {"is_listed", is_listed},
-                    {"what", is_listed ? printable(summary_of(*finding))
-                                       : "explained once the bug is fixed"}});
+                    {"what", !is_listed ? "explained once the bug is fixed"
+                             : finding == report.findings.begin() && is_open(*finding)
+                                 ? ""
+                                 : printable(summary_of(*finding))}});
   }
   return rows;
 }

@@ -96,6 +96,7 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
     }
   } else if (failure.property == "no-database-deadlock") {
     cause = cause_of_database_deadlock(run);
+    reason = unknown_reason(reason.clause);
   } else if (failure.incident) {
     cause = cause_of_two_holders(run, reason);
     if (reason.title.empty() && !reason.assumption) reason = unknown_reason(reason.clause);
@@ -104,11 +105,10 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
     cause = cause_of_waiting(run);
     const std::string line = add_repeated_line(record, cause);
     const std::string quote = line.empty() ? "" : fmt::format(", and kept printing \"{}\"", line);
-    // Only the service's record, or the programs' own reports, can name a holder.
-    const bool has_holder = reason.decisive.of == Source::Of::service ||
-                            failure.verdict->breach.kind == BreachKind::wait_cycle;
-    if (!has_holder && reason.fix_kind != FixKind::none)
-      reason = unknown_reason("the clients made no progress" + quote);
+    // The record of a simulated service cannot tell why a real program kept a lock.
+    const bool is_observed =
+        failure.verdict->breach.kind == BreachKind::wait_cycle || reason.fix_kind == FixKind::none;
+    if (!is_observed) reason = unknown_reason("the clients made no progress" + quote);
     is_whole_story = cause.anomaly != Anomaly::unknown;
   } else {
     return reason;

@@ -107,6 +107,18 @@ run_tests() {
   return "$status"
 }
 
+# Debian has no package of py-spy, which finds the source lines of the example application.
+need_py_spy() {
+  local target=$root/build/py-spy
+  command -v py-spy >/dev/null && return
+  export PATH=$PATH:$target/bin
+  [[ ! -x $target/bin/py-spy ]] || return 0
+  say "Installing py-spy with pip (log: build/py-spy.log)"
+  mkdir -p "$root/build"
+  /usr/bin/python3 -m pip install --target "$target" py-spy==0.4.1 >"$root/build/py-spy.log" 2>&1 ||
+    say "dev: py-spy cannot be installed, so its test is skipped"
+}
+
 do_test() {
   local preset=quick sets=(program tests) left_out=() choice=() label
   while [[ $# -gt 0 ]]; do
@@ -126,6 +138,7 @@ do_test() {
   need "${sets[@]}" $(compiler_of "$preset")
   # Some builds of Node.js include npm.
   [[ ! " ${sets[*]} " =~ \ (browser|real)\  ]] || command -v npm >/dev/null || need npm
+  need_py_spy
   configure "$preset" LOCKSTEP_TESTS=ON
   compile "$preset"
   for label in real browser; do

@@ -45,6 +45,8 @@ postgresql           | tests   | the database of the example application, also c
 python3-flask        | tests   | the example application's framework
 python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
+elfutils             | tests   | reads the stacks of native programs
+python3-pip          | tests   | installs py-spy, which reads those of Python
 patch                | tests   | applies its fix
 openssl              | tests   | makes a certificate for a service with TLS
 man-db               | tests   | renders the man page

@@ -3,9 +3,11 @@
 // cause_steps.cpp into evidence. docs/diagnosis.md describes the method.
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "core/checked_objects.hpp"
 #include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/cause/units.hpp"
 
@@ -23,6 +25,8 @@ enum class Anomaly : std::uint8_t {
   read_skew,
   interrupted_job,
   repeated_side_effect,
+  unknown_outcome,
+  false_success,
   lost_write,
   two_holders,
   deadlock,
@@ -57,13 +61,15 @@ enum class Mechanism : std::uint8_t {
   file_deleted,
   disconnected,
   forgotten,
-  // Work was done again.
+  // Work was cut short, or done again.
+  reconnected,
   unrecorded,
   failed_call,
   lock_does_not_remember,
   // A client cannot get a lock.
   never_released,
   holder_died,
+  kept_renewing,
   release_failed,
   release_in_failed_transaction,
   release_on_other_connection,
@@ -105,6 +111,13 @@ struct Investigation {
   const Failure& failure;
   std::vector<Unit> units = units_of(outcome.record);
   Blame blame{outcome, failure};
+  std::set<std::string> checked = checked_objects(log());
+  std::set<std::string> read_objects = objects_read_by(units);
+
+  /// Whether an invariant reads the object, or may do so in a way that cannot be seen.
+  bool is_checked(const Touch& touch) const {
+    return checked.empty() || checked.contains(touch.object());
+  }
 
   const Record& record() const { return outcome.record; }
   const EventLog& log() const { return *outcome.record.events; }

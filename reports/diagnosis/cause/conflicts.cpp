@@ -67,6 +67,17 @@ bool overwrites(const Touch& write, const Touch& earlier) {
          }));
 }
 
+/// Whether a write with the condition of the read also changed a row that was inserted since.
+bool includes_phantom(const Touch& read, const Touch& insert, const Touch& write) {
+  const auto same_value = [](const Field& one, const Field& other) {
+    return one.name == other.name && one.value.bytes == other.value.bytes;
+  };
+  return is_sql(write.event->protocol) && insert.access->kind == TouchKind::create &&
+         write.access->kind != TouchKind::create &&
+         std::ranges::equal(read.access->where, write.access->where, same_value) &&
+         write.event->result.row_count > read.event->result.row_count;
+}
+
 class CycleFinder {
  public:
   CycleFinder(const Unit& a, const Unit& b, bool of_locks) : a_(a), b_(b), of_locks_(of_locks) {}
@@ -116,11 +127,16 @@ class CycleFinder {
           if (is_cache && read.event->protocol != Protocol::redis) {
             add(Anomaly::stale_cache, earlier, write);
           } else if (touches == &b_.writes) {
-            const bool is_lost = &earlier == &missed && overwrites(write, missed);
+            const bool erases = write.access->kind == TouchKind::remove &&
+                                missed.access->kind != TouchKind::remove &&
+                                !is_sql(write.event->protocol);
+            const bool is_lost = &earlier == &missed && (erases || overwrites(write, missed));
             add(is_lost ? Anomaly::lost_update : Anomaly::check_then_act, earlier, write);
           }
         }
       }
+      if (precedes(missed, write) && includes_phantom(read, missed, write))
+        add(Anomaly::check_then_act, missed, write);
       for (const Touch& other : last_of(b_.reads)) {
         const bool is_mutual = precedes(other, write) && other.event->index <= missed.event->index;
         if (!is_mutual || share_row(missed, write)) continue;
@@ -132,10 +148,11 @@ class CycleFinder {
     }
     for (const Touch& seen : last_of(b_.writes)) {
       for (const Touch& other : last_of(a_.reads)) {
-        if (seen.object() == missed.object() || !precedes(seen, other)) continue;
-        if (other.access->kind != TouchKind::take || delivers(other, seen)) {
-          add(Anomaly::read_skew, seen, other);
-        }
+        // A blocked pop gets its item at the instant of the push.
+        const bool has_seen = other.access->kind == TouchKind::take
+                                  ? may_meet(seen, other) && delivers(other, seen)
+                                  : precedes(seen, other);
+        if (has_seen && seen.object() != missed.object()) add(Anomaly::read_skew, seen, other);
       }
     }
   }
@@ -169,7 +186,11 @@ Stores stores_of(const Conflict& conflict) {
   const Protocol protocol = read.event->protocol;
   if (conflict.anomaly == Anomaly::read_skew) {
     const bool is_message = conflict.a_last->access->kind == TouchKind::take;
-    return is_message && is_sql(protocol) ? Stores::message_then_sql : Stores::other;
+    const bool was_atomic =
+        read.store == conflict.a_last->store &&
+        conflict.b_first->event->committed_by == conflict.b_write->event->committed_by;
+    if (!is_sql(protocol)) return Stores::other;
+    return is_message ? Stores::message_then_sql : was_atomic ? Stores::sql : Stores::other;
   }
   if (read.store != conflict.a_last->store) return Stores::other;
   if (!is_sql(protocol)) return protocol == Protocol::redis ? Stores::redis : Stores::other;

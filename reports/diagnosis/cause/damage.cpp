@@ -3,7 +3,6 @@
 #include <set>
 #include <tuple>
 
-#include "core/checked_objects.hpp"
 #include "reports/diagnosis/cause/conflicts.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
@@ -16,7 +15,7 @@ class DamageSearch {
  public:
   explicit DamageSearch(const Investigation& run)
       : run_(run),
-        checked_(checked_objects(run.log())),
+
         onset_(run.outcome.onset.value_or(Onset{{}, never})) {
     for (const FaultSpan& fault : run.record().faults) {
       if (!run.blame.is_cleared(fault)) faults_.push_back(&fault);
@@ -37,9 +36,7 @@ class DamageSearch {
   }
 
  private:
-  bool is_checked(const Touch& touch) const {
-    return checked_.empty() || checked_.contains(touch.object());
-  }
+  bool is_checked(const Touch& touch) const { return run_.is_checked(touch); }
 
   bool has_checked_write(const Unit& unit, WorldTime since) const {
     return std::ranges::any_of(
@@ -73,6 +70,10 @@ class DamageSearch {
     if (conflict.anomaly == Anomaly::read_skew && !run_.outcome.onset && !is_hit(conflict))
       return false;
     if (is_checked(*conflict.a_last) || is_checked(*conflict.b_write)) return true;
+    // A job that finds no row for its message usually ends without doing its work.
+    if (conflict.a_last->access->kind == DataAccess::Kind::take &&
+        !has_checked_write(*conflict.a, {}))
+      return true;
     const WorldTime safe = needs_fault ? faults_.front()->from : onset_.after;
     const bool was_harmless = std::ranges::any_of(all, [&](const Conflict& other) {
       return other.end() <= safe && kind_of(other) == kind_of(conflict);
@@ -183,7 +184,7 @@ class DamageSearch {
   }
 
   const Investigation& run_;
-  std::set<std::string> checked_;
+
   Onset onset_;
   std::vector<const FaultSpan*> faults_;  // that may be needed
 };

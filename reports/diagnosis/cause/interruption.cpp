@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "core/checked_objects.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -12,12 +11,17 @@ namespace {
 
 using Effects = std::vector<const Touch*>;
 
-/// What the unit has changed for others, with one entry for each event.
-Effects effects_of(const Unit& unit) {
+/// What the unit has changed for others, with one entry for each event. A key that nobody reads,
+/// such as a statistic, cannot matter.
+Effects effects_of(const Investigation& run, const Unit& unit) {
   Effects effects;
   for (const Touch& write : unit.writes) {
+    const DataAccess::Kind kind = write.access->kind;
+    const bool is_unread = write.event->protocol == Protocol::redis &&
+                           kind != DataAccess::Kind::take && kind != DataAccess::Kind::create &&
+                           !run.is_checked(write) && !run.read_objects.contains(write.object());
     const bool is_new = effects.empty() || effects.back()->event != write.event;
-    if (is_new && !write.is_locking) effects.push_back(&write);
+    if (is_new && !write.is_locking && !is_unread) effects.push_back(&write);
   }
   return effects;
 }
@@ -84,11 +88,10 @@ bool have_same_job(const std::vector<Unit>& units, const Unit& one, const Unit& 
 
 /// The first repetition of one of the unit's effects that comes within [from, to].
 Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, WorldTime to) {
-  const std::set<std::string> checked = checked_objects(run.log());
-  for (const Touch* effect : effects_of(unit)) {
+  for (const Touch* effect : effects_of(run, unit)) {
     const bool is_call = effect->event->protocol == Protocol::http;
     if (!accumulates(*effect)) continue;
-    if (!is_call && !checked.empty() && !checked.contains(effect->object())) continue;
+    if (!is_call && !run.is_checked(*effect)) continue;
     for (const Unit& other : run.units) {
       const Touch* const again = other.to < from ? nullptr : effect_like(other, *effect);
       if (again == nullptr || again->at <= effect->at || again->at < from || again->at > to)
@@ -111,8 +114,10 @@ Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, 
   return {};
 }
 
+/// A status of 400 to 499 is an answer, and not a failure.
 bool has_failed(const Event* event) {
-  return event->answered == never || event->result.is_error();
+  const bool is_refusal = event->protocol == Protocol::http && event->result.code.starts_with('4');
+  return event->answered == never || (event->result.is_error() && !is_refusal);
 }
 
 /// Whether the unit was open when its node died, or had a call fail during the fault.
@@ -150,12 +155,15 @@ Effects omitted_effects(const Investigation& run, const Unit& unit, const Effect
                              std::ranges::none_of(run.record().faults, [&](const FaultSpan& fault) {
                                return is_hit(run, other, fault);
                              });
-    if (!is_complete) continue;
+    const bool is_alike = unit.request == nullptr ||
+                          (other.request != nullptr && other.request->shape == unit.request->shape);
+    if (!is_complete || !is_alike) continue;
     if (std::ranges::equal(other.events, unit.events, {}, shape_of_event, shape_of_event) &&
-        std::ranges::none_of(unit.events, has_failed) && effects_of(other).size() == done.size()) {
+        std::ranges::none_of(unit.events, has_failed) &&
+        effects_of(run, other).size() == done.size()) {
       return {};
     }
-    Effects rest = effects_of(other);
+    Effects rest = effects_of(run, other);
     const bool has_all = std::ranges::all_of(done, [&](const Touch* effect) {
       const auto same = std::ranges::find(rest, shape(effect), shape);
       if (same == rest.end()) return false;
@@ -193,20 +201,63 @@ Stores stores_of(const Effects& done, const Effects& omitted) {
                                                               : Stores::other;
 }
 
+/// A write of a transaction that was lost, after which the unit wrote on another connection.
+const Event* lost_transaction_of(const Unit& unit, const Effects& done) {
+  const auto lost = std::ranges::find_if(unit.events, [&](const Event* event) {
+    const bool is_undone = is_sql(event->protocol) && event->action == Event::Action::write &&
+                           !event->committed_by && event->transaction != event->index;
+    return is_undone && std::ranges::any_of(done, [&](const Touch* later) {
+             return later->event->index > event->index && later->event->server == event->server &&
+                    later->event->connection != event->connection;
+           });
+  });
+  return lost == unit.events.end() ? nullptr : *lost;
+}
+
+/// What a unit that a fault hit did wrong, if nobody repeated its work.
+Cause unfinished_work(const Investigation& run, const Unit& unit, const Effects& done,
+                      const Effects& omitted) {
+  Cause cause{.anomaly = Anomaly::interrupted_job, .units = {&unit}};
+  for (const Touch* effect : done) cause.marks[effect->event];
+  const auto unconfirmed = std::ranges::find_if(done, has_failed, &Touch::event);
+  const auto is_checked = [&](const Touch* effect) {
+    return effect->event->protocol == Protocol::http || run.is_checked(*effect);
+  };
+  if (unconfirmed != done.end() && unconfirmed + 1 != done.end()) {
+    cause.anomaly = Anomaly::unknown_outcome;
+    cause.facts = {{"effect", effect_names({*unconfirmed})},
+                   {"next", effect_names({unconfirmed + 1, done.end()})}};
+    return cause;
+  }
+  if (omitted.empty() ||
+      (std::ranges::none_of(done, is_checked) && std::ranges::none_of(omitted, is_checked)))
+    return {};
+  const bool was_confirmed = unit.request != nullptr && unit.request->result.code.starts_with('2');
+  if (const Event* const lost = lost_transaction_of(unit, done)) {
+    cause.mechanism = Mechanism::reconnected;
+    cause.marks[lost] = "rolled back";
+  } else if (!done.empty()) {
+    cause.stores = stores_of(done, omitted);
+  } else if (was_confirmed) {
+    cause.anomaly = Anomaly::false_success;
+    cause.facts["reply"] = unit.request->result.text;
+  } else {
+    return {};
+  }
+  return cause;
+}
+
 }  // namespace
 
 Cause interruption_by(const Investigation& run, const FaultSpan& fault) {
   for (const Unit& unit : run.units) {
-    const Effects done = effects_of(unit);
-    if (done.empty() || !is_hit(run, unit, fault)) continue;
+    if (!is_hit(run, unit, fault)) continue;
+    const Effects done = effects_of(run, unit);
     const Effects omitted = omitted_effects(run, unit, done);
     Cause cause = repetition_of(run, unit, fault.from, never);
-    if (cause.anomaly == Anomaly::unknown && omitted.empty()) continue;
     if (cause.anomaly == Anomaly::unknown) {
-      cause = {.anomaly = Anomaly::interrupted_job,
-               .stores = stores_of(done, omitted),
-               .units = {&unit}};
-      for (const Touch* effect : done) cause.marks[effect->event];
+      cause = unfinished_work(run, unit, done, omitted);
+      if (cause.anomaly == Anomaly::unknown) continue;
     } else {
       const bool call_failed = std::ranges::any_of(cause.marks, [](const auto& mark) {
         return mark.second.empty() && has_failed(mark.first);

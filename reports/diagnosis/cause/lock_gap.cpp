@@ -92,7 +92,14 @@ class GapFinder {
       for (const LockOperation& operation : event->locks) {
         if (operation.kind != LockKind::acquire) continue;
         side.refusal = operation.succeeded ? nullptr : event;
-        if (operation.succeeded) side.locks.push_back(held_lock(unit, *event, operation));
+        if (!operation.succeeded) continue;
+        HeldLock lock = held_lock(unit, *event, operation);
+        const auto covers = [&](WorldTime at) { return lock.from <= at && at <= lock.to; };
+        // A lock that covers neither access is meant for something else.
+        const bool is_relevant = span.first == nullptr
+                                     ? lock.to >= span.from
+                                     : covers(time_of(*span.first)) || covers(time_of(*span.last));
+        if (is_relevant) side.locks.push_back(std::move(lock));
       }
     }
     if (!side.locks.empty() || side.refusal != nullptr) return side;
@@ -145,13 +152,16 @@ class GapFinder {
 
   void explain_common_lock(const Side& a, const HeldLock& one, const Side& b,
                            const HeldLock& other) {
-    if (explain_uncovered(a, one) || explain_uncovered(b, other)) return;
+    if (explain_late_lock(a, one) || explain_late_lock(b, other)) return;
     show(one);
     show(other);
-    // The earlier holder's loss let the two overlap.
+    // The end of the earlier hold let the two overlap.
     const bool a_is_first = one.from <= other.from;
-    if (a_is_first ? explain_loss(a, one) || explain_loss(b, other)
-                   : explain_loss(b, other) || explain_loss(a, one))
+    const auto explain_end = [this](const Side& side, const HeldLock& lock) {
+      return explain_early_release(side, lock) || explain_loss(side, lock);
+    };
+    if (a_is_first ? explain_end(a, one) || explain_end(b, other)
+                   : explain_end(b, other) || explain_end(a, one))
       return;
     if (one.acquire == nullptr || other.acquire == nullptr) return;
     if (one.from >= other.to || other.from >= one.to) return;
@@ -171,8 +181,8 @@ class GapFinder {
 
   static bool by_index(const Event* one, const Event* other) { return one->index < other->index; }
 
-  /// The unit itself left a part of the span outside its hold.
-  bool explain_uncovered(const Side& side, const HeldLock& lock) {
+  /// The hold did not cover the read.
+  bool explain_late_lock(const Side& side, const HeldLock& lock) {
     const GuardedSpan& span = side.span;
     if (span.first == nullptr) return false;
     if (lock.acquire != nullptr && lock.acquire == lock.release) {
@@ -181,14 +191,19 @@ class GapFinder {
       found(Mechanism::read_before_lock, side, lock, lock.acquire, "too late");
     } else if (span.from < lock.from && span.first != lock.acquire) {
       found(Mechanism::snapshot_before_lock, side, lock, lock.acquire, "too late");
-    } else if (lock.to < span.to) {
-      found(span.last->sent < lock.to ? Mechanism::released_before_commit
-                                      : Mechanism::released_before_write,
-            side, lock, lock.release, "too early");
-      if (span.last->committed_by) cause_.marks[&log_.events[*span.last->committed_by]];
     } else {
       return false;
     }
+    return true;
+  }
+
+  bool explain_early_release(const Side& side, const HeldLock& lock) {
+    const GuardedSpan& span = side.span;
+    if (span.first == nullptr || lock.to >= span.to) return false;
+    found(span.last->sent < lock.to ? Mechanism::released_before_commit
+                                    : Mechanism::released_before_write,
+          side, lock, lock.release, "too early");
+    if (span.last->committed_by) cause_.marks[&log_.events[*span.last->committed_by]];
     return true;
   }
 

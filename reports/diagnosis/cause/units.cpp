@@ -241,6 +241,14 @@ std::vector<Unit> units_of(const Record& record) {
   return units;
 }
 
+std::set<std::string> objects_read_by(const std::vector<Unit>& units) {
+  std::set<std::string> objects;
+  for (const Unit& unit : units) {
+    for (const Touch& read : unit.reads) objects.insert(read.object());
+  }
+  return objects;
+}
+
 const Unit* unit_with(const std::vector<Unit>& units, const Event& event) {
   const auto found = std::ranges::find_if(
       units, [&](const Unit& unit) { return std::ranges::count(unit.events, &event) > 0; });

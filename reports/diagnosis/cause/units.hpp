@@ -1,6 +1,7 @@
 #pragma once
 // Groups the events of real programs into units of work: requests, jobs, and the turns of a loop.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,8 @@ struct Unit {
 
 /// In the order of their beginnings. They point into the record's events.
 std::vector<Unit> units_of(const Record& record);
+
+std::set<std::string> objects_read_by(const std::vector<Unit>& units);
 
 /// The unit that has the event; null if there is none.
 const Unit* unit_with(const std::vector<Unit>& units, const Event& event);

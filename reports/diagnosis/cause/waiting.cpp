@@ -20,6 +20,11 @@ const LockOperation* denied_lock(const Event& event) {
   return lock != nullptr && !lock->succeeded ? lock : nullptr;
 }
 
+bool renews(const Event& event, const std::string& lock) {
+  const LockOperation* const renewal = operation_of(event, WaitKind::renew, lock);
+  return renewal != nullptr && renewal->succeeded;
+}
+
 class WaitSearch {
  public:
   explicit WaitSearch(const Investigation& run)
@@ -108,6 +113,20 @@ class WaitSearch {
     return open.empty() ? nullptr : open.front();
   }
 
+  /// The holder's last renewal, if that came long after its last reported hold had ended.
+  const Event* needless_renewal(const Unit& holder, const std::string& lock) const {
+    const auto last = std::find_if(
+        log_.events.rbegin(), log_.events.rend(),
+        [&](const Event& event) { return event.client == holder.node && renews(event, lock); });
+    const auto is_in_use = [&](const Belief& hold) {
+      return client_name(record_, hold.process) == holder.node && hold.to > last->sent - in_flight;
+    };
+    const bool lasts = last != log_.events.rend() &&
+                       last->sent + operation_of(*last, WaitKind::renew, lock)->lease + in_flight >
+                           record_.ended_at;
+    return lasts && std::ranges::none_of(record_.beliefs, is_in_use) ? &*last : nullptr;
+  }
+
   /// Follows the wait-for graph from the waiter's request.
   bool explain_holder(const Event& request) {
     const LockOperation* const wanted = denied_lock(request);
@@ -119,15 +138,22 @@ class WaitSearch {
     const bool has_died = death_between(record_, holder->node, acquire->sent) != never;
     const bool expires =
         held.lease > 0s || std::ranges::any_of(holder->events, [&](const Event* one) {
-          const LockOperation* const renewal = operation_of(*one, WaitKind::renew, held.lock);
-          return renewal != nullptr && renewal->succeeded;
+          return renews(*one, held.lock);
         });
-    if (expires || (has_died && !is_key)) return false;
+    const Event* const renewal = expires ? needless_renewal(*holder, held.lock) : nullptr;
+    if ((expires && renewal == nullptr) || (has_died && !is_key)) return false;
     cause_.marks[acquire] = "still held";
     cause_.holder = holder;
     cause_.facts["lock"] = held.lock;
     const bool closes_cycle = std::ranges::count(cause_.units, holder) > 0;
     if (!closes_cycle) cause_.units.push_back(holder);
+    const Event* const release = release_in(*holder, *acquire, held.lock);
+    if (release != nullptr) cause_.marks[release] = "fails";
+    if (renewal != nullptr) {
+      cause_.mechanism = Mechanism::kept_renewing;
+      cause_.marks[renewal] = "still renews";
+      return true;
+    }
     const Event& next = *holder->events.back();
     if (denied_lock(next) != nullptr && is_open(next)) {
       cause_.marks[&next] = "waits";
@@ -135,7 +161,6 @@ class WaitSearch {
       if (closes_cycle && cause_.units.size() > 1) cause_.stores = Stores::sql_row;
       return closes_cycle || explain_holder(next);
     }
-    const Event* const release = release_in(*holder, *acquire, held.lock);
     if (release == nullptr) {
       cause_.mechanism = has_died ? Mechanism::holder_died : Mechanism::never_released;
       if (is_key && acquire->protocol == Protocol::redis) cause_.stores = Stores::redis;
@@ -149,7 +174,6 @@ class WaitSearch {
                            ? Mechanism::release_on_other_connection
                        : follows_error ? Mechanism::release_in_failed_transaction
                                        : Mechanism::release_failed;
-    cause_.marks[release] = "fails";
     return true;
   }
 
@@ -241,13 +265,19 @@ bool compete(const Event& one, const Event& other) {
   return lock != nullptr && operation_of(other, WaitKind::acquire, lock->lock) != nullptr;
 }
 
-/// The unit's finished statement in the transaction of `waiting` that blocks `request`.
+/// The earlier statement in the transaction of `waiting` that blocks `request`. If none names its
+/// row, a statement on its table may have locked a range.
 const Event* blocker_in(const Unit& unit, const Event& waiting, const Event& request) {
-  const auto found = std::ranges::find_if(unit.events, [&](const Event* event) {
-    return event->index < waiting.index && event->transaction == waiting.transaction &&
-           compete(*event, request);
-  });
-  return found == unit.events.end() ? nullptr : *found;
+  const Event* on_table = nullptr;
+  for (const Event* event : unit.events) {
+    if (event->index >= waiting.index || event->transaction != waiting.transaction) continue;
+    if (compete(*event, request)) return event;
+    const auto is_requested = [&](const DataAccess& access) {
+      return std::ranges::count(request.accesses, access.object, &DataAccess::object) > 0;
+    };
+    if (std::ranges::any_of(event->accesses, is_requested)) on_table = event;
+  }
+  return on_table;
 }
 
 }  // namespace
@@ -265,17 +295,24 @@ Cause cause_of_database_deadlock(const Investigation& run) {
   Cause cause{.units = {a}, .marks = {{&*victim, "deadlock"}}};
   for (const Unit& b : run.units) {
     for (const Event* waiting : b.events) {
-      if (&b == a || waiting->sent > victim->replied || waiting->replied < victim->replied - 1ms)
-        continue;
+      const bool was_blocked =
+          waiting->server == victim->server && waiting->sent < victim->replied &&
+          waiting->replied > victim->replied - 1ms && waiting->transaction != waiting->index &&
+          (waiting->action == Event::Action::write || !waiting->locks.empty());
+      if (&b == a || !was_blocked) continue;
       const Event* const held_by_a = blocker_in(*a, *victim, *waiting);
       const Event* const held_by_b = blocker_in(b, *waiting, *victim);
       if (held_by_a == nullptr || held_by_b == nullptr) continue;
-      cause.anomaly = Anomaly::deadlock;
-      // Both may also hold a shared lock on one row, which no order prevents.
-      cause.stores = compete(*held_by_a, *held_by_b) ? Stores::other : Stores::sql_row;
-      cause.units.push_back(&b);
-      cause.marks.insert({{held_by_a, ""}, {held_by_b, ""}, {waiting, "waits"}});
-      return cause;
+      // No order helps if both hold a shared lock, or a gap lock, on the same rows.
+      const bool is_order = compete(*held_by_a, *waiting) && compete(*held_by_b, *victim) &&
+                            !compete(*held_by_a, *held_by_b);
+      if (cause.anomaly == Anomaly::deadlock && !is_order) continue;
+      cause = {
+          .anomaly = Anomaly::deadlock,
+          .stores = is_order ? Stores::sql_row : Stores::sql,
+          .units = {a, &b},
+          .marks = {{&*victim, "deadlock"}, {held_by_a, ""}, {held_by_b, ""}, {waiting, "waits"}}};
+      if (is_order) return cause;
     }
   }
   return cause;

@@ -61,21 +61,54 @@ TEST_F(Deployments, ACorrectLockIsInferredAndIsOnlyARisk) {
   EXPECT_THAT(said_by({"run", app}),
               AllOf(StartsWith("PASS"), HasSubstr("lock on cache-1 (SET NX, lease 4 s)"),
                     HasSubstr("0 failed, 0 unknown")));
-  EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("its 4 s lease on lock expired")));
+  EXPECT_THAT(tested(app), AllOf(StartsWith("RISK"), HasSubstr("4 s lease on lock expired")));
 }
 
 TEST_F(Deployments, EachGapInTheLockingIsABugWithItsOwnCause) {
   for (const auto& [handler, cause] :
-       {std::pair("def handle(n): add()", "wrote count without a lock"),
+       {std::pair("def handle(n): add()", "Neither held a lock"),
         std::pair("def handle(n): k = socket.gethostname(); acquire(k); add(); call('DEL', k)",
-                  "different keys"),
+                  "different locks"),
         std::pair("def handle(n): acquire(); c = int(call('GET', 'count') or 0); call('DEL', "
                   "'lock'); time.sleep(0.2); call('SET', 'count', c + 1)",
-                  "released lock before it wrote count")}) {
+                  "released lock before its write")}) {
     EXPECT_THAT(
         tested(deploy(redis, server_with(handler), counted)),
         AllOf(StartsWith("BUG \"all are counted\" failed: GET count is"), HasSubstr(cause)));
   }
+}
+
+TEST_F(Deployments, TheCauseIsTheRaceThatFirstBrokeTheInvariant) {
+  // Each pair of requests races for the quota, but only the last pair can exceed it.
+  const std::string app =
+      deploy(redis, server_with(R"(
+def handle(n):
+    if int(call("GET", "used") or 0) >= 9: return 429
+    time.sleep(0.2)
+    call("INCR", "used"))"),
+             load + "[[invariant]]\nname = \"quota\"\nredis = \"GET used\"\nat_most = 9\n");
+  const nlohmann::json finding = run_json({"test", app, "--runs", "1"}).at("findings").at(0);
+  EXPECT_EQ(finding.at("anomaly"), "check-then-act");
+  EXPECT_THAT(field_of_each(finding.at("evidence"), "text"), testing::Contains("INCR used -> 10"));
+}
+
+TEST_F(Deployments, TheFixedProgramPassesTheSavedRun) {
+  const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
+  said_by({"test", app, "--runs", "1", "-o", path("out")});
+  EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("FAIL"));
+  deploy(redis, server_with("def handle(n): locked(add)"), counted);
+  EXPECT_THAT(said_by({"run", path("out/finding.data-damage.toml")}), StartsWith("PASS"));
+}
+
+TEST_F(Deployments, AFindingsPageHasItsStatusAndALaneForEachRequest) {
+  const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
+  said_by({"test", app, "--runs", "1", "-o", path("out")});
+  for (const char* page : {"out/finding.data-damage.html", "out/index.html"}) {
+    EXPECT_THAT(content(path(page)),
+                AllOf(HasSubstr(">BUG<"), HasSubstr(">app-1</b>"), HasSubstr(">app-2</b>"),
+                      HasSubstr("<code>GET count</code>"), HasSubstr(">update lost<")));
+  }
+  EXPECT_THAT(content(path("out/index.html")), HasSubstr("<h1>app</h1>"));
 }
 
 TEST_F(Deployments, AReleaseWithoutACheckOfTheOwnerIsABugAsItIsForAModel) {

@@ -1,14 +1,15 @@
-// Harmless edits to a program change neither its events nor its locks. Each property generates a
-// random program, and compares it with an edited copy.
+// Harmless edits to a program change neither its events, nor its locks, nor the cause of its
+// failure. Each property generates a random program, and compares it with an edited copy.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <functional>
 #include <map>
 
 #include "core/random.hpp"
 #include "formats/protocols/values.hpp"
-#include "tests/programs/events/test_network.hpp"
+#include "tests/programs/events/diagnosed_network.hpp"
 
 namespace lockstep::events {
 namespace {
@@ -45,6 +46,31 @@ class RandomProgram : TestNetwork {
       wait(next - clock());
     }
     return summary(finish());
+  }
+
+  /// Each client serves a request that reads and writes one value, in a random interleaving.
+  /// Returns the diagnosis, without what an edit may change.
+  std::string race() {
+    const bool is_in_sql = random_.below(2) == 0;
+    std::vector<std::vector<std::function<bool()>>> programs;
+    const std::uint64_t locking = random_.below(4);
+    for (Client& client : clients_) {
+      request(connect("load", client.name), "POST /add HTTP/1.1\r\n\r\n");
+      programs.push_back(handler(client, is_in_sql, locking));
+    }
+    for (int step = 0; step < 80; ++step) {
+      const WallTime next = clock() + (random_.below(12) == 0 ? 2500ms : 100ms);
+      const std::size_t chosen = random_.below(programs.size());
+      auto& program = programs[chosen];
+      if (!program.empty() && program.front()()) program.erase(program.begin());
+      if (edits_.unrelated_lock) use_unrelated_lock(clients_[chosen]);
+      wait(next - clock());
+    }
+    const reports::Diagnosis diagnosis = diagnosis_of(*this, "invariants");
+    RC_TAG(diagnosis.anomaly + "/" + diagnosis.mechanism);
+    std::string text = diagnosis.cause + diagnosis.fix.text;
+    for (std::size_t at = text.find("x_"); at != text.npos; at = text.find("x_")) text.erase(at, 2);
+    return diagnosis.anomaly + diagnosis.mechanism + text;
   }
 
  private:
@@ -160,6 +186,40 @@ class RandomProgram : TestNetwork {
     }
   }
 
+  /// The steps of one request. Each returns false if it must be tried again. `locking` puts the
+  /// lock nowhere, around both accesses, around the write, or around the read.
+  std::vector<std::function<bool()>> handler(Client& client, bool is_in_sql,
+                                             std::uint64_t locking) {
+    const auto always = [](auto step) {
+      return [step] {
+        step();
+        return true;
+      };
+    };
+    const std::function<bool()> read = always([&client, is_in_sql, this] {
+      if (is_in_sql)
+        return statement(client, "SELECT note FROM " + name("data") + " WHERE id = $1", "1",
+                         wire::pg::value("n", wire::pg::text));
+      command(client, {"HGET", name("data"), "note"});
+    });
+    const std::function<bool()> write = always([&client, is_in_sql, this] {
+      if (is_in_sql)
+        return statement(client, "UPDATE " + name("data") + " SET note = $1 WHERE id = 1", value(),
+                         wire::pg::done("UPDATE 1"));
+      command(client, {"HSET", name("data"), "note", value()});
+    });
+    const std::function<bool()> acquire = [&client, this] {
+      return command(client, {"SET", name("key"), value(), spelled("NX"), spelled("PX"), "2050"})
+          .is_ok();
+    };
+    const std::function<bool()> release = always(
+        [&client, this] { command(client, {edits_.unlink ? "UNLINK" : "DEL", name("key")}); });
+    if (locking == 0) return {read, write};
+    if (locking == 1) return {acquire, read, write, release};
+    if (locking == 2) return {read, acquire, write, release};
+    return {acquire, read, release, write};
+  }
+
   void use_unrelated_lock(Client& client) {
     command(client, {"SET", "unrelated", "1", "NX", "PX", "5"});
     wait(10ms);
@@ -213,6 +273,7 @@ class RandomProgram : TestNetwork {
 };
 
 void expect_same_answer(std::uint64_t seed, const Edits& edits) {
+  RC_ASSERT(RandomProgram(seed, edits).race() == RandomProgram(seed, {}).race());
   const std::vector<std::string> original = RandomProgram(seed, {}).run();
   const std::vector<std::string> edited = RandomProgram(seed, edits).run();
   RC_ASSERT(edited.size() == original.size());

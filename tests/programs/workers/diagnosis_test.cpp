@@ -108,7 +108,7 @@ if me == "client-2":
 fcntl.flock(os.open("job.lock", os.O_RDWR | os.O_CREAT), fcntl.LOCK_EX)
 work()
 )");
-  EXPECT_EQ(diagnosis.title, "Lock file deleted while in use");
+  EXPECT_EQ(diagnosis.mechanism, "file-deleted");
   EXPECT_THAT(evidence, Contains("client-2 unlink(job.lock) -> 0"));
 }
 
@@ -141,7 +141,7 @@ threading.Thread(target=renew, daemon=True).start()
 work(6)
 )");
   EXPECT_THAT(diagnosis.faults, ElementsAre(0));
-  EXPECT_EQ(diagnosis.title, "Renewal stopped before the work ended");
+  EXPECT_EQ(diagnosis.mechanism, "renewal-stopped");
   EXPECT_THAT(evidence, Contains("client-1 PEXPIRE job 2000 -> 1"));
 }
 
@@ -156,6 +156,21 @@ while True:
     time.sleep(2)
 )");
   EXPECT_THAT(diagnosis.cause, HasSubstr("The table is already locked"));
+  EXPECT_THAT(diagnosis.cause, HasSubstr("The cause is not known"));
+  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+}
+
+TEST_F(ProgramDiagnosis, SaysThatAClientHasStoppedAskingForAFreeLock) {
+  scenario.clients = 1;
+  diagnose("deadlock-freedom", R"(
+acquire("job", "PX", 500)
+work(0.01)
+while True:
+    say("wants")
+    say("failed")
+    time.sleep(2)
+)");
+  EXPECT_EQ(diagnosis.mechanism, "stopped-asking");
 }
 
 TEST_F(ProgramDiagnosis, QuotesTheErrorWithWhichAProgramExited) {

@@ -1,0 +1,163 @@
+// Freezing a run, saving its logs, and reading the stacks of its programs.
+#include <fmt/core.h>
+
+#include "programs/debug/stack_formats.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "tests/programs/deployment/deployments.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+/// Each replica adds one to a counter without a lock, after 1.5 s.
+constexpr const char* racing_worker = R"(import socket, time
+wire = socket.create_connection(("cache", 6379))
+def call(line):
+    wire.sendall(line.encode() + b"\r\n")
+    return wire.recv(999).split()[-1].decode()
+call("SET count 0")
+for number in range(3000): print("line", number, "x" * 400)
+open("state.db", "w").write("before")
+time.sleep(1.5)
+count = int(call("GET count"))
+time.sleep(1.2)
+call(f"SET count {count + 1}")
+open("state.db", "w").write("after")
+time.sleep(100)
+)";
+
+constexpr const char* racing_program = R"(#include <netdb.h>
+#include <string.h>
+#include <unistd.h>
+static int wire;
+static void call(const char* line) {
+  char reply[99];
+  if (write(wire, line, strlen(line)) < 0 || read(wire, reply, sizeof reply) < 0) _exit(1);
+}
+int main() {
+  addrinfo* found;
+  getaddrinfo("cache", "6379", nullptr, &found);
+  wire = socket(AF_INET, SOCK_STREAM, 0);
+  if (connect(wire, found->ai_addr, found->ai_addrlen) != 0) return 1;
+  call("GET count\r\n");
+  sleep(2);
+  call("SET count 1\r\n");
+  sleep(100);
+}
+)";
+
+const std::string both_counted =
+    "[[invariant]]\nname = \"both\"\nredis = \"GET count\"\nequals = 2\n";
+
+class InspectedRun : public Deployments {
+ protected:
+  std::string saved_run() const {
+    const std::string app =
+        deploy("cache = \"redis\"", racing_worker, "env.PYTHONUNBUFFERED = \"1\"\n" + both_counted);
+    said_by({"run", app, "-d", "4s", "-o", path("out")});
+    return path("out");
+  }
+
+  static nlohmann::json stale_read_of(const nlohmann::json& outcome) {
+    for (const nlohmann::json& step : outcome.at("diagnosis").at("steps")) {
+      if (step.at("mark") == "stale") return step;
+    }
+    return outcome.at("diagnosis");
+  }
+};
+
+TEST_F(InspectedRun, ASavedRunHasEveryLineOfEachNodeInFull) {
+  const std::string log = content(saved_run() + "/node.app-2.log");
+  EXPECT_EQ(std::ranges::count(log, '\n'), 3000);
+  EXPECT_THAT(log, HasSubstr("line 2999 " + std::string(400, 'x') + "\n"));
+  EXPECT_THAT(content(path("out/node.cache-1.log")), HasSubstr("Ready to accept connections"));
+}
+
+TEST_F(InspectedRun, AFrozenRunShowsTheDataAndTheFilesOfThatMoment) {
+  const std::string run = saved_run();
+  for (const auto& [until, count, state] :
+       {std::tuple("1.4s", "0", "before"), std::tuple("end", "1", "after")}) {
+    const std::string folder = path(std::string("frozen-") + until);
+    const nlohmann::json frozen = run_json({"replay", run, "--until", until, "--query", "GET count",
+                                            "--exec", "redis-cli -h cache ping", "-o", folder});
+    EXPECT_EQ(frozen.at("probes").at(0).at("output"), nlohmann::json::array({count}));
+    EXPECT_EQ(frozen.at("probes").at(1).at("output"), nlohmann::json::array({"PONG"}));
+    EXPECT_THAT(field_of_each(frozen.at("processes"), "node"),
+                ElementsAre("app-1", "app-2", "cache-1"));
+    EXPECT_EQ(content(folder + "/app-1" + path("app/state.db")), state);
+  }
+}
+
+TEST_F(InspectedRun, AStepFreezesTheRunWhenItsRequestHasBeenExecuted) {
+  const std::string run = saved_run();
+  const nlohmann::json steps =
+      nlohmann::json::parse(content(run + "/outcome.json")).at("diagnosis").at("steps");
+  const nlohmann::json frozen = run_json(
+      {"replay", run, "--until", fmt::format("step:{}", steps.size()), "--query", "GET count"});
+  EXPECT_EQ(frozen.at("at_ns"), steps.back().at("at_ns"));
+  EXPECT_EQ(frozen.at("probes").at(0).at("output"), nlohmann::json::array({"1"}));
+}
+
+TEST_F(InspectedRun, AWrongRequestToFreezeSaysWhatIsWrongAndWritesNothing) {
+  const std::string run = saved_run();
+  EXPECT_THAT(said_by({"replay", run, "--until", "soon"}), HasSubstr("no time, step or end"));
+  EXPECT_THAT(said_by({"replay", run, "--until", "step:99"}), HasSubstr("the evidence has only"));
+  EXPECT_THAT(said_by({"replay", run, "--query", "PING"}), HasSubstr("add --until"));
+  EXPECT_THAT(said_by({"replay", run, "--until", "1s", "-o", run}),
+              HasSubstr("new or empty directory"));
+  EXPECT_THAT(said_by({"replay", run, "--until", "1s", "--query", "db: PING"}),
+              HasSubstr("begin the query with \"cache: \""));
+}
+
+TEST_F(InspectedRun, APythonStatementHasTheLineThatCallsTheHelperAndTheDigestStays) {
+  if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
+  const std::string run = saved_run();
+  const nlohmann::json step = stale_read_of(nlohmann::json::parse(content(run + "/outcome.json")));
+  EXPECT_THAT(step.at("file").get<std::string>(), testing::EndsWith("main.py"));
+  EXPECT_EQ(step.at("line"), 10);
+  EXPECT_EQ(step.at("code"), "count = int(call(\"GET count\"))");
+  said_by({"explain", run, "--export", "sarif=" + path("lockstep.sarif")});
+  EXPECT_THAT(content(path("lockstep.sarif")),
+              AllOf(HasSubstr("main.py"), HasSubstr("\"startLine\": 10")));
+  EXPECT_THAT(said_by({"replay", run}), testing::StartsWith("reproduced"));
+}
+
+TEST_F(InspectedRun, ANativeStatementHasItsLine) {
+  if (!deployment::is_installed("eu-stack")) GTEST_SKIP() << "needs elfutils";
+  const std::string source = file("app/main.cpp", racing_program);
+  ASSERT_EQ(std::system(fmt::format("g++ -g -o '{}' '{}'", path("app/main"), source).c_str()), 0);
+  const std::string app = file("app/lockstep.toml",
+                               "settle = \"1s\"\n[services]\ncache = \"redis\"\n[app]\ncommand = "
+                               "\"./main\"\nreplicas = 2\n" +
+                                   both_counted);
+  const nlohmann::json step = stale_read_of(run_json({"run", app, "-d", "4s"}));
+  EXPECT_EQ(step.at("line"), 14) << step.dump();
+}
+
+TEST(StackFormats, OutputThatCannotBeReadGivesNoFrames) {
+  for (const char* output : {"", "Error: no such process\n", "[{}]", "[1", "{\"a\": 1}"}) {
+    EXPECT_THAT(programs::frames_of_py_spy(output, {}), testing::IsEmpty());
+    EXPECT_THAT(programs::frames_of_rbspy(output, {}), testing::IsEmpty());
+    EXPECT_THAT(programs::frames_of_eu_stack(output, {}), testing::IsEmpty());
+  }
+}
+
+TEST(StackFormats, RubyFramesComeInnermostFirstAndSayThatTheirLineIsInexact) {
+  EXPECT_THAT(programs::frames_of_rbspy("<main> - /a/w.rb:13\npay - /a/w.rb:6\n", {}),
+              ElementsAre(SourceLine{"/a/w.rb", 6, "pay, which ends on this line"},
+                          SourceLine{"/a/w.rb", 13, "<main>, which ends on this line"}));
+}
+
+TEST(StackFormats, OnlyTheSendingThreadOfPythonCounts) {
+  const std::string threads = R"([
+    {"os_thread_id": 2, "frames": [{"filename": "a.py", "line": 1, "name": "idle"}]},
+    {"os_thread_id": 3, "frames": [{"filename": "a.py", "line": 9, "name": "pay"}]}])";
+  EXPECT_THAT(programs::frames_of_py_spy(threads, {4711, 3}),
+              ElementsAre(SourceLine{"a.py", 9, "pay"}));
+}
+
+}  // namespace
+}  // namespace lockstep

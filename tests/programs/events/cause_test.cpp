@@ -1,0 +1,239 @@
+// The cause and the fix that follow from a conversation.
+#include <gmock/gmock.h>
+
+#include <map>
+
+#include "tests/programs/events/diagnosed_network.hpp"
+
+namespace lockstep::events {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class Causes : public testing::Test, protected TestNetwork {
+ protected:
+  /// Client 1 or 2 sends a statement. `result` is a value, a command tag, or empty for no row.
+  void sql(int client, const std::string& statement, const std::string& result = "") {
+    namespace pg = wire::pg;
+    const bool is_new = !sessions_.contains(client);
+    Connection& session = connection(sessions_, client, "db-1");
+    if (is_new) exchange(session, pg::startup(), pg::ready());
+    if (statement.starts_with("BEGIN") || statement == "COMMIT")
+      is_open_[client] = statement != "COMMIT";
+    const std::string answer =
+        !statement.starts_with("SELECT") ? pg::done(result.empty() ? statement : result)
+        : result.empty()
+            ? pg::columns({{"c", pg::text}}) + pg::done("SELECT 0")
+            : pg::value(result, result == "t" || result == "f" ? pg::boolean : pg::text);
+    exchange(session, pg::query(statement), answer + pg::ready(is_open_[client] ? 'T' : 'I'));
+  }
+  void redis(int client, const redis::Words& words) {
+    call(connection(caches_, client, "cache-1"), words);
+  }
+  void post(int client, const std::string& path) {
+    exchange(connect(name_of(client), "payments-1"), "POST " + path + " HTTP/1.1\r\n\r\n",
+             "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+  }
+
+  void crash(int client) {
+    const WorldTime now = log().events.back().answered + 1us;
+    outcome.record.faults.push_back({0, "crash", {name_of(client)}, "crashed", now, now + 1ms});
+    outcome.record.nodes.push_back({name_of(client), "process dead", now});
+    wait(5ms);
+  }
+
+  /// "lost-update/no-lock".
+  std::string cause(const std::string& property = "invariants") {
+    diagnosis = diagnosis_of(*this, property, outcome);
+    for (const reports::StoryStep& step : diagnosis.evidence) marks.push_back(step.mark);
+    return diagnosis.anomaly + "/" + diagnosis.mechanism;
+  }
+
+  Outcome outcome;
+  reports::Diagnosis diagnosis;
+  std::vector<std::string> marks;
+
+ private:
+  static std::string name_of(int client) { return "app-" + std::to_string(client); }
+  Connection& connection(std::map<int, Connection*>& known, int client, const std::string& server) {
+    if (!known.contains(client)) known[client] = &connect(name_of(client), server);
+    return *known[client];
+  }
+
+  std::map<int, Connection*> sessions_;
+  std::map<int, Connection*> caches_;
+  std::map<int, bool> is_open_;
+};
+
+TEST_F(Causes, TwoReadsBeforeTwoOverwritesAreALostUpdate) {
+  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "lost-update/no-lock");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("app-2 read stock, app-1 changed it"));
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("FOR UPDATE"));
+}
+
+TEST_F(Causes, UpdatesOfDifferentRowsHaveNoKnownCauseAndNoFixButHaveEvidence) {
+  for (const int client : {1, 2})
+    sql(client, "SELECT n FROM stock WHERE id = " + std::to_string(client), "5");
+  for (const int client : {1, 2})
+    sql(client, "UPDATE stock SET n = 4 WHERE id = " + std::to_string(client), "UPDATE 1");
+  EXPECT_EQ(cause(), "/");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("not known"));
+  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+  EXPECT_THAT(diagnosis.evidence,
+              Contains(testing::Field(&reports::StoryStep::text, HasSubstr("UPDATE stock"))));
+}
+
+TEST_F(Causes, AReadThatIsRepeatedUnderTheLockIsNoRace) {
+  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+  for (const int client : {1, 2}) {
+    sql(client, "BEGIN");
+    sql(client, "SELECT n FROM stock WHERE id = 1 FOR UPDATE", client == 1 ? "5" : "4");
+    sql(client, "UPDATE stock SET n = 3 WHERE id = 1", "UPDATE 1");
+    sql(client, "COMMIT");
+  }
+  EXPECT_EQ(cause(), "/");
+}
+
+TEST_F(Causes, ARowLockOutsideATransactionEndsWithItsStatement) {
+  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1 FOR UPDATE", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "lost-update/statement-lock");
+}
+
+TEST_F(Causes, ASnapshotFromBeforeTheLockMissesTheLastHoldersWrite) {
+  for (const int client : {1, 2}) {
+    sql(client, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+    sql(client, "SELECT name FROM users WHERE id = 1", "ann");
+  }
+  for (const int client : {1, 2}) {
+    sql(client, "SELECT pg_try_advisory_xact_lock(7)", "t");
+    sql(client, "SELECT count(*) FROM seats", "9");
+    sql(client, "INSERT INTO seats (n) VALUES (10)", "INSERT 0 1");
+    sql(client, "COMMIT");
+  }
+  EXPECT_EQ(cause(), "write-skew/snapshot-before-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("READ COMMITTED"));
+}
+
+TEST_F(Causes, ADoubleInsertGetsAUniqueIndexOnTheColumnsOfItsRead) {
+  for (const int client : {1, 2}) sql(client, "SELECT 1 FROM users WHERE email = 'a'");
+  for (const int client : {1, 2})
+    sql(client, "INSERT INTO users (email) VALUES ('a')", "INSERT 0 1");
+  EXPECT_EQ(cause(), "double-insert/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("unique index on users (email)"));
+}
+
+TEST_F(Causes, NoUniqueIndexIsSuggestedForARange) {
+  for (const int client : {1, 2}) sql(client, "SELECT 1 FROM stays WHERE room = 1 AND ends > 3");
+  for (const int client : {1, 2})
+    sql(client, "INSERT INTO stays (room, ends) VALUES (1, 5)", "INSERT 0 1");
+  EXPECT_EQ(cause(), "double-insert/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("SERIALIZABLE"));
+}
+
+TEST_F(Causes, WritesToDifferentRowsAfterOneCountAreWriteSkew) {
+  for (const int client : {1, 2}) sql(client, "SELECT count(*) FROM duties WHERE active", "2");
+  for (const int client : {1, 2})
+    sql(client, "UPDATE duties SET active = false WHERE id = " + std::to_string(client),
+        "UPDATE 1");
+  EXPECT_EQ(cause(), "write-skew/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("SERIALIZABLE"));
+}
+
+TEST_F(Causes, AValueThatIsCachedAfterItsInvalidationIsAStaleCacheEntry) {
+  sql(1, "SELECT price FROM items WHERE id = 1", "5");
+  sql(2, "UPDATE items SET price = 6 WHERE id = 1", "UPDATE 1");
+  redis(2, {"DEL", "price:1"});
+  redis(1, {"SET", "price:1", "5"});
+  EXPECT_EQ(cause(), "stale-cache-entry/no-lock");
+  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+}
+
+TEST_F(Causes, ALockThatIsReleasedBeforeTheCommitIsNamed) {
+  for (const int client : {1, 2}) {
+    redis(client, {"SET", "lock", "me", "NX", "PX", "5000"});
+    sql(client, "BEGIN");
+    sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+    if (client == 2) sql(1, "COMMIT");
+    sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+    redis(client, {"DEL", "lock"});
+  }
+  sql(2, "COMMIT");
+  EXPECT_EQ(cause(), "lost-update/released-before-commit");
+}
+
+TEST_F(Causes, AJobThatIsCutBetweenTwoStoresGetsAnOutboxAndNotOneTransaction) {
+  sql(2, "INSERT INTO orders (id) VALUES (1)", "INSERT 0 1");
+  redis(2, {"RPUSH", "shipments", "1"});
+  sql(1, "INSERT INTO orders (id) VALUES (2)", "INSERT 0 1");
+  crash(1);
+  EXPECT_EQ(cause(), "interrupted-job/");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("outbox"));
+  EXPECT_THAT(marks, Contains("never sent"));
+}
+
+TEST_F(Causes, AJobThatIsCutWithinOneDatabaseGetsOneTransaction) {
+  sql(2, "UPDATE accounts SET n = n - 1 WHERE id = 1", "UPDATE 1");
+  sql(2, "INSERT INTO ledger (id) VALUES (1)", "INSERT 0 1");
+  sql(1, "UPDATE accounts SET n = n - 1 WHERE id = 2", "UPDATE 1");
+  crash(1);
+  EXPECT_EQ(cause(), "interrupted-job/");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("one transaction"));
+}
+
+TEST_F(Causes, ACrashAfterACompleteJobExplainsNothing) {
+  for (const int client : {2, 1})
+    sql(client, "INSERT INTO orders (id) VALUES (" + std::to_string(client) + ")", "INSERT 0 1");
+  crash(1);
+  EXPECT_EQ(cause(), "/");
+}
+
+TEST_F(Causes, ACallThatIsRepeatedAfterACrashGetsAnIdempotencyKey) {
+  post(1, "/charges/7");
+  crash(1);
+  post(2, "/charges/7");
+  sql(2, "UPDATE orders SET paid = true WHERE id = 7", "UPDATE 1");
+  EXPECT_EQ(cause(), "repeated-side-effect/unrecorded");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("idempotency key"));
+}
+
+TEST_F(Causes, AMessageThatOvertakesItsCommitIsNamed) {
+  sql(1, "BEGIN");
+  sql(1, "INSERT INTO photos (id) VALUES (7)", "INSERT 0 1");
+  redis(1, {"LPUSH", "jobs", "7"});
+  redis(2, {"RPOP", "jobs"});
+  sql(2, "SELECT id FROM photos WHERE id = 7");
+  sql(1, "COMMIT");
+  outcome.onset = {{}, never};
+  EXPECT_EQ(cause(), "read-skew/");
+  EXPECT_EQ(diagnosis.fix.text, "Write to jobs only after the commit.");
+}
+
+TEST_F(Causes, ARaceThatEndedBeforeTheInvariantBrokeIsNotTheCause) {
+  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  outcome.onset = {log().events.back().answered, never};
+  EXPECT_EQ(cause(), "/");
+}
+
+TEST_F(Causes, AStarvingClientIsTracedToTheAcquisitionThatWasNeverReleased) {
+  sql(1, "SELECT pg_try_advisory_lock(7)", "t");
+  sql(2, "SELECT pg_try_advisory_lock(7)", "f");
+  EXPECT_EQ(cause("deadlock-freedom"), "starvation/never-released");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("app-1 acquired advisory lock 7"));
+}
+
+TEST_F(Causes, AReleaseWhoseArgumentOnlyTheServerKnowsIsNoLeak) {
+  sql(1, "SELECT pg_try_advisory_lock(7)", "t");
+  sql(2, "SELECT pg_try_advisory_lock(7)", "f");
+  sql(1, "SELECT pg_advisory_unlock(objid) FROM pg_locks", "t");
+  EXPECT_EQ(cause("deadlock-freedom"), "/");
+  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+}
+
+}  // namespace
+}  // namespace lockstep::events
