@@ -58,9 +58,10 @@ struct InvariantResult {
   std::string name;
   Status status = Status::unknown;
   WorldTime at{};
-  std::string values{};     // "balance is 4, but sum(amount) is 6", or why it is unknown
-  std::string queries{};    // the text of its queries, which names the tables and keys
-  std::string duplicate{};  // the item that an "at most once" found twice
+  std::string values{};      // "balance is 4, but sum(amount) is 6", or why it is unknown
+  std::string queries{};     // the text of its queries, which names the tables and keys
+  std::string duplicate{};   // the item that an "at most once" found twice
+  bool lacks_items = false;  // An "at least once" has missed some.
 };
 
 /// Whether each replica served a request again after the faults had ended.

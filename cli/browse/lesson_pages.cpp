@@ -149,7 +149,8 @@ std::string lesson_list() {
   }
   page +=
       "\nTo run a lesson and save its interactive timeline, pass its name or number to\n"
-      "`lockstep lesson`. `lockstep lesson --all -o DIR` saves all lessons as a static website.\n\n"
+      "`lockstep lesson`. It shows the question, and `--answer` adds the answer.\n"
+      "`lockstep lesson --all -o DIR` saves all lessons as a static website.\n\n"
       "`./dev lessons` generates these pages from `data/lessons/`.\n";
   return page;
 }

@@ -75,7 +75,9 @@ void find_onset(Outcome& outcome, const std::function<Outcome(const Scenario&)>&
       onset.by = end_of_work(other.record);
     } else {
       passing = middle + 1;
-      onset.after = ends[middle];
+      // The request at the end of the shorter run belongs to it, so the next one is the suspect.
+      const bool has_next = !record.application.requests.empty() && passing < ends.size();
+      onset.after = has_next ? ends[passing] - 1ns : ends[middle];
     }
   }
   outcome.onset = onset;

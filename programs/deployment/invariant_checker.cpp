@@ -102,9 +102,12 @@ InvariantResult compare_items(const Invariant& invariant, const Rows& rows, cons
     if (!counts.contains(item_of(row))) missing.push_back(shown_row(row));
   }
   if (!missing.empty()) {
-    return found(Status::violated,
-                 fmt::format("{} of {} items never occurred: {}", missing.size(), expected.size(),
-                             cut(fmt::format("{}", fmt::join(missing, ", ")), longest_value)));
+    InvariantResult result =
+        found(Status::violated,
+              fmt::format("{} of {} items never occurred: {}", missing.size(), expected.size(),
+                          cut(fmt::format("{}", fmt::join(missing, ", ")), longest_value)));
+    result.lacks_items = true;
+    return result;
   }
   if (counts.empty()) return found(Status::unknown, "its query returned no item");
   return found(Status::holds, fmt::format("{} items", counts.size()));

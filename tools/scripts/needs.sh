@@ -96,12 +96,15 @@ gunicorn             | accuracy | serves a case in Python
 python3-flask        | accuracy | its framework
 python3-psycopg2     | accuracy | a driver for Python
 python3-pymysql      | accuracy | another one
+python3-redis        | accuracy | a Redis client for Python
+curl                 | accuracy | the load of some cases
 php-cli              | accuracy | runs the cases in PHP
 php-mysql            | accuracy | a driver for PHP
 php-pgsql            | accuracy | another one
 php-redis            | accuracy | a Redis client for PHP
 ruby-webrick         | accuracy | serves the cases in Ruby
 ruby-pg              | accuracy | a driver for Ruby
+ruby-mysql2          | accuracy | another one
 ruby-redis           | accuracy | a Redis client for Ruby
 nodejs               | accuracy | runs the cases in JavaScript
 golang-go            | accuracy | builds the cases in Go

@@ -63,6 +63,7 @@ enum class Mechanism : std::uint8_t {
   forgotten,
   // Work was cut short, or done again.
   reconnected,
+  outside_transaction,
   unrecorded,
   failed_call,
   lock_does_not_remember,

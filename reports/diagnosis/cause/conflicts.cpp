@@ -89,7 +89,10 @@ class CycleFinder {
           close_cycles(read, missed);
       }
       for (const Touch& write : last_of(a_.writes)) {
-        if (precedes(write, missed) && replaces(missed, write)) find_opposite_writes(write, missed);
+        const bool both_take =
+            write.access->kind == TouchKind::take && missed.access->kind == TouchKind::take;
+        if (precedes(write, missed) && (both_take || replaces(missed, write)))
+          find_opposite_writes(write, missed);
       }
     }
     return std::move(found_);
@@ -117,7 +120,16 @@ class CycleFinder {
       found_.push_back({anomaly, &a_, &b_, &read, &missed, &b_first, &a_last});
     };
     for (const Touch& write : last_of(a_.writes)) {
-      if (write.event->index < read.event->index || is_corrected(missed, write)) continue;
+      if (write.event->index < read.event->index) {
+        // Each has written before its read, but neither write was committed by then.
+        for (const Touch& other : last_of(b_.reads)) {
+          const bool is_mutual = precedes(other, write) && other.event->index > missed.event->index;
+          if (is_mutual && read.at < write.at && other.at < missed.at && !share_row(missed, write))
+            add(Anomaly::write_skew, other, write);
+        }
+        continue;
+      }
+      if (is_corrected(missed, write)) continue;
       const bool is_cache =
           write.store != read.store && write.event->protocol == Protocol::redis &&
           (write.access->kind == TouchKind::overwrite || write.access->kind == TouchKind::create);
@@ -192,7 +204,8 @@ Stores stores_of(const Conflict& conflict) {
     if (!is_sql(protocol)) return Stores::other;
     return is_message ? Stores::message_then_sql : was_atomic ? Stores::sql : Stores::other;
   }
-  if (read.store != conflict.a_last->store) return Stores::other;
+  if (read.store != conflict.a_last->store || read.access->kind == TouchKind::take)
+    return Stores::other;
   if (!is_sql(protocol)) return protocol == Protocol::redis ? Stores::redis : Stores::other;
   if (conflict.anomaly == Anomaly::double_insert) {
     const bool is_key = !read.access->where.empty() && !read.access->has_other_condition;

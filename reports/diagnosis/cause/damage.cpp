@@ -3,6 +3,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/sorting.hpp"
 #include "reports/diagnosis/cause/conflicts.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
@@ -13,10 +14,7 @@ constexpr std::size_t most_shown_units = 2;
 
 class DamageSearch {
  public:
-  explicit DamageSearch(const Investigation& run)
-      : run_(run),
-
-        onset_(run.outcome.onset.value_or(Onset{{}, never})) {
+  DamageSearch(const Investigation& run, Onset onset) : run_(run), onset_(onset) {
     for (const FaultSpan& fault : run.record().faults) {
       if (!run.blame.is_cleared(fault)) faults_.push_back(&fault);
     }
@@ -43,11 +41,15 @@ class DamageSearch {
         unit.writes, [&](const Touch& write) { return write.at >= since && is_checked(write); });
   }
 
-  /// Whether a fault hit one of the two units, or its store, while the race was open.
+  bool needs_fault() const { return !faults_.empty() && !run_.outcome.counterfactuals.empty(); }
+
+  /// Whether a fault held up one of the two units, or its store, while the race was open.
   bool is_hit(const Conflict& conflict) const {
     return std::ranges::any_of(faults_, [&](const FaultSpan* fault) {
       const auto targets = [&](const std::string& node) {
-        return std::ranges::count(fault->targets, node) > 0;
+        const bool dies = death_between(run_.record(), node, fault->from, fault->to) != never;
+        return std::ranges::count(fault->targets, node) > 0 &&
+               (!dies || node == conflict.a_first->event->server);
       };
       const WorldTime from = std::min(conflict.a->from, conflict.b->from);
       return fault->from <= conflict.end() && fault->to >= from &&
@@ -65,8 +67,8 @@ class DamageSearch {
   bool is_relevant(const Conflict& conflict, const std::vector<Conflict>& all) const {
     const WorldTime begin = std::max(conflict.a->from, conflict.b->from);
     if (conflict.end() <= onset_.after || begin > onset_.by) return false;
-    const bool needs_fault = !faults_.empty() && !run_.outcome.counterfactuals.empty();
-    if (needs_fault && !run_.outcome.onset && conflict.end() < faults_.front()->from) return false;
+    if (needs_fault() && !run_.outcome.onset && conflict.end() < faults_.front()->from)
+      return false;
     if (conflict.anomaly == Anomaly::read_skew && !run_.outcome.onset && !is_hit(conflict))
       return false;
     if (is_checked(*conflict.a_last) || is_checked(*conflict.b_write)) return true;
@@ -74,7 +76,7 @@ class DamageSearch {
     if (conflict.a_last->access->kind == DataAccess::Kind::take &&
         !has_checked_write(*conflict.a, {}))
       return true;
-    const WorldTime safe = needs_fault ? faults_.front()->from : onset_.after;
+    const WorldTime safe = needs_fault() ? faults_.front()->from : onset_.after;
     const bool was_harmless = std::ranges::any_of(all, [&](const Conflict& other) {
       return other.end() <= safe && kind_of(other) == kind_of(conflict);
     });
@@ -82,32 +84,39 @@ class DamageSearch {
            (is_hit(conflict) || has_checked_write(*conflict.a, conflict.a_first->at));
   }
 
+  Cause explain(const Conflict& race) const {
+    Cause cause = cause_of(race);
+    if (race.anomaly == Anomaly::read_skew) return cause;
+    const Touch* b_first = race.b_write;
+    for (const Touch& read : race.b->reads) {
+      if (read.event->index <= race.b_write->event->index && may_meet(read, *race.b_write))
+        b_first = &read;
+    }
+    find_lock_gap(
+        run_, {race.a, race.a_first->at, race.a_last->at, race.a_first->event, race.a_last->event},
+        {race.b, b_first->at, race.b_write->at, b_first->event, race.b_write->event}, cause);
+    return cause;
+  }
+
+  /// If the failure needs a fault, so must the race: the fault held it open, or ended a grant.
   Cause best_race() const {
-    const std::vector<Conflict> all = conflicts_among(run_.units, false);
-    const auto rank = [&](const Conflict& one) {
+    constexpr std::size_t most_candidates = 200;
+    std::vector<Conflict> all = conflicts_among(run_.units, false);
+    sort_stably_by(all, [&](const Conflict& one) {
       return std::tuple(!is_hit(one), !is_checked(*one.a_last) && !is_checked(*one.b_write),
                         std::max(one.a->from, one.b->from) <= onset_.after,
                         one.a_first->object() != one.a_last->object(), one.anomaly,
                         !is_checked(*one.a_last), one.b_write->event->result.changed_rows == 0,
-                        one.a_last->at < one.b_write->at, one.end());
-    };
-    const Conflict* best = nullptr;
-    for (const Conflict& one : all) {
-      if ((best == nullptr || rank(one) < rank(*best)) && is_relevant(one, all)) best = &one;
+                        one.a_last->at < one.b_write->at, one.end(), one.end() - one.a_first->at);
+    });
+    std::size_t candidates = 0;
+    for (const Conflict& race : all) {
+      if (!is_relevant(race, all)) continue;
+      Cause cause = explain(race);
+      if (!needs_fault() || is_hit(race) || cause.mechanism >= Mechanism::expired) return cause;
+      if (++candidates == most_candidates) break;
     }
-    if (best == nullptr) return {};
-    Cause cause = cause_of(*best);
-    if (best->anomaly == Anomaly::read_skew) return cause;
-    const auto read =
-        std::ranges::find_if(best->b->reads.rbegin(), best->b->reads.rend(), [&](const Touch& one) {
-          return one.event->index <= best->b_write->event->index && may_meet(one, *best->b_write);
-        });
-    const Touch& b_first = read == best->b->reads.rend() ? *best->b_write : *read;
-    find_lock_gap(
-        run_,
-        {best->a, best->a_first->at, best->a_last->at, best->a_first->event, best->a_last->event},
-        {best->b, b_first.at, best->b_write->at, b_first.event, best->b_write->event}, cause);
-    return cause;
+    return {};
   }
 
   /// A key that had a value before its server died has none afterwards.
@@ -184,7 +193,6 @@ class DamageSearch {
   }
 
   const Investigation& run_;
-
   Onset onset_;
   std::vector<const FaultSpan*> faults_;  // that may be needed
 };
@@ -192,7 +200,13 @@ class DamageSearch {
 }  // namespace
 
 Cause cause_of_damage(const Investigation& run) {
-  return DamageSearch(run).find();
+  const Onset whole_run{{}, never};
+  const Onset onset = run.outcome.onset.value_or(whole_run);
+  Cause cause = DamageSearch(run, onset).find();
+  if (cause.anomaly != Anomaly::unknown || onset.after != WorldTime{}) return cause;
+  // If no shorter run has passed, those runs may have failed only because the work was not done.
+  Cause later = DamageSearch(run, whole_run).find();
+  return later.anomaly != Anomaly::unknown ? later : cause;
 }
 
 }  // namespace lockstep::reports

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/sorting.hpp"
+#include "formats/protocols/values.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -23,16 +25,22 @@ Effects effects_of(const Investigation& run, const Unit& unit) {
     const bool is_new = effects.empty() || effects.back()->event != write.event;
     if (is_new && !write.is_locking && !is_unread) effects.push_back(&write);
   }
+  for (const Touch& expiry : unit.expiries) {
+    const bool is_own_call = std::ranges::count(effects, expiry.event, &Touch::event) == 0;
+    if (is_own_call && !expiry.is_locking && run.is_checked(expiry)) effects.push_back(&expiry);
+  }
+  sort_stably_by(effects, [](const Touch* effect) { return effect->event->index; });
   return effects;
 }
 
-/// "INSERT on orders", or "POST /charges".
-std::string effect_names(const Effects& effects) {
+/// "INSERT on orders", or "POST /charges". The IDs in another unit's keys would mislead.
+std::string effect_names(const Effects& effects, bool are_of_other_unit = false) {
   std::vector<std::string> names;
   for (const Touch* effect : effects) {
     const Event& event = *effect->event;
-    std::string name =
-        event.name + (event.protocol == Protocol::http ? " " : " on ") + effect->object();
+    const bool hides_ids = are_of_other_unit && !is_sql(event.protocol);
+    std::string name = event.name + (event.protocol == Protocol::http ? " " : " on ") +
+                       (hides_ids ? protocols::without_ids(effect->object()) : effect->object());
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
   return listed(names);
@@ -44,6 +52,12 @@ bool accumulates(const Touch& effect) {
   if (effect.event->protocol == Protocol::http) return effect.event->name == "POST";
   if (kind == DataAccess::Kind::adjust) return true;
   return kind == DataAccess::Kind::create && is_sql(effect.event->protocol);
+}
+
+/// A status of 400 to 499 is an answer, and not a failure.
+bool has_failed(const Event* event) {
+  const bool is_refusal = event->protocol == Protocol::http && event->result.code.starts_with('4');
+  return event->answered == never || (event->result.is_error() && !is_refusal);
 }
 
 bool has_same_request(const Event& one, const Event& other) {
@@ -60,11 +74,22 @@ const Touch* effect_like(const Unit& unit, const Touch& effect) {
 }
 
 /// Whether two units worked on the same job: they share a request and its result, which nearly all
-/// other units with this effect lack.
+/// other units with this effect lack. That request must have delivered the job, or be its effect.
 bool have_same_job(const std::vector<Unit>& units, const Unit& one, const Unit& other,
                    const Touch& effect) {
-  std::vector<const Event*> signs = one.events;
+  const auto delivers_job = [&](const Event* event) {
+    return event->index < effect.event->index &&
+           (event->protocol == Protocol::http || !event->result.rows.empty());
+  };
+  // Two clients may well ask for the same change, so equal increments prove nothing for them.
+  if (one.request != nullptr && other.request != nullptr &&
+      effect.access->kind == DataAccess::Kind::adjust &&
+      !has_same_request(*one.request, *other.request)) {
+    return false;
+  }
+  std::vector<const Event*> signs{effect.event};
   if (one.request != nullptr) signs.push_back(one.request);
+  std::ranges::copy_if(one.events, std::back_inserter(signs), delivers_job);
   return std::ranges::any_of(signs, [&](const Event* sign) {
     const auto matches = [&](const Event* event) {
       return event != nullptr && has_same_request(*event, *sign) &&
@@ -88,6 +113,11 @@ bool have_same_job(const std::vector<Unit>& units, const Unit& one, const Unit& 
 
 /// The first repetition of one of the unit's effects that comes within [from, to].
 Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, WorldTime to) {
+  // Doing something twice does not explain why an item is missing.
+  const std::vector<InvariantResult>& invariants = run.record().application.invariants;
+  const auto broken = std::ranges::find(invariants, Status::violated, &InvariantResult::status);
+  if (broken != invariants.end() && broken->lacks_items) return {};
+
   for (const Touch* effect : effects_of(run, unit)) {
     const bool is_call = effect->event->protocol == Protocol::http;
     if (!accumulates(*effect)) continue;
@@ -96,8 +126,12 @@ Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, 
       const Touch* const again = other.to < from ? nullptr : effect_like(other, *effect);
       if (again == nullptr || again->at <= effect->at || again->at < from || again->at > to)
         continue;
-      const bool is_repeat = &other == &unit ? has_same_request(*again->event, *effect->event)
-                                             : have_same_job(run.units, unit, other, *effect);
+      // The retry of a call may have another body, for example with a timestamp.
+      const bool is_retry = is_call && has_failed(effect->event) &&
+                            again->event->statement == effect->event->statement;
+      const bool is_repeat = &other == &unit
+                                 ? is_retry || has_same_request(*again->event, *effect->event)
+                                 : have_same_job(run.units, unit, other, *effect);
       if (!is_repeat) continue;
       Cause cause{.anomaly = Anomaly::repeated_side_effect,
                   .stores = is_call                           ? Stores::http
@@ -112,12 +146,6 @@ Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, 
     }
   }
   return {};
-}
-
-/// A status of 400 to 499 is an answer, and not a failure.
-bool has_failed(const Event* event) {
-  const bool is_refusal = event->protocol == Protocol::http && event->result.code.starts_with('4');
-  return event->answered == never || (event->result.is_error() && !is_refusal);
 }
 
 /// Whether the unit was open when its node died, or had a call fail during the fault.
@@ -150,6 +178,7 @@ Effects omitted_effects(const Investigation& run, const Unit& unit, const Effect
   const auto shape = [](const Touch* effect) -> const std::string& { return effect->event->shape; };
   const auto shape_of_event = [](const Event* event) -> const std::string& { return event->shape; };
   Effects best;
+  bool best_has_same_replies = false;
   for (const Unit& other : run.units) {
     const bool is_complete = &other != &unit && std::ranges::none_of(other.events, has_failed) &&
                              std::ranges::none_of(run.record().faults, [&](const FaultSpan& fault) {
@@ -170,8 +199,17 @@ Effects omitted_effects(const Investigation& run, const Unit& unit, const Effect
       rest.erase(same);
       return true;
     });
-    if (has_all && !rest.empty() && (best.empty() || other.from < unit.from))
-      best = std::move(rest);
+    // A unit that got the same replies has taken the same branches.
+    const auto has_same_reply = [](const Event* one, const Event* like) {
+      return one->shape == like->shape && one->result.rows == like->result.rows;
+    };
+    const bool has_same_replies =
+        std::ranges::mismatch(unit.events, other.events, has_same_reply).in1 == unit.events.end();
+    const bool is_closer =
+        has_same_replies != best_has_same_replies ? has_same_replies : other.from < unit.from;
+    if (!has_all || rest.empty() || (!best.empty() && !is_closer)) continue;
+    best = std::move(rest);
+    best_has_same_replies = has_same_replies;
   }
   return best;
 }
@@ -201,7 +239,7 @@ Stores stores_of(const Effects& done, const Effects& omitted) {
                                                               : Stores::other;
 }
 
-/// A write of a transaction that was lost, after which the unit wrote on another connection.
+/// A write that was never committed, after which the unit wrote on another connection.
 const Event* lost_transaction_of(const Unit& unit, const Effects& done) {
   const auto lost = std::ranges::find_if(unit.events, [&](const Event* event) {
     const bool is_undone = is_sql(event->protocol) && event->action == Event::Action::write &&
@@ -234,7 +272,10 @@ Cause unfinished_work(const Investigation& run, const Unit& unit, const Effects&
     return {};
   const bool was_confirmed = unit.request != nullptr && unit.request->result.code.starts_with('2');
   if (const Event* const lost = lost_transaction_of(unit, done)) {
-    cause.mechanism = Mechanism::reconnected;
+    const WorldTime closed = run.log().connections[*lost->connection].closed;
+    const bool has_reconnected =
+        std::ranges::any_of(done, [&](const Touch* one) { return one->event->sent >= closed; });
+    cause.mechanism = has_reconnected ? Mechanism::reconnected : Mechanism::outside_transaction;
     cause.marks[lost] = "rolled back";
   } else if (!done.empty()) {
     cause.stores = stores_of(done, omitted);
@@ -267,7 +308,7 @@ Cause interruption_by(const Investigation& run, const FaultSpan& fault) {
                                           : Mechanism::unrecorded;
     }
     cause.facts["done"] = effect_names(done);
-    cause.facts["omitted"] = effect_names(omitted);
+    cause.facts["omitted"] = effect_names(omitted, true);
     for (const Touch* effect : omitted) cause.omitted.push_back(effect->event);
     const auto failed = std::ranges::find_if(unit.events, has_failed);
     if (failed != unit.events.end()) {

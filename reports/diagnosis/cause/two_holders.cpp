@@ -155,6 +155,9 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
       incident.ended != nullptr && assumed != Assumption::found_and_taken_at_once;
   if (!is_recorded) {
     find_lock_gap(run, {a, first.from, first.to}, {b, second.from, second.to}, cause);
+    // A change of the leader says more about a grant that the service has forgotten.
+    if (cause.mechanism == Mechanism::forgotten && assumed == Assumption::survives_failover)
+      return {};
     const bool is_explained = cause.mechanism != Mechanism::none ||
                               explain_race_for_lock(incident, cause) ||
                               explain_foreign_write(run, first, second.from, *a, cause) ||

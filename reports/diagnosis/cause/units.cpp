@@ -20,6 +20,10 @@ bool is_work(const EventLog& log, const Event& event) {
          event.action != Event::Action::received && !is_preamble(event);
 }
 
+bool finds_something(const Event& read) {
+  return std::ranges::any_of(read.accesses, &DataAccess::has_effect);
+}
+
 /// Whether the event selects other rows of a table than the unit has selected.
 bool changes_subject(const Unit& unit, const Event& event) {
   for (const DataAccess& access : event.accesses) {
@@ -52,6 +56,7 @@ class UnitBuilder {
       if (!is_work(log_, event)) continue;
       const std::size_t unit = event.unit ? unit_of_root(log_.events[*event.unit]) : infer(event);
       units_[unit].events.push_back(&event);
+      if (!event.unit) join_with_read(unit, event);
     }
     std::erase_if(units_, [](const Unit& unit) { return unit.events.empty(); });
     return std::move(units_);
@@ -135,7 +140,50 @@ class UnitBuilder {
                             std::ranges::none_of(last.accesses, [](const DataAccess& access) {
                               return access.writes() && access.has_effect;
                             });
-    return !only_waits && std::ranges::count(unit.events, event.shape, &Event::shape) > 0;
+    return !only_waits && std::ranges::any_of(unit.events, [&](const Event* earlier) {
+      // A read that now finds something may fetch what the unit has just claimed.
+      const bool fetches = event.action == Event::Action::read && finds_something(event) &&
+                           !finds_something(*earlier);
+      return earlier->shape == event.shape && !fetches;
+    });
+  }
+
+  /// Such a read belongs to the next turn if that begins right after it.
+  static void move_repeated_read(Unit& from, Unit& to) {
+    const Event* const last = from.events.back();
+    const bool is_repeated = std::ranges::count(from.events, last->shape, &Event::shape) > 1;
+    if (last->action != Event::Action::read || !is_repeated || !finds_something(*last)) return;
+    to.events.push_back(last);
+    from.events.pop_back();
+  }
+
+  /// A write belongs to the turn in which its loop has read the object, so the turns since then are
+  /// only an inner loop.
+  void join_with_read(std::size_t current, const Event& write) {
+    if (write.accesses.size() != 1 || !write.accesses[0].writes() ||
+        lock_keys_.contains(write.accesses[0].object))
+      return;
+    std::vector<const Event*> joined;  // backwards
+    std::vector<std::size_t> turns;
+    for (std::size_t turn = current; joined.size() < longest_unit;) {
+      const std::vector<const Event*>& events = units_[turn].events;
+      turns.push_back(turn);
+      joined.insert(joined.end(), events.rbegin(), events.rend());
+      const auto last_use = std::ranges::find_if(joined.begin() + 1, joined.end(), [&](auto* one) {
+        return std::ranges::count(one->accesses, write.accesses[0].object, &DataAccess::object) > 0;
+      });
+      const auto previous = previous_turn_.find(turn);
+      if (last_use == joined.end() && previous != previous_turn_.end()) {
+        turn = previous->second;
+        continue;
+      }
+      if (last_use == joined.end() || turn == current) return;
+      if ((*last_use)->action != Event::Action::read || !finds_something(**last_use)) return;
+      for (const std::size_t each : turns) units_[each].events.clear();
+      units_[current].events.assign(joined.rbegin(), joined.rend());
+      previous_turn_.erase(current);
+      return;
+    }
   }
 
   std::size_t infer(const Event& event) {
@@ -160,8 +208,12 @@ class UnitBuilder {
       if (rivals > 1 && !std::get<1>(fit(unit, event))) unit.is_certain = false;
       return *best;
     }
-    (best != nullptr ? *best : open.emplace_back()) = units_.size();
     units_.push_back({event.client});
+    if (best != nullptr && units_[*best].request == nullptr)
+      previous_turn_[units_.size() - 1] = *best;
+    if (best != nullptr && event.action != Event::Action::read)
+      move_repeated_read(units_[*best], units_.back());
+    (best != nullptr ? *best : open.emplace_back()) = units_.size() - 1;
     return units_.size() - 1;
   }
 
@@ -171,6 +223,7 @@ class UnitBuilder {
   std::vector<Unit> units_;
   std::map<std::size_t, std::size_t> roots_;  // the units, by Event::unit
   std::map<Process, std::vector<std::size_t>> open_;
+  std::map<std::size_t, std::size_t> previous_turn_;
   std::set<std::pair<std::string_view, std::string_view>> successions_;  // of shapes
   std::set<Process> has_thread_per_request_;
 };
@@ -209,7 +262,9 @@ void add_touches(Unit& unit, const Event& event, const EventLog& log,
       unit.reads.push_back(touch);
       unit.reads.back().at = snapshot_of(event, unit);
     }
-    if (!access.writes() || access.kind == DataAccess::Kind::expire) continue;
+    const bool is_expiry = access.kind == DataAccess::Kind::expire;
+    if (is_expiry && is_committed && access.has_effect) unit.expiries.push_back(touch);
+    if (!access.writes() || is_expiry) continue;
     if (event.committed_by) touch.at = time_of(log.events[*event.committed_by]);
     if (was_served || (is_committed && access.has_effect)) {
       unit.writes.push_back(touch);

@@ -29,6 +29,7 @@ struct Unit {
   std::vector<Touch> reads{};
   std::vector<Touch> writes{};  // that took effect
   std::vector<Touch> misses{};  // writes that found nothing to change
+  std::vector<Touch> expiries{};
   WorldTime from{};
   WorldTime to{};
 };

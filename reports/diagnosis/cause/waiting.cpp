@@ -76,10 +76,11 @@ class WaitSearch {
       const bool is_recent = hangs || event.sent >= since;
       const bool is_denied = denied_lock(event) != nullptr &&
                              (hangs || event.result.is_ok() || event.protocol == Protocol::file);
-      const bool fails = event.result.is_error() && event.sent >= record_.healed_at;
-      return std::tuple(is_recent && is_denied, fails, hangs,
-                        counts[event.shape] < fewest_heartbeats, event.answered != never,
-                        event.index);
+      const bool is_after_faults = event.sent >= record_.healed_at;
+      const bool waits = is_recent && is_denied;
+      return std::tuple(
+          waits && (hangs || is_after_faults), event.result.is_error() && is_after_faults, waits,
+          hangs, counts[event.shape] < fewest_heartbeats, event.answered != never, event.index);
     };
     const Event* last = nullptr;
     for (const Unit& unit : run_.units) {

@@ -107,8 +107,21 @@ TEST_F(ScenarioPages, AValueDoesNotJumpWithoutANoteOnTheOmittedWrites) {
 }
 
 TEST_F(ScenarioPages, ARowThatSummarizesUpdatesShowsTheValueAfterTheLastOne) {
-  lockstep_with({"demo", "-o", path("demo")});
-  page = content(path("demo/unfenced/timeline.html"));
+  const std::string scenario = file("pause.toml", R"(schema_version = 1
+lock = "redis-setpx"
+workload = "counter"
+clients = 3
+seed = 42
+duration = "30s"
+[[faults]]
+kind = "gc-pause"
+targets = ["self"]
+step = "checked"
+occurrence = 3
+lasts = "12400ms"
+)");
+  lockstep_with({"run", scenario, "-o", path("run")});
+  page = content(path("run/timeline.html"));
   picture = substrings_between(page, "<ol class=\"picture\"", "</ol>").at(0);
   EXPECT_THAT(substrings_between(picture, "<li", "</li>"),
               testing::Contains(testing::AllOf(HasSubstr("make 2 updates"), HasSubstr(">5</b>"))));

@@ -14,7 +14,7 @@ using testing::IsEmpty;
 
 class Causes : public testing::Test, protected TestNetwork {
  protected:
-  /// Client 1 or 2 sends a statement. `result` is a value, a command tag, or empty for no row.
+  /// The client sends a statement. `result` is a value, a command tag, or empty for no row.
   void sql(int client, const std::string& statement, const std::string& result = "") {
     namespace pg = wire::pg;
     const bool is_new = !sessions_.contains(client);
@@ -217,6 +217,63 @@ TEST_F(Causes, ARaceThatEndedBeforeTheInvariantBrokeIsNotTheCause) {
   for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
   for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
   outcome.onset = {log().events.back().answered, never};
+  EXPECT_EQ(cause(), "/");
+}
+
+TEST_F(Causes, AClaimThatIsReadBackAndNeverFinishedIsAnInterruptedJob) {
+  for (const int client : {2, 1}) {
+    sql(client, "SELECT id FROM jobs WHERE state = 'running'");
+    sql(client, "UPDATE jobs SET state = 'running' WHERE state = 'new'", "UPDATE 1");
+    sql(client, "SELECT id FROM jobs WHERE state = 'running'", "7");
+    if (client == 2) sql(client, "DELETE FROM jobs WHERE id = 7", "DELETE 1");
+  }
+  crash(1);
+  EXPECT_EQ(cause(), "interrupted-job/");
+}
+
+TEST_F(Causes, ARaceThatTheNeededCrashDidNotTouchIsNotTheCause) {
+  sql(3, "SELECT 1", "1");
+  crash(3);
+  outcome.counterfactuals.push_back({.change = {}, .prevented = {"invariants"}, .calm = true});
+  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "/");
+}
+
+TEST_F(Causes, TwoConsumersThatFinishOutOfOrderAreNamed) {
+  redis(3, {"RPUSH", "reports", "4", "5"});
+  for (const int client : {1, 2}) redis(client, {"LPOP", "reports"});
+  for (const int client : {2, 1})
+    sql(client, "UPDATE positions SET report = 4 WHERE trip = 1", "UPDATE 1");
+  EXPECT_EQ(cause(), "write-order/no-lock");
+}
+
+TEST_F(Causes, AnInnerLoopDoesNotSeparateAReadFromTheWriteThatDependsOnIt) {
+  redis(2, {"HSET", "pending", "a", "1"});
+  redis(1, {"HGETALL", "pending"});
+  for (const char* id : {"1", "2"})
+    sql(1, std::string("INSERT INTO bills VALUES (") + id + ")", "INSERT 0 1");
+  redis(2, {"HSET", "pending", "b", "1"});
+  redis(1, {"DEL", "pending"});
+  EXPECT_EQ(cause(), "lost-update/no-lock");
+}
+
+TEST_F(Causes, TwoUncommittedWritesThatEachOthersReadMissesAreWriteSkew) {
+  for (const int client : {1, 2}) {
+    sql(client, "BEGIN");
+    sql(client, "UPDATE signers SET signed = true WHERE id = " + std::to_string(client),
+        "UPDATE 1");
+  }
+  for (const int client : {1, 2})
+    sql(client, "SELECT count(*) FROM signers WHERE contract = 5", "1");
+  for (const int client : {1, 2}) sql(client, "COMMIT");
+  EXPECT_EQ(cause(), "write-skew/no-lock");
+}
+
+TEST_F(Causes, ARepetitionDoesNotExplainAMissingItem) {
+  for (const int client : {1, 2}) post(client, "/charges/1");
+  outcome.record.application.invariants.push_back(
+      {.name = "all are charged", .status = Status::violated, .lacks_items = true});
   EXPECT_EQ(cause(), "/");
 }
 

@@ -1,0 +1,3 @@
+module downloadcounter
+
+go 1.19

@@ -1,0 +1,1 @@
+CREATE TABLE usage (event bigint PRIMARY KEY, units int NOT NULL);

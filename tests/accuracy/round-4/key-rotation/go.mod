@@ -1,0 +1,3 @@
+module keyrotation
+
+go 1.19

@@ -1,0 +1,3 @@
+module dnszone
+
+go 1.19

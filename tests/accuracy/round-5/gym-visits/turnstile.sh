@@ -1,0 +1,2 @@
+# A member passes the turnstile.
+redis-cli -e -h redis XADD turnstile '*' badge "$1"
