@@ -107,6 +107,7 @@ lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_js
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus
   nlohmann_json::nlohmann_json)
+target_link_libraries(lockstep_deployment PRIVATE ${YAML_CPP_LIBRARIES})
 lockstep_embed(lockstep_deployment service_files lockstep::service_files data/services/*.toml
   data/services/*.py)
 
@@ -124,7 +125,7 @@ lockstep_embed(lockstep_cli server_files lockstep::example_server examples/lock_
 lockstep_embed(lockstep_cli worker_files lockstep::example_workers examples/clusters/*.py)
 target_compile_definitions(lockstep_cli PRIVATE LOCKSTEP_VERSION="${PROJECT_VERSION}")
 include(LockstepPublic)
-target_link_libraries(lockstep_cli PRIVATE lockstep_public ${YAML_CPP_LIBRARIES})
+target_link_libraries(lockstep_cli PRIVATE lockstep_public)
 add_dependencies(lockstep_cli lockstep_version)
 
 # `lockstep merge` refuses to mix the campaigns of builds that differ in these sources.

@@ -82,6 +82,7 @@ struct TestRequest {
   OutputFolder output{};
   bool verbose = false;
   std::string shard{};  // "2/4", "*/4" or "auto"; empty for the whole plan
+  bool dry_run = false;
 };
 struct CiRequest {
   std::string file = "lockstep.json";

@@ -24,7 +24,8 @@ constexpr const char* disk_marker = "real-programs";
 std::string reuse_key_of(const Env& env, const Run& run, const Program& program,
                          const std::string& exec_args) {
   std::string all =
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", exec_args, program.data, env.name(),
+      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", exec_args,
+                  program.data + program.container.value_or(Container()).root, env.name(),
                   nanos(env.steady_now()), nanos(env.wall_now()), hosts_file(run.hosts()));
   for (const std::string& word : program.argv) {
     struct stat file{};

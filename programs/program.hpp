@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,7 @@
 #include "core/env.hpp"
 #include "core/events.hpp"
 #include "core/inspection.hpp"
+#include "programs/container.hpp"
 #include "programs/files/host_files.hpp"
 
 namespace lockstep::programs {
@@ -37,6 +39,8 @@ struct Program {
   /// A directory of the host that the node sees as `data_dir`. Only its first program decides.
   std::string data{};
   bool is_unprivileged = false;  // Run it as `unprivileged_id` if Lockstep runs as root.
+  /// If it is set, all paths are in the container. A node gets a new disk when this changes.
+  std::optional<Container> container{};
 };
 
 constexpr const char* data_dir = "/var/tmp/lockstep-data";
@@ -96,6 +100,8 @@ struct ConnectionEnd {
 struct Forward {
   std::uint16_t port = 0;
   NodeId node{};
+  /// So do connections to a unix socket with one of these file names, unless it exists.
+  std::vector<std::string> sockets{};
 };
 
 /// A node that programs can reach, by its name or by the IP address that it is given.

@@ -77,6 +77,10 @@ lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::progra
   RUNS lockstep_witness)
 lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 600
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
+lockstep_script_test(Images.RunAsNodes programs 600 programs/images/images_test.py
+  $<TARGET_FILE:lockstep>)
+lockstep_script_test(Images.TheShopRunsFromAComposeFileAndARegistry programs 900
+  programs/images/shop_test.py $<TARGET_FILE:lockstep>)
 lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::reports)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
@@ -108,7 +112,7 @@ foreach(shell bash zsh zsh-installed fish)
     $<TARGET_FILE:lockstep> ${shell})
 endforeach()
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
-lockstep_test(fuzz DEPENDS lockstep::checker lockstep::formats)  # It replays the fuzzers' corpus.
+lockstep_test(fuzz DEPENDS lockstep::checker lockstep::deployment)  # It replays the fuzzers' corpus.
 lockstep_test(architecture)
 lockstep_script_test(lint architecture 600 architecture/lint/run.sh
   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/lint)

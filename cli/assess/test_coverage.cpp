@@ -4,8 +4,11 @@
 
 #include <algorithm>
 
+#include "cli/assess/dry_run.hpp"
 #include "core/point.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/secrets.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -98,8 +101,16 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
   std::vector<std::string> missed = summaries_of(untested);
   MissingEvidence missing =
       missing_evidence(findings, missed, job, type.is_program, was_interrupted);
+  const bool was_only_cut_short = findings.was_stopped && findings.obstacle.empty();
+  if (!missing.reason.empty() && reports::uses_real_programs(job.options.base) &&
+      !was_only_cut_short) {
+    if (!missing.remedy.ends_with('.')) missing.remedy += '.';
+    missing.remedy += " To see what the programs do, add --dry-run.";
+  }
+  if (!omissions_of(job.options.base).empty())
+    missed.emplace_back("what --dry-run lists as not used");
   std::ranges::move(plan.left_out(), std::back_inserter(missed));
-  reports::TestReport report{.subject = job.request.scenario.lock,
+  reports::TestReport report{.subject = deployment::without_secrets(job.request.scenario.lock),
                              .unknown = std::move(missing.reason),
                              .remedy = std::move(missing.remedy),
                              .tested = summaries_of(findings.tested),

@@ -1,4 +1,5 @@
 // lockstep test: says whether a lock is safe, and what to change.
+#include "cli/assess/dry_run.hpp"
 #include "cli/assess/test_runner.hpp"
 #include "cli/check/output.hpp"
 #include "cli/output/explained_run.hpp"
@@ -74,6 +75,7 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
   Checked<TestJob> job = test_job_of(request);
   if (!job) return complain(job.error());
   job->shard = *shard;
+  if (request.dry_run) return dry_run(*job, context);
 
   FinishedTest finished = run_test(*job, context.terminal);
   if (saves) point_to_saved_runs(finished.report, request.output, context);

@@ -48,7 +48,7 @@ Checked<WorldTime> time_to_freeze(const ReplayRequest& request, const Scenario& 
   Duration time{};
   if (parse_duration(request.until, time) && time > 0s) return WorldTime(time);
   return wrong_usage(
-      "this is no time, step or end", "--until " + request.until,
+      "this is not a time with a unit, a step, or end", "--until " + request.until,
       "give a positive time with a unit such as 1.5s, a step such as step:4, or end");
 }
 
@@ -131,9 +131,9 @@ void wait_for_debugger(const ReplayRequest& request, const VerbContext& context)
       request.queries.empty() && request.commands.empty() && request.output.empty();
   const bool is_interactive = context.terminal.out_is_terminal && ::isatty(STDIN_FILENO) == 1;
   if (request.wait || (only_freezes && is_interactive)) {
-    context.terminal.err
-        << "\nAttach with `gdb -p PID` or `py-spy dump --pid PID`. Press Enter to end the run.\n"
-        << std::flush;
+    context.terminal.err << "\nAttach with `gdb -p PID` or `py-spy dump --nonblocking --pid PID`. "
+                            "Press Enter to end the run.\n"
+                         << std::flush;
     std::string line;
     std::getline(std::cin, line);
   } else if (only_freezes && !context.terminal.quiet) {

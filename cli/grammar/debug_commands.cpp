@@ -56,7 +56,9 @@ OptionGroups bind_replay(Request& request) {
                       "Run a shell command there, in the simulated network"},
                Option{"--wait", "", &replay.wait,
                       "Keep the processes for a debugger until a line is read from standard input"},
-               output_option(replay.output, "each node's log and files"),
+               Option{"-o,--output", "DIR", &replay.output,
+                      "A new or empty directory for each node's log and files"}
+                   .output_path(),
            }}};
 }
 

@@ -12,6 +12,8 @@ OptionGroups bind_test(Request& request) {
       scenario_options(test.scenario),
       {"Search",
        {
+           Option{"--dry-run", "", &test.dry_run,
+                  "Make one run without faults, show what the programs did, and estimate the test"},
            budget_option(test.budget, "the whole plan, for up to 1h"),
            Option{"-n,--runs", "N", &test.runs,
                   "Repeat the plan with other seeds until N runs are made, or a bug is found"}

@@ -5,6 +5,7 @@
 #include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/default_faults.hpp"
+#include "programs/deployment/secrets.hpp"
 
 namespace lockstep {
 
@@ -16,7 +17,8 @@ std::string plug_in_flags(const std::vector<std::string>& plugins) {
 
 std::string words_of(const ScenarioRequest& request, bool with_seed) {
   const ScenarioRequest usual{};
-  std::string words = plug_in_flags(request.plugins) + " " + shell_path(request.lock);
+  std::string words =
+      plug_in_flags(request.plugins) + " " + shell_path(deployment::without_secrets(request.lock));
   const auto flag = [&](const char* name, const std::optional<std::string>& value) {
     if (value) words += fmt::format(" {} {}", name, shell_word(*value));
   };
@@ -26,13 +28,15 @@ std::string words_of(const ScenarioRequest& request, bool with_seed) {
   flag("--workload", request.workload);
   const auto policy = resource_policy_named(request.resource.value_or(""));
   flag("--resource", policy ? std::string(alias_of(*policy)) : request.resource);
-  for (const std::string& service : request.services) flag("--service", service);
+  for (const std::string& service : request.services)
+    flag("--service", deployment::without_secrets(service));
   const std::string faults = fmt::format("{}", fmt::join(request.faults, ","));
   if (!faults.empty()) flag("--faults", faults == default_faults_name ? "default" : faults);
   flag("--fault-every", request.fault_every);
   flag("--clients", request.clients);
   flag("--duration", request.duration);
-  for (const std::string& setting : request.settings) flag("--set", setting);
+  for (const std::string& setting : request.settings)
+    flag("--set", deployment::without_secrets(setting));
   limit("--max-events", request.max_events, usual.max_events);
   limit("--max-cpu", request.max_cpu, usual.max_cpu);
   limit("--max-wait", request.max_wait, usual.max_wait);

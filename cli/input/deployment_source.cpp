@@ -11,6 +11,7 @@
 #include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/workers/command.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {
 namespace {
@@ -100,6 +101,7 @@ Checked<Scenario> deployment_of_program(const std::string& command,
 }
 
 Checked<void> locate_deployment(Scenario& scenario, const std::string& scenario_path) {
+  if (reports::uses_real_programs(scenario)) deployment::hide_secrets(scenario.lock_settings);
   if (!runs_deployment(scenario)) return {};
   deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
   std::error_code absent;

@@ -9,7 +9,8 @@
 #include "formats/history/detect.hpp"
 #include "formats/syntax/placed_json.hpp"
 #include "formats/text/decoding.hpp"
-#include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/compose/compose_project.hpp"
+#include "programs/deployment/connection_settings.hpp"
 #include "programs/deployment/env_file.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
@@ -28,6 +29,7 @@ std::string text_of_file(const fs::path& file) {
 
 /// https://devcenter.heroku.com/articles/procfile
 void read_procfile(const std::string& text, AppDraft& draft) {
+  const bool has_programs = !draft.compose_file.empty();
   std::vector<std::string> prepare;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
@@ -37,11 +39,12 @@ void read_procfile(const std::string& text, AppDraft& draft) {
                          std::string(deployment::stripped(line.substr(colon + 1)))};
     if (program.name == "release") {
       prepare.push_back(program.command);
-    } else {
+    } else if (!has_programs) {
       draft.programs.push_back(std::move(program));
     }
   }
-  if (!draft.programs.empty()) draft.programs.front().prepare = prepare;
+  if (!draft.programs.empty() && !draft.programs.back().runs_once)
+    draft.programs.front().prepare = prepare;
 }
 
 void guess_command(const fs::path& directory, DraftProgram& program) {
@@ -54,14 +57,13 @@ void guess_command(const fs::path& directory, DraftProgram& program) {
                                            : "no start command was detected; write it here";
 }
 
-void guess_port(DraftProgram& program) {
+void guess_port(DraftProgram& program, const Variables& variables) {
   static const std::regex in_command(R"((?::|--port[ =]|-p )(\d{4,5})\b)");
   std::smatch match;
   const std::string command = program.command.substr(0, 1000);
-  const auto variable =
-      std::ranges::find(program.environment, "PORT", &Variables::value_type::first);
-  if (variable != program.environment.end()) {
-    program.port = deployment::number_in<std::uint16_t>(variable->second).value_or(0);
+  const std::string* const variable = deployment::value_in(variables, "PORT");
+  if (variable != nullptr && program.name == "web") {
+    program.port = deployment::number_in<std::uint16_t>(*variable).value_or(0);
   } else if (std::regex_search(command, match, in_command) &&
              !deployment::has_part(command, "://")) {
     program.port = deployment::number_in<std::uint16_t>(match.str(1)).value_or(0);
@@ -72,53 +74,45 @@ void guess_port(DraftProgram& program) {
   }
 }
 
-void add_services_of_urls(const Variables& variables, AppDraft& draft) {
-  for (const auto& [name, value] : variables) {
-    const auto url = deployment::find_service_url(value);
-    if (!url) continue;
-    const std::string& kind = url->kind->names.front();
+void add_services_in(const Variables& variables, AppDraft& draft) {
+  for (const deployment::ConnectionSettings& settings : deployment::connections_in(variables)) {
+    if (settings.kind == nullptr) continue;
+    const std::string& kind = settings.kind->names.front();
     if (std::ranges::count(draft.services, kind, &DraftService::kind) > 0) continue;
-    draft.services.push_back(
-        {.name = kind, .kind = kind, .guess = name + " points to such a server"});
+    draft.has_sql = draft.has_sql || !settings.kind->init.empty();
+    draft.services.push_back({kind, kind, settings.variable + " points to such a server"});
   }
-}
-
-Checked<void> read_programs(const fs::path& directory, const Variables& variables,
-                            AppDraft& draft) {
-  std::error_code absent;
-  for (const char* name :
-       {"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"}) {
-    if (!fs::exists(directory / name, absent)) continue;
-    draft.sources.emplace_back(name);
-    if (const Checked<void> read = read_compose_file(directory / name, variables, draft); !read)
-      return complain(read.error());
-    break;
-  }
-  if (draft.programs.empty() && fs::exists(directory / "Procfile", absent)) {
-    draft.sources.emplace_back("Procfile");
-    read_procfile(text_of_file(directory / "Procfile"), draft);
-  }
-  if (draft.programs.empty()) draft.programs.push_back({"web"});
-  return {};
 }
 
 }  // namespace
 
 Checked<AppDraft> draft_app(const fs::path& directory) {
   AppDraft draft;
+  if (const std::string name = deployment::compose_file_in(directory); !name.empty()) {
+    draft.sources.push_back(name);
+    if (const Checked<void> read = draft_from_compose(directory / name, draft); !read)
+      return complain(read.error());
+  }
+  if (const std::string procfile = text_of_file(directory / "Procfile"); !procfile.empty()) {
+    draft.sources.emplace_back("Procfile");
+    read_procfile(procfile, draft);
+  }
+  for (DraftProgram& program : draft.programs) {
+    if (program.command.empty() && !program.command_guess.empty())
+      guess_command(directory, program);
+  }
+  if (!draft.compose_file.empty()) return draft;
   const std::string dotenv = text_of_file(directory / ".env");
   const FileResult<Variables> variables = deployment::parse_env_file(dotenv);
   if (!variables) return bad_file(directory / ".env", dotenv, variables.error());
-  if (const Checked<void> read = read_programs(directory, *variables, draft); !read)
-    return complain(read.error());
+  if (draft.programs.empty()) draft.programs.push_back({"web"});
   if (!variables->empty()) draft.sources.emplace_back(".env");
   for (DraftProgram& program : draft.programs) {
-    if (program.env_files.empty() && !variables->empty()) program.env_files = {".env"};
+    if (!variables->empty()) program.env_files = {".env"};
     if (program.command.empty()) guess_command(directory, program);
-    if (program.port == 0) guess_port(program);
-    add_services_of_urls(program.environment, draft);
+    guess_port(program, *variables);
   }
-  add_services_of_urls(*variables, draft);
+  add_services_in(*variables, draft);
   return draft;
 }
 

@@ -14,8 +14,6 @@ namespace lockstep {
 struct DraftService {
   std::string name;
   std::string kind;
-  deployment::Variables settings{};  // user, password and database
-  std::vector<std::string> init{};
   std::string guess{};  // why it is only a guess; empty if it is none
 };
 
@@ -27,9 +25,11 @@ struct DraftProgram {
   std::int64_t replicas = 0;  // 0 if no file says it
   std::uint16_t port = 0;
   std::string port_guess{};
-  deployment::Variables environment{};
   std::vector<std::string> env_files{};
   std::vector<std::string> prepare{};
+  bool runs_once = false;
+  bool has_port = false;     // The Compose file gives it one.
+  std::string host_guess{};  // why it runs without its image; empty if it does not
 };
 
 struct AppDraft {
@@ -37,13 +37,14 @@ struct AppDraft {
   std::vector<DraftService> services{};
   std::vector<DraftProgram> programs{};
   std::vector<std::string> omissions{};  // full sentences
+  std::string compose_file{};
+  std::vector<std::string> left_out{};  // of its services
+  bool has_sql = false;
 };
 
 /// Reads a Compose file, a Procfile, package.json and .env, as far as they exist.
 Checked<AppDraft> draft_app(const std::filesystem::path& directory);
-/// Adds the services and programs of a Compose file. `variables` are those of .env.
-Checked<void> read_compose_file(const std::filesystem::path& file,
-                                const deployment::Variables& variables, AppDraft& draft);
+Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& draft);
 /// The text of lockstep.toml. Each guess has a comment that starts with `guess_mark`.
 std::string text_of_draft(const AppDraft& draft);
 

@@ -37,39 +37,36 @@ std::string toml_line(const std::string& key, const std::string& value,
   return fmt::format("{} = {}{}\n", toml_key(key), value, comment);
 }
 
-std::string service_line(const DraftService& service) {
-  std::string more;
-  for (const auto& [key, value] : service.settings)
-    more += fmt::format(", {} = {}", key, toml_string(value));
-  if (!service.init.empty()) more += ", init = " + toml_strings(service.init);
-  const std::string kind = toml_string(service.kind);
-  return toml_line(service.name, more.empty() ? kind : fmt::format("{{ kind = {}{} }}", kind, more),
-                   service.guess);
+std::string compose_line(const AppDraft& draft) {
+  const std::string file = toml_string(draft.compose_file);
+  if (draft.left_out.empty()) return toml_line("compose", file);
+  return toml_line(
+      "compose", fmt::format("{{ files = {}, without = {} }}", file, toml_strings(draft.left_out)),
+      "the application does not use what is left out");
 }
 
 std::string program_table(const DraftProgram& program, const std::string& table) {
-  std::string text = fmt::format("\n[{}]\n", table) +
-                     toml_line("command", toml_string(program.command), program.command_guess);
+  std::string text = fmt::format(
+      "\n[{}]{}\n", table, program.runs_once ? "  # This job runs once, before the programs." : "");
+  if (!program.host_guess.empty()) text += toml_line("image", "false", program.host_guess);
+  if (!program.command.empty())
+    text += toml_line("command", toml_string(program.command), program.command_guess);
   if (!program.directory.empty()) text += toml_line("directory", toml_string(program.directory));
-  text += program.replicas > 1 ? toml_line("replicas", std::to_string(program.replicas))
-                               : toml_line("replicas", "2", "races need at least two");
+  if (program.replicas < 2 && !program.runs_once)
+    text += toml_line("replicas", "2", "races need at least two");
   if (program.port != 0)
     text += toml_line("ready", fmt::format("{{ port = {} }}", program.port), program.port_guess);
   if (!program.env_files.empty()) text += toml_line("env_file", toml_strings(program.env_files));
   if (!program.prepare.empty()) text += toml_line("prepare", toml_strings(program.prepare));
-  for (const auto& [name, value] : program.environment)
-    text += "env." + toml_line(name, toml_string(value));
   return text;
 }
 
 std::string example_invariant(const AppDraft& draft) {
-  const bool has_sql = std::ranges::any_of(draft.services, [](const DraftService& service) {
-    return service.kind == "postgres" || service.kind == "mariadb";
-  });
   return fmt::format(
       "\n{} no invariant was found. Add one like this:\n# [[invariant]]\n# name = \"no "
       "order is lost\"\n# {}\n# at_least = \"{{succeeded}}\"\n",
-      guess_mark, has_sql ? R"(sql = "SELECT count(*) FROM orders")" : R"(redis = "LLEN orders")");
+      guess_mark,
+      draft.has_sql ? R"(sql = "SELECT count(*) FROM orders")" : R"(redis = "LLEN orders")");
 }
 
 }  // namespace
@@ -79,18 +76,23 @@ std::string text_of_draft(const AppDraft& draft) {
                          ? ""
                          : fmt::format("# Drafted from {}.\n", reports::listed(draft.sources));
   for (const std::string& omission : draft.omissions)
-    text += fmt::format("{} {}\n", guess_mark, reports::printable(omission));
+    text += fmt::format("# {}\n", reports::printable(omission));
+  const bool has_compose = !draft.compose_file.empty();
+  if (has_compose) text += compose_line(draft) + "\n";
   text += "[services]\n";
-  for (const DraftService& service : draft.services) text += service_line(service);
-  if (draft.services.empty())
+  for (const DraftService& service : draft.services)
+    text += toml_line(service.name, toml_string(service.kind), service.guess);
+  if (draft.services.empty() && !has_compose)
     text += fmt::format("{} no service was detected. Add one like this: db = \"postgres\"\n",
                         guess_mark);
   for (const DraftProgram& program : draft.programs) {
-    text += program_table(program,
-                          draft.programs.size() == 1 ? "app" : "nodes." + toml_key(program.name));
+    text += program_table(program, draft.programs.size() == 1 && !has_compose
+                                       ? "app"
+                                       : "nodes." + toml_key(program.name));
   }
-  if (std::ranges::any_of(draft.programs,
-                          [](const DraftProgram& program) { return program.port != 0; })) {
+  if (std::ranges::any_of(draft.programs, [](const DraftProgram& program) {
+        return program.port != 0 || program.has_port;
+      })) {
     text +=
         "\n[[load]]\n" +
         toml_line("get", "\"/\"", "name a request that changes data, such as post = \"/orders\"");

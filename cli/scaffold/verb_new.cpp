@@ -166,7 +166,7 @@ Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& contex
     return ExitCode::met;
   }
   context.terminal.out << fmt::format(
-      "Wrote {}. Check the lines marked GUESS, and then run: lockstep test{}\n",
+      "Wrote {}. Check the lines marked GUESS, and then run: lockstep test --dry-run{}\n",
       reports::printable(path), folder == "." ? "" : " " + shell_path(path));
   if (!context.terminal.quiet) context.terminal.out << "\n" << text;
   return ExitCode::met;

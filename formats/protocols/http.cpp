@@ -6,6 +6,7 @@
 
 #include "core/cut.hpp"
 #include "formats/protocols/decoder.hpp"
+#include "formats/protocols/http_message.hpp"
 #include "formats/protocols/values.hpp"
 
 namespace lockstep::protocols {
@@ -43,6 +44,14 @@ class HttpMessage final : public http::basic_parser<IsRequest> {
   std::string reason;
   std::vector<Field> headers;
   std::string body;
+  std::size_t kept_body = longest_kept_body;
+
+  WholeHttpMessage whole() const {
+    WholeHttpMessage message{method, target, status, {}, body};
+    for (const Field& header : headers)
+      message.headers.emplace_back(header.name, header.value.bytes);
+    return message;
+  }
 
  private:
   void on_request_impl(http::verb, BeastText name, BeastText path, int, BeastError&) override {
@@ -57,7 +66,7 @@ class HttpMessage final : public http::basic_parser<IsRequest> {
     headers.push_back({to_lower(std::string(name)), string_value(std::string(value))});
   }
   std::size_t on_body_impl(BeastText bytes, BeastError&) override {
-    body.append(bytes.data(), std::min(bytes.size(), longest_kept_body - body.size()));
+    body.append(bytes.data(), std::min(bytes.size(), kept_body - body.size()));
     return bytes.size();
   }
   std::size_t on_chunk_body_impl(std::uint64_t, BeastText bytes, BeastError& error) override {
@@ -175,6 +184,25 @@ Match is_http_request(std::string_view bytes) {
   if (!is_text || line.size() > longest_head) return Match::no;
   if (bytes.find('\n') == std::string_view::npos) return Match::too_early;
   return line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0") ? Match::yes : Match::no;
+}
+
+std::optional<WholeHttpMessage> take_http_request(std::string& bytes) {
+  HttpMessage<true> request;
+  request.kept_body = bytes.size();
+  std::string_view rest = bytes;
+  if (!request.read(rest)) return WholeHttpMessage();
+  if (!request.is_done()) return std::nullopt;
+  bytes.erase(0, bytes.size() - rest.size());
+  return request.whole();
+}
+
+WholeHttpMessage read_http_response(std::string_view bytes) {
+  for (;;) {
+    HttpMessage<false> response;
+    response.kept_body = bytes.size();
+    if (!response.read(bytes) || !response.is_done() || response.status >= 200)
+      return response.whole();
+  }
 }
 
 std::unique_ptr<Decoder> make_http_decoder(EventSink& sink) {

@@ -40,6 +40,8 @@ Event::Action action_of(const SqlNode& tree, const Event& event) {
     if (kind == "TRANS_STMT_COMMIT") return Action::commit;
     if (kind == "TRANS_STMT_ROLLBACK") return Action::rollback;
   }
+  // Drivers send these by themselves, and ignore their results.
+  if (event.name == "DEALLOCATE" || event.name == "DISCARD") return Action::setup;
   if (std::ranges::any_of(event.accesses, &DataAccess::writes)) return Action::write;
   if (!event.accesses.empty()) return Action::read;
   return event.locks.empty() ? Action::other : Action::lock;

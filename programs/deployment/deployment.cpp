@@ -12,9 +12,11 @@
 #include "core/digest.hpp"
 #include "core/suggest.hpp"
 #include "formats/syntax/toml_depth.hpp"
-#include "programs/deployment/connection_urls.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/read_groups.hpp"
+#include "programs/deployment/read_traffic.hpp"
+#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/service_access.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/start_date.hpp"
@@ -23,66 +25,35 @@ namespace lockstep::deployment {
 namespace {
 
 constexpr std::size_t largest_deployment = 1 << 20;
-constexpr std::int64_t most_senders = 64;
-constexpr std::int64_t most_requests = 100'000;
 
-void read_request(const Fields& fields, const std::string& method, const NodeGroup& target,
-                  Load& load) {
-  load.method = in_upper_case(method);
-  load.path = fields.text(method);
-  load.body = fields.text("body");
-  load.headers = fields.variables("headers");
-  if (!load.path.starts_with('/') || load.path.find_first_of(" \r\n") != std::string::npos) {
-    refuse(fields.place(method), "the path must start with / and contain no spaces",
-           "Lockstep chooses the host and the port");
-  }
-  for (const auto& [name, value] : load.headers) {
-    if ((name + value).find_first_of("\r\n") == std::string::npos) continue;
-    refuse(fields.place("headers"), "a header cannot contain a line break");
-  }
-  if (target.ready.port == 0) {
-    refuse(fields.place(method), fmt::format("the port of {} is not known", target.name),
-           "add it to that group, such as ready = { port = 8000 }");
-  }
-}
-
-Load read_load(const toml::node& node, const Deployment& deployment) {
-  const Fields fields(node, "[[load]]",
-                      {"get", "post", "put", "patch", "delete", "command", "body", "headers", "to",
-                       "concurrency", "requests", "interval", "timeout"});
-  const auto listening = std::ranges::find_if(
-      deployment.programs, [](const NodeGroup& group) { return group.ready.port != 0; });
-  Load load;
-  load.group = fields.text(
-      "to", listening == deployment.programs.end() ? deployment.programs[0].name : listening->name);
-  const auto target = std::ranges::find(deployment.programs, load.group, &NodeGroup::name);
-  if (target == deployment.programs.end()) {
-    refuse(fields.place("to"), fmt::format("there is no program \"{}\"", load.group),
-           suggest(load.group, names_in(deployment.programs)));
-  }
-  const std::string method = fields.one_of({"get", "post", "put", "patch", "delete", "command"});
-  load.command = fields.text("command");
-  if (method != "command") read_request(fields, method, *target, load);
-  load.concurrency =
-      fields.number("concurrency", 1, most_senders,
-                    method == "command" ? 1 : std::min(target->replicas + 1, most_senders));
-  load.requests = fields.number("requests", 1, most_requests, 0);
-  load.interval = fields.duration("interval").value_or(load.interval);
-  load.timeout = fields.duration("timeout").value_or(load.timeout);
-  return load;
-}
+const Words probe_keys{"sql", "redis", "command", "calls", "item", "service"};
 
 Probe read_probe(const Fields& fields, const Deployment& deployment) {
-  const std::string key = fields.one_of({"sql", "redis", "command"});
+  const std::string key = fields.one_of({"sql", "redis", "command", "calls"});
   Probe probe{Probe::Kind::command, fields.text(key), fields.text("service")};
   if (stripped(probe.text).empty()) refuse(fields.place(key), key + " is empty");
+  if (fields.has("item") && key != "calls")
+    refuse(fields.place("item"), "item applies only to calls");
   if (key == "command") return probe;
-  probe.kind = key == "sql" ? Probe::Kind::sql : Probe::Kind::redis;
+  probe.kind = key == "sql"     ? Probe::Kind::sql
+               : key == "redis" ? Probe::Kind::redis
+                                : Probe::Kind::calls;
+  if (fields.has("item")) probe.item = read_selector(fields.text("item"), fields.place("item"));
+  const auto [method, path] = split_once(probe.text, ' ');
+  if (key == "calls" && (!path.starts_with('/') || method != in_upper_case(method)))
+    refuse(fields.place(key), "calls takes a method and a path",
+           R"(for example: "POST /charges/*")");
   std::vector<std::string> fitting;
   for (const NodeGroup& service : deployment.services) {
-    if (service.kind == nullptr || service.kind->query.empty()) continue;
-    if ((service.kind->protocol == "redis") == (key == "redis")) fitting.push_back(service.name);
+    const bool takes_queries = service.kind != nullptr && !service.kind->query.empty();
+    const bool fits =
+        key == "calls" ? service.stub.has_value()
+                       : takes_queries && (service.kind->protocol == "redis") == (key == "redis");
+    if (fits) fitting.push_back(service.name);
   }
+  if (fitting.empty() && key == "calls")
+    refuse(fields.place(key), "no service records calls",
+           R"(add a stub to [services], such as payments = "http")");
   if (fitting.empty()) {
     refuse(fields.place(key), fmt::format("no service accepts {} queries", key),
            "add one to [services]");
@@ -114,7 +85,7 @@ Probe read_operand(const toml::node& node, const std::string& key, const Deploym
     check_counts(*constant, place_in_file(node));
     return {Probe::Kind::constant, *constant};
   }
-  return read_probe(Fields(node, key, {"sql", "redis", "command", "service"}), deployment);
+  return read_probe(Fields(node, key, probe_keys), deployment);
 }
 
 void read_each(const Fields& fields, const Deployment& deployment, Invariant& invariant) {
@@ -126,8 +97,7 @@ void read_each(const Fields& fields, const Deployment& deployment, Invariant& in
   invariant.at_most_once = each != "at least once";
   invariant.at_least_once = each != "at most once";
   if (const toml::node* items = fields.find("of")) {
-    invariant.expected =
-        read_probe(Fields(*items, "of", {"sql", "redis", "command", "service"}), deployment);
+    invariant.expected = read_probe(Fields(*items, "of", probe_keys), deployment);
   } else if (invariant.at_least_once && deployment.loads.empty()) {
     refuse(fields.place("each"), "the expected items are not specified",
            R"(list them with a query, such as of = { sql = "SELECT id FROM jobs" })");
@@ -140,8 +110,8 @@ void read_each(const Fields& fields, const Deployment& deployment, Invariant& in
 
 Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
   const Fields fields(node, "[[invariant]]",
-                      {"name", "sql", "redis", "command", "service", "equals", "at_least",
-                       "at_most", "each", "of", "every"});
+                      {"name", "sql", "redis", "command", "calls", "item", "service", "equals",
+                       "at_least", "at_most", "each", "of", "every"});
   Invariant invariant{.name = fields.text("name"), .probe = read_probe(fields, deployment)};
   if (invariant.name.empty()) invariant.name = invariant.probe.text;
   using Kind = Comparison::Kind;
@@ -153,6 +123,10 @@ Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
       invariant.comparisons.push_back({kind, read_operand(*other, key, deployment)});
   }
   if (fields.has("each") || fields.has("of")) read_each(fields, deployment, invariant);
+  if (invariant.probe.kind == Probe::Kind::calls && invariant.comparisons.empty() &&
+      !fields.has("each"))
+    refuse(fields.place("calls"), "calls needs `each` or a comparison",
+           R"(add each = "at most once")");
   invariant.every = fields.duration("every", 100ms).value_or(0s);
   return invariant;
 }
@@ -167,8 +141,8 @@ void read_holds(const toml::node& node, Deployment& deployment) {
 
 Deployment read_deployment(const toml::table& table, const DeploymentSource& source) {
   const Fields file(table, "the file",
-                    {"schema_version", "services", "app", "nodes", "load", "invariant", "holds",
-                     "duration", "settle", "start_date"});
+                    {"schema_version", "compose", "services", "app", "nodes", "load", "invariant",
+                     "holds", "duration", "settle", "start_date"});
   file.number("schema_version", 1, 1, 1);
   Deployment deployment{.directory = source.directory};
   read_groups(file, source, deployment);
@@ -187,6 +161,7 @@ Deployment read_deployment(const toml::table& table, const DeploymentSource& sou
     const Result<Duration> date = workers::parse_start_date(deployment.start_date);
     if (!date) refuse(file.place("start_date"), date.error().text);
   }
+  deployment.secrets = secrets_in(deployment);
   return deployment;
 }
 
@@ -229,12 +204,16 @@ void fold_file_version(Digest& digest, const std::string& path) {
 
 std::uint64_t version_of_files(const Deployment& deployment) {
   Digest digest;
-  for (const auto* groups : {&deployment.services, &deployment.programs}) {
+  for (const std::string& path : deployment.compose_files) fold_file_version(digest, path);
+  for (const auto* groups : {&deployment.services, &deployment.programs, &deployment.jobs}) {
     for (const NodeGroup& group : *groups) {
       for (const std::string& path : group.env_files) fold_file_version(digest, path);
       for (const std::string& path : group.init_files) fold_file_version(digest, path);
       fold_file_version(digest, group.access.certificate);
       fold_file_version(digest, group.access.key);
+      if (group.image)
+        fold_file_version(digest,
+                          std::filesystem::path(deployment.directory) / group.image->reference);
     }
   }
   return digest.value();
@@ -277,12 +256,14 @@ std::vector<ServerGroup> Deployment::server_groups() const {
 
 bool is_deployment_file(std::string_view text) {
   const FileResult<toml::table> table = parse_table(text);
-  if (!table) return has_part(text, "[app]") || has_part(text, "[services]");
-  return !table->contains("lock") &&
-         (table->contains("app") || table->contains("services") || table->contains("nodes"));
+  if (!table)
+    return has_part(text, "[app]") || has_part(text, "[services]") || text.starts_with("compose");
+  return !table->contains("lock") && (table->contains("app") || table->contains("services") ||
+                                      table->contains("nodes") || table->contains("compose"));
 }
 
-FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source) {
+FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& saved) {
+  const DeploymentSource source = with_secrets(saved);
   struct Version {
     std::shared_ptr<const Deployment> deployment;
     std::uint64_t files = 0;

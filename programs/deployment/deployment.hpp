@@ -14,19 +14,23 @@
 #include "core/settings.hpp"
 #include "formats/logs/line_pattern.hpp"
 #include "formats/text/file_error.hpp"
+#include "programs/deployment/http_selector.hpp"
 #include "programs/deployment/log_regex.hpp"
+#include "programs/images/image.hpp"
 
 namespace lockstep::deployment {
 
 struct ServiceKind;
 
 using Variables = std::vector<std::pair<std::string, std::string>>;
+using Words = std::vector<std::string>;
 
 /// A node is ready when all that is given here has happened.
 struct Readiness {
   std::uint16_t port = 0;
   std::string says{};
   std::vector<LogRegex> matches{};  // each must match some line
+  std::string command{};            // a health check, which runs in the node until it succeeds
 };
 
 /// What happens when a server's program ends, although no fault has killed it.
@@ -52,6 +56,37 @@ struct Access {
   std::vector<std::string> aliases{};  // further host names
   std::string certificate{};           // the path of a PEM file; empty without TLS
   std::string key{};
+  Words other_users{};  // that the application uses too
+  Words other_databases{};
+  Words sockets{};  // the file names of unix sockets that lead to it
+};
+
+/// How a group runs from a container image.
+struct GroupImage {
+  std::string reference;
+  std::string build_command{};  // empty unless the team builds the image itself
+  std::optional<Words> entrypoint{};
+  std::string user{};
+  std::string working_directory{};
+  std::vector<programs::Mount> mounts{};
+  std::string build_context{};
+  programs::Image loaded{};
+  programs::ImageUser account{};
+};
+
+struct StubRoute {
+  std::string method;
+  std::string path;  // * matches any text
+  int status = 200;
+  std::string body = "{}";
+  Variables headers{};
+};
+
+/// A third party's HTTP API, which Lockstep simulates.
+struct StubSettings {
+  std::vector<StubRoute> routes{};  // Without any, every call succeeds.
+  std::string idempotency_header{};
+  Duration delay{};
 };
 
 /// Nodes that run the same program: NAME-1, NAME-2 and so on. NAME is an alias of the first.
@@ -76,15 +111,31 @@ struct NodeGroup {
   bool is_simulated = false;             // Lockstep's own Redis, which has no command
   /// The command runs as it was typed: without a shell, and a server without LOCKSTEP_NODE.
   bool is_verbatim = false;
+  Words words{};  // the exact arguments behind `command`, if a Compose file gave them
+  std::optional<GroupImage> image{};
+  std::optional<StubSettings> stub{};
+  Variables init_environment{};  // what the image of a database would give to its init scripts
+  bool is_in_file = true;        // lockstep.toml has a table for it, and not only the Compose file
+  bool runs_once = false;
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };
 
-struct Load {
-  std::string method{};  // empty for a command
+struct HttpStep {
+  std::string method{};
   std::string path{};
   std::string body{};
   Variables headers{};
+  std::vector<std::pair<std::string, HttpSelector>> captures{};
+  std::vector<int> accepted{};  // further statuses that count as a success
+};
+
+struct Load {
+  std::vector<HttpStep> steps{};  // what one request consists of; empty for a command
+  std::vector<HttpStep> setup{};  // once for each sender
+  bool keeps_cookies = false;
+  Words ids{};  // the values of {id}
+  std::int64_t retries = 0;
   std::string command{};
   std::string group{};
   std::int64_t concurrency = 1;
@@ -95,11 +146,12 @@ struct Load {
 
 /// A way to get values: a query, a command, or a constant.
 struct Probe {
-  enum class Kind : std::uint8_t { constant, sql, redis, command };
+  enum class Kind : std::uint8_t { constant, sql, redis, command, calls };
   Kind kind = Kind::constant;
   std::string text{};
   std::string service{};
   std::string database{};  // of Redis; if empty, the one in which the application uses the key
+  std::optional<HttpSelector> item{};  // of each call; without it, the target and the body
 };
 
 struct Comparison {
@@ -129,6 +181,10 @@ struct Deployment {
   std::optional<Duration> duration{};
   Duration settle = 15s;
   std::string start_date{};
+  std::vector<NodeGroup> jobs{};  // They run once, in this order, when the data is prepared.
+  Words compose_files{};          // with those that they name
+  Words omissions{};              // what is not taken from them, as sentences
+  Variables secrets{};            // the values that no report may contain
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;
@@ -149,6 +205,7 @@ struct DeploymentSource {
   std::string command{};      // a program that the text does not describe; its group is "client"
   /// Only a worker has this: "redis", "redis:5", "none", the name of a server, or its command.
   std::optional<std::string> worker_service{};
+  std::string file_name{};  // in `directory`; it has the secrets that `text` hides
 
   auto operator<=>(const DeploymentSource&) const = default;
 };
@@ -158,6 +215,6 @@ bool is_deployment_file(std::string_view text);
 
 /// Parses and checks the source, and reads the files that it names. The result is the same object
 /// until one of those files changes, and it lives as long as the process.
-FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& source);
+FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& saved);
 
 }  // namespace lockstep::deployment

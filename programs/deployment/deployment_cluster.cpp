@@ -8,9 +8,11 @@
 #include "core/checked_objects.hpp"
 #include "core/program_settings.hpp"
 #include "formats/protocols/output_line.hpp"
+#include "programs/deployment/group_images.hpp"
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
+#include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -35,20 +37,21 @@ bool changed_checked_data(const EventLog& log, WorldTime since) {
 }  // namespace
 
 DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, programs::Run& run,
-                                const Record& record, const EventLog& events)
+                                const Record& record, const EventLog& events,
+                                const HttpStubs& stubs)
     : deployment(loaded),
       nodes(members),
       tools(run),
       load(loaded, nodes, run, tools),
-      checker(loaded, tools, load, events),
+      checker(loaded, tools, load, events, stubs),
       leaders(record),
       servers(record) {}
 
 void DeploymentCluster::introduce_services() {
   Launcher::introduce_services();
   if (!is_loaded()) return;
-  parts_ =
-      std::make_unique<Parts>(deployment(), nodes(), programs(), host().record, recorder().log());
+  parts_ = std::make_unique<Parts>(deployment(), nodes(), programs(), host().record,
+                                   recorder().log(), stubs());
   for (const Place& place : host().clients) nodes().add(place.name, place.node, programs());
   for (const Invariant& invariant : parts_->deployment.invariants) {
     invariants_.push_back(
@@ -86,6 +89,11 @@ std::string DeploymentCluster::traffic_pattern() const {
   const Settings& settings = host().scenario.lock_settings;
   return settings.contains(traffic_setting) ? settings.text(traffic_setting)
                                             : std::string(traffic::plain);
+}
+
+bool DeploymentCluster::is_in_test() const {
+  const Settings& settings = host().scenario.lock_settings;
+  return settings.contains(all_waiters_setting) && settings.flag(all_waiters_setting);
 }
 
 void DeploymentCluster::watch_wire() {
@@ -224,10 +232,8 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   const bool ends_load = traffic_pattern() == traffic::ending && !load.requests().empty();
   if (ends_load) load.stop();
   if (!ends_load && !host().record.faults.empty()) load.expect_recovery();
-  const Settings& settings = host().scenario.lock_settings;
-  const bool awaits_attempts = settings.contains(all_waiters_setting) &&
-                               settings.flag(all_waiters_setting) && !ends_load &&
-                               !host().record.faults.empty() && !has_protocol_holds();
+  const bool awaits_attempts =
+      is_in_test() && !ends_load && !host().record.faults.empty() && !has_protocol_holds();
   const auto is_recovering = [&] {
     if (awaits_attempts && !load.is_finished() && locks_.has_abandoned_lock(healed, now()))
       return true;
@@ -244,7 +250,7 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   load.stop();
   Duration timeout{};
   for (const Load& one : parts_->deployment.loads)
-    timeout = std::max(timeout, one.timeout + 2 * one.interval);
+    timeout = std::max(timeout, longest_request(one) + 2 * one.interval);
   if (!run_while([&] { return !load.is_finished(); }, timeout)) return true;
   load.abandon();
   if (invariants_.empty()) return true;
@@ -272,6 +278,9 @@ Task<void> DeploymentCluster::check_at_end(Env& env) {
     if (invariants_[i].status == Status::violated) continue;
     for (Duration wait = 500ms;; wait *= 4) {
       const bool is_last = env.steady_now() >= last_try;
+      // A fault may prevent all work. A test has already seen items in its runs without faults.
+      if (is_last && is_in_test() && !host().record.faults.empty())
+        parts_->checker.accept_no_items();
       invariants_[i] = co_await parts_->checker.check(env, parts_->deployment.invariants[i]);
       if (is_last || invariants_[i].status == Status::holds || !invariants_[i].duplicate.empty())
         break;
@@ -292,7 +301,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {
     useless_redirect_ = fmt::format(
         "every request was redirected, for example to {}, and none wrote the data that is checked. "
-        "If that is a login page, add a session's cookie to the load's headers",
+        "If that is a login page, log in with the load's `setup`",
         page);
   }
   const bool has_reported_holds = !record.beliefs.empty();
@@ -323,8 +332,20 @@ Guests::Problems DeploymentCluster::problems() const {
     problems.distrust =
         fmt::format("no request of the load succeeded: {} got \"{}\"", first.text, first.reply);
   }
+  if (requests.empty() && !parts_->load.setup_error().empty()) {
+    problems.distrust = "the load's setup never succeeded: " + parts_->load.setup_error();
+  }
   if (!parts_->deployment.hold_patterns.empty() && !has_protocol_holds()) {
     problems.warnings.emplace_back("no line of the output matched a pattern of [holds]");
+  }
+  const Settings& settings = host().scenario.lock_settings;
+  const Words today = split_at(image_digests_of(parts_->deployment), '\n');
+  for (const std::string& line :
+       split_at(settings.contains("images") ? settings.text("images") : "", '\n')) {
+    if (line.empty() || std::ranges::count(today, line) > 0) continue;
+    const auto [group, digest] = split_once(line, '=');
+    problems.warnings.push_back(
+        fmt::format("{} runs another image than in the saved run, which had {}", group, digest));
   }
   if (!useless_redirect_.empty()) problems.distrust = useless_redirect_;
   if (!inferred_.undecided.empty()) problems.distrust = inferred_.undecided;

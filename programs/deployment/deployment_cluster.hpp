@@ -29,7 +29,7 @@ class DeploymentCluster final : public Launcher {
   /// What exists only if the deployment could be loaded.
   struct Parts {
     Parts(const Deployment& loaded, Nodes& members, programs::Run& run, const Record& record,
-          const EventLog& events);
+          const EventLog& events, const HttpStubs& stubs);
 
     const Deployment& deployment;
     Nodes& nodes;
@@ -55,6 +55,8 @@ class DeploymentCluster final : public Launcher {
   void watch_waits_in(const Event& event, Env& client);
   void start_own_nodes();
   std::string traffic_pattern() const;
+  /// Whether the scenario is one of `lockstep test`.
+  bool is_in_test() const;
   void note_exit(const Env& server, const programs::ExitStatus& ending, bool is_restarted);
   void give_up(const std::string& why);
   void give_up_if_not_started();

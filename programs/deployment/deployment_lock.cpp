@@ -4,10 +4,13 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "backends/additions.hpp"
 #include "core/program_settings.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
+#include "programs/deployment/group_images.hpp"
+#include "programs/deployment/secrets.hpp"
 #include "programs/deployment/worker_lock.hpp"
 #include "programs/workers/start_date.hpp"
 #include "workloads/additions.hpp"
@@ -50,7 +53,21 @@ DeploymentSource source_of(const Settings& settings) {
   DeploymentSource source{text("definition"), text("directory"), text("services"), text("env"),
                           text("command")};
   if (settings.contains("service")) source.worker_service = settings.text("service");
+  if (!source.text.empty()) source.file_name = std::filesystem::path(text("name")).filename();
   return source;
+}
+
+void hide_secrets(Settings& settings) {
+  const DeploymentSource source = without_secrets(source_of(settings));
+  const Variables texts{{"definition", source.text},
+                        {"services", source.services},
+                        {"env", source.environment},
+                        {"command", source.command},
+                        {"service", source.worker_service.value_or("")}};
+  for (const auto& [name, text] : texts) {
+    if (settings.contains(name)) settings.put(name, text);
+  }
+  if (settings.contains("name")) settings.put("name", without_secrets(settings.text("name")));
 }
 
 FileResult<std::shared_ptr<const Deployment>> deployment_of(const Settings& settings) {
@@ -75,6 +92,7 @@ Scenario scenario_of(const Deployment& deployment, const DeploymentSource& sourc
   scenario.clients = (clients != nullptr ? *clients : deployment.programs.front()).replicas;
   scenario.duration = deployment.duration.value_or(default_duration);
   scenario.lock_settings.put("start_date", start_date_of(deployment));
+  scenario.lock_settings.put("images", image_digests_of(deployment));
   return scenario;
 }
 
@@ -96,6 +114,7 @@ void add_deployment_lock() {
        {"directory", std::string(), "the directory that its paths are relative to"},
        {"services", std::string(), "the values of --service, one per line"},
        {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"},
+       {"images", std::string(), "the digest that the image of each group had, one per line"},
        {traffic_setting, std::string(traffic::plain),
         "how the load is sent: plain, steady, bursts or ending"}});
   lock.steps = {"committing"};

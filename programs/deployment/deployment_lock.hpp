@@ -18,6 +18,8 @@ void add_deployment_lock();
 
 /// Settings that are missing count as empty.
 DeploymentSource source_of(const Settings& settings);
+/// Replaces the secrets in the settings of real programs, so that they can be printed and saved.
+void hide_secrets(Settings& settings);
 /// What the settings of the lock "deployment" or of a worker's lock describe.
 FileResult<std::shared_ptr<const Deployment>> deployment_of(const Settings& settings);
 

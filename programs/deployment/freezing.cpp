@@ -30,8 +30,10 @@ Result<NodeGroup> service_to_query(const Deployment& deployment, const FrozenPro
     names.push_back(service.name);
   }
   if (names.empty()) return fail(ErrorCode::invalid, "no service takes queries, so use --exec");
-  return fail(ErrorCode::invalid,
-              fmt::format("begin the query with \"{}: \"", fmt::join(names, ": \" or \"")));
+  const std::string unknown =
+      probe.service.empty() ? "" : "there is no service " + probe.service + ", so ";
+  return fail(ErrorCode::invalid, unknown + fmt::format("begin the query with \"{}: \"",
+                                                        fmt::join(names, ": \" or \"")));
 }
 
 Task<void> run_frozen_probe(Env& env, ToolRunner& tools, programs::Program program,
@@ -71,7 +73,8 @@ void Launcher::run_probe(FrozenProbe& probe) {
   }
   ToolRunner tools(programs());
   programs().on_line = [&tools](const programs::Line& line) { tools.on_line(line); };
-  probe.error = fmt::format("it did not end within {}", to_text(longest_probe));
+  probe.error = fmt::format("it did not end within {}, while the application was paused",
+                            to_text(longest_probe));
   const std::string unfinished = probe.error;
   sim::Node& node = world().add(
       fmt::format("probe-{}", world().nodes().size()),
@@ -98,7 +101,11 @@ void Launcher::freeze(Freeze& request) {
   request.on_frozen(now(), states(), logs());
   world().give_up_at(WorldTime::max());
   if (!request.probes.empty()) pause_clients();
-  for (FrozenProbe& probe : request.probes) run_probe(probe);
+  const WorldTime frozen = now();
+  for (FrozenProbe& probe : request.probes) {
+    probe.error = "it was not run, because the state has changed during the wait before it";
+    if (now() - frozen < longest_probe) run_probe(probe);
+  }
   const std::vector<FrozenNode> nodes = states();
   for (const Place& place : places) programs().stop_for_debugger(place.node);
   request.on_stopped(nodes);

@@ -1,11 +1,13 @@
 #include "programs/deployment/http_client.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "programs/deployment/env_file.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -16,14 +18,19 @@ constexpr int most_redirects = 10;
 std::string request_bytes(const HttpCall& call) {
   std::string bytes = fmt::format("{} {} HTTP/1.1\r\n", call.method, call.target);
   for (const auto& [name, value] : call.headers) bytes += fmt::format("{}: {}\r\n", name, value);
+  if (call.cookies != nullptr && !call.cookies->empty()) {
+    Words pairs;
+    for (const auto& [name, value] : *call.cookies) pairs.push_back(name + "=" + value);
+    bytes += fmt::format("Cookie: {}\r\n", fmt::join(pairs, "; "));
+  }
   if (call.method != "GET" || !call.body.empty()) {
     bytes += fmt::format("Content-Length: {}\r\n", call.body.size());
   }
   return bytes + "\r\n" + call.body;
 }
 
-/// A result without a code says why there was no response.
-Task<EventResult> exchange(Env& env, HttpCall call, Deadline until) {
+/// A result without a code says why there was no response. `received` gets the response's bytes.
+Task<EventResult> exchange(Env& env, HttpCall call, Deadline until, std::string& received) {
   const Ports ports{call.port, static_cast<std::uint16_t>(env.random().between(32768, 60999))};
   const Result<ConnectionPtr> connection = co_await env.connect(call.node, ports, until);
   EventResult failure{EventResult::Status::skipped, "", "no connection"};
@@ -31,7 +38,9 @@ Task<EventResult> exchange(Env& env, HttpCall call, Deadline until) {
   protocols::EventList list;
   protocols::Conversation conversation(list);
   std::string request = request_bytes(call);
-  conversation.from_client(request);
+  conversation.from_client(call.mask != nullptr ? call.mask->in_bytes(request) : request);
+  if (list.events.empty())
+    co_return EventResult{EventResult::Status::skipped, "", "it is not valid HTTP"};
   (void)(*connection)->send(programs::frame_of_bytes(std::move(request), list.events.at(0).text));
   const EventResult& result = list.events.at(0).result;
   failure = {EventResult::Status::pending, "", "the connection was closed"};
@@ -43,6 +52,7 @@ Task<EventResult> exchange(Env& env, HttpCall call, Deadline until) {
     const std::string* const bytes = frame ? programs::bytes_in(*frame) : nullptr;
     if (bytes == nullptr || bytes->empty()) break;
     conversation.from_server(*bytes);
+    if (received.size() < protocols::largest_message) received += *bytes;
   }
   conversation.end();
   if (!conversation.is_readable()) failure.text = "the answer is not HTTP";
@@ -87,24 +97,72 @@ std::string redirect_target(const HttpCall& call, const EventResult& response) {
   return without_dot_segments(base + location);
 }
 
+/// All replicas count as one site, and the attributes that restrict a cookie are ignored.
+void keep_cookies(const protocols::WholeHttpMessage& response, Variables& cookies) {
+  for (const auto& [header, text] : response.headers) {
+    if (header != "set-cookie") continue;
+    const std::pair cookie = split_once(split_once(text, ';').first, '=');
+    set_variables(cookies, {cookie});
+    if (cookie.second.empty() || has_part(in_upper_case(text), "MAX-AGE=0")) cookies.pop_back();
+  }
+}
+
+std::string percent_encoded(const std::string& text) {
+  std::string encoded;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain = (byte < 128 && std::isalnum(byte) != 0) || has_part("-._~", {&c, 1});
+    encoded += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return encoded;
+}
+
+std::string json_escaped(const std::string& text) {
+  const std::string quoted = json_quoted(text);
+  return quoted.substr(1, quoted.size() - 2);
+}
+
+std::string without_controls(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return c < ' '; });
+  return text;
+}
+
+template <class Escape>
+std::string fill_in_escaped(std::string_view text, Variables values, Escape escape) {
+  for (auto& [name, value] : values) value = escape(value);
+  return fill_in(text, values);
+}
+
+/// A path that starts with a placeholder gets a captured link, which may be a whole URL.
+std::string target_of(const std::string& path, const Variables& values) {
+  const std::size_t end = path.starts_with('{') ? path.find('}') + 1 : 0;
+  std::string link = fill_in_escaped(path.substr(0, end), values, without_controls);
+  if (const std::size_t scheme = link.find("://"); scheme < link.find('/'))
+    link.erase(0, link.find('/', scheme + 3));
+  const std::string target = link + fill_in_escaped(path.substr(end), values, percent_encoded);
+  return target.starts_with('/') ? target : "/" + target;
+}
+
 }  // namespace
 
-HttpCall http_call_of(const Load& load, const Variables& values, NodeId node, std::uint16_t port) {
-  HttpCall call{node, port, load.method, fill_in(load.path, values)};
-  call.body = fill_in(load.body, values);
-  call.timeout = load.timeout;
+HttpCall http_call_of(const HttpStep& step, const Variables& values, NodeId node,
+                      std::uint16_t port) {
+  HttpCall call{node, port, step.method, target_of(step.path, values)};
+  const bool is_json = has_part("{[", stripped(fill_in(step.body, values)).substr(0, 1));
+  call.body = fill_in_escaped(step.body, values, is_json ? json_escaped : percent_encoded);
+  call.accepted = step.accepted;
   // Frameworks such as Django and Rails accept this host by default, and refuse others.
   call.headers = {{"Host", fmt::format("localhost:{}", port)}, {"Connection", "close"}};
   if (!call.body.empty()) {
-    const bool is_json = has_part("{[", stripped(call.body).substr(0, 1));
     call.headers.emplace_back("Content-Type",
                               is_json ? "application/json" : "application/x-www-form-urlencoded");
   }
-  for (const auto& header : load.headers) {
+  for (const auto& header : step.headers) {
     std::erase_if(call.headers, [&](const auto& old) {
       return in_upper_case(old.first) == in_upper_case(header.first);
     });
-    call.headers.emplace_back(header.first, fill_in(header.second, values));
+    call.headers.emplace_back(header.first,
+                              fill_in_escaped(header.second, values, without_controls));
   }
   return call;
 }
@@ -116,15 +174,21 @@ Task<HttpAnswer> send_http(Env& env, HttpCall call) {
   // After a redirect to a page, the request itself may have had its effect already.
   bool may_have_effect = false;
   for (int redirects = 0; redirects <= most_redirects; ++redirects) {
-    const EventResult response = co_await exchange(env, call, until);
+    std::string bytes;
+    const EventResult response = co_await exchange(env, call, until, bytes);
     const int status = number_in<int>(response.code).value_or(0);
+    if (status != 0) answer.responses.push_back(protocols::read_http_response(bytes));
+    if (status != 0 && call.cookies != nullptr)
+      keep_cookies(answer.responses.back(), *call.cookies);
     const bool is_refused =
         response.status == EventResult::Status::skipped || (status >= 400 && status < 500);
     answer.text = response.text;
     answer.was_served = answer.was_served || (status != 0 && status < 500);
     if (is_refused && !may_have_effect) answer.result = RequestResult::failed;
-    if ((status >= 200 && status < 300) || status == 304) answer.result = RequestResult::succeeded;
-    if (status < 300 || status >= 400 || status == 304) break;
+    const bool is_success = (status >= 200 && status < 300) || status == 304 ||
+                            std::ranges::count(call.accepted, status) > 0;
+    if (is_success) answer.result = RequestResult::succeeded;
+    if (is_success || status < 300 || status >= 400) break;
     const std::string target = redirect_target(call, response);
     if (target.empty() || has_part(target, " ")) break;
     const bool repeats = status == 307 || status == 308;

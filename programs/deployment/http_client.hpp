@@ -6,6 +6,7 @@
 #include "core/events.hpp"
 #include "programs/deployment/deployment.hpp"
 #include "programs/program.hpp"
+#include "programs/workers/secret_mask.hpp"
 
 namespace lockstep::deployment {
 
@@ -17,6 +18,9 @@ struct HttpCall {
   Variables headers{};
   std::string body{};
   Duration timeout{};
+  std::vector<int> accepted{};   // see HttpStep
+  Variables* cookies = nullptr;  // the sender's; null if it keeps none
+  const workers::SecretMask* mask = nullptr;
 };
 
 struct HttpAnswer {
@@ -24,10 +28,12 @@ struct HttpAnswer {
   std::string text{};
   bool was_served = false;  // It has a status below 500.
   std::string page{};       // where a redirect other than 307 or 308 has led; empty without one
+  std::vector<protocols::WholeHttpMessage> responses{};  // with those that redirected
 };
 
-/// The load's request, with its placeholders filled in.
-HttpCall http_call_of(const Load& load, const Variables& values, NodeId node, std::uint16_t port);
+/// The step's request, with its placeholders filled in and escaped for their places.
+HttpCall http_call_of(const HttpStep& step, const Variables& values, NodeId node,
+                      std::uint16_t port);
 
 /// Follows redirects on the same replica, as a browser does, and the last response decides. A
 /// status below 300 has succeeded. One from 400 to 499 has failed, and so has a refused connection.

@@ -84,7 +84,8 @@ std::vector<std::optional<std::string>> item_of(const Row& row) {
   return item;
 }
 
-InvariantResult compare_items(const Invariant& invariant, const Rows& rows, const Rows& expected) {
+InvariantResult compare_items(const Invariant& invariant, const Rows& rows, const Rows& expected,
+                              bool needs_items) {
   std::map<std::vector<std::optional<std::string>>, std::size_t> counts;
   for (const Row& row : rows) {
     if (!std::ranges::all_of(row, &Datum::is_null)) ++counts[item_of(row)];
@@ -109,15 +110,18 @@ InvariantResult compare_items(const Invariant& invariant, const Rows& rows, cons
     result.lacks_items = true;
     return result;
   }
-  if (counts.empty()) return found(Status::unknown, "its query returned no item");
+  if (counts.empty() && needs_items) return found(Status::unknown, "its query returned no item");
   return found(Status::holds, fmt::format("{} items", counts.size()));
 }
 
-/// The application can know a request's number only if the request contains it.
-bool sends_its_number(const Load& load) {
-  std::string all = load.path + load.body + load.command;
-  for (const auto& [name, value] : load.headers) all += value;
-  return has_part(all, "{n}");
+/// The application can know a request's number or ID only if the request contains it.
+bool sends(const Load& load, std::string_view placeholder) {
+  std::string all = load.command;
+  for (const HttpStep& step : load.steps) {
+    all += step.path + step.body;
+    for (const auto& [name, value] : step.headers) all += value;
+  }
+  return has_part(all, placeholder);
 }
 
 }  // namespace
@@ -172,17 +176,17 @@ Task<InvariantResult> InvariantChecker::check_truth(Env& env, Invariant invarian
 
 Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, Invariant invariant) {
   const Variables values = counts();
-  const Result<Rows> rows = co_await probes_.rows_of(env, invariant.probe, values);
+  const Result<Rows> rows = co_await probes_.value_of(env, invariant.probe, values);
   const Result<Datum> left = first_value(rows);
   if (!left) co_return found(Status::unknown, left.error().text);
   for (const Comparison& comparison : invariant.comparisons) {
-    const Result<Rows> other = co_await probes_.rows_of(env, comparison.other, values);
+    const Result<Rows> other = co_await probes_.value_of(env, comparison.other, values);
     const Result<Datum> right = first_value(other);
     if (!right) co_return found(Status::unknown, right.error().text);
     const Status status = compare(*left, comparison.kind, *right);
     if (status == Status::holds) continue;
     // Two queries are not one snapshot, and the application is still running.
-    const Result<Rows> again = co_await probes_.rows_of(env, invariant.probe, values);
+    const Result<Rows> again = co_await probes_.value_of(env, invariant.probe, values);
     if (!again || *again != *rows || values != counts()) {
       co_return found(Status::unknown, "its values changed while they were compared");
     }
@@ -194,14 +198,18 @@ Task<InvariantResult> InvariantChecker::check_comparisons(Env& env, Invariant in
 /// Requests that only read leave no item, unless no load does anything else.
 Rows InvariantChecker::numbers_of_succeeded_requests() const {
   const auto rank = [](const Load& load) {
-    return (sends_its_number(load) ? 2 : 0) + (load.method != "GET" ? 1 : 0);
+    const auto reads = std::ranges::count(load.steps, "GET", &HttpStep::method);
+    const bool only_reads = !load.steps.empty() && reads == std::ssize(load.steps);
+    return (sends(load, "{n}") || !load.ids.empty() ? 2 : 0) + (only_reads ? 0 : 1);
   };
   const int highest = rank(*std::ranges::max_element(deployment_.loads, {}, rank));
   Rows numbers;
   for (std::size_t i = 0; i < load_.requests().size(); ++i) {
-    const bool is_expected = load_.requests()[i].result == RequestResult::succeeded &&
-                             rank(deployment_.loads[load_.loads()[i]]) == highest;
-    if (is_expected) numbers.push_back({protocols::number_value(std::to_string(i + 1))});
+    const LoadGenerator::Origin& origin = load_.origins()[i];
+    const Load& load = deployment_.loads[origin.load];
+    if (load_.requests()[i].result != RequestResult::succeeded || rank(load) != highest) continue;
+    const bool has_id = !load.ids.empty() && !sends(load, "{n}");
+    numbers.push_back({protocols::string_value(has_id ? origin.id : std::to_string(i + 1))});
   }
   return numbers;
 }
@@ -216,7 +224,7 @@ Task<InvariantResult> InvariantChecker::check_items(Env& env, Invariant invarian
   }
   if (!expected) co_return found(Status::unknown, expected.error().text);
   const Result<Rows> rows = co_await probes_.rows_of(env, invariant.probe, values);
-  co_return rows ? compare_items(invariant, *rows, *expected)
+  co_return rows ? compare_items(invariant, *rows, *expected, needs_items_)
                  : found(Status::unknown, rows.error().text);
 }
 

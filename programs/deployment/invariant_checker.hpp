@@ -12,11 +12,13 @@ namespace lockstep::deployment {
 class InvariantChecker {
  public:
   InvariantChecker(const Deployment& deployment, ToolRunner& tools, const LoadGenerator& load,
-                   const EventLog& log)
-      : deployment_(deployment), probes_(deployment, tools, log), load_(load) {}
+                   const EventLog& log, const HttpStubs& stubs)
+      : deployment_(deployment), probes_(deployment, tools, log, stubs), load_(load) {}
 
   /// The result is unknown if a query fails or gives no value.
   Task<InvariantResult> check(Env& env, Invariant invariant);
+  /// From now on, `each` also holds if there is no item.
+  void accept_no_items() { needs_items_ = false; }
 
  private:
   /// The counts of requests, for {succeeded}, {failed} and {unknown}.
@@ -29,6 +31,7 @@ class InvariantChecker {
 
   const Deployment& deployment_;
   ProbeRunner probes_;
+  bool needs_items_ = true;
   const LoadGenerator& load_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/nodes.hpp"
+#include "programs/deployment/preparation.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
 
@@ -67,6 +68,61 @@ std::string fill_in_node(const std::string& text, const NodeGroup& service,
   return filled + fill_in(rest, values);
 }
 
+Variables access_values(const NodeGroup& service, const std::string& node) {
+  const Access& access = service.access;
+  return {{"data", programs::data_dir},          {"host", node},
+          {"port", std::to_string(access.port)}, {"user", access.user},
+          {"password", access.password},         {"database", access.database}};
+}
+
+/// Runs the words in the image, with the image's own variables.
+programs::Program image_program(const GroupImage& image, Words argv) {
+  programs::Program program{.argv = std::move(argv),
+                            .environment = workers::deterministic_variables(),
+                            .working_directory = image.working_directory,
+                            .container = programs::Container{
+                                image.loaded.root, {}, image.account.user, image.account.group}};
+  Variables variables{{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+                      {"HOME", image.account.home}};
+  for (const std::string& variable : image.loaded.environment)
+    variables.push_back(split_once(variable, '='));
+  set_environment(program, variables);
+  return program;
+}
+
+/// Lets the client run in the service's image, if that has one.
+bool move_into_image(programs::Program& client, const NodeGroup& service) {
+  if (!service.image) return false;
+  const ServiceKind& kind = *service.kind;
+  programs::Program moved = image_program(*service.image, {});
+  Words path;
+  for (const std::string& variable : moved.environment) {
+    if (variable.starts_with("PATH=")) path = split_at(split_once(variable, '=').second, ':');
+  }
+  const bool has_choice = client.argv.front() == kind.client.front() && !kind.image_clients.empty();
+  for (const std::string& command : has_choice ? kind.image_clients : Words{client.argv.front()}) {
+    moved.argv = workers::split_command(command);
+    const auto has_program = [&](const std::string& directory) {
+      return !service.image->loaded.find(directory + "/" + moved.argv.front()).empty();
+    };
+    if (std::ranges::none_of(path, has_program)) continue;
+    const Words given = moved.argv;
+    std::copy_if(client.argv.begin() + 1, client.argv.end(), std::back_inserter(moved.argv),
+                 [&](const std::string& word) { return std::ranges::count(given, word) == 0; });
+    client = std::move(moved);
+    return true;
+  }
+  return false;
+}
+
+/// The check runs beside the program, as an orphan, so that the program never sees it end.
+void add_health_check(programs::Program& program, const std::string& command) {
+  const std::string script = fmt::format(
+      R"(( (until sh -c "$0" >/dev/null 2>&1; do sleep 1; done; echo '{}') & ); exec "$@")",
+      healthy_line);
+  program.argv.insert(program.argv.begin(), {"/bin/sh", "-c", script, command});
+}
+
 }  // namespace
 
 std::string with_each_node(std::string text, const NodeGroup& service) {
@@ -90,16 +146,57 @@ programs::Program program_in(const NodeGroup& group, const std::string& command)
   programs::Program program = workers::program_of(command, group.directory);
   if (!group.is_verbatim && needs_shell(command)) program.argv = {"/bin/sh", "-c", command};
   if (group.ready.port != 0) set_environment(program, {{"PORT", std::to_string(group.ready.port)}});
+  Variables variables = group.environment;
+  std::erase_if(variables, [&](const auto& one) {
+    return group.image && is_any_of(one.first, {"PATH", "HOME"});
+  });
+  set_environment(program, variables);
+  return program;
+}
+
+programs::Program own_program(const NodeGroup& group, const std::string& command) {
+  const bool has_words = command == group.command && !group.words.empty();
+  if (!group.image) {
+    programs::Program program = program_in(group, command);
+    if (has_words) program.argv = group.words;
+    return program;
+  }
+  const GroupImage& image = *group.image;
+  Words argv = image.entrypoint.value_or(image.loaded.entrypoint);
+  if (command.empty() && !image.entrypoint) append(argv, image.loaded.command);
+  append(argv, has_words              ? group.words
+               : needs_shell(command) ? Words{"/bin/sh", "-c", command}
+                                      : workers::split_command(command));
+  programs::Program program = image_program(image, std::move(argv));
+  program.container->mounts = image.mounts;
   set_environment(program, group.environment);
   return program;
 }
 
+programs::Program main_program(const NodeGroup& group, const std::string& node,
+                               const std::string& data) {
+  programs::Program program =
+      group.cluster ? cluster_program(group, node, group.command, data)
+                    : own_program(group, group.words.empty() ? with_each_node(group.command, group)
+                                                             : group.command);
+  if (group.image) {
+    program.data = data;
+    set_environment(program, {{"HOSTNAME", node}});
+    if (group.kind != nullptr) append(program.argv, group.arguments);
+  }
+  if (!group.ready.command.empty()) add_health_check(program, group.ready.command);
+  return program;
+}
+
+void add_client_variables(programs::Program& program, const NodeGroup& service,
+                          const std::string& node) {
+  for (const std::string& variable : service.kind->client_variables)
+    set_environment(program, {split_once(fill_in(variable, access_values(service, node)), '=')});
+}
+
 programs::Program tool_program(const NodeGroup& service, const std::string& node,
                                const Words& words, const Variables& values) {
-  const Access& access = service.access;
-  Variables all{{"data", programs::data_dir},          {"host", node},
-                {"port", std::to_string(access.port)}, {"user", access.user},
-                {"password", access.password},         {"database", access.database}};
+  Variables all = access_values(service, node);
   all.insert(all.end(), values.begin(), values.end());
   // The caller's variables must not change how a server runs.
   programs::Program program{
@@ -113,7 +210,11 @@ programs::Program tool_program(const NodeGroup& service, const std::string& node
       program.argv.push_back(fill_in(word, all));
     }
   }
-  program.argv.front() = find_service_program(*service.kind, program.argv.front());
+  if (!move_into_image(program, service)) {
+    const std::string path = find_service_program(*service.kind, program.argv.front());
+    if (!path.empty()) program.argv.front() = path;
+  }
+  if (service.image) add_client_variables(program, service, node);
   return program;
 }
 
@@ -139,7 +240,9 @@ programs::Program service_program(const NodeGroup& service, const std::string& n
 
 programs::Program cluster_program(const NodeGroup& service, const std::string& node,
                                   const std::string& command, const std::string& data) {
-  programs::Program program = program_in(service, fill_in_node(command, service, node));
+  const bool has_words = command == service.command && !service.words.empty();
+  programs::Program program =
+      own_program(service, has_words ? command : fill_in_node(command, service, node));
   const Words servers = node_names_of({service});
   Words peers = servers;
   std::erase(peers, node);
@@ -162,10 +265,10 @@ programs::Program cluster_program(const NodeGroup& service, const std::string& n
 
 programs::Program server_program(const NodeGroup& service, const std::string& node,
                                  const std::string& data) {
-  if (service.kind == nullptr) {
-    if (service.cluster) return cluster_program(service, node, service.command, data);
-    programs::Program program = program_in(service, service.command);
-    if (!service.is_verbatim) set_environment(program, {{"LOCKSTEP_NODE", node}});
+  if (service.kind == nullptr || service.image) {
+    programs::Program program = main_program(service, node, has_data(service) ? data : "");
+    if (!service.is_verbatim && !service.cluster)
+      set_environment(program, {{"LOCKSTEP_NODE", node}});
     return program;
   }
   const ServiceKind& kind = *service.kind;

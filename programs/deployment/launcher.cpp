@@ -27,9 +27,10 @@ void Launcher::introduce_services() {
   const auto loaded = deployment_of(host().scenario.lock_settings);
   if (!loaded) return programs().give_up(loaded.error().text);
   deployment_ = *loaded;
+  hide_in_reports(workers::SecretMask(deployment().secrets));
   if (needs_preparation(deployment()) || std::ranges::any_of(deployment().services, has_data)) {
     const Result<std::string> data = prepared_data(deployment(), start_date().value_or(0s));
-    if (!data) return programs().give_up(data.error().text);
+    if (!data) return programs().give_up(secret_mask().in_text(data.error().text));
     data_ = *data;
   }
   if (std::ranges::any_of(deployment().programs, has_data)) {
@@ -63,6 +64,10 @@ Task<void> Launcher::serve(Env& server, std::size_t) {
     co_await workers::serve_simulated_redis(server);
     co_return;
   }
+  if (service.stub) {
+    co_await stubs_.serve(server, programs(), *service.stub, service.name);
+    co_return;
+  }
   programs::Program program = server_program(service, server.name(), data_ + "/" + server.name());
   co_await run_server(server, std::move(program));
 }
@@ -80,8 +85,7 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
 
 programs::Program Launcher::program_for(const Env& client) const {
   const NodeGroup& group = deployment().group_of(client.name());
-  if (group.cluster) return cluster_program(group, client.name(), group.command, program_data_);
-  return program_in(group, with_each_node(group.command, group));
+  return main_program(group, client.name(), group.cluster ? program_data_ : "");
 }
 
 void Launcher::handle_line(const programs::Line& line) {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "programs/deployment/http_stub.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
@@ -27,6 +28,7 @@ class Launcher : public workers::WorkerCluster {
   bool is_loaded() const { return nodes_ != nullptr; }
   const Deployment& deployment() const { return *deployment_; }
   Nodes& nodes() { return *nodes_; }
+  const HttpStubs& stubs() const { return stubs_; }
 
  private:
   programs::Program program_for(const Env& client) const final;
@@ -35,6 +37,7 @@ class Launcher : public workers::WorkerCluster {
 
   std::shared_ptr<const Deployment> deployment_;
   std::unique_ptr<Nodes> nodes_;
+  HttpStubs stubs_;
   std::string data_;          // has a directory for each node of a service with data
   std::string program_data_;  // what the nodes of a program start with, if it is a cluster
 };

@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "core/program_settings.hpp"
-#include "programs/deployment/http_client.hpp"
+#include "formats/text/shell_word.hpp"
+#include "programs/deployment/env_file.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -18,7 +19,16 @@ constexpr std::int64_t failures_of_a_broken_replica = 3;
 constexpr int exit_code_of_failure = 75;
 constexpr Duration longest_backoff = 700ms;
 
+constexpr Duration first_retry_delay = 200ms;
+constexpr Duration longest_retry_delay = 2s;
+constexpr int unauthorized = 401;
+
 }  // namespace
+
+Duration longest_request(const Load& load) {
+  const std::int64_t steps = std::max<std::int64_t>(std::ssize(load.steps), 1);
+  return (load.timeout * (load.retries + 1) + longest_retry_delay * load.retries) * steps;
+}
 
 void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern) {
   world_ = &world;
@@ -36,12 +46,12 @@ void LoadGenerator::start(sim::World& world, Duration start_date, std::string_vi
       ++senders_;
       // A node runs one real program at a time, but any number of simulated requests.
       if (load.command.empty() && http_node != no_node) {
-        world.node(http_node).spawn(run_sender(world.node(http_node), number));
+        world.node(http_node).spawn(run_sender(world.node(http_node), number, sender + 1));
         continue;
       }
       const std::string name = load.command.empty() ? "load" : fmt::format("load-{}", senders_);
-      const NodeId id =
-          add_node(name, [this, number](Env& env) { return run_sender(env, number); });
+      const NodeId id = add_node(
+          name, [this, number, sender](Env& env) { return run_sender(env, number, sender + 1); });
       if (load.command.empty()) http_node = id;
       if (!load.command.empty()) run_.add_host({name, id});
     }
@@ -54,23 +64,51 @@ bool LoadGenerator::have_programs_started() {
   });
 }
 
-Task<void> LoadGenerator::run_sender(Env& env, std::size_t number) {
+Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t sender_number) {
   const Load& load = deployment_.loads[number];
+  Sender sender{env, load};
+  sender.values.emplace_back("sender", std::to_string(sender_number));
   do {
     co_await env.sleep_for(20ms);
   } while (!is_stopped_ && !have_programs_started());
   has_begun_ = true;
   for (;;) {
+    if (!sender.is_set_up) co_await set_up(sender);
     co_await env.sleep_for(time_to_next_request(env, load));
     if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
     ++counts_[number];
-    loads_.push_back(number);
-    const NodeId replica = next_replica(load);
+    const std::size_t index = requests_.size();
+    requests_.push_back({.sent = world_->now()});
+    origins_.push_back({number, load.ids.empty() ? "" : env.random().pick(load.ids)});
+    Variables values;
+    values.emplace_back("n", std::to_string(index + 1));
+    values.emplace_back("uuid", fmt::format("00000000-0000-4000-8000-{:012}", index + 1));
+    if (!load.ids.empty()) values.emplace_back("id", origins_.back().id);
+    set_variables(sender.values, values);
     Task<void> request =
-        load.command.empty() ? send_request(env, load, replica) : run_command(env, load, replica);
+        load.command.empty() ? send_request(sender, index) : run_command(sender, index);
     co_await std::move(request);
   }
   if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+/// A step that fails is repeated, because the sender can do nothing without it.
+Task<void> LoadGenerator::set_up(Sender& sender) {
+  for (const HttpStep& step : sender.load.setup) {
+    for (std::int64_t retries = 0; !is_stopped_; ++retries) {
+      const HttpAnswer answer = co_await send_step(sender, step, next_replica(sender.load));
+      if (answer.result == RequestResult::succeeded) break;
+      setup_error_ =
+          fmt::format("{} {} got \"{}\"", step.method, mask_.in_text(step.path), answer.text);
+      co_await wait_before_retry(sender.env, retries);
+    }
+  }
+  sender.is_set_up = true;
+}
+
+Task<void> LoadGenerator::wait_before_retry(Env& env, std::int64_t retries) {
+  co_await env.sleep_for(
+      std::min(first_retry_delay * (1 << std::min<std::int64_t>(retries, 8)), longest_retry_delay));
 }
 
 /// The first requests during a pause show most of its races, so later ones come less often.
@@ -102,42 +140,86 @@ NodeId LoadGenerator::next_replica(const Load& load) {
   }
 }
 
-Task<void> LoadGenerator::send_request(Env& env, Load load, NodeId replica) {
-  const std::size_t index = requests_.size();
-  const Variables values{{"n", std::to_string(index + 1)}};
-  requests_.push_back({world_->now(), world_->node(replica).name(),
-                       load.method + " " + fill_in(load.path, values)});
-  const std::uint16_t port = deployment_.find(load.group)->ready.port;
-  HttpCall call = http_call_of(load, values, replica, port);
-  const HttpAnswer answer = co_await send_http(env, std::move(call));
-  requests_[index].result = answer.result;
-  requests_[index].reply = answer.text;
-  if (answer.result == RequestResult::succeeded) {
-    has_direct_success_ |= answer.page.empty();
-    page_ = answer.page;
+/// A response that lacks a value to capture leaves the result unknown.
+Task<HttpAnswer> LoadGenerator::send_step(Sender& sender, const HttpStep& step, NodeId replica) {
+  HttpCall call =
+      http_call_of(step, sender.values, replica, deployment_.find(sender.load.group)->ready.port);
+  call.timeout = sender.load.timeout;
+  call.cookies = sender.load.keeps_cookies ? &sender.cookies : nullptr;
+  call.mask = &mask_;
+  const std::string text = mask_.in_text(call.method + " " + call.target);
+  const WorldTime sent = world_->now();
+  HttpAnswer answer = co_await send_http(sender.env, std::move(call));
+  if (const auto waiting = unrecovered_.find(replica);
+      waiting != unrecovered_.end() && sent >= healed_) {
+    ++waiting->second.failures;
+    waiting->second.symptom = fmt::format("its last reply to {} was \"{}\"", text, answer.text);
+    if (answer.was_served) unrecovered_.erase(waiting);
   }
-  const auto waiting = unrecovered_.find(replica);
-  if (waiting == unrecovered_.end() || requests_[index].sent < healed_) co_return;
-  ++waiting->second.failures;
-  waiting->second.symptom =
-      fmt::format("its last reply to {} was \"{}\"", requests_[index].text, answer.text);
-  if (answer.was_served) unrecovered_.erase(waiting);
+  for (const auto& [name, selector] : step.captures) {
+    if (answer.result != RequestResult::succeeded) break;
+    std::optional<std::string> value;
+    for (const protocols::WholeHttpMessage& response : answer.responses) {
+      if (std::optional<std::string> found = selector.find_in(response)) value = std::move(found);
+    }
+    if (value) set_variables(sender.values, Variables(1, std::pair(name, *value)));
+    if (value) continue;
+    answer.result = RequestResult::unknown;
+    answer.text += ", without " + selector.text();
+  }
+  co_return answer;
 }
 
-Task<void> LoadGenerator::run_command(Env& env, Load load, NodeId replica) {
-  const std::size_t index = requests_.size();
-  const NodeGroup& group = *deployment_.find(load.group);
-  const std::string command = fill_in(load.command, {{"n", std::to_string(index + 1)},
-                                                     {"host", world_->node(replica).name()},
-                                                     {"port", std::to_string(group.ready.port)}});
-  requests_.push_back({.sent = world_->now(), .text = command, .reply = "it did not end"});
-  programs::Program program = program_in(group, command);
-  const Result<ToolResult> result = co_await tools_.run(env, std::move(program));
-  if (!result) co_return;
-  requests_[index].reply = result->describe();
-  if (result->succeeded()) requests_[index].result = RequestResult::succeeded;
-  if (result->ending.status == exit_code_of_failure)
-    requests_[index].result = RequestResult::failed;
+/// The request has failed only if no step before the refused one can have had an effect.
+Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
+  const Load& load = sender.load;
+  bool may_have_effect = false;
+  HttpAnswer answer;
+  for (const HttpStep& step : load.steps) {
+    for (std::int64_t retries = 0;; ++retries) {
+      const NodeId replica = next_replica(load);
+      requests_[index].replica = world_->node(replica).name();
+      requests_[index].text =
+          mask_.in_text(step.method + " " + http_call_of(step, sender.values, replica, 0).target);
+      answer = co_await send_step(sender, step, replica);
+      requests_[index].reply = answer.text;
+      may_have_effect |= step.method != "GET" && answer.result != RequestResult::failed;
+      const bool is_final = answer.was_served && answer.responses.back().status < 500;
+      if (is_final || answer.result == RequestResult::succeeded || retries == load.retries) break;
+      co_await wait_before_retry(sender.env, retries);
+    }
+    if (answer.result != RequestResult::succeeded) break;
+  }
+  if (!answer.responses.empty() && answer.responses.back().status == unauthorized)
+    sender.is_set_up = false;
+  if (answer.result != RequestResult::failed || !may_have_effect)
+    requests_[index].result = answer.result;
+  if (answer.result == RequestResult::succeeded) {
+    has_direct_success_ |= answer.page.empty();
+    page_ = mask_.in_text(answer.page);
+  }
+}
+
+Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
+  const NodeGroup& group = *deployment_.find(sender.load.group);
+  for (std::int64_t retries = 0; retries <= sender.load.retries; ++retries) {
+    if (retries > 0) co_await wait_before_retry(sender.env, retries - 1);
+    Variables values = sender.values;
+    for (auto& [name, value] : values) value = shell_word(value);
+    values.emplace_back("host", world_->node(next_replica(sender.load)).name());
+    values.emplace_back("port", std::to_string(group.ready.port));
+    const std::string command = fill_in(sender.load.command, values);
+    requests_[index].text = mask_.in_text(command);
+    requests_[index].reply = "it did not end";
+    programs::Program program = program_in(group, command);
+    const Result<ToolResult> result = co_await tools_.run(sender.env, std::move(program));
+    if (!result) break;
+    requests_[index].reply = result->describe();
+    const bool has_failed = result->ending.status == exit_code_of_failure;
+    if (result->succeeded()) requests_[index].result = RequestResult::succeeded;
+    if (has_failed && retries == 0) requests_[index].result = RequestResult::failed;
+    if (result->succeeded() || has_failed) break;
+  }
 }
 
 void LoadGenerator::expect_recovery() {

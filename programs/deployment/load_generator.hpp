@@ -5,19 +5,29 @@
 #include <vector>
 
 #include "core/application_log.hpp"
+#include "programs/deployment/http_client.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/tool_runner.hpp"
 
 namespace lockstep::deployment {
 
+/// How long one request of the load can take, with all its steps and retries.
+Duration longest_request(const Load& load);
+
 class LoadGenerator {
  public:
+  struct Origin {
+    std::size_t load = 0;  // its index
+    std::string id{};
+  };
+
   LoadGenerator(const Deployment& deployment, Nodes& nodes, programs::Run& run, ToolRunner& tools)
       : deployment_(deployment),
         nodes_(nodes),
         run_(run),
         tools_(tools),
-        counts_(deployment.loads.size()) {}
+        counts_(deployment.loads.size()),
+        mask_(deployment.secrets) {}
 
   /// Adds the senders. They begin when all programs have started. `pattern` is a value of
   /// traffic_setting.
@@ -36,8 +46,10 @@ class LoadGenerator {
   bool is_finished() const { return has_begun_ && senders_ == 0; }
   bool has_begun() const { return has_begun_; }
   const std::vector<LoadRequest>& requests() const { return requests_; }
-  /// For each request, the index of its load.
-  const std::vector<std::size_t>& loads() const { return loads_; }
+  /// One for each request.
+  const std::vector<Origin>& origins() const { return origins_; }
+  /// Why a sender's setup last failed; empty if none did.
+  const std::string& setup_error() const { return setup_error_; }
   /// Set if every request that succeeded was redirected to another page, such as a login form.
   std::string redirected_page() const { return has_direct_success_ ? "" : page_; }
   /// Call it when the time for the recovery is over.
@@ -49,9 +61,20 @@ class LoadGenerator {
     std::string symptom = "it no longer accepts connections";
   };
 
-  Task<void> run_sender(Env& env, std::size_t number);
-  Task<void> send_request(Env& env, Load load, NodeId replica);
-  Task<void> run_command(Env& env, Load load, NodeId replica);
+  struct Sender {
+    Env& env;
+    const Load& load;
+    Variables values{};  // of the placeholders
+    Variables cookies{};
+    bool is_set_up = false;
+  };
+
+  Task<void> run_sender(Env& env, std::size_t number, std::int64_t sender_number);
+  Task<void> set_up(Sender& sender);
+  Task<void> send_request(Sender& sender, std::size_t index);
+  Task<HttpAnswer> send_step(Sender& sender, const HttpStep& step, NodeId replica);
+  Task<void> run_command(Sender& sender, std::size_t index);
+  Task<void> wait_before_retry(Env& env, std::int64_t retries);
   Duration time_to_next_request(Env& env, const Load& load);
   NodeId next_replica(const Load& load);
   bool have_programs_started();
@@ -63,8 +86,10 @@ class LoadGenerator {
   sim::World* world_ = nullptr;
   std::vector<NodeId> own_nodes_;
   std::vector<std::int64_t> counts_;  // of each load's requests
+  workers::SecretMask mask_;
   std::vector<LoadRequest> requests_;
-  std::vector<std::size_t> loads_;
+  std::vector<Origin> origins_;
+  std::string setup_error_;
   std::map<NodeId, Unrecovered> unrecovered_;
   WorldTime healed_ = WorldTime::max();
   std::size_t turn_ = 0;

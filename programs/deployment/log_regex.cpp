@@ -6,7 +6,6 @@ namespace lockstep::deployment {
 namespace {
 
 constexpr std::size_t longest_pattern = 500;
-constexpr std::size_t longest_searched = 2000;
 
 /// Replaces \d, which people expect and POSIX lacks.
 std::string in_posix_syntax(const std::string& pattern) {
@@ -49,9 +48,10 @@ Result<LogRegex> LogRegex::compile(const std::string& pattern) {
   return regex;
 }
 
-std::optional<LogRegex::Match> LogRegex::search(const std::string& line) const {
+std::optional<LogRegex::Match> LogRegex::search(const std::string& line,
+                                                std::size_t longest) const {
   if (!is_set()) return std::nullopt;
-  const std::string searched = line.substr(0, longest_searched);
+  const std::string searched = line.substr(0, longest);
   // Most lines do not match, and finding that out is faster without the groups.
   if (::regexec(compiled_.get(), searched.c_str(), 0, nullptr, 0) != 0) return std::nullopt;
   std::array<regmatch_t, 2> groups{};

@@ -25,7 +25,7 @@ class LogRegex {
   bool is_set() const { return compiled_ != nullptr; }
   const std::string& pattern() const { return pattern_; }
   /// Searches only the beginning of a very long line.
-  std::optional<Match> search(const std::string& line) const;
+  std::optional<Match> search(const std::string& line, std::size_t longest = 2000) const;
 
  private:
   std::string pattern_;

@@ -28,7 +28,7 @@ void Nodes::add(const std::string& name, NodeId id, programs::Run& run,
   if (name != group.node_name(1)) return;
   run.add_host({group.name, id, codec});
   for (const std::string& alias : group.access.aliases) run.add_host({alias, id});
-  if (group.access.port != 0) run.forwards.push_back({group.access.port, id});
+  if (group.access.port != 0) run.forwards.push_back({group.access.port, id, group.access.sockets});
 }
 
 const Nodes::Member* Nodes::find(NodeId id) const {
@@ -48,7 +48,11 @@ void Nodes::on_line(const programs::Line& line) {
   const auto found = members_.find(line.env.id());
   if (found == members_.end()) return;
   Member& member = found->second;
-  member.has_said_ready |= has_part(line.text, member.group->ready.says);
+  // The entry script of a database image first starts a server that does not listen on TCP.
+  const bool counts = !member.group->image || member.group->kind == nullptr ||
+                      static_cast<sim::Node&>(line.env).listens_on(member.group->ready.port);
+  member.has_said_ready |= counts && has_part(line.text, member.group->ready.says);
+  member.is_healthy |= line.text == healthy_line;
   const std::vector<LogRegex>& patterns = member.group->ready.matches;
   for (std::size_t i = 0; !member.was_ready && i < patterns.size(); ++i) {
     if (patterns[i].search(line.text)) member.matched.insert(i);
@@ -60,6 +64,7 @@ std::string Nodes::missing_sign(sim::Node& node) const {
   const Readiness& ready = member.group->ready;
   if (!node.listens_on(ready.port)) return "listen on TCP port " + std::to_string(ready.port);
   if (!ready.says.empty() && !member.has_said_ready) return "print \"" + ready.says + '"';
+  if (!ready.command.empty() && !member.is_healthy) return "pass its health check";
   for (std::size_t i = 0; i < ready.matches.size(); ++i) {
     if (member.matched.contains(i)) continue;
     return "print a line that matches \"" + ready.matches[i].pattern() + '"';

@@ -15,6 +15,9 @@ namespace lockstep::deployment {
 /// How long a program may take to become ready, in simulated time.
 constexpr Duration longest_start = 120s;
 
+/// What a node prints when its health check has succeeded.
+constexpr std::string_view healthy_line = "lockstep: the health check has succeeded";
+
 /// The names of the groups' nodes. If `clients` is not zero, it replaces the replicas of the first
 /// group that is no cluster.
 std::vector<std::string> node_names_of(const std::vector<NodeGroup>& groups,
@@ -35,6 +38,7 @@ class Nodes {
     bool has_said_ready = false;
     bool was_ready = false;           // at any time
     std::set<std::size_t> matched{};  // indices into Readiness::matches
+    bool is_healthy = false;
   };
 
   explicit Nodes(const Deployment& deployment) : deployment_(deployment) {}

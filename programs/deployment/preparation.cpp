@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "programs/deployment/database_setup.hpp"
+#include "programs/deployment/http_stub.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/tool_runner.hpp"
@@ -19,31 +21,20 @@ namespace fs = std::filesystem;
 
 constexpr Duration longest_preparation = 30min;  // simulated
 
-struct PreparationStep {
-  std::string title;
-  programs::Program program;
-};
-
 /// What runs against the started services, in order.
 std::vector<PreparationStep> steps_of(const Deployment& deployment) {
   std::vector<PreparationStep> steps;
   for (const NodeGroup& service : deployment.services) {
     if (service.kind == nullptr) continue;
-    const ServiceKind& kind = *service.kind;
     for (const std::string& node : node_names_of({service})) {
-      if (service.access.database != kind.database && !kind.create_database.empty()) {
-        steps.push_back({"creating the database " + service.access.database,
-                         tool_program(service, node, kind.create_database)});
-      }
-      for (const std::string& file : service.init_files) {
-        steps.push_back({fs::path(file).filename(),
-                         client_program(service, node, kind.init, {{"file", file}})});
-      }
+      std::ranges::move(database_steps(service, node), std::back_inserter(steps));
     }
   }
+  for (const NodeGroup& job : deployment.jobs)
+    steps.push_back({job.name, own_program(job, job.command)});
   for (const NodeGroup& program : deployment.programs) {
     for (const std::string& command : program.prepare) {
-      steps.push_back({command, program_in(program, command)});
+      steps.push_back({command, own_program(program, command)});
     }
   }
   return steps;
@@ -53,7 +44,8 @@ std::vector<PreparationStep> steps_of(const Deployment& deployment) {
 std::vector<PreparationStep> steps_of_node(const NodeGroup& service, const std::string& node,
                                            const std::string& data) {
   std::vector<PreparationStep> steps;
-  for (std::size_t i = 0; service.kind != nullptr && i < service.kind->prepare.size(); ++i) {
+  for (std::size_t i = 0;
+       service.kind != nullptr && !service.image && i < service.kind->prepare.size(); ++i) {
     const Words& words = service.kind->prepare[i];
     steps.push_back({words.front(), service_program(service, node, words, data)});
   }
@@ -101,13 +93,18 @@ class Preparation {
 
   Task<bool> run_step(Env& env, PreparationStep step) {
     const Result<ToolResult> result = co_await tools_.run(env, std::move(step.program));
-    if (result && !result->succeeded()) give_up(step.title + " " + result->describe());
-    co_return result && result->succeeded();
+    const bool may_continue = result && (result->succeeded() || step.may_fail);
+    if (result && !may_continue) give_up(step.title + " " + result->describe());
+    co_return may_continue;
   }
 
   Task<void> serve(Env& env) {
     co_await env.sleep_for(1us);
     const NodeGroup& service = *nodes_.find(env.id())->group;
+    if (service.stub) {
+      co_await stubs_.serve(env, run_, *service.stub, service.name);
+      co_return;
+    }
     const std::string data = from_ + "/" + env.name();
     for (PreparationStep& step : steps_of_node(service, env.name(), data)) {
       const bool succeeded = co_await run_step(env, std::move(step));
@@ -165,6 +162,7 @@ class Preparation {
   programs::Run run_;
   ToolRunner tools_{run_};
   Nodes nodes_;
+  HttpStubs stubs_;
   std::set<NodeId> serving_;
   std::string error_;
   bool is_done_ = false;
@@ -182,15 +180,22 @@ void hand_to_server(const fs::path& path) {
 }  // namespace
 
 bool has_data(const NodeGroup& group) {
-  return group.kind != nullptr || group.cluster;
+  const bool has_volume =
+      group.image && std::ranges::count(group.image->mounts, programs::Mount::Kind::volume,
+                                        &programs::Mount::kind) > 0;
+  return group.kind != nullptr || group.cluster || has_volume;
 }
 
 bool needs_preparation(const Deployment& deployment) {
-  return !steps_of(deployment).empty() ||
-         std::ranges::any_of(deployment.services, [](const NodeGroup& service) {
-           return !service.prepare.empty() ||
-                  (service.kind != nullptr && !service.kind->prepare.empty());
-         });
+  const auto has_commands = [](const NodeGroup& group) { return !group.prepare.empty(); };
+  // Every SQL database has commands of its kind, and an image may fill its volumes when it starts.
+  const auto fills_data = [&](const NodeGroup& service) {
+    return has_commands(service) ||
+           (service.image ? has_data(service)
+                          : service.kind != nullptr && !service.kind->prepare.empty());
+  };
+  return !deployment.jobs.empty() || std::ranges::any_of(deployment.programs, has_commands) ||
+         std::ranges::any_of(deployment.services, fills_data);
 }
 
 void copy_for_server(const std::string& from, const std::string& to) {

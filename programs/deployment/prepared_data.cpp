@@ -15,6 +15,7 @@
 
 #include "core/cancellation.hpp"
 #include "core/digest.hpp"
+#include "programs/cache_directory.hpp"
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/preparation.hpp"
@@ -28,29 +29,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Change it when the same inputs lead to other data.
-constexpr std::uint64_t cache_version = 2;
-
-fs::path cache_directory() {
-  std::vector<fs::path> candidates;
-  for (const auto& [variable, below] :
-       {std::pair("LOCKSTEP_CACHE", "."), std::pair("XDG_CACHE_HOME", "lockstep"),
-        std::pair("HOME", ".cache/lockstep")}) {
-    const char* const value = std::getenv(variable);
-    if (value != nullptr && *value != '\0') candidates.push_back(fs::absolute(value) / below);
-  }
-  candidates.push_back(fs::temp_directory_path() / fmt::format("lockstep-cache-{}", ::getuid()));
-  for (const fs::path& candidate : candidates) {
-    std::error_code error;
-    fs::create_directories(candidate, error);
-    struct stat status{};
-    const bool is_own = ::stat(candidate.c_str(), &status) == 0 && status.st_uid == ::getuid();
-    const fs::path directory = candidate / "prepared";
-    if (!is_own || (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST)) continue;
-    if (::access(directory.c_str(), W_OK) == 0) return fs::canonical(directory);
-  }
-  throw fs::filesystem_error("set LOCKSTEP_CACHE to a directory that you own",
-                             std::make_error_code(std::errc::permission_denied));
-}
+constexpr std::uint64_t cache_version = 3;
 
 /// A directory counts by its names, so that a new migration is noticed.
 void fold_content(Digest& digest, const fs::path& path) {
@@ -71,8 +50,17 @@ void fold_content(Digest& digest, const fs::path& path) {
 void fold_program(Digest& digest, const programs::Program& program) {
   for (const std::string& word : program.argv) digest.fold(word);
   for (const std::string& variable : program.environment) digest.fold(variable);
+  if (program.container) {
+    digest.fold(fmt::format("{} {}", program.container->root, program.container->user));
+    for (const programs::Mount& mount : program.container->mounts) {
+      digest.fold(mount.source + ":" + mount.target);
+      if (mount.kind == programs::Mount::Kind::bind) fold_content(digest, mount.source);
+    }
+    return;
+  }
   struct stat status{};
-  if (!program.argv.front().starts_with('/') || ::stat(program.argv.front().c_str(), &status) != 0)
+  if (program.argv.empty() || !program.argv.front().starts_with('/') ||
+      ::stat(program.argv.front().c_str(), &status) != 0)
     return;
   digest.fold(static_cast<std::uint64_t>(status.st_size));
   digest.fold(static_cast<std::uint64_t>(status.st_mtime));
@@ -85,6 +73,14 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
   if (needs_preparation(deployment)) digest.fold(static_cast<std::uint64_t>(start_date.count()));
   for (const NodeGroup& service : deployment.services) {
     digest.fold(service.node_name(service.replicas));
+    if (service.stub) {
+      for (const StubRoute& route : service.stub->routes)
+        digest.fold(fmt::format("{} {} {} {}", route.method, route.path, route.status, route.body));
+      continue;
+    }
+    digest.fold(fmt::format("{} {}", fmt::join(service.access.other_users, "/"),
+                            fmt::join(service.access.other_databases, "/")));
+    for (const auto& [name, value] : service.init_environment) digest.fold(name + "=" + value);
     digest.fold(service.access.user + "/" + service.access.database);
     const std::string node = service.cluster ? service.node_name(1) : service.name;
     fold_program(digest, server_program(service, node, ""));
@@ -92,16 +88,20 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
       fold_program(digest, cluster_program(service, node, command, ""));
     }
     if (service.kind == nullptr) continue;
-    for (const Words& words : service.kind->prepare) {
+    for (const Words& words : service.image ? std::vector<Words>() : service.kind->prepare) {
       fold_program(digest, service_program(service, service.name, words, ""));
     }
     for (const std::string& file : service.init_files) fold_content(digest, file);
     fold_content(digest, service.access.certificate);
     fold_content(digest, service.access.key);
   }
+  for (const NodeGroup& job : deployment.jobs) {
+    fold_program(digest, own_program(job, job.command));
+    if (job.directory != deployment.directory) digest.fold(job.directory);
+  }
   for (const NodeGroup& program : deployment.programs) {
     for (const std::string& command : program.prepare) {
-      fold_program(digest, program_in(program, command));
+      fold_program(digest, own_program(program, command));
       // Files outside the application's directory are listed by their absolute paths.
       if (program.directory != deployment.directory) digest.fold(program.directory);
     }
@@ -138,6 +138,7 @@ std::string hash_of_inputs(const std::string& inputs, const fs::path& directory)
 /// Every file of the host that the preparation has read. A directory that it has listed is among
 /// them, so a new migration is noticed.
 std::string inputs_among(const std::set<std::string>& opened, const fs::path& directory) {
+  const std::string images = programs::cache_directory("images");  // They never change.
   std::set<std::string> inputs;
   for (const std::string& name : opened) {
     const fs::path file = fs::path(name).lexically_normal();
@@ -148,7 +149,9 @@ std::string inputs_among(const std::set<std::string>& opened, const fs::path& di
                               (name.starts_with("/dev") && !is_inside);
     const bool is_above = fs::is_directory(file, absent) && !is_inside &&
                           *directory.lexically_relative(file).begin() != "..";
-    if (is_of_kernel || is_above || name.starts_with(programs::data_dir)) continue;
+    if (is_of_kernel || is_above || name.starts_with(programs::data_dir) ||
+        name.starts_with(images))
+      continue;
     inputs.insert(is_inside ? relative : file);
     if (is_inside && relative.has_parent_path()) inputs.insert(relative.parent_path());
   }
@@ -165,6 +168,13 @@ void make_initial_data(const Deployment& deployment, const fs::path& scratch, co
       fs::copy_file(service.access.key, files / "key.pem");
       fs::permissions(files / "key.pem", fs::perms::owner_read);
     }
+    const GroupImage image = service.image.value_or(GroupImage());
+    for (const programs::Mount& mount : image.mounts) {
+      if (mount.kind != programs::Mount::Kind::volume) continue;
+      const std::string content = image.loaded.find(mount.target);
+      if (fs::is_directory(content)) copy_for_server(content, files / mount.source);
+      fs::create_directory(files / mount.source);
+    }
     for (const std::string& node : node_names_of({service})) copy_for_server(files, to / node);
   }
 }
@@ -172,7 +182,7 @@ void make_initial_data(const Deployment& deployment, const fs::path& scratch, co
 /// The directory of a key has the list of inputs, and the data under the hash of their content.
 /// Older data stays, because a running Lockstep may have mounted it.
 Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date) {
-  const fs::path entry = cache_directory() / key_of(deployment, start_date);
+  const fs::path entry = programs::cache_directory("prepared") / key_of(deployment, start_date);
   fs::create_directories(entry);
   const programs::Descriptor lock(::open(entry.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   ::flock(lock.number(), LOCK_EX);

@@ -10,6 +10,7 @@
 #include "programs/deployment/launch.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
+#include "programs/workers/secret_mask.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -120,9 +121,33 @@ Result<Rows> ProbeRunner::rows_in(const Event& query) const {
   return rows;
 }
 
+Result<Rows> ProbeRunner::calls_in(const Probe& probe) const {
+  const auto [method, path] = split_once(probe.text, ' ');
+  const workers::SecretMask mask(deployment_.secrets);
+  Rows rows;
+  for (const protocols::WholeHttpMessage& call : stubs_.calls_of(probe.service)) {
+    if (!is_call_of(call, method, path)) continue;
+    const std::optional<std::string> item =
+        probe.item ? probe.item->find_in(call)
+                   : std::string(stripped(call.target + " " + call.body));
+    if (!item)
+      return fail(ErrorCode::refused,
+                  fmt::format("a call of {} has no {}", probe.text, probe.item->text()));
+    rows.push_back({protocols::string_value(mask.in_text(*item))});
+  }
+  return rows;
+}
+
+Task<Result<Rows>> ProbeRunner::value_of(Env& env, Probe probe, Variables counts) {
+  Result<Rows> rows = co_await rows_of(env, probe, std::move(counts));
+  if (!rows || probe.kind != Probe::Kind::calls) co_return rows;
+  co_return Rows(1, Row(1, protocols::number_value(std::to_string(rows->size()))));
+}
+
 Task<Result<Rows>> ProbeRunner::rows_of(Env& env, Probe probe, Variables counts) {
   const std::string text = fill_in(probe.text, counts);
   if (probe.kind == Probe::Kind::constant) co_return Rows(1, Row(1, constant_value(text)));
+  if (probe.kind == Probe::Kind::calls) co_return calls_in(probe);
   if (probe.kind == Probe::Kind::command) {
     const Result<ToolResult> result = co_await run_command(env, probe, counts);
     if (!result) co_return fail(result.error());

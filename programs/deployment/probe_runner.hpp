@@ -7,6 +7,7 @@
 
 #include "core/events.hpp"
 #include "programs/deployment/deployment.hpp"
+#include "programs/deployment/http_stub.hpp"
 #include "programs/deployment/tool_runner.hpp"
 
 namespace lockstep::deployment {
@@ -16,12 +17,15 @@ using Rows = std::vector<Row>;
 
 class ProbeRunner {
  public:
-  ProbeRunner(const Deployment& deployment, ToolRunner& tools, const EventLog& log)
-      : deployment_(deployment), tools_(tools), log_(log) {}
+  ProbeRunner(const Deployment& deployment, ToolRunner& tools, const EventLog& log,
+              const HttpStubs& stubs)
+      : deployment_(deployment), tools_(tools), log_(log), stubs_(stubs) {}
 
   /// A Redis list has a row for each item, and a command's output has one for each line. An error
   /// says why there are no values. `counts` fill the probe's placeholders.
   Task<Result<Rows>> rows_of(Env& env, Probe probe, Variables counts);
+  /// The same, except that the calls of a stub give their number.
+  Task<Result<Rows>> value_of(Env& env, Probe probe, Variables counts);
   /// Runs a probe that is a command.
   Task<Result<ToolResult>> run_command(Env& env, Probe probe, Variables counts);
   Protocol protocol_of(const Probe& probe) const;
@@ -32,10 +36,12 @@ class ProbeRunner {
 
  private:
   Result<Rows> rows_in(const Event& query) const;
+  Result<Rows> calls_in(const Probe& probe) const;
 
   const Deployment& deployment_;
   ToolRunner& tools_;
   const EventLog& log_;
+  const HttpStubs& stubs_;
 };
 
 }  // namespace lockstep::deployment

@@ -10,9 +10,12 @@
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
-#include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/compose/compose_groups.hpp"
 #include "programs/deployment/env_file.hpp"
+#include "programs/deployment/group_images.hpp"
 #include "programs/deployment/read_cluster.hpp"
+#include "programs/deployment/read_traffic.hpp"
+#include "programs/deployment/service_access.hpp"
 #include "programs/deployment/service_kinds.hpp"
 #include "programs/deployment/service_option.hpp"
 #include "programs/deployment/text.hpp"
@@ -53,41 +56,68 @@ void add_environment(const Fields& fields, const std::string& directory, NodeGro
   set_variables(group.environment, fields.variables("env"));
 }
 
-NodeGroup read_common(const std::string& name, const Fields& fields, const std::string& directory) {
-  NodeGroup group{.name = name,
-                  .place = fields.place(),
-                  .command = fields.text("command"),
-                  .replicas = fields.number("replicas", 1, most_replicas, 1),
-                  .directory = directory,
-                  .depends_on = fields.texts("depends_on")};
+/// The group of that name from the Compose file, or else a new one at the end of `groups`.
+NodeGroup& group_named(const std::string& name, const toml::node& node,
+                       std::vector<NodeGroup>& groups, Deployment& deployment) {
+  for (auto* known : {&deployment.services, &deployment.programs, &deployment.jobs}) {
+    const auto found = std::ranges::find(*known, name, &NodeGroup::name);
+    if (found == known->end() || found->is_in_file) continue;
+    found->is_in_file = true;
+    found->place = place_in_file(node);
+    return *found;
+  }
+  return groups.emplace_back(
+      NodeGroup{.name = name, .place = place_in_file(node), .directory = deployment.directory});
+}
+
+void read_common(const Fields& fields, const std::string& directory, NodeGroup& group) {
+  read_image_keys(fields, group);
+  if (fields.has("command")) group.words.clear();
+  group.command = fields.text("command", group.command);
+  group.replicas = fields.number("replicas", 1, most_replicas, group.replicas);
+  if (fields.has("depends_on")) group.depends_on = fields.texts("depends_on");
   add_environment(fields, directory, group);
   if (fields.has("command") && stripped(group.command).empty()) {
     refuse(fields.place("command"), "the command is empty");
   }
-  if (fields.has("directory")) {
+  if (fields.has("directory") && group.image) {
+    group.image->working_directory = fields.text("directory");
+  } else if (fields.has("directory")) {
     group.directory = existing_path(fields, "directory", fields.text("directory"), directory);
   }
   if (const toml::node* ready = fields.find("ready")) {
-    const Fields signs(*ready, "ready", {"port", "says", "matches"});
-    group.ready = {signs.port("port"), signs.text("says")};
+    const Fields signs(*ready, "ready", {"port", "says", "matches", "command"});
+    group.ready = {signs.port("port"), signs.text("says"), {}, signs.text("command")};
     for (const std::string& pattern : signs.texts("matches")) {
       group.ready.matches.push_back(read_regex(signs, "matches", pattern));
     }
   }
-  return group;
 }
 
-NodeGroup read_program(const std::string& name, const toml::node& node, const std::string& title,
-                       const std::string& directory) {
+void read_program(const std::string& name, const toml::node& node, const std::string& title,
+                  Deployment& deployment) {
   std::vector<std::string> keys{"command", "replicas",   "env",       "env_file", "ready",
-                                "prepare", "depends_on", "directory", "cluster"};
+                                "prepare", "depends_on", "directory", "cluster",  "once"};
   keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
+  keys.insert(keys.end(), image_keys.begin(), image_keys.end());
   const Fields fields(node, title, keys);
-  fields.one_of({"command"});
-  NodeGroup group = read_common(name, fields, directory);
+  NodeGroup& group = group_named(name, node, deployment.programs, deployment);
+  if (!group.image && !fields.has("image")) fields.one_of({"command", "image"});
+  read_common(fields, deployment.directory, group);
+  if (!group.image && group.command.empty()) fields.one_of({"command"});
   group.prepare = fields.texts("prepare");
+  group.runs_once = group.runs_once || fields.flag("once", false);
   read_program_cluster(fields, group);
-  return group;
+}
+
+void move_jobs(Deployment& deployment) {
+  for (const NodeGroup& group : deployment.programs) {
+    if (group.runs_once) deployment.jobs.push_back(group);
+  }
+  std::erase_if(deployment.programs, [](const NodeGroup& group) { return group.runs_once; });
+  for (const NodeGroup& job : deployment.jobs) {
+    for (NodeGroup& program : deployment.programs) std::erase(program.depends_on, job.name);
+  }
 }
 
 void read_tls(const toml::node& node, NodeGroup& service) {
@@ -101,41 +131,33 @@ void read_tls(const toml::node& node, NodeGroup& service) {
   service.access.key = existing_path(tls, "key", tls.text(tls.one_of({"key"})), service.directory);
 }
 
-NodeGroup read_service(const std::string& name, const toml::node& node,
-                       const std::string& directory) {
-  if (const auto* kind = node.as_string()) {
-    const Place place = place_in_file(node);
-    return {.name = name,
-            .place = place,
-            .kind = kind_named(kind->get(), place),
-            .directory = directory};
-  }
-  const std::string title = "the service " + name;
-  const bool has_command = node.is_table() && node.as_table()->contains("command");
-  if (has_command) {
-    std::vector<std::string> keys{"command",    "replicas",  "env",     "env_file", "ready",
-                                  "depends_on", "directory", "restart", "prepare"};
-    keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
-    const Fields fields(node, title + ", which has a command,", keys);
-    NodeGroup service = read_common(name, fields, directory);
-    read_service_cluster(fields, service);
-    // A node of a cluster must never reach another node through its own localhost.
-    if (!service.cluster) service.access.port = service.ready.port;
-    return service;
-  }
-  const Fields fields(node, title,
-                      {"kind", "command", "replicas", "init", "args", "env", "env_file", "port",
-                       "user", "password", "database", "hosts", "tls"});
-  NodeGroup service = read_common(name, fields, directory);
-  service.kind = kind_named(fields.text(fields.one_of({"kind", "command"})), fields.place("kind"));
-  service.arguments = fields.texts("args");
+void read_own_service(const toml::node& node, const std::string& directory, NodeGroup& service) {
+  std::vector<std::string> keys{"command",    "replicas",  "env",     "env_file", "ready",
+                                "depends_on", "directory", "restart", "prepare"};
+  keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
+  keys.insert(keys.end(), image_keys.begin(), image_keys.end());
+  const Fields fields(node, "the service " + service.name + ", which has no kind,", keys);
+  read_common(fields, directory, service);
+  read_service_cluster(fields, service);
+  // A node of a cluster must never reach another node through its own localhost.
+  service.access.port = service.cluster ? 0 : service.ready.port;
+}
+
+void read_known_service(const Fields& fields, const std::string& directory, NodeGroup& service) {
+  read_common(fields, directory, service);
+  if (fields.has("args")) service.arguments = fields.texts("args");
   const toml::node* const database = fields.find("database");
+  Words aliases = service.access.aliases;
+  std::ranges::move(fields.texts("hosts"), std::back_inserter(aliases));
   service.access = {.port = fields.port("port"),
                     .user = fields.text("user"),
                     .password = fields.text("password"),
                     .database = database != nullptr ? scalar_text(*database).value_or("") : "",
-                    .aliases = fields.texts("hosts")};
-  if (const toml::node* tls = fields.find("tls")) read_tls(*tls, service);
+                    .aliases = std::move(aliases)};
+  if (const toml::node* tls = fields.find("tls")) {
+    if (service.image) refuse(fields.place("tls"), "a server in an image has its own TLS settings");
+    read_tls(*tls, service);
+  }
   if (fields.has("init") && service.kind->init.empty()) {
     refuse(fields.place("init"), "init applies only to SQL databases",
            "use prepare in [app] to run a command");
@@ -143,7 +165,40 @@ NodeGroup read_service(const std::string& name, const toml::node& node,
   for (const std::string& file : fields.texts("init")) {
     service.init_files.push_back(existing_path(fields, "init", file, directory));
   }
-  return service;
+}
+
+/// With `kind` and without `image`, a service is the installed server.
+void read_service(const std::string& name, const toml::node& node, Deployment& deployment) {
+  NodeGroup& service = group_named(name, node, deployment.services, deployment);
+  const toml::table* const table = node.as_table();
+  const toml::node* const kind = table != nullptr ? table->get("kind") : &node;
+  const toml::node* const image = table != nullptr ? table->get("image") : nullptr;
+  const std::string kind_name = kind != nullptr ? scalar_text(*kind).value_or("") : "";
+  if (kind_name == "http") return read_stub(node, service);
+  if (image != nullptr && image->is_string()) {
+    const ServiceKind* const known =
+        kind != nullptr ? find_service_kind(kind_name) : kind_of_image(image->as_string()->get());
+    if (known != nullptr) service.kind = known;
+    if (kind != nullptr && known == nullptr) kind_named(kind_name, place_in_file(*kind));
+  } else if (kind != nullptr && (kind->is_string() || table != nullptr) &&
+             !(table != nullptr && table->contains("command"))) {
+    service.kind = kind_named(kind_name, place_in_file(*kind));
+    use_installed_server(service, *service.kind, deployment.omissions);
+  }
+  if (node.is_string()) return;
+  const bool has_image = service.image || image != nullptr;
+  if (table != nullptr && service.kind == nullptr && (table->contains("command") || has_image))
+    return read_own_service(node, deployment.directory, service);
+  Words keys{"kind", "command", "replicas", "init",     "args",  "env", "env_file",
+             "port", "user",    "password", "database", "hosts", "tls"};
+  keys.insert(keys.end(), image_keys.begin(), image_keys.end());
+  const Fields fields(node, "the service " + name, keys);
+  if (service.kind == nullptr) fields.one_of({"kind", "command", "image"});
+  if (image != nullptr && !image->is_string()) {
+    refuse(fields.place("image"), "image must be a quoted string",
+           "to use the installed server, give only its kind");
+  }
+  read_known_service(fields, deployment.directory, service);
 }
 
 using Entries = std::vector<std::pair<std::string, const toml::node*>>;
@@ -212,8 +267,7 @@ void add_service_entry(const std::string& name, const toml::node& node, Deployme
   const auto choice =
       parse_cluster_choice(kind != nullptr ? scalar_text(*kind).value_or("") : std::string());
   if (!choice) {
-    deployment.services.push_back(read_service(name, node, deployment.directory));
-    return;
+    return read_service(name, node, deployment);
   }
   NodeGroup& main = add_cluster(*choice, name, place_in_file(*kind), deployment);
   if (!node.is_table()) return;
@@ -292,7 +346,7 @@ void test_last_cluster_alone(Deployment& deployment) {
   if (deployment.services.empty()) return;
   NodeGroup& last = deployment.services.back();
   const bool can_be_program = last.cluster && !last.cluster->group.is_auxiliary &&
-                              last.kind == nullptr && last.prepare.empty() &&
+                              last.kind == nullptr && !last.image && last.prepare.empty() &&
                               last.restart == RestartPolicy::on_failure;
   if (!can_be_program) return;
   deployment.programs.push_back(std::move(last));
@@ -311,6 +365,13 @@ Deployment worker_deployment(const std::string& command, const std::string& serv
 }
 
 void read_groups(const Fields& file, const DeploymentSource& source, Deployment& deployment) {
+  if (file.has("compose")) {
+    ComposeRoles roles;
+    for (const auto& entry : entries_of(file, "services")) roles.services.push_back(entry.first);
+    for (const auto& entry : entries_of(file, "nodes")) roles.programs.push_back(entry.first);
+    if (file.has("app")) roles.programs.emplace_back("app");
+    read_compose_key(file, std::move(roles), deployment);
+  }
   for (const auto& [name, node] : entries_of(file, "services")) {
     add_service_entry(name, *node, deployment);
   }
@@ -323,12 +384,12 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
     }
   }
   if (const toml::node* app = file.find("app")) {
-    deployment.programs.push_back(read_program("app", *app, "[app]", source.directory));
+    read_program("app", *app, "[app]", deployment);
   }
   for (const auto& [name, node] : entries_of(file, "nodes")) {
-    deployment.programs.push_back(
-        read_program(name, *node, fmt::format("[nodes.{}]", name), source.directory));
+    read_program(name, *node, fmt::format("[nodes.{}]", name), deployment);
   }
+  move_jobs(deployment);
   if (!source.command.empty()) {
     deployment.programs.push_back(clients_running(source.command, source.directory));
   }
@@ -341,6 +402,7 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
     set_variables(program.environment, overriding_variables(source.environment));
   }
   check_names(deployment);
+  load_images(deployment);
 }
 
 }  // namespace lockstep::deployment

@@ -39,7 +39,14 @@ ServiceKind parse_service_kind(const toml::table& table) {
                        "client_with_password",
                        "client_with_tls",
                        "query",
-                       "init"});
+                       "init",
+                       "create_user",
+                       "restore",
+                       "archive_magic",
+                       "client_variables",
+                       "sockets",
+                       "images",
+                       "image_clients"});
   std::vector<Words> prepare;
   for (const toml::node* command : fields.tables("prepare")) {
     Words& words = prepare.emplace_back();
@@ -64,7 +71,14 @@ ServiceKind parse_service_kind(const toml::table& table) {
           .client_with_password = fields.texts("client_with_password"),
           .client_with_tls = fields.texts("client_with_tls"),
           .query = fields.texts("query"),
-          .init = fields.texts("init")};
+          .init = fields.texts("init"),
+          .create_user = fields.texts("create_user"),
+          .restore = fields.texts("restore"),
+          .archive_magic = fields.text("archive_magic"),
+          .client_variables = fields.texts("client_variables"),
+          .sockets = fields.texts("sockets"),
+          .images = fields.texts("images"),
+          .image_clients = fields.texts("image_clients")};
 }
 
 ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& product,
@@ -162,6 +176,17 @@ const std::vector<ServiceKind>& service_kinds() {
 const ServiceKind* find_service_kind(std::string_view name) {
   for (const ServiceKind& kind : service_kinds()) {
     if (std::ranges::count(kind.names, name) > 0) return &kind;
+  }
+  return nullptr;
+}
+
+const ServiceKind* kind_of_image(std::string_view reference) {
+  std::string name(reference.substr(reference.rfind('/') + 1));
+  name = name.substr(0, name.find_first_of(":@."));
+  for (const ServiceKind& kind : service_kinds()) {
+    const bool is_named =
+        std::ranges::count(kind.names, name) + std::ranges::count(kind.images, name) > 0;
+    if (is_named && !kind.query.empty()) return &kind;
   }
   return nullptr;
 }

@@ -36,6 +36,14 @@ struct ServiceKind {
   Words client_with_tls;
   Words query;  // appended to `client`, with {query} or its {words}; prints rows of tabbed columns
   Words init;   // appended to `client` to run the statements in {file}
+  Words create_user;  // appended to `client` to create the user {name}, who may do everything
+  Words restore;      // restores {file}, if that is an archive that starts with `archive_magic`
+  std::string archive_magic;
+  Words client_variables;  // "NAME=value", for a client in an image and for init scripts
+
+  Words sockets;        // the usual file names of its unix socket
+  Words images;         // what its container images are called, besides `names`
+  Words image_clients;  // commands that can replace the first word of `client` in an image
 };
 
 /// The [cluster] section of a product's file. Its groups have the keys of [services].
@@ -74,6 +82,9 @@ const LibraryServer* find_library_server(std::string_view name);
 const std::vector<ServiceKind>& service_kinds();
 /// Null if no kind has that name.
 const ServiceKind* find_service_kind(std::string_view name);
+
+/// The data store that an image of this name contains; null if there is none.
+const ServiceKind* kind_of_image(std::string_view reference);
 
 /// The path of one of the kind's programs; empty if it is not installed.
 std::string find_service_program(const ServiceKind& kind, const std::string& program);

@@ -39,6 +39,46 @@ std::optional<Number> number_in(std::string_view text) {
   return number;
 }
 
+inline Words split_at(std::string_view text, char separator) {
+  Words parts;
+  for (std::size_t at = 0; at <= text.size();) {
+    const std::size_t end = std::min(text.find(separator, at), text.size());
+    parts.emplace_back(text.substr(at, end - at));
+    at = end + 1;
+  }
+  return parts;
+}
+
+/// The text before and after the first separator. Without one, the second part is empty.
+inline std::pair<std::string, std::string> split_once(std::string_view text, char separator) {
+  const std::size_t at = std::min(text.find(separator), text.size());
+  return {std::string(text.substr(0, at)), std::string(text.substr(std::min(at + 1, text.size())))};
+}
+
+/// Null if there is no such variable.
+inline const std::string* value_in(const Variables& variables, std::string_view name) {
+  const auto found = std::ranges::find(variables, name, &Variables::value_type::first);
+  return found == variables.end() ? nullptr : &found->second;
+}
+
+inline void add_once(Words& words, const std::string& word) {
+  if (std::ranges::count(words, word) == 0) words.push_back(word);
+}
+
+/// RFC 3986, section 2.1.
+inline std::string percent_decoded(std::string_view text) {
+  std::string decoded;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned byte = 0;
+    const char* const digits = text.data() + i + 1;
+    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
+                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    decoded += is_escape ? static_cast<char>(byte) : text[i];
+    if (is_escape) i += 2;
+  }
+  return decoded;
+}
+
 /// Replaces each {name} in one pass, so that a value is never taken for a placeholder.
 inline std::string fill_in(std::string_view text, const Variables& values) {
   std::string filled;

@@ -27,8 +27,10 @@ struct InFlight {
 
 bool can_fail(const Event& event, CallFailure failure) {
   if (failure == CallFailure::http_error) return event.protocol == Protocol::http;
+  // These statements wait for no lock, so a real server fails them with no deadlock or timeout.
   return is_sql(event.protocol) && event.action != Event::Action::commit &&
-         event.action != Event::Action::rollback;
+         event.action != Event::Action::rollback &&
+         !protocols::is_one_of(event.name, {"SET", "SHOW", "SAVEPOINT", "RELEASE", "ROLLBACK"});
 }
 
 }  // namespace

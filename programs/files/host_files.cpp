@@ -25,12 +25,12 @@ HostFiles::HostFiles() {
   (void)first_run_began();
 }
 
-void HostFiles::on_opened(const Location& file) {
-  if (keeps_opened) opened_.insert(file.path);
+void HostFiles::on_opened(const Location& file, const std::string& host_path) {
+  if (keeps_opened) opened_.insert(host_path);
   const statx_timestamp modified = file.status.stx_mtime;
   const auto time =
       std::chrono::seconds(modified.tv_sec) + std::chrono::nanoseconds(modified.tv_nsec);
-  if (time > first_run_began() && !file.path.starts_with("/sys/")) changed_.insert(file.path);
+  if (time > first_run_began() && !file.path.starts_with("/sys/")) changed_.insert(host_path);
 }
 
 std::string HostFiles::find_use_of_cpu_randomness() const {

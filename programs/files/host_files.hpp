@@ -13,7 +13,7 @@ class HostFiles {
  public:
   HostFiles();
 
-  void on_opened(const Location& file);
+  void on_opened(const Location& file, const std::string& host_path);
   void on_executed(std::string path) { executables_.insert(std::move(path)); }
 
   /// The files that programs have opened and that were changed on the host after Lockstep began to

@@ -74,6 +74,11 @@ Descriptor PathResolver::open(const std::string& path, int flags) const {
   return Descriptor(static_cast<int>(opened));
 }
 
+void PathResolver::set_storage(const std::string& mount_point, Storage storage) {
+  const Descriptor top = open(mount_point, O_PATH);
+  if (classify_mount(top) != Storage::host) mounts_[statx_of(top, "").stx_mnt_id] = storage;
+}
+
 Location PathResolver::locate(std::string path, bool follow_symlink) {
   bool must_be_directory = false;
   for (int links = 0; links <= max_symlinks && path.starts_with('/'); ++links) {

@@ -65,6 +65,8 @@ class PathResolver {
   /// Converts a path that /proc shows to Lockstep into the node's spelling.
   std::string in_node(std::string path) const;
   Descriptor open(const std::string& path, int flags) const;
+  /// Classifies a writable mount whose path does not show what it is.
+  void set_storage(const std::string& mount_point, Storage storage);
 
  private:
   Storage storage_of(const Location& location);

@@ -85,7 +85,7 @@ std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& r
   for (const SystemFile& file : system_files) {
     if (path == file.path) return file.content(kernel);
   }
-  if (path == "/etc/passwd") return passwd_with_own_user();
+  if (path == "/etc/passwd" && !kernel.is_container()) return passwd_with_own_user();
   return path.starts_with("/proc/") ? simulated_proc_file(kernel, reader, path) : std::nullopt;
 }
 

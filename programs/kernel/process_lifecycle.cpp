@@ -170,7 +170,7 @@ bool Kernel::exec(Thread& thread) {
   if (*done != 0) return false;
   started_ = true;
   run_.host_files().on_executed(
-      files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid)));
+      host_path_of(files().paths().read_proc_link(fmt::format("/proc/{}/exe", process.pid))));
   for (auto& other : threads_) {  // execve ends the process's other threads.
     if (other.get() == &thread || other->process != &process || other->exited) continue;
     other->exited = true;
@@ -257,6 +257,13 @@ Process* Kernel::add_process(int pid, Process* parent) {
   process->node_pid = node_pid_of(pid);
   ++running_processes_;
   process->parent = parent;
+  if (parent != nullptr) {
+    process->user = parent->user;
+    process->group = parent->group;
+  } else if (const std::optional<Container>& container = machine_.container) {
+    process->user = {container->user, container->user, container->user};
+    process->group = {container->group, container->group, container->group};
+  }
   process->started = env_.steady_now();
   process->pidfd = Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   return processes_.emplace_back(std::move(process)).get();

@@ -34,6 +34,13 @@ constexpr Reply failed(int error) {
   return {0, error, false};
 }
 
+/// The simulated IDs of a user or a group in a container (credentials(7)).
+struct SimulatedIds {
+  std::uint32_t real = 0;
+  std::uint32_t effective = 0;
+  std::uint32_t saved = 0;
+};
+
 struct Process {
   int pid = 0;       // in Lockstep's PID namespace
   int node_pid = 0;  // in the node's PID namespace
@@ -43,6 +50,8 @@ struct Process {
   bool reaped = false;         // Its parent has waited for it.
   bool reads_signals = false;  // It has a signalfd, whose readiness only it can observe.
   SteadyTime started{};
+  SimulatedIds user{};
+  SimulatedIds group{};
   // Job control is simulated: Linux never stops the process, but none of its calls returns.
   bool is_stopped = false;
   std::vector<int> deferred_signals;     // sent while it was stopped

@@ -94,8 +94,8 @@ int await_stop(int tid, int leader) {
   for (;;) {
     int status = 0;
     int got = ::waitpid(tid, &status, __WALL | (tid == leader ? 0 : WNOHANG));
-    // If a thread other than the leader calls execve, it gets the leader's ID and loses the pending
-    // interrupt. So it is stopped twice: at the exec event, and at the return from the syscall.
+    // A thread that calls execve gets the leader's ID, and loses the pending interrupt if it had
+    // siblings. So it is stopped twice: at the exec event, and at the return from the syscall.
     if (got <= 0 && tid != leader) got = ::waitpid(leader, &status, __WALL | WNOHANG);
     if (got > 0 && status >> 8 == (SIGTRAP | PTRACE_EVENT_EXEC << 8)) {
       ::ptrace(PTRACE_SYSCALL, got, nullptr, nullptr);
@@ -114,7 +114,7 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
                         int page_file) {
   const int tid = static_cast<int>(call.pid);
   // The thread stops when execve returns, before any instruction of the old or new program.
-  const long options = tid == leader ? 0 : PTRACE_O_TRACEEXEC;
+  const long options = PTRACE_O_TRACEEXEC;
   if (::ptrace(PTRACE_SEIZE, tid, nullptr, options) != 0 ||
       ::ptrace(PTRACE_INTERRUPT, tid, nullptr, nullptr) != 0) {
     return fail_with_errno("cannot attach with ptrace");

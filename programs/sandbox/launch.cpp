@@ -21,9 +21,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
+#include <climits>
 #include <cstring>
+#include <string_view>
 
 #include "programs/descriptor.hpp"
 #include "programs/program.hpp"
@@ -81,6 +85,29 @@ char* split_strings(char* text, char** list, std::uint32_t count) {
   return text;
 }
 
+/// Searches PATH as execvp does. Only a process in the container can do that. Returns null, with
+/// errno set, if there is no such program.
+const char* find_in_path(const char* name, char** environment, std::span<char> found) {
+  if (std::strchr(name, '/') != nullptr) return ::access(name, X_OK) == 0 ? name : nullptr;
+  const std::string_view file = name;
+  std::string_view path;
+  for (; *environment != nullptr; ++environment) {
+    if (std::string_view(*environment).starts_with("PATH=")) path = *environment + 5;
+  }
+  while (!path.empty()) {
+    const std::string_view directory = path.substr(0, path.find(':'));
+    path.remove_prefix(std::min(directory.size() + 1, path.size()));
+    if (directory.size() + file.size() + 2 > found.size()) continue;
+    char* const slash = std::ranges::copy(directory, found.data()).out;
+    *slash = '/';
+    *std::ranges::copy(file, slash + 1).out = '\0';
+    struct stat status{};
+    if (::stat(found.data(), &status) == 0 && S_ISREG(status.st_mode)) return found.data();
+  }
+  errno = ENOENT;
+  return nullptr;
+}
+
 /// The C library's wrappers would wait for Lockstep's other threads, which were not forked.
 bool become_user(std::uint32_t id) {
   return ::syscall(SYS_setgroups, 0, nullptr) == 0 && ::syscall(SYS_setresgid, id, id, id) == 0 &&
@@ -107,6 +134,9 @@ bool become_user(std::uint32_t id) {
   split_strings(text, environment, head.variable_count);
 
   if (::chdir(directory) != 0) exit_with_failure(config.channel, directory);
+  std::array<char, PATH_MAX> found{};
+  const char* const program = config.is_container ? find_in_path(path, environment, found) : path;
+  if (program == nullptr) exit_with_failure(config.channel, "it is not in the image");
   const int null_device = ::open("/dev/null", O_RDONLY);
   ::dup2(null_device, 0);
   ::dup2(output, 1);
@@ -128,7 +158,7 @@ bool become_user(std::uint32_t id) {
   send_to_lockstep(channel, SupervisorReply{SupervisorReply::listener, 0, {}},
                    static_cast<int>(listener));
   ::close_range(3, ~0u, 0);
-  ::execve(path, argv, environment);
+  ::execve(program, argv, environment);
   ::_exit(126);
 }
 
@@ -158,13 +188,19 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
   if (::mount("tmpfs", staging_dir, "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options) != 0) {
     return "tmpfs, for a private disk";
   }
+  const auto is_shared = [](const MountStep& step) {
+    return step.kind == MountStep::Kind::attach_shared;
+  };
   for (const MountStep& step : config.mounts) {
-    if (!execute_mount_step(step)) return step.source.c_str();
+    if (!is_shared(step) && !execute_mount_step(step)) return step.source.c_str();
   }
   (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options);
   ::mkdir(shared_dir, 0777);
   if (::move_mount(shared.number(), "", AT_FDCWD, shared_dir, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
     return "mount, for the shared directory";
+  }
+  for (const MountStep& step : config.mounts) {
+    if (is_shared(step) && !execute_mount_step(step)) return step.source.c_str();
   }
   return nullptr;
 }
@@ -296,7 +332,7 @@ void run_supervisor(SupervisorConfig config) {
   (void)::send(channel, "!", 1, MSG_NOSIGNAL);  // Lockstep's InheritanceGuard may end now.
   const int null_device = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   for (int standard = 0; standard < 3; ++standard) ::dup2(null_device, standard);
-  if (config.user) {  // Map the user and group to themselves.
+  if (config.user) {
     write_proc_file("/proc/self/setgroups", "deny");
     write_proc_file("/proc/self/uid_map", config.user);
     write_proc_file("/proc/self/gid_map", config.group);

@@ -86,7 +86,15 @@ Machines::~Machines() {
 Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& reuse_key,
                                 Duration wall_clock, const Program& first) {
   Machine& machine = all_[index_of(node)];
-  if (machine.supervisor) return &machine;
+  if (machine.supervisor && machine.container == first.container) return &machine;
+  machine.files.reset();
+  machine = {};
+  machine.container = first.container;
+  const std::vector<Mount> mounts = first.container.value_or(Container()).mounts;
+  for (const Mount& mount : mounts) {
+    if (mount.kind == Mount::Kind::shared)
+      ::mkdir((pool_.shared->path() + "/" + mount.source).c_str(), 0777);
+  }
   machine.reuse_key = reuse_key + std::to_string(limits.disk);
   machine.supervisor = std::exchange(pool_.supervisors[machine.reuse_key], nullptr);
   if (!machine.supervisor) {
@@ -96,6 +104,11 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::st
     machine.supervisor = std::move(*supervisor);
   }
   PathResolver paths(machine.supervisor->pid(), machine.supervisor->why_no_disk().empty());
+  if (first.container) paths.set_storage("/", Storage::disk);
+  for (const Mount& mount : mounts) {
+    paths.set_storage(mount.target,
+                      mount.kind == Mount::Kind::shared ? Storage::shared : Storage::disk);
+  }
   machine.files = std::make_unique<NodeFiles>(std::move(paths), shared_file_times_, wall_clock);
   return &machine;
 }

@@ -40,6 +40,7 @@ struct Machine {
   bool is_new = true;        // No program has run on it in this run.
   std::string reuse_key;     // all inputs of its first program's startup
   std::optional<SteadyTime> handled_power_loss;
+  std::optional<Container> container;
 
   /// If the node has lost power since the last call, drops what did not survive that.
   void recover_from(std::optional<SteadyTime> power_loss);

@@ -10,13 +10,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <climits>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <set>
 
 #include "programs/descriptor.hpp"
-#include "programs/program.hpp"
 #include "programs/sandbox/confinement.hpp"
 
 namespace lockstep::programs {
@@ -102,6 +103,29 @@ class Plan {
     overlay(Kind::overlay, data, staged);
     covers_.push_back({Kind::directory, "", data_dir});
     covers_.push_back({Kind::cover, data_dir, staged});
+  }
+
+  /// The staging directory is below /dev, so it is still there after the root has changed.
+  void add_container(const Container& container, const Program& program) {
+    const std::string root = new_staging_path();
+    overlay(Kind::overlay, container.root, root);
+    covers_.push_back({Kind::enter, "/", root});
+    if (!program.data.empty()) {
+      covers_.push_back({Kind::attach, data_dir, new_staging_path()});
+      overlay(Kind::overlay, program.data, covers_.back().staged);
+    }
+    for (const Mount& mount : container.mounts) {
+      if (mount.kind == Mount::Kind::bind) {
+        covers_.push_back({Kind::attach, mount.target, new_staging_path()});
+        add_entry(fs::directory_entry(mount.source), covers_.back().staged);
+      } else {
+        const bool is_shared = mount.kind == Mount::Kind::shared;
+        covers_.push_back({is_shared ? Kind::attach_shared : Kind::attach, mount.target,
+                           fmt::format("{}/{}", is_shared ? shared_dir : data_dir, mount.source)});
+      }
+    }
+    covers_.push_back({Kind::path, program.working_directory, ""});
+    covers_.push_back({Kind::path, "/", ""});  // The last step names the node's disk.
   }
 
   std::vector<MountStep> take() {
@@ -199,7 +223,47 @@ void bind_read_only(const MountStep& step) {
   (void)mount_read_only(step.source.c_str(), step.staged.c_str());
 }
 
+/// Creates the parents of `path`, and then a directory or an empty file there.
+void make_path(const std::string& path, bool is_directory) {
+  std::array<char, PATH_MAX> text{};
+  path.copy(text.data(), text.size() - 1);
+  for (char* at = text.data() + 1; *at != '\0'; ++at) {
+    if (*at != '/') continue;
+    *at = '\0';
+    ::mkdir(text.data(), 0755);
+    *at = '/';
+  }
+  is_directory ? ::mkdir(text.data(), 0755) : ::mknod(text.data(), S_IFREG | 0644, 0);
+}
+
+bool bind_tree(const char* source, const char* target) {
+  return ::mount(source, target, nullptr, MS_BIND | MS_REC, nullptr) == 0;
+}
+
+bool attach(const MountStep& step) {
+  struct stat status{};
+  if (::stat(step.staged.c_str(), &status) != 0) return false;
+  make_path(step.source, S_ISDIR(status.st_mode));
+  return bind_tree(step.staged.c_str(), step.source.c_str());
+}
+
+bool enter_root(const MountStep& step) {
+  if (::chdir(step.staged.c_str()) != 0) return false;
+  for (const char* const directory : {"/dev", "/proc", "/sys"}) {
+    ::unlink(directory + 1);  // A symbolic link in the image would lead to the host's files.
+    ::mkdir(directory + 1, 0755);
+    if (!bind_tree(directory, directory + 1)) return false;
+  }
+  return ::chroot(".") == 0;
+}
+
 }  // namespace
+
+std::vector<MountStep> plan_container_mounts(const Program& program) {
+  Plan plan;
+  if (program.container) plan.add_container(*program.container, program);
+  return plan.take();
+}
 
 /// A directory inside another one can need its own overlay, because a parent belongs to root.
 std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
@@ -234,9 +298,11 @@ bool execute_mount_step(const MountStep& step) {
     case Kind::read_only: bind_read_only(step); return true;
     case Kind::copy: copy_file(step); return true;
     case Kind::link: (void)!::symlink(step.source.c_str(), step.staged.c_str()); return true;
-    case Kind::cover:
-      return ::mount(step.staged.c_str(), step.source.c_str(), nullptr, MS_BIND | MS_REC,
-                     nullptr) == 0;
+    case Kind::cover: return bind_tree(step.staged.c_str(), step.source.c_str());
+    case Kind::enter: return enter_root(step);
+    case Kind::path: make_path(step.source, true); return true;
+    case Kind::attach:
+    case Kind::attach_shared: return attach(step);
   }
   return false;
 }

@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "programs/program.hpp"
+
 namespace lockstep::programs {
 
 /// Where the supervisor builds the directories, in memory, before it mounts them in their places.
@@ -28,6 +30,10 @@ struct MountStep {
     copy,                  // Copy the file `source`.
     link,                  // Create a symbolic link to `source`.
     cover,                 // Mount `staged` over `source`.
+    enter,                 // Make `staged` the root. Later steps have paths in the container.
+    path,                  // Create the directory `source` with its parents.
+    attach,                // Create `source` with its parents, and mount `staged` over it.
+    attach_shared,         // Do the same once the shared directory is mounted.
   };
   Kind kind = Kind::directory;
   std::string source;
@@ -41,6 +47,9 @@ struct MountStep {
 /// directories first. After them, the host's directory `data` is mounted as `data_dir`, if given.
 std::vector<MountStep> plan_overlay_mounts(const std::string& working_directory,
                                            const std::string& data = {});
+
+/// Plans the mounts for a program with a container.
+std::vector<MountStep> plan_container_mounts(const Program& program);
 
 /// Executes one step without allocating. Returns false, with errno set, if the directory could not
 /// be made private.

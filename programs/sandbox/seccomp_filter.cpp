@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstddef>
 #include <utility>
 
@@ -71,6 +72,7 @@ const Condition* condition_of(int number) {
       {SYS_ioctl, 1, ~0xffu, {SIOCGIFNAME & ~0xffu}},
       // Lockstep itself maps the time page with MAP_FIXED_NOREPLACE (exec.cpp).
       {SYS_mmap, 3, MAP_SHARED | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, {MAP_SHARED}},
+      {SYS_rt_sigprocmask, 0, ~0u, {SIG_SETMASK}},
       {SYS_sendmmsg, 3, launch_message_flag, {0}},
   };
   const auto found = std::ranges::find(conditions, number, &Condition::number);
@@ -109,7 +111,7 @@ class FilterBuilder {
 
 }  // namespace
 
-std::vector<sock_filter> make_seccomp_filter() {
+std::vector<sock_filter> make_seccomp_filter(bool is_container) {
   FilterBuilder code;
   code.load(offsetof(seccomp_data, arch));
   code.unless(arch::audit_architecture());
@@ -119,7 +121,7 @@ std::vector<sock_filter> make_seccomp_filter() {
   code.when_above(last_known_call);
   code.return_action(SECCOMP_RET_ERRNO | ENOSYS);
   for (const Syscall& call : all_syscalls()) {
-    if (!arch::has_syscall(call.number)) continue;
+    if (!arch::has_syscall(call.number) || (call.only_in_containers && !is_container)) continue;
     const Condition* const only = condition_of(call.number);
     if (only == nullptr) {
       code.when(static_cast<std::uint32_t>(call.number));

@@ -9,6 +9,6 @@ namespace lockstep::programs {
 
 /// The filter reports every call in syscalls/table.hpp, refuses calls that would bypass the
 /// simulation or change the host, and lets Linux execute the rest.
-std::vector<sock_filter> make_seccomp_filter();
+std::vector<sock_filter> make_seccomp_filter(bool is_container = false);
 
 }  // namespace lockstep::programs

@@ -56,7 +56,7 @@ std::string describe_refusal(const SupervisorReply& refused) {
 Result<std::string> find_program(const Program& program) {
   if (program.argv.empty()) return fail(ErrorCode::invalid, "the command is empty");
   const std::string& name = program.argv.front();
-  if (name.find('/') != std::string::npos) return name;
+  if (name.find('/') != std::string::npos || program.container) return name;
   std::string path = "/usr/local/bin:/usr/bin:/bin";
   for (const std::string& each : program.environment) {
     if (each.starts_with("PATH=")) path = each.substr(5);
@@ -89,9 +89,10 @@ std::string working_directory_of(const Program& program) {
 Result<std::string> serialize_exec_args(const Program& program) {
   const Result<std::string> path = find_program(program);
   if (!path) return fail(path.error());
+  const bool changes_user = program.is_unprivileged && !program.container && ::getuid() == 0;
   const ExecArgsHeader head{static_cast<std::uint32_t>(program.argv.size()),
                             static_cast<std::uint32_t>(program.environment.size()),
-                            program.is_unprivileged && ::getuid() == 0 ? unprivileged_id : 0};
+                            changes_user ? unprivileged_id : 0};
   std::string text(reinterpret_cast<const char*>(&head), sizeof head);
   const auto add = [&text](const std::string& word) {
     text += word.c_str() + std::string(1, '\0');
@@ -120,9 +121,11 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
                                                      const Program& first) {
   if (const auto supported = arch::check_support(); !supported) return fail(supported.error());
   raise_descriptor_limit();
-  std::vector<sock_filter> filter = make_seccomp_filter();
+  const bool is_container = first.container.has_value();
+  std::vector<sock_filter> filter = make_seccomp_filter(is_container);
   const std::vector<MountStep> mounts =
-      plan_overlay_mounts(working_directory_of(first), first.data);
+      is_container ? plan_container_mounts(first)
+                   : plan_overlay_mounts(working_directory_of(first), first.data);
   int channel[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0) {
     return fail_with_errno("cannot create a socket");
@@ -137,8 +140,13 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   const std::string tmpfs_options = "size=" + std::to_string(disk) + ",mode=1777";
   config.tmpfs_options = tmpfs_options.c_str();
   config.shared = shared.c_str();
-  const std::string user = std::to_string(::getuid()) + " " + std::to_string(::getuid()) + " 1";
-  const std::string group = std::to_string(::getgid()) + " " + std::to_string(::getgid()) + " 1";
+  config.is_container = supervisor->is_container_ = is_container;
+  // In a container, every user is root in reality, and syscalls/users.cpp simulates the others.
+  const auto mapping = [is_container](unsigned id) {
+    return std::to_string(is_container ? 0 : id) + " " + std::to_string(id) + " 1";
+  };
+  const std::string user = mapping(::getuid());
+  const std::string group = mapping(::getgid());
   config.group = group.c_str();
   // A private IPC namespace keeps the System V shared memory of a killed PostgreSQL, for example,
   // from changing the next run.
@@ -165,7 +173,11 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   for (;;) {
     const Result<Received> received = receive_reply(channel[0]);
     if (!received) return fail(received.error());
-    if (received->reply.kind == SupervisorReply::ready) return supervisor;
+    if (received->reply.kind == SupervisorReply::ready) {
+      if (!is_container || supervisor->why_no_disk_.empty()) return supervisor;
+      return fail(ErrorCode::unsupported,
+                  "its image cannot be mounted: " + supervisor->why_no_disk_);
+    }
     if (supervisor->missing_feature_.empty())
       supervisor->missing_feature_ = describe_refusal(received->reply);
     const bool is_about_disk =
@@ -233,6 +245,8 @@ bool Supervisor::send_command(const SupervisorCommand& what, int reply_kind) con
 
 void Supervisor::save_snapshot(seccomp_notif& call, Startup startup) {
   const int pid = static_cast<int>(call.pid);
+  // A fork server would need the calls that the filter of a container intercepts.
+  if (is_container_) return;
   if (!missing_feature_.empty() || !startup.is_repeatable || !can_be_forked(pid)) return;
   std::vector<PrngStatePatch> patches;
   for (const RandomRead& each : startup.random_reads) {

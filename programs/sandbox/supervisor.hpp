@@ -77,6 +77,7 @@ class Supervisor {
   std::shared_ptr<Channels> channels_;
   std::string missing_feature_;
   std::string why_no_disk_;
+  bool is_container_ = false;
   bool is_running_ = false;
   bool is_clean_ = true;  // No program has left anything detectable.
   bool is_dirty_ = false;

@@ -31,6 +31,13 @@ std::optional<Reply> change_attribute(Kernel& kernel, Thread& thread, const File
   });
 }
 
+/// A container has no other real user to give a file to.
+std::optional<Reply> change_owner(Kernel& kernel, Thread& thread, const FileName& name) {
+  if (!kernel.is_container()) return change_attribute(kernel, thread, name);
+  const Location file = locate(kernel, thread, name);
+  return file.exists() || file.storage == Storage::proc ? Reply() : by_kernel;
+}
+
 /// A file that only grows keeps all its bytes, so none of them has to be saved.
 std::optional<Reply> resize(Kernel& kernel, Thread& thread, const FileName& name,
                             std::uint64_t size) {
@@ -103,6 +110,19 @@ std::optional<Reply> utimensat(Kernel& kernel, Thread& thread) {
                    given == 0 ? both_now : thread.peek<TimePair>(given));
 }
 
+std::optional<Reply> chown(Kernel& kernel, Thread& thread) {
+  return change_owner(kernel, thread, named_by(thread, 0, true));
+}
+std::optional<Reply> lchown(Kernel& kernel, Thread& thread) {
+  return change_owner(kernel, thread, named_by(thread, 0, false));
+}
+std::optional<Reply> fchown(Kernel& kernel, Thread& thread) {
+  return change_owner(kernel, thread, named_by_descriptor(thread));
+}
+std::optional<Reply> fchownat(Kernel& kernel, Thread& thread) {
+  return change_owner(kernel, thread, named_at(thread, 1, follows_symlink(thread, 4)));
+}
+
 #define LOCKSTEP_DEFINE(name, file)                           \
   std::optional<Reply> name(Kernel& kernel, Thread& thread) { \
     return change_attribute(kernel, thread, file);            \
@@ -110,10 +130,6 @@ std::optional<Reply> utimensat(Kernel& kernel, Thread& thread) {
 LOCKSTEP_DEFINE(chmod, named_by(thread, 0, true))
 LOCKSTEP_DEFINE(fchmod, named_by_descriptor(thread))
 LOCKSTEP_DEFINE(fchmodat, named_at(thread, 1, true))
-LOCKSTEP_DEFINE(chown, named_by(thread, 0, true))
-LOCKSTEP_DEFINE(lchown, named_by(thread, 0, false))
-LOCKSTEP_DEFINE(fchown, named_by_descriptor(thread))
-LOCKSTEP_DEFINE(fchownat, named_at(thread, 1, follows_symlink(thread, 4)))
 LOCKSTEP_DEFINE(setxattr, named_by(thread, 0, true))
 LOCKSTEP_DEFINE(lsetxattr, named_by(thread, 0, false))
 LOCKSTEP_DEFINE(fsetxattr, named_by_descriptor(thread))

@@ -93,7 +93,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
   if (kernel.must_wait_for(thread, file)) return std::nullopt;
   if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {
-    kernel.shared_run().host_files().on_opened(file);
+    kernel.shared_run().host_files().on_opened(file, kernel.host_path_of(file.path));
   }
   if (file.storage == Storage::host) return open_host_file(kernel, thread, request, file);
   if (file.storage == Storage::proc && request.changes()) {

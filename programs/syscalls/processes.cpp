@@ -124,6 +124,15 @@ Reply gettid(Kernel&, Thread&) {
   return by_kernel;
 }
 
+// These are the first ones in musl, for a new thread and for a new process.
+Reply rt_sigprocmask(Kernel&, Thread&) {
+  return by_kernel;
+}
+
+Reply set_tid_address(Kernel&, Thread&) {
+  return by_kernel;
+}
+
 Task<Reply> wait4(Kernel& kernel, Thread& thread) {
   const int number = thread.integer(0);
   const ChildFilter wanted{thread.process, number > 0 ? number : 0};

@@ -74,6 +74,21 @@ Socket& renew(Kernel& kernel, const Thread& thread, const Socket& old, Descripto
   return fresh;
 }
 
+/// Replaces a unix socket with a TCP connection. It waits even if the socket does not block,
+/// because a program expects no EINPROGRESS from a unix socket.
+Task<Reply> connect_to_service(Kernel& kernel, Thread& thread, Descriptor own, Address service) {
+  const int flags = ::fcntl(own.number(), F_GETFL);
+  Socket& socket = kernel.network().make(own);
+  ::fcntl(own.number(), F_SETFL, flags);
+  socket.family = AF_INET;
+  (void)kernel.install_descriptor(thread, own, true, thread.integer(0));
+  const int begun = kernel.network().connect(socket, service, own, true);
+  if (begun != EINPROGRESS) co_return failed(begun);
+  thread.ready = [&socket] { return socket.settled; };
+  (void)co_await kernel.wait_until(thread, never);
+  co_return failed(socket.take_error(own));
+}
+
 /// The options that describe the socket. Programs cannot set them.
 std::optional<int> describe_socket(Socket& socket, const Descriptor& file, int name) {
   switch (name) {
@@ -176,6 +191,11 @@ Task<Reply> connect(Kernel& kernel, Thread& thread) {
   Socket* socket = kernel.network().find(own);
   if (!socket) {
     const int error = check_unix_address(kernel, thread, thread.argument(1), thread.argument(2));
+    const auto service = error == 0 ? std::nullopt : service_behind_unix_socket(kernel, thread);
+    if (service) {
+      const Reply reply = co_await connect_to_service(kernel, thread, std::move(own), *service);
+      co_return reply;
+    }
     kernel.may_wake_others();
     co_return error == 0 ? by_kernel : failed(error);
   }

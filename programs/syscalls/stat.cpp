@@ -43,7 +43,13 @@ std::optional<Reply> inspect(Kernel& kernel, Thread& thread, const FileName& nam
   const Location file = locate(kernel, thread, name);
   if (kernel.must_wait_for(thread, file)) return std::nullopt;
   if (file.storage == Storage::proc && is_hidden_process(kernel, file.path)) return failed(ENOENT);
-  const std::optional<struct statx> status = kernel.files().simulated_status(file);
+  std::optional<struct statx> status = kernel.files().simulated_status(file);
+  if (kernel.is_container() && file.exists() && file.storage != Storage::other) {
+    // A container has one real user, so each process sees itself as the owner of every file.
+    status = status.value_or(file.status);
+    status->stx_uid = thread.process->user.effective;
+    status->stx_gid = thread.process->group.effective;
+  }
   if (result < 0 || !status) return by_kernel;
   if (thread.number() == SYS_statx) {
     thread.poke(thread.argument(result), *status);

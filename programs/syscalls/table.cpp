@@ -26,6 +26,9 @@ constexpr Syscall table[] = {
                 LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_ROW)
                     LOCKSTEP_CALLS_THAT_CHANGE_FILES(LOCKSTEP_ROW)
 #undef LOCKSTEP_ROW
+#define LOCKSTEP_ROW(name) {SYS_##name, #name, always<calls::name>, nullptr, true},
+                        LOCKSTEP_CALLS_IN_CONTAINERS(LOCKSTEP_ROW)
+#undef LOCKSTEP_ROW
 };
 
 constexpr int most_numbers = 512;  // Linux's syscall numbers are all lower.

@@ -20,6 +20,7 @@ struct Syscall {
   /// Replies immediately, or returns nullopt if the call must wait. Null if it always waits.
   std::optional<Reply> (*now)(Kernel& kernel, Thread& thread);
   Task<Reply> (*wait)(Kernel& kernel, Thread& thread);  // null if the call never waits
+  bool only_in_containers = false;
 };
 
 // Syscalls that never wait.
@@ -67,6 +68,16 @@ struct Syscall {
   X(timer_settime)                \
   X(timer_gettime)                \
   X(timer_delete)
+
+// Syscalls that never wait, and that Linux executes directly outside a container.
+#define LOCKSTEP_CALLS_IN_CONTAINERS(X)                                                           \
+  X(getuid)                                                                                       \
+  X(geteuid)                                                                                      \
+  X(getresuid)                                                                                    \
+  X(getgid)                                                                                       \
+  X(getegid)                                                                                      \
+  X(getresgid) X(setuid) X(setreuid) X(setresuid) X(setgid) X(setregid) X(setresgid) X(setgroups) \
+      X(rt_sigprocmask) X(set_tid_address)
 
 // Syscalls that inspect files. They wait only for the shared directory (Kernel::must_wait_for).
 #define LOCKSTEP_CALLS_THAT_INSPECT_FILES(X) \
@@ -173,6 +184,7 @@ struct Syscall {
 namespace calls {
 #define LOCKSTEP_DECLARE(name) Reply name(Kernel& kernel, Thread& thread);
 LOCKSTEP_CALLS_AT_ONCE(LOCKSTEP_DECLARE)
+LOCKSTEP_CALLS_IN_CONTAINERS(LOCKSTEP_DECLARE)
 #undef LOCKSTEP_DECLARE
 #define LOCKSTEP_DECLARE(name) std::optional<Reply> name(Kernel& kernel, Thread& thread);
 LOCKSTEP_CALLS_THAT_INSPECT_FILES(LOCKSTEP_DECLARE)

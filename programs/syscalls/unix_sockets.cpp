@@ -51,6 +51,16 @@ Reply bind_unix_socket(Kernel& kernel, const Thread& thread) {
   return {};
 }
 
+std::optional<Address> service_behind_unix_socket(Kernel& kernel, const Thread& thread) {
+  const std::string path = read_unix_name(thread, thread.argument(1), thread.argument(2));
+  for (const Forward& forward : kernel.shared_run().forwards) {
+    const bool is_named = std::ranges::count(forward.sockets, path.substr(path.rfind('/') + 1)) > 0;
+    if (is_named && forward.node != kernel.env().id())
+      return Address{ip_of(forward.node), forward.port};
+  }
+  return std::nullopt;
+}
+
 int check_unix_address(Kernel& kernel, const Thread& thread, std::uint64_t address,
                        std::uint64_t size) {
   const std::string name = read_unix_name(thread, address, size);

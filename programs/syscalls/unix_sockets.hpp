@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "programs/net/address.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
@@ -12,5 +13,8 @@ Reply bind_unix_socket(Kernel& kernel, const Thread& thread);
 /// Returns the errno with which a call to the socket address at `address` must fail, or 0.
 int check_unix_address(Kernel& kernel, const Thread& thread, std::uint64_t address,
                        std::uint64_t size);
+
+/// The service that takes the place of the unix socket in a connect call, if there is one.
+std::optional<Address> service_behind_unix_socket(Kernel& kernel, const Thread& thread);
 
 }  // namespace lockstep::programs

@@ -42,13 +42,8 @@ bool is_file(const std::string& path) {
 }
 
 std::vector<std::string> environment() {
-  std::vector<std::string> all{
-      "LANG=C.UTF-8",
-      "TZ=UTC",
-      "PYTHONUNBUFFERED=1",         // Lockstep must see each line when it is printed.
-      "PYTHONDONTWRITEBYTECODE=1",  // Otherwise the second run differs from the first.
-      "PYTHONHASHSEED=0",
-  };
+  std::vector<std::string> all = deterministic_variables();
+  all.insert(all.begin(), {"LANG=C.UTF-8", "TZ=UTC"});
   for (const std::string& name : inherited_variables()) {
     all.push_back(name + "=" + std::getenv(name.c_str()));
   }
@@ -80,6 +75,14 @@ std::vector<std::string> split_command(std::string_view command) {
   }
   if (in_word) words.push_back(std::move(word));
   return words;
+}
+
+std::vector<std::string> deterministic_variables() {
+  return {
+      "PYTHONUNBUFFERED=1",         // Lockstep must see each line when it is printed.
+      "PYTHONDONTWRITEBYTECODE=1",  // Otherwise the second run differs from the first.
+      "PYTHONHASHSEED=0",
+  };
 }
 
 std::vector<std::string> inherited_variables() {

@@ -28,4 +28,7 @@ bool names_program(const std::string& word);
 /// The command for such an argument. A file name is escaped so that it stays one word.
 std::string command_for(const std::string& word);
 
+/// What every program gets, also in a container image: "NAME=value".
+std::vector<std::string> deterministic_variables();
+
 }  // namespace lockstep::workers

@@ -16,7 +16,7 @@ void WorkerCluster::record_events() {
   events_.role_of = [this](NodeId node) { return role_of(node); };
   events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
   programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
-    return watch_points(env, end, events_.tap(env, end));
+    return mask_.around(watch_points(env, end, events_.tap(env, end)));
   };
   programs_.on_call_failure = [this](Env& env, CallFailure failure, const auto& done) {
     events_.fail_next_call(env.id(), failure, done);

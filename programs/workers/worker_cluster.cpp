@@ -63,7 +63,8 @@ void WorkerCluster::arrive(Host host) {
   start_date_ = *date;
   record_events();
   if (host_->inspection != nullptr) read_stacks(*host_->inspection);
-  programs_.on_line = [this](const programs::Line& line) {
+  programs_.on_line = [this](programs::Line line) {
+    line.text = mask_.in_text(std::move(line.text));
     add_to_log(line);
     handle_line(line);
   };

@@ -16,6 +16,7 @@
 #include "programs/workers/failure_log.hpp"
 #include "programs/workers/redis_watch.hpp"
 #include "programs/workers/resource_log.hpp"
+#include "programs/workers/secret_mask.hpp"
 #include "programs/workers/starvation_watch.hpp"
 #include "programs/workers/waiters.hpp"
 #include "programs/workers/worker_session.hpp"
@@ -72,6 +73,8 @@ class WorkerCluster : public Guests {
   const Host& host() const { return *host_; }
   programs::Run& programs() { return programs_; }
   events::EventRecorder& recorder() { return events_; }
+  void hide_in_reports(SecretMask mask) { mask_ = std::move(mask); }
+  const SecretMask& secret_mask() const { return mask_; }
   StarvationWatch& starvation() { return starvation_; }
   bool ends_in_stack_trace(NodeId node) { return tails_[node].ends_in_stack_trace(); }
 
@@ -102,6 +105,7 @@ class WorkerCluster : public Guests {
   void warn_about_waiting(const Record& record);
   void warn_about_output();
 
+  SecretMask mask_;
   events::EventRecorder events_;                // It must outlive the programs' sockets.
   std::unique_ptr<events::PointWatch> points_;  // null if no fault can wait for a point
   programs::Run programs_;

@@ -39,6 +39,8 @@ void warn_of_faults(const Outcome& outcome, std::vector<std::string>& out) {
   std::size_t idle = 0;
   const FaultSpan* example = nullptr;
   for (const FaultSpan& fault : record.faults) {
+    // An invariant tests an application also between its holds, and without any lock.
+    if (!record.application.invariants.empty()) break;
     if (met_a_hold(record, fault) || met_a_wait(record, fault)) continue;
     ++idle;
     if (example == nullptr) example = &fault;

@@ -28,6 +28,8 @@
   X(hold_table)                  \
   X(mysql_log)                   \
   X(connection)                  \
+  X(compose)                     \
+  X(stack_settings)              \
   X(rotated_logs)                \
   X(user_fields)                 \
   X(query_results)               \

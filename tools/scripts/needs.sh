@@ -47,6 +47,12 @@ python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
 elfutils             | tests   | reads the stacks of native programs
 python3-pip          | tests   | installs py-spy, which reads those of Python
+skopeo               | tests   | fetches container images
+umoci                | tests   | unpacks them
+docker-registry      | tests   | serves the images that the tests build
+busybox-static       | tests   | a static shell for those images
+musl-tools           | tests   | builds a program for them with musl
+gosu                 | tests   | switches users in them, as database images do
 patch                | tests   | applies its fix
 openssl              | tests   | makes a certificate for a service with TLS
 man-db               | tests   | renders the man page

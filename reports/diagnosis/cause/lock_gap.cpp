@@ -91,6 +91,9 @@ class GapFinder {
       if (event->sent > (span.first != nullptr ? span.to : span.from)) break;
       for (const LockOperation& operation : event->locks) {
         if (operation.kind != LockKind::acquire) continue;
+        if (span.first == nullptr && operation.scope == LockOperation::Scope::key &&
+            !may_be_behind_holds(run_, operation.lock))
+          continue;
         side.refusal = operation.succeeded ? nullptr : event;
         if (!operation.succeeded) continue;
         HeldLock lock = held_lock(unit, *event, operation);
@@ -107,6 +110,9 @@ class GapFinder {
     for (const ObservedGrant& grant : log_.grants) {
       const Event& acquire = log_.events[grant.hold.acquire];
       if (acquire.client != unit.node || grant.from > span.to || grant.to < span.from) continue;
+      if (span.first == nullptr && grant.scope == LockOperation::Scope::key &&
+          !may_be_behind_holds(run_, grant.key))
+        continue;
       const Unit* const owner = unit_with(run_.units, acquire);
       if (owner != nullptr && owner->request != nullptr) continue;
       side.locks.push_back(
@@ -249,6 +255,17 @@ class GapFinder {
 void find_lock_gap(const Investigation& run, const GuardedSpan& a, const GuardedSpan& b,
                    Cause& cause) {
   GapFinder(run, cause).find(a, b);
+}
+
+bool may_be_behind_holds(const Investigation& run, const std::string& key) {
+  const auto removes_key = [&](const Event& event) {
+    return release_of(event, key) != nullptr ||
+           std::ranges::any_of(event.accesses, [&](const DataAccess& one) {
+             return one.object == key && one.kind == DataAccess::Kind::remove;
+           });
+  };
+  return std::ranges::count(run.record().beliefs, BeliefEnd::released, &Belief::end) == 0 ||
+         std::ranges::any_of(run.log().events, removes_key);
 }
 
 const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,

@@ -27,4 +27,7 @@ const LockOperation* operation_of(const Event& event, LockOperation::Kind kind,
 /// The same for a release or a removal.
 const LockOperation* release_of(const Event& event, const std::string& lock);
 
+/// False if the programs release their holds, but nobody ever removes this key, such as a throttle.
+bool may_be_behind_holds(const Investigation& run, const std::string& key);
+
 }  // namespace lockstep::reports

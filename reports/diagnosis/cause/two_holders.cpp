@@ -36,7 +36,8 @@ bool explain_race_for_lock(const Incident& incident, Cause& cause) {
     const bool is_blind =
         conflict.anomaly == Anomaly::lost_update ||
         (conflict.anomaly == Anomaly::double_insert && is_sql(conflict.a_last->event->protocol));
-    if (!is_on_lock || !is_blind) continue;
+    const Touch& first_write = conflict.a == cause.units[0] ? *conflict.a_last : *conflict.b_write;
+    if (!is_on_lock || !is_blind || first_write.event->sent > incident.first->from) continue;
     cause = cause_of(conflict);
     cause.anomaly = Anomaly::two_holders;
     cause.mechanism = Mechanism::not_atomic;
@@ -45,6 +46,22 @@ bool explain_race_for_lock(const Incident& incident, Cause& cause) {
     return true;
   }
   return false;
+}
+
+/// Whether the key may have been gone at that time, by its TTL or by a fault of its server.
+bool may_have_ended(const Investigation& run, const Event& own, const std::string& key,
+                    WorldTime at) {
+  WorldTime expiry = never;
+  for (const Event& event : run.log().events) {
+    if (event.client != own.client || event.replied > at || !event.result.is_ok()) continue;
+    for (const DataAccess& access : event.accesses) {
+      if (access.object == key && access.ttl > 0s) expiry = event.replied + access.ttl;
+    }
+  }
+  return expiry <= at || std::ranges::any_of(run.record().faults, [&](const FaultSpan& fault) {
+           return fault.from >= own.sent && fault.from <= at &&
+                  fault.targets.front() == own.server && !run.blame.is_cleared(fault);
+         });
 }
 
 /// Another unit deleted or replaced the key or the file on which a hold depended. A lock on a file
@@ -57,6 +74,7 @@ bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTi
     if (own->answered > hold.from || !is_lock_traffic(*own)) continue;
     if (own->result.is_error() || (!opens && written == holder.writes.end())) continue;
     const std::string& object = opens ? own->accesses.front().object : written->object();
+    if (!may_be_behind_holds(run, object)) continue;
     for (const Unit& unit : run.units) {
       for (const Touch& write : unit.writes) {
         const bool removes = write.access->kind == DataAccess::Kind::remove;
@@ -65,6 +83,7 @@ bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTi
         if (unit.node == holder.node || write.object() != object || (!removes && !replaces))
           continue;
         if (write.at < time_of(*own) || write.at > until || is_sql(write.event->protocol)) continue;
+        if (!opens && may_have_ended(run, *own, object, write.at)) continue;
         const bool is_file_lock = opens && own->locks.empty();
         cause.mechanism = is_file_lock ? Mechanism::file_deleted
                           : removes    ? Mechanism::foreign_release

@@ -19,28 +19,25 @@ class NewApp : public ScratchFolder {
   }
 };
 
-TEST_F(NewApp, AComposeFileGivesServicesAndPrograms) {
-  file("schema.sql", "");
-  file(".env", "NAME=shop\n");
+TEST_F(NewApp, AComposeFileIsReferredToAndNoValueOfItIsCopied) {
+  std::filesystem::create_directories(path("api"));
+  file("api/Dockerfile", "FROM python:3\nEXPOSE 8000\nCMD [\"gunicorn\", \"shop:app\"]\n");
+  file("Procfile", "release: ./migrate\n");
+  file(".env", "TOKEN=TOKEN-4711\n");
   file("compose.yaml", R"(
-x-base: &base {build: ., environment: ["TITLE=a \"b\"", "DB=${NAME}"]}
 services:
-  web: {<<: *base, command: [gunicorn, "a b"], ports: ["80:8000"], deploy: {replicas: 3}}
-  worker: {<<: *base, command: celery worker}
-  db:
-    image: postgres:15
-    environment: {POSTGRES_DB: "${NAME}"}
-    volumes: ["./schema.sql:/docker-entrypoint-initdb.d/1.sql"]
-  proxy: {image: nginx}
+  api: {build: ./api, environment: ["TOKEN=${TOKEN:?}", "URL=postgres://db/shop"], restart: always}
+  db: {image: "postgres:15"}
+  proxy: {image: nginx, command: [nginx]}
 )");
-  EXPECT_THAT(
-      draft(),
-      AllOf(
-          HasSubstr(R"(db = { kind = "postgres", database = "shop", init = "schema.sql" })"),
-          HasSubstr(
-              "[nodes.web]\ncommand = \"gunicorn 'a b'\"\nreplicas = 3\nready = { port = 8000 }\n"),
-          HasSubstr(R"(env.TITLE = "a \"b\"")"), HasSubstr("replicas = 2  # GUESS"),
-          HasSubstr("# GUESS: proxy is left out")));
+  EXPECT_THAT(draft(),
+              AllOf(HasSubstr(R"(compose = { files = "compose.yaml", without = "proxy" })"),
+                    HasSubstr("db = \"postgres\"  # GUESS"),
+                    HasSubstr("[nodes.api]\nimage = false  # GUESS"),
+                    HasSubstr("docker compose -f compose.yaml build api"),
+                    HasSubstr("command = \"gunicorn shop:app\""), HasSubstr("port = 8000"),
+                    HasSubstr("prepare = \"./migrate\""), HasSubstr("api are ignored: restart."),
+                    testing::Not(HasSubstr("TOKEN-4711"))));
 }
 
 TEST_F(NewApp, AProcfileAndItsVariablesAreEnough) {

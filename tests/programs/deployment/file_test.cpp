@@ -6,7 +6,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "programs/deployment/connection_urls.hpp"
+#include "programs/deployment/connection_settings.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/env_file.hpp"
 #include "programs/deployment/nodes.hpp"
@@ -57,10 +57,11 @@ TEST(DeploymentFile, AServiceIsSetUpForTheUrlOfTheApplication) {
 TEST(DeploymentFile, AUrlMayNameItsDriver) {
   for (const char* url :
        {"postgresql+psycopg2://db/x", "jdbc:postgresql://db/x", "--db=postgres://db/x"}) {
-    EXPECT_EQ(find_service_url(url).value_or(ServiceUrl()).kind, find_service_kind("postgres"))
+    EXPECT_EQ(parse_connection_string(url).value_or(ConnectionSettings()).kind,
+              find_service_kind("postgres"))
         << url;
   }
-  EXPECT_FALSE(find_service_url("https://example.com"));
+  EXPECT_FALSE(parse_connection_string("https://example.com"));
 }
 
 TEST(DeploymentFile, TheSchemaHasTheKeysThatTheReaderAccepts) {

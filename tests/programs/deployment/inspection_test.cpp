@@ -103,7 +103,7 @@ TEST_F(InspectedRun, AStepFreezesTheRunWhenItsRequestHasBeenExecuted) {
 
 TEST_F(InspectedRun, AWrongRequestToFreezeSaysWhatIsWrongAndWritesNothing) {
   const std::string run = saved_run();
-  EXPECT_THAT(said_by({"replay", run, "--until", "soon"}), HasSubstr("no time, step or end"));
+  EXPECT_THAT(said_by({"replay", run, "--until", "soon"}), HasSubstr("not a time with a unit"));
   EXPECT_THAT(said_by({"replay", run, "--until", "step:99"}), HasSubstr("the evidence has only"));
   EXPECT_THAT(said_by({"replay", run, "--query", "PING"}), HasSubstr("add --until"));
   EXPECT_THAT(said_by({"replay", run, "--until", "1s", "-o", run}),

@@ -92,6 +92,13 @@ def handle(n):
   EXPECT_THAT(field_of_each(finding.at("evidence"), "text"), testing::Contains("INCR used -> 10"));
 }
 
+TEST_F(Deployments, AFaultOfAProgramWithoutLocksIsNotCalledUseless) {
+  const std::string app =
+      deploy(redis, server_with("def handle(n): call('INCR', 'count')"), counted);
+  EXPECT_THAT(said_by({"run", app, "--faults", "gc-pause", "--fault-every", "1s"}),
+              Not(HasSubstr("tested nothing")));
+}
+
 TEST_F(Deployments, TheFixedProgramPassesTheSavedRun) {
   const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
   said_by({"test", app, "--runs", "1", "-o", path("out")});

@@ -277,6 +277,11 @@ TEST_F(Causes, ARepetitionDoesNotExplainAMissingItem) {
   EXPECT_EQ(cause(), "/");
 }
 
+TEST_F(Causes, AStatementThatADriverSendsByItselfIsNoWork) {
+  sql(1, "DEALLOCATE pdo_stmt_1");
+  EXPECT_TRUE(is_preamble(log().events.back()));
+}
+
 TEST_F(Causes, AStarvingClientIsTracedToTheAcquisitionThatWasNeverReleased) {
   sql(1, "SELECT pg_try_advisory_lock(7)", "t");
   sql(2, "SELECT pg_try_advisory_lock(7)", "f");

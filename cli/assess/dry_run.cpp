@@ -1,0 +1,256 @@
+#include "cli/assess/dry_run.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <map>
+#include <thread>
+
+#include "cli/output/explained_run.hpp"
+#include "core/events.hpp"
+#include "core/program_settings.hpp"
+#include "core/violation.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "harness/assess/director.hpp"
+#include "harness/assess/plan.hpp"
+#include "harness/run.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+using TextLines = std::vector<std::string>;
+
+constexpr std::size_t most_dry_lines = 12;  // of one section, without -v
+constexpr std::size_t longest_dry_quote = 120;
+
+struct DrySection {
+  std::string key;
+  std::string label;
+  TextLines lines;
+};
+
+/// Counts equal lines, and keeps the order of their first occurrences.
+class LineCounter {
+ public:
+  void add(const std::string& line) {
+    if (counts_[line]++ == 0) order_.push_back(line);
+  }
+  TextLines lines() const {
+    TextLines all;
+    for (const std::string& line : order_)
+      all.push_back(fmt::format("{} x {}", counts_.at(line), line));
+    return all;
+  }
+
+ private:
+  std::map<std::string, std::size_t> counts_;
+  TextLines order_;
+};
+
+TextLines node_lines(const Outcome& outcome, const EventLog& log) {
+  const NodeNames names = node_names(outcome.scenario);
+  TextLines lines;
+  for (const auto* nodes : {&names.servers, &names.clients}) {
+    for (const std::string& node : *nodes) {
+      TextLines facts;
+      const auto own = std::ranges::find(outcome.logs, node, &NodeLog::node);
+      if (own != outcome.logs.end())
+        facts.push_back(
+            fmt::format("first output at {} s", own->text.substr(0, own->text.find(' '))));
+      const auto request = std::ranges::find_if(
+          log.events, [&](const Event& one) { return one.client == node && one.connection; });
+      const auto reply = std::ranges::find_if(
+          log.events, [&](const Event& one) { return one.server == node && one.replied != never; });
+      if (request != log.events.end())
+        facts.push_back(fmt::format("first request at {} s", to_text(request->sent)));
+      if (reply != log.events.end())
+        facts.push_back(fmt::format("first reply at {} s", to_text(reply->replied)));
+      lines.push_back(fmt::format(
+          "{}: {}", node,
+          facts.empty() ? "no output and no traffic" : fmt::format("{}", fmt::join(facts, ", "))));
+    }
+  }
+  return lines;
+}
+
+TextLines error_lines(const Outcome& outcome, const EventLog& log) {
+  LineCounter errors;
+  for (const Event& event : log.events) {
+    if (!event.result.is_error() || event.protocol == Protocol::http ||
+        !log.is_from_application(event))
+      continue;
+    const bool is_output = event.protocol == Protocol::output;
+    errors.add(fmt::format(
+        "{} {}: {}", is_output ? event.client : event.server, is_output ? "printed" : "answered",
+        reports::shortened(is_output ? event.shape : event.result.text, longest_dry_quote)));
+  }
+  TextLines lines = errors.lines();
+  for (const ProgramError& error : outcome.program_errors)
+    lines.insert(lines.begin(),
+                 fmt::format("{} x {} {}: {}", error.count, error.node, error.ending, error.text));
+  return lines;
+}
+
+/// The requests of the load, or those that the application sent.
+TextLines request_lines(const EventLog& log, bool of_application) {
+  LineCounter requests;
+  for (const Event& event : log.events) {
+    const bool is_http = event.protocol == Protocol::http;
+    if (!event.connection || log.is_from_application(event) != of_application ||
+        (!of_application && !is_http))
+      continue;
+    if (event.protocol == Protocol::unknown) {
+      requests.add(fmt::format("{}: bytes that Lockstep cannot read", event.server));
+    } else if (event.action != Event::Action::setup) {
+      const std::string result = event.result.text.empty() ? "no response" : event.result.text;
+      requests.add(fmt::format("{}{}{}", of_application ? event.server + ": " : "",
+                               reports::shortened(event.shape, longest_dry_quote),
+                               is_http ? " -> " + result : ""));
+    }
+  }
+  return requests.lines();
+}
+
+TextLines invariant_lines(const ApplicationLog& application) {
+  TextLines lines;
+  for (const InvariantResult& one : application.invariants) {
+    const char* const status = one.status == Status::holds      ? "holds"
+                               : one.status == Status::violated ? "FAILS"
+                                                                : "is UNKNOWN";
+    lines.push_back(
+        fmt::format("\"{}\" {}{}{}", one.name, status, one.values.empty() ? "" : ": ", one.values));
+  }
+  return lines;
+}
+
+TextLines load_lines(const ApplicationLog& application, const EventLog& log) {
+  if (application.requests.empty() && request_lines(log, false).empty()) return {};
+  const auto count = [&](RequestResult result) {
+    return std::ranges::count(application.requests, result, &LoadRequest::result);
+  };
+  TextLines lines = request_lines(log, false);
+  lines.insert(lines.begin(),
+               fmt::format("{} succeeded, {} failed, {} unknown", count(RequestResult::succeeded),
+                           count(RequestResult::failed), count(RequestResult::unknown)));
+  return lines;
+}
+
+/// A run with faults is longer than this one, and failures lead to more runs.
+std::string estimate_of(assess::Plan& plan, Duration one_run, std::uint64_t workers) {
+  std::vector<assess::Trial> trials = plan.next_round();
+  if (trials.size() == 1 && trials.front().is_probe) trials = plan.next_round();
+  if (!plan.is_complete()) return "none, because the programs did no work that could be tested";
+  std::size_t faults = 0;
+  for (const assess::Trial& trial : trials)
+    faults += std::max<std::size_t>(trial.attempts.size(), 1);
+  const auto cores = static_cast<std::int64_t>(
+      workers > 0 ? workers : std::max(std::thread::hardware_concurrency(), 1u));
+  const std::int64_t seconds = std::chrono::ceil<std::chrono::seconds>(
+                                   one_run * std::ssize(trials) /
+                                   std::min(cores, std::max<std::int64_t>(std::ssize(trials), 1)))
+                                   .count();
+  return fmt::format("at least {} in {}, which take {} to {} s here. A bug usually shows sooner",
+                     reports::counted(faults, "fault"), reports::counted(trials.size(), "run"),
+                     seconds, seconds * 4);
+}
+
+std::string dry_text(const std::vector<DrySection>& sections, bool is_verbose) {
+  constexpr std::size_t indent = 12;
+  std::string text;
+  for (const DrySection& section : sections) {
+    TextLines lines = section.lines;
+    if (!is_verbose && lines.size() > most_dry_lines + 1) {
+      lines.resize(most_dry_lines);
+      lines.push_back(
+          fmt::format("and {} more, which -v shows", section.lines.size() - most_dry_lines));
+    }
+    if (lines.empty()) lines.emplace_back("none");
+    for (std::size_t i = 0; i < lines.size(); ++i)
+      text += reports::padded(i == 0 ? section.label : "", indent) +
+              reports::wrapped(reports::printable(lines[i]), indent + 2) + "\n";
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<std::string> omissions_of(const Scenario& scenario) {
+  if (!runs_deployment(scenario)) return {};
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  return loaded ? (*loaded)->omissions : TextLines();
+}
+
+Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
+  if (!reports::uses_real_programs(job.options.base))
+    return wrong_usage("a dry run is for real programs", "--dry-run",
+                       "use: lockstep run " + job.request.scenario.lock);
+  const std::unique_ptr<assess::Plan> plan = assess::plan_for_programs(job.options);
+  const assess::Trial probe = plan->next_round().front();
+  const assess::TrialRun observed = assess::run_trial(probe, job.bounds);
+  plan->learn(probe, observed.outcome);
+  // The same run is repeated for its trace, and now without the time to prepare the data.
+  const auto begin = std::chrono::steady_clock::now();
+  const Outcome outcome = assess::run_traced(observed.outcome.scenario, job.bounds);
+  const Duration one_run = std::chrono::steady_clock::now() - begin;
+  const EventLog none;
+  const EventLog& log = outcome.record.events ? *outcome.record.events : none;
+  const ApplicationLog& application = outcome.record.application;
+  std::vector<DrySection> sections{
+      {"nodes", "Nodes", node_lines(outcome, log)},
+      {"errors", "Errors", error_lines(outcome, log)},
+      {"load", "Load", load_lines(application, log)},
+      {"statements", "Statements", request_lines(log, true)},
+      {"locks", "Locks", application.inferred},
+      {"invariants", "Invariants", invariant_lines(application)},
+      {"warnings", "Warnings", outcome.program_warnings},
+      {"not_used", "Not used", omissions_of(outcome.scenario)},
+      {"estimate", "Full test", {estimate_of(*plan, one_run, job.request.workers)}}};
+  const Verdict* const violation = first_violation_of(outcome);
+  const auto undecided =
+      std::ranges::find(application.invariants, Status::unknown, &InvariantResult::status);
+  std::string problem = outcome.failure + outcome.gave_up;
+  if (problem.empty() && undecided != application.invariants.end())
+    problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
+  if (problem.empty() && !plan->is_complete())
+    problem = "the programs did no work that could be tested";
+  const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
+  const std::string summary =
+      violation != nullptr ? fmt::format("{} was violated without any fault", violation->property)
+      : problem.empty()    ? "the programs ran without faults, and no fault was tested"
+                           : problem;
+  if (!job.request.output.empty()) {
+    const Checked<void> written =
+        write_output(job.request.output, files_of(outcome, one_run), context.terminal);
+    if (!written) return complain(written.error());
+  }
+  if (context.json) {
+    JsonWriter json;
+    json.object()
+        .field("verb", "test")
+        .field("dry_run", true)
+        .field("status", status)
+        .field("summary", summary);
+    for (const DrySection& section : sections) json.field(section.key, section.lines);
+    context.terminal.out << json.end().text() << "\n";
+  } else {
+    std::erase_if(sections, [](const DrySection& one) {
+      return one.lines.empty() && (one.key == "warnings" || one.key == "not_used");
+    });
+    const char* const label = violation != nullptr ? "FAIL" : problem.empty() ? "READY" : "UNKNOWN";
+    context.terminal.out << fmt::format("{}  {}\n", label, reports::printable(summary));
+    if (!context.terminal.quiet) {
+      context.terminal.out << fmt::format("\n{}\n{}\n", dry_text(sections, job.request.verbose),
+                                          status == "unknown"
+                                              ? "Add -o DIR to save all that each node printed."
+                                              : "Next: " + job.command);
+    }
+  }
+  return violation != nullptr ? ExitCode::violation
+         : problem.empty()    ? ExitCode::met
+                              : ExitCode::undecided;
+}
+
+}  // namespace lockstep

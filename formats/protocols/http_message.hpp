@@ -1,0 +1,27 @@
+#pragma once
+// HTTP messages with all their headers and their whole body, which events do not keep.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace lockstep::protocols {
+
+struct WholeHttpMessage {
+  std::string method{};  // of a request
+  std::string target{};
+  int status = 0;                                              // of a response
+  std::vector<std::pair<std::string, std::string>> headers{};  // with names in lower case
+  std::string body{};
+};
+
+/// Removes the first request from the bytes. Returns nothing if it is incomplete, and one without a
+/// method if the bytes are not HTTP.
+std::optional<WholeHttpMessage> take_http_request(std::string& bytes);
+
+/// The first response that is not informational, as far as the bytes have it.
+WholeHttpMessage read_http_response(std::string_view bytes);
+
+}  // namespace lockstep::protocols

@@ -1,0 +1,18 @@
+#pragma once
+// Runs a tool such as skopeo on the host, outside any simulation.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+
+namespace lockstep::programs {
+
+/// Returns the standard output. The error has the code `unsupported` if the tool is not installed,
+/// `invalid` if it was stopped because it had written more than `most_written` bytes, and `refused`
+/// with its last message if it failed.
+Result<std::string> run_host_tool(const std::vector<std::string>& words,
+                                  std::uint64_t most_written);
+
+}  // namespace lockstep::programs

@@ -1,0 +1,29 @@
+// The small readers of a team's stack: .env files, connection strings, Dockerfiles, image
+// configurations, HTTP messages, and the search for secrets.
+#include "programs/deployment/compose/dockerfile.hpp"
+#include "programs/deployment/connection_settings.hpp"
+#include "programs/deployment/env_file.hpp"
+#include "programs/deployment/secrets.hpp"
+#include "tests/fuzz/targets.hpp"
+
+namespace lockstep::fuzz {
+
+void stack_settings(std::string_view bytes) {
+  std::string text(bytes);
+  for (const bool is_compose : {false, true}) {
+    const auto variables = deployment::parse_env_file(text, {.is_compose = is_compose});
+    if (read_or_told(variables, bytes)) deployment::connections_in(*variables);
+  }
+  deployment::parse_connection_string(text);
+  deployment::parse_dockerfile(text);
+  (void)programs::parse_image_config(text);
+  const std::string hidden = deployment::without_secrets(text);
+  ensure(hidden == text || hidden.find("{hidden:") != std::string::npos, "only secrets change");
+  deployment::without_secrets(deployment::DeploymentSource{text, "/p"});
+  const protocols::WholeHttpMessage response = protocols::read_http_response(text);
+  const protocols::WholeHttpMessage request = protocols::take_http_request(text).value_or(response);
+  for (const char* selector : {"json:a.0", "form:a", "query:a", "path:2", "cookie:a"})
+    deployment::HttpSelector::parse(selector)->find_in(request);
+}
+
+}  // namespace lockstep::fuzz

@@ -1,0 +1,175 @@
+#!/usr/bin/python3 -B
+"""images_test.py LOCKSTEP: runs small container images as nodes."""
+
+import json
+import os
+import subprocess
+import sys
+import tarfile
+import tempfile
+import unittest
+from pathlib import Path
+
+from image_builder import Layer, busybox, save_image
+
+LOCKSTEP = os.path.abspath(sys.argv.pop(1))
+
+# Threads race for a counter, so the output shows how they were scheduled.
+THREADS = """
+#include <pthread.h>
+#include <stdio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+static int count;
+static void* work(void* name) {
+  for (int i = 0; i < 20; ++i) { int seen = count; usleep(100); count = seen + 1; }
+  printf("%s saw %d\\n", (char*)name, count);
+  return 0;
+}
+int main(void) {
+  pthread_t threads[3];
+  for (int i = 0; i < 3; ++i) pthread_create(&threads[i], 0, work, "abc" + i);
+  for (int i = 0; i < 3; ++i) pthread_join(threads[i], 0);
+  if (fork() == 0) _exit(0);
+  printf("child %d\\n", wait(0) > 0);
+}
+"""
+
+
+class Images(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/tmp")))
+        self.variables = {"PATH": f"{self.top}/bin:/usr/bin", "HOME": str(self.top)}
+
+    def lockstep(self, *arguments):
+        return subprocess.run([LOCKSTEP, *arguments], cwd=self.top, env=self.variables, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    def run_file(self, text):
+        (self.top / "lockstep.toml").write_text('duration = "3s"\nsettle = "0s"\n' + text)
+        return self.lockstep("run", ".", "-o", "out")
+
+    def output_of(self, text, node="app-1"):
+        """Runs the deployment, and returns what the node printed."""
+        printed = self.run_file(text)
+        log = self.top / f"out/node.{node}.log"
+        self.assertTrue(log.exists(), printed)
+        return [line.partition(" ")[2] for line in log.read_text().splitlines()]
+
+    def test_a_node_has_the_entry_point_variables_user_and_directory_of_its_image(self):
+        script = '#!/bin/sh\necho "$@" $A $B $(id -un) $HOME $(pwd)\ntest -e /usr/bin/python3'
+        save_image(self.top / "a.tar", [busybox().text("start", script + " || echo alone")],
+                   Entrypoint=["/start"], Cmd=["one"], Env=["A=1", "B=2"], User="server",
+                   WorkingDir="/srv/app")
+        self.assertEqual(self.output_of('[app]\nimage = "a.tar"\nenv.B = "3"'),
+                         ["one 1 3 server /var/lib/server /srv/app", "alone"])
+        self.assertEqual(self.output_of('[app]\nimage = "a.tar"\ncommand = "two"')[0][:4], "two ")
+
+    def test_a_later_layer_replaces_and_deletes_files(self):
+        base = busybox().text("x/a", "").text("x/b", "").text("y/c", "")
+        later = Layer(is_base=False).text("x/.wh.a", "").text("y/.wh..wh..opq", "").text("y/d", "")
+        save_image(self.top / "a.tar", [base, later], Cmd=["sh", "-c", "echo x/* y/*"])
+        self.assertEqual(self.output_of('[app]\nimage = "a.tar"'), ["x/b y/d"])
+
+    def test_musl_programs_with_threads_give_one_digest(self):
+        (self.top / "threads.c").write_text(THREADS)
+        loader = next(Path("/lib").glob("ld-musl-*"))
+        layer = Layer().entry(f"usr/lib/{loader.name}", tarfile.REGTYPE,
+                              content=loader.read_bytes())
+        for name, flags in ("dynamic", []), ("static", ["-static"]):
+            subprocess.run(["musl-gcc", "threads.c", "-o", name, *flags], cwd=self.top, check=True)
+            layer.entry(name, tarfile.REGTYPE, content=(self.top / name).read_bytes())
+        save_image(self.top / "a.tar", [layer])
+        for name in "dynamic", "static":
+            lines = self.output_of(f'[app]\nimage = "a.tar"\ncommand = "/{name}"')
+            self.assertEqual(lines[3:], ["child 1"])
+            runs = [json.loads(self.lockstep("run", ".", "--json")) for _ in range(10)]
+            self.assertEqual(len({run["digest"] for run in runs}), 1)
+
+    def test_an_oci_directory_and_a_compressed_archive_give_the_same_image(self):
+        save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "hello"])
+        subprocess.run("skopeo copy -q docker-archive:a.tar oci:layout:v1 && gzip a.tar && "
+                       "mv a.tar.gz 'odd: name.tgz'", shell=True, cwd=self.top, check=True)
+        for source in "./layout", "oci:layout:v1", "odd: name.tgz":
+            self.assertEqual(self.output_of(f'[app]\nimage = "{source}"'), ["hello"])
+        self.assertEqual(len(list(self.top.glob(".cache/lockstep/images/*/root"))), 1)
+
+    def test_an_image_comes_from_the_local_docker_store_and_is_copied_once(self):
+        save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "hello"])
+        (self.top / "bin").mkdir()
+        for tool, script in ("docker", "echo sha256:4711"), ("skopeo", f"""
+                echo "$@" >>{self.top}/calls
+                exec /usr/bin/skopeo "${{@/docker-daemon:sha256:4711/docker-archive:a.tar}}" """):
+            (self.top / "bin" / tool).write_text("#!/bin/bash\n" + script)
+            (self.top / "bin" / tool).chmod(0o755)
+        for _ in range(2):
+            self.assertEqual(self.output_of('[app]\nimage = "shop"'), ["hello"])
+        self.assertEqual(len((self.top / "calls").read_text().splitlines()), 1)
+
+    def test_a_saved_run_says_that_its_image_has_changed(self):
+        save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "old"])
+        self.output_of('[app]\nimage = "a.tar"')
+        self.assertNotIn("another image", self.lockstep("run", "out/scenario.toml"))
+        save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "new"])
+        self.assertIn("app runs another image", self.lockstep("run", "out/scenario.toml"))
+
+    def test_an_archive_writes_nothing_outside_its_cache_entry(self):
+        target = self.top / "target"
+        target.mkdir()
+        (target / "mine").write_text("mine")
+        layer = busybox().entry("link", tarfile.SYMTYPE, link=str(target))
+        layer.text("link/mine", "changed").text("../" * 20 + f"{target}/other", "")
+        layer.entry("dev", tarfile.SYMTYPE, link=str(target))
+        save_image(self.top / "a.tar", [layer, Layer(is_base=False).text("link/.wh.mine", "")],
+                   Cmd=["sh", "-c", f"echo new >/link/new; echo new >{target}/mine; echo done"])
+        self.assertEqual(self.output_of('[app]\nimage = "a.tar"')[-1], "done")
+        self.assertEqual({file.name: file.read_text() for file in target.iterdir()},
+                         {"mine": "mine"})
+
+    def test_an_image_that_cannot_be_used_is_refused_with_the_reason(self):
+        zeros = Layer().entry("zeros", tarfile.REGTYPE, content=bytes(200 << 20))
+        save_image(self.top / "large.tar", [zeros], Cmd=["true"])
+        subprocess.run("skopeo copy -q docker-archive:large.tar oci:packed", shell=True,
+                       cwd=self.top, check=True)
+        save_image(self.top / "foreign.tar", [Layer()], architecture="s390x")
+        save_image(self.top / "empty.tar", [Layer()])
+        (self.top / "broken.tar").write_text("no archive")
+        self.variables["LOCKSTEP_MAX_IMAGE_MB"] = "10"
+        for source, reason in {"large.tar": "larger than the limit of 10 MiB",
+                               "./packed": "larger than the limit of 10 MiB",
+                               "foreign.tar": "it is for linux/s390x",
+                               "empty.tar": "needs a command",
+                               "broken.tar": "cannot be used", "./absent": "not exist"}.items():
+            self.assertIn(reason, self.run_file(f'[app]\nimage = "{source}"'))
+        self.assertFalse((self.top / ".cache/lockstep/images/scratch").exists())
+
+    def test_a_compose_file_gives_health_checks_mounts_and_shared_volumes(self):
+        save_image(self.top / "a.tar", [busybox()])
+        (self.top / "settings").write_text("from the host\n")
+        (self.top / "compose.yaml").write_text("""
+services:
+  writer:
+    image: ./a.tar
+    command: sh -c 'sleep 1; echo shared >/out/file; echo changed >/settings; sleep 100'
+    volumes: [files:/out, ./settings:/settings]
+    healthcheck: {test: [CMD, test, -s, /out/file]}
+  reader:
+    image: ./a.tar
+    command: cat /in/file /etc/settings
+    volumes: [files:/in, ./settings:/etc/settings]
+    depends_on: {writer: {condition: service_healthy}}
+volumes: {files: null}
+""")
+        self.assertEqual(self.output_of('compose = "compose.yaml"\n[nodes.reader]', "reader-1"),
+                         ["shared", "from the host"])
+        self.assertEqual((self.top / "settings").read_text(), "from the host\n")
+
+    def test_an_image_that_is_not_built_is_never_pulled_and_its_command_is_printed(self):
+        (self.top / "compose.yaml").write_text("services: {web: {build: .}}")
+        (self.top / "bin").mkdir()
+        self.variables["PATH"] = str(self.top / "bin")
+        self.assertIn("build it: docker compose -f compose.yaml build web",
+                      self.run_file('compose = "compose.yaml"'))
+
+
+unittest.main()
