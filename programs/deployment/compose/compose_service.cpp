@@ -124,6 +124,11 @@ void read_compose_names(ComposeKeys& keys, const ComposeContext& context, Compos
     if (value_in(service.depends_on, other) == nullptr)
       service.depends_on.emplace_back(other, "service_started");
   }
+  // Each node has its own network, so only the implied dependency of this key is kept.
+  const std::string mode = context.whole.at("services").at(service.name).value("network_mode", "");
+  if (const auto [kind, other] = split_once(mode, ':');
+      kind == "service" && value_in(service.depends_on, other) == nullptr)
+    service.depends_on.emplace_back(other, "service_started");
   for (const Json& other : context.whole.at("services")) {
     for (const std::string& link : other.value("links", Words())) {
       const auto [name, alias] = split_once(link, ':');

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "core/checked_objects.hpp"
 #include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/cause/units.hpp"
 
@@ -112,7 +111,7 @@ struct Investigation {
   const Failure& failure;
   std::vector<Unit> units = units_of(outcome.record);
   Blame blame{outcome, failure};
-  std::set<std::string> checked = checked_objects(log());
+  std::set<std::string> checked = objects_that_matter(log());
   std::set<std::string> read_objects = objects_read_by(units);
 
   /// Whether an invariant reads the object, or may do so in a way that cannot be seen.

@@ -147,6 +147,34 @@ std::vector<const Event*> shown_events(const Unit& unit, const Cause& cause) {
   return events;
 }
 
+/// A database ends its locks with the connection, for which no statement is shown.
+void add_ends_of_connections(const EventLog& log, std::vector<StoryStep>& steps) {
+  std::vector<StoryStep> ends;
+  for (const StoryStep& step : steps) {
+    if (!step.detail.acquires || !step.detail.event) continue;
+    const Event& acquire = log.events[*step.detail.event];
+    const LockOperation* const lock = operation_of(acquire, LockOperation::Kind::acquire);
+    if (lock == nullptr || !acquire.connection || lock->scope < LockOperation::Scope::session)
+      continue;
+    const WorldTime closed = log.connections[*acquire.connection].closed_by_server;
+    const auto releases = [&](const StoryStep& other) {
+      return other.at > step.at && other.detail.lock == step.detail.lock &&
+             other.detail.holder == step.detail.holder;
+    };
+    const auto is_later = [closed](const StoryStep& other) { return other.at > closed; };
+    if (std::ranges::any_of(steps, releases) || std::ranges::none_of(steps, is_later)) continue;
+    ends.push_back(
+        {.at = closed,
+         .kind = StepKind::grant_end,
+         .who = step.who,
+         .text = "loses the lock with its connection",
+         .importance = Importance::context,
+         .detail = {
+             .lane = step.detail.lane, .lock = step.detail.lock, .holder = step.detail.holder}});
+  }
+  steps.insert(steps.end(), ends.begin(), ends.end());
+}
+
 }  // namespace
 
 std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
@@ -200,6 +228,7 @@ std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
                    .code = step.detail.code};
     steps.push_back(std::move(step));
   }
+  add_ends_of_connections(*outcome.record.events, steps);
   sort_stably_by(steps,
                  [](const StoryStep& step) { return std::pair(step.at, step.detail.event); });
   return steps;

@@ -36,6 +36,8 @@ bool explain_race_for_lock(const Incident& incident, Cause& cause) {
     const bool is_blind =
         conflict.anomaly == Anomaly::lost_update ||
         (conflict.anomaly == Anomaly::double_insert && is_sql(conflict.a_last->event->protocol));
+    // A script acts on what it has read at once, so its read is no check before a later write.
+    if (!conflict.a_first->event->script.empty()) continue;
     const Touch& first_write = conflict.a == cause.units[0] ? *conflict.a_last : *conflict.b_write;
     if (!is_on_lock || !is_blind || first_write.event->sent > incident.first->from) continue;
     cause = cause_of(conflict);

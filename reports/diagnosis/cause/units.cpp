@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/checked_objects.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep::reports {
@@ -294,6 +295,17 @@ std::vector<Unit> units_of(const Record& record) {
   }
   sort_stably_by(units, &Unit::from);
   return units;
+}
+
+std::set<std::string> objects_that_matter(const EventLog& log) {
+  const std::set<std::string> objects = checked_objects(log);
+  const auto is_checked = [&objects](const DataAccess& access) {
+    return objects.contains(access.object);
+  };
+  const bool is_used = std::ranges::any_of(log.events, [&](const Event& event) {
+    return log.is_from_application(event) && std::ranges::any_of(event.accesses, is_checked);
+  });
+  return is_used ? objects : std::set<std::string>();
 }
 
 std::set<std::string> objects_read_by(const std::vector<Unit>& units) {

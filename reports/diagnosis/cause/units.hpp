@@ -37,6 +37,8 @@ struct Unit {
 /// In the order of their beginnings. They point into the record's events.
 std::vector<Unit> units_of(const Record& record);
 
+/// What the invariants read. It is empty if the application uses none of that, as with a view.
+std::set<std::string> objects_that_matter(const EventLog& log);
 std::set<std::string> objects_read_by(const std::vector<Unit>& units);
 
 /// The unit that has the event; null if there is none.

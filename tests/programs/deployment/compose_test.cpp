@@ -180,11 +180,11 @@ void expect_same_service(const ComposeService& own, nlohmann::json theirs) {
         << port;
   }
   for (const nlohmann::json& volume : theirs["volumes"]) {
+    std::string source = volume.value("source", "");
+    if (source.size() > 1 && source.ends_with('/')) source.pop_back();
     const auto kind =
         volume.at("type") == "bind" ? programs::Mount::Kind::bind : programs::Mount::Kind::volume;
-    EXPECT_THAT(own.mounts,
-                Contains(programs::Mount{kind, volume.value("source", ""), volume.at("target")}))
-        << volume;
+    EXPECT_THAT(own.mounts, Contains(programs::Mount{kind, source, volume.at("target")})) << volume;
   }
   const Words check =
       words(theirs.value("/healthcheck/test"_json_pointer, nlohmann::json::array()));
