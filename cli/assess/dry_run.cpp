@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <map>
+#include <set>
 #include <thread>
 
 #include "cli/output/explained_run.hpp"
@@ -65,9 +66,9 @@ TextLines node_lines(const Outcome& outcome, const EventLog& log) {
       const auto reply = std::ranges::find_if(
           log.events, [&](const Event& one) { return one.server == node && one.replied != never; });
       if (request != log.events.end())
-        facts.push_back(fmt::format("first request at {} s", to_text(request->sent)));
+        facts.push_back(fmt::format("first sent a request at {} s", to_text(request->sent)));
       if (reply != log.events.end())
-        facts.push_back(fmt::format("first reply at {} s", to_text(reply->replied)));
+        facts.push_back(fmt::format("first answered one at {} s", to_text(reply->replied)));
       lines.push_back(fmt::format(
           "{}: {}", node,
           facts.empty() ? "no output and no traffic" : fmt::format("{}", fmt::join(facts, ", "))));
@@ -88,10 +89,25 @@ TextLines error_lines(const Outcome& outcome, const EventLog& log) {
         reports::shortened(is_output ? event.shape : event.result.text, longest_dry_quote)));
   }
   TextLines lines = errors.lines();
+  std::set<std::string> statuses;
+  for (const Event& event : log.events) {
+    const bool has_body = event.protocol == Protocol::http && event.result.is_error() &&
+                          !event.result.rows.empty() && !event.result.rows[0][0].bytes.empty();
+    if (!has_body || !statuses.insert(event.shape + event.result.code).second) continue;
+    std::string body = event.result.rows[0][0].bytes;
+    std::ranges::replace_if(body, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+    lines.push_back(fmt::format("{} answered {} with {}: {}", event.server, event.text,
+                                event.result.code, reports::shortened(body, longest_dry_quote)));
+  }
   for (const ProgramError& error : outcome.program_errors)
     lines.insert(lines.begin(),
                  fmt::format("{} x {} {}: {}", error.count, error.node, error.ending, error.text));
   return lines;
+}
+
+bool changes_schema(const Event& event) {
+  return is_sql(event.protocol) &&
+         (event.name == "CREATE" || event.name == "ALTER" || event.name == "DROP");
 }
 
 /// The requests of the load, or those that the application sent.
@@ -104,6 +120,8 @@ TextLines request_lines(const EventLog& log, bool of_application) {
       continue;
     if (event.protocol == Protocol::unknown) {
       requests.add(fmt::format("{}: bytes that Lockstep cannot read", event.server));
+    } else if (changes_schema(event)) {
+      requests.add(event.server + ": CREATE, ALTER or DROP");
     } else if (event.action != Event::Action::setup) {
       const std::string result = event.result.text.empty() ? "no response" : event.result.text;
       requests.add(fmt::format("{}{}{}", of_application ? event.server + ": " : "",
@@ -135,6 +153,23 @@ TextLines load_lines(const ApplicationLog& application, const EventLog& log) {
   lines.insert(lines.begin(),
                fmt::format("{} succeeded, {} failed, {} unknown", count(RequestResult::succeeded),
                            count(RequestResult::failed), count(RequestResult::unknown)));
+  return lines;
+}
+
+TextLines warning_lines(const Outcome& outcome, const EventLog& log) {
+  constexpr std::ptrdiff_t most_schema_changes = 10;
+  TextLines lines = outcome.program_warnings;
+  if (std::ranges::count_if(log.events, changes_schema) > most_schema_changes) {
+    lines.emplace_back(
+        "the programs migrate the schema in every run, which makes the test much slower. Unless "
+        "you want to test the migrations, run them in `prepare`");
+  }
+  const std::vector<LoadRequest>& requests = outcome.record.application.requests;
+  if (2 * std::ranges::count(requests, RequestResult::unknown, &LoadRequest::result) >
+      std::ssize(requests)) {
+    lines.emplace_back(
+        "most requests have an unknown result, so the load may not test what it should");
+  }
   return lines;
 }
 
@@ -205,7 +240,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
       {"statements", "Statements", request_lines(log, true)},
       {"locks", "Locks", application.inferred},
       {"invariants", "Invariants", invariant_lines(application)},
-      {"warnings", "Warnings", outcome.program_warnings},
+      {"warnings", "Warnings", warning_lines(outcome, log)},
       {"not_used", "Not used", omissions_of(outcome.scenario)},
       {"estimate", "Full test", {estimate_of(*plan, one_run, job.request.workers)}}};
   const Verdict* const violation = first_violation_of(outcome);

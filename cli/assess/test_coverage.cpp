@@ -101,9 +101,8 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
   std::vector<std::string> missed = summaries_of(untested);
   MissingEvidence missing =
       missing_evidence(findings, missed, job, type.is_program, was_interrupted);
-  const bool was_only_cut_short = findings.was_stopped && findings.obstacle.empty();
   if (!missing.reason.empty() && reports::uses_real_programs(job.options.base) &&
-      !was_only_cut_short) {
+      !was_interrupted) {
     if (!missing.remedy.ends_with('.')) missing.remedy += '.';
     missing.remedy += " To see what the programs do, add --dry-run.";
   }

@@ -67,7 +67,7 @@ void save_state(const std::string& folder, const std::vector<FrozenNode>& nodes,
   for (const FrozenNode& node : nodes) {
     for (const auto& [path, source] : node.files) {
       const fs::path target = node.name / fs::path(path).lexically_normal().relative_path();
-      std::ifstream in(source, std::ios::binary);
+      const std::ifstream in(source, std::ios::binary);
       if (!in) throw std::system_error(errno, std::generic_category(), node.name + ":" + path);
       std::ostringstream content;
       content << in.rdbuf();

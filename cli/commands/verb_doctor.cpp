@@ -76,6 +76,12 @@ Capability real_redis() {
                          : "for ./dev test --real: " + server};
 }
 
+Capability container_images() {
+  const bool has_tools = deployment::is_installed("skopeo") && deployment::is_installed("umoci");
+  return {"container images", has_tools,
+          has_tools ? "skopeo and umoci are installed" : "apt-get install skopeo umoci"};
+}
+
 Capability named_service(const deployment::ServiceKind& kind) {
   const std::string missing = deployment::missing_program(kind);
   return {"service " + kind.names.front(), missing.empty(),
@@ -144,6 +150,7 @@ std::vector<Capability> capabilities(const Terminal& terminal) {
   all.push_back(output_folders());
   all.push_back(real_programs());
   all.push_back(real_redis());
+  all.push_back(container_images());
   for (const deployment::ServiceKind& kind : deployment::service_kinds())
     all.push_back(named_service(kind));
   all.push_back({"colours", terminal.colours_on_out(),

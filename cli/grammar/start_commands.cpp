@@ -38,7 +38,7 @@ OptionGroups bind_new(Request& request) {
                .suggest({"app", "example", "server", "workers", "lock", "program", "workload",
                          "fault", "model"}),
            Option{"", "NAME", &project.name,
-                  "The project's name, such as my-lock. For `app`, the application's directory"}
+                  "The project's name, such as my-lock. For `app`, its directory or Compose file"}
                .path(),
        }},
       {"Project",

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <regex>
+#include <set>
 #include <sstream>
 
 #include "formats/history/detect.hpp"
@@ -74,6 +75,25 @@ void guess_port(DraftProgram& program, const Variables& variables) {
   }
 }
 
+void mention_other_compose_files(const fs::path& directory, const std::string& chosen,
+                                 AppDraft& draft) {
+  std::set<std::string> others;
+  std::error_code absent;
+  for (const auto& entry : fs::directory_iterator(directory, absent)) {
+    const std::string name = entry.path().filename();
+    const bool is_compose = deployment::has_part(name, "compose") &&
+                            (name.ends_with(".yml") || name.ends_with(".yaml"));
+    if (is_compose && name != chosen && !deployment::has_part(name, ".override."))
+      others.insert(name);
+    const std::string inner =
+        entry.is_directory(absent) ? deployment::compose_file_in(entry.path()) : "";
+    if (!inner.empty()) others.insert(fs::path(name) / inner);
+  }
+  if (others.empty()) return;
+  draft.omissions.push_back(fmt::format(
+      "To use another Compose file, pass it to `lockstep new app`: {}.", fmt::join(others, ", ")));
+}
+
 void add_services_in(const Variables& variables, AppDraft& draft) {
   for (const deployment::ConnectionSettings& settings : deployment::connections_in(variables)) {
     if (settings.kind == nullptr) continue;
@@ -86,9 +106,12 @@ void add_services_in(const Variables& variables, AppDraft& draft) {
 
 }  // namespace
 
-Checked<AppDraft> draft_app(const fs::path& directory) {
+Checked<AppDraft> draft_app(const fs::path& directory, const std::string& compose_file) {
   AppDraft draft;
-  if (const std::string name = deployment::compose_file_in(directory); !name.empty()) {
+  const std::string name =
+      compose_file.empty() ? deployment::compose_file_in(directory) : compose_file;
+  mention_other_compose_files(directory, name, draft);
+  if (!name.empty()) {
     draft.sources.push_back(name);
     if (const Checked<void> read = draft_from_compose(directory / name, draft); !read)
       return complain(read.error());

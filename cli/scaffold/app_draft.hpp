@@ -43,7 +43,9 @@ struct AppDraft {
 };
 
 /// Reads a Compose file, a Procfile, package.json and .env, as far as they exist.
-Checked<AppDraft> draft_app(const std::filesystem::path& directory);
+/// If `compose_file` is empty, it is the usual one of the directory.
+Checked<AppDraft> draft_app(const std::filesystem::path& directory,
+                            const std::string& compose_file);
 Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& draft);
 /// The text of lockstep.toml. Each guess has a comment that starts with `guess_mark`.
 std::string text_of_draft(const AppDraft& draft);

@@ -142,13 +142,20 @@ void print_json(const std::string& folder, const std::vector<OutputFile>& files,
 }
 
 Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& context) {
-  const std::string folder = !request.output.empty() ? std::string(request.output)
-                             : request.name.empty()  ? "."
-                                                     : request.name;
+  std::string folder = !request.output.empty() ? std::string(request.output)
+                       : request.name.empty()  ? "."
+                                               : request.name;
+  const bool names_compose_file = folder.ends_with(".yml") || folder.ends_with(".yaml");
+  const std::string compose_file = names_compose_file ? fs::path(folder).filename() : "";
+  if (names_compose_file) folder = folder == compose_file ? "." : fs::path(folder).parent_path();
   const std::string path = (fs::path(folder) / "lockstep.toml").lexically_normal();
   std::error_code absent;
   if (!fs::is_directory(folder, absent))
-    return complain({ExitCode::bad_file, "this is not a directory", folder});
+    return complain({ExitCode::bad_file,
+                     "this is not a directory",
+                     folder,
+                     {},
+                     "name the application's directory, or its Compose file"});
   if (fs::exists(fs::symlink_status(path, absent))) {
     return complain({ExitCode::bad_file,
                      "this file already exists",
@@ -156,7 +163,7 @@ Checked<ExitCode> write_app(const NewRequest& request, const VerbContext& contex
                      {},
                      "edit it, or remove it to get a new draft"});
   }
-  const Checked<AppDraft> draft = draft_app(folder);
+  const Checked<AppDraft> draft = draft_app(folder, compose_file);
   if (!draft) return complain(draft.error());
   const std::string text = text_of_draft(*draft);
   if (const Checked<void> written = write_whole_file(path, text); !written)

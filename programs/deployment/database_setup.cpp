@@ -1,5 +1,7 @@
 #include "programs/deployment/database_setup.hpp"
 
+#include <fmt/core.h>
+
 #include <filesystem>
 #include <fstream>
 
@@ -79,7 +81,7 @@ programs::Program init_program(const NodeGroup& service, const std::string& node
   if (file.ends_with(".sh")) {
     program.argv = {"/bin/sh", "-c", R"(exec `command -v bash || echo sh` -e "$0")", file};
     for (const auto& [name, value] : service.init_environment)
-      program.environment.push_back(name + "=" + value);
+      program.environment.push_back(fmt::format("{}={}", name, value));
     add_client_variables(program, service, node);
   } else if (is_gzip(head)) {
     program = client_program(service, node, {}, {});

@@ -296,6 +296,10 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   if (!parts_) return;
   log.requests = parts_->load.requests();
   log.invariants = invariants_;
+  for (InvariantResult& result : log.invariants) {
+    for (std::string* text : {&result.name, &result.values, &result.queries})
+      *text = secret_mask().in_text(*text);
+  }
   log.recovery = recovery_;
   const std::string page = parts_->load.redirected_page();
   if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {

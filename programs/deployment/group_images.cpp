@@ -32,9 +32,8 @@ void move_to_host(const Fields& fields, NodeGroup& group) {
     refuse(fields.place("image"), fmt::format("without its image, {} needs a command", group.name));
 }
 
-void load_group_image(NodeGroup& group, const std::string& directory,
+void load_group_image(const NodeGroup& group, GroupImage& image, const std::string& directory,
                       std::map<std::string, programs::Image>& loaded) {
-  GroupImage& image = *group.image;
   if (!loaded.contains(image.reference)) {
     // A name without a registry would pull a stranger's image in place of the team's own.
     const std::string host = image.reference.substr(0, image.reference.find('/'));
@@ -70,8 +69,8 @@ void load_group_image(NodeGroup& group, const std::string& directory,
 }
 
 /// Another command in the same image, such as a worker, need not listen on the image's port.
-void complete_from_image(NodeGroup& group, bool is_service, Words& omissions) {
-  const programs::Image& image = group.image->loaded;
+void complete_from_image(NodeGroup& group, const programs::Image& image, bool is_service,
+                         Words& omissions) {
   for (const ServiceKind& kind : service_kinds()) {
     const bool is_that_server = !kind.query.empty() && image.ports == std::vector{kind.port};
     if (is_service && is_that_server && group.kind == nullptr && !group.cluster) group.kind = &kind;
@@ -201,9 +200,10 @@ void load_images(Deployment& deployment) {
     for (NodeGroup& group : *groups) {
       if (!group.image) continue;
       const bool is_service = groups == &deployment.services;
-      load_group_image(group, deployment.directory, loaded);
-      complete_from_image(group, is_service, deployment.omissions);
-      volumes.plan(group, *group.image, is_service);
+      GroupImage& image = *group.image;
+      load_group_image(group, image, deployment.directory, loaded);
+      complete_from_image(group, image.loaded, is_service, deployment.omissions);
+      volumes.plan(group, image, is_service);
     }
   }
 }

@@ -20,7 +20,8 @@ std::string request_bytes(const HttpCall& call) {
   for (const auto& [name, value] : call.headers) bytes += fmt::format("{}: {}\r\n", name, value);
   if (call.cookies != nullptr && !call.cookies->empty()) {
     Words pairs;
-    for (const auto& [name, value] : *call.cookies) pairs.push_back(name + "=" + value);
+    for (const auto& [name, value] : *call.cookies)
+      pairs.push_back(fmt::format("{}={}", name, value));
     bytes += fmt::format("Cookie: {}\r\n", fmt::join(pairs, "; "));
   }
   if (call.method != "GET" || !call.body.empty()) {

@@ -76,12 +76,14 @@ Variables access_values(const NodeGroup& service, const std::string& node) {
 }
 
 /// Runs the words in the image, with the image's own variables.
-programs::Program image_program(const GroupImage& image, Words argv) {
-  programs::Program program{.argv = std::move(argv),
-                            .environment = workers::deterministic_variables(),
-                            .working_directory = image.working_directory,
-                            .container = programs::Container{
-                                image.loaded.root, {}, image.account.user, image.account.group}};
+programs::Program image_program(const GroupImage& image, Words argv,
+                                const std::vector<programs::Mount>& mounts = {}) {
+  programs::Program program{
+      .argv = std::move(argv),
+      .environment = workers::deterministic_variables(),
+      .working_directory = image.working_directory,
+      .container =
+          programs::Container{image.loaded.root, mounts, image.account.user, image.account.group}};
   Variables variables{{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
                       {"HOME", image.account.home}};
   for (const std::string& variable : image.loaded.environment)
@@ -167,8 +169,7 @@ programs::Program own_program(const NodeGroup& group, const std::string& command
   append(argv, has_words              ? group.words
                : needs_shell(command) ? Words{"/bin/sh", "-c", command}
                                       : workers::split_command(command));
-  programs::Program program = image_program(image, std::move(argv));
-  program.container->mounts = image.mounts;
+  programs::Program program = image_program(image, std::move(argv), image.mounts);
   set_environment(program, group.environment);
   return program;
 }

@@ -80,7 +80,8 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
     }
     digest.fold(fmt::format("{} {}", fmt::join(service.access.other_users, "/"),
                             fmt::join(service.access.other_databases, "/")));
-    for (const auto& [name, value] : service.init_environment) digest.fold(name + "=" + value);
+    for (const auto& [name, value] : service.init_environment)
+      digest.fold(fmt::format("{}={}", name, value));
     digest.fold(service.access.user + "/" + service.access.database);
     const std::string node = service.cluster ? service.node_name(1) : service.name;
     fold_program(digest, server_program(service, node, ""));

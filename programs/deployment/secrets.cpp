@@ -19,6 +19,7 @@ namespace lockstep::deployment {
 namespace {
 
 constexpr std::string_view hidden_mark = "{hidden:";
+constexpr int most_comments = 500;
 constexpr std::size_t not_found = std::string::npos;
 
 bool is_in_identifier(char c) {
@@ -50,7 +51,7 @@ class SecretFinder {
     return mark(name, text);
   }
 
-  /// Rewrites the strings of a lockstep.toml that have secrets, and nothing else.
+  /// Rewrites only the strings and comments of a lockstep.toml that may have secrets.
   std::string hide_in_file(const std::string& text) {
     if (!check_toml_key_depth(text)) return text;
     const toml::parse_result parsed = toml::parse(text);
@@ -68,6 +69,19 @@ class SecretFinder {
     visit(parsed.table(), "", false, [&](const toml::node& node, const std::string& hidden) {
       changes[{offset(node.source().begin), offset(node.source().end)}] = json_quoted(hidden);
     });
+    // A line that is commented out may have a secret too. If the file is the same without the rest
+    // of a line, that is a comment and no part of a string.
+    int checks = 0;
+    for (std::size_t at = text.find('#'); at != not_found && checks < most_comments;
+         at = text.find('#', at + 1)) {
+      const std::string rest = text.substr(at, text.find('\n', at) - at);
+      if (!may_be_secret(rest + " ") && !has_part(rest, "@")) continue;
+      ++checks;
+      const toml::parse_result shorter = toml::parse(std::string(text).erase(at, rest.size()));
+      if (!shorter || shorter.table() != parsed.table()) continue;
+      changes[{at, at + rest.size()}] = "#";
+      at += rest.size();
+    }
     std::string result = text;
     for (auto change = changes.rbegin(); change != changes.rend(); ++change)
       result.replace(change->first.first, change->first.second - change->first.first,
@@ -278,6 +292,9 @@ Variables secrets_in(const Deployment& deployment) {
         scan({{"path", step.path}, {"body", step.body}});
       }
     }
+  }
+  for (const Invariant& invariant : deployment.invariants) {
+    if (invariant.probe.kind == Probe::Kind::command) finder.hide("command", invariant.probe.text);
   }
   Variables secrets;
   for (const auto& [name, value] : finder.found) {

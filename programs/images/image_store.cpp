@@ -207,7 +207,7 @@ Result<std::string> unpack(const ImageSource& source, const fs::path& cache) {
   const Result<std::string> unpacked =
       image_tool({"umoci", "raw", "unpack", "--rootless", "--image", scratch / "layout:image",
                   entry / "root"});
-  if (!unpacked) return unpacked;
+  if (!unpacked) return fail(unpacked.error());
   fs::copy_file(blobs / digest, entry / "config.json");
   ::syncfs(Descriptor(::open(entry.c_str(), O_RDONLY | O_CLOEXEC)).number());
   fs::rename(entry, cache / digest);

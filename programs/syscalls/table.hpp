@@ -70,16 +70,22 @@ struct Syscall {
   X(timer_delete)
 
 // Syscalls that never wait, and that Linux executes directly outside a container.
-#define LOCKSTEP_CALLS_IN_CONTAINERS(X)                                                      \
-  X(getuid)                                                                                  \
-  X(geteuid)                                                                                 \
-  X(getresuid)                                                                               \
-  X(getgid)                                                                                  \
-  X(getegid)                                                                                 \
-  X(getresgid)                                                                               \
-  X(setuid)                                                                                  \
-  X(setreuid) X(setresuid) X(setgid) X(setregid) X(setresgid) X(setgroups) X(rt_sigprocmask) \
-      X(set_tid_address)
+#define LOCKSTEP_CALLS_IN_CONTAINERS(X) \
+  X(getuid)                             \
+  X(geteuid)                            \
+  X(getresuid)                          \
+  X(getgid)                             \
+  X(getegid)                            \
+  X(getresgid)                          \
+  X(setuid)                             \
+  X(setreuid)                           \
+  X(setresuid)                          \
+  X(setgid)                             \
+  X(setregid)                           \
+  X(setresgid)                          \
+  X(setgroups)                          \
+  X(rt_sigprocmask)                     \
+  X(set_tid_address)
 
 // Syscalls that inspect files. They wait only for the shared directory (Kernel::must_wait_for).
 #define LOCKSTEP_CALLS_THAT_INSPECT_FILES(X) \

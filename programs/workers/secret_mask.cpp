@@ -57,9 +57,9 @@ SecretMask::SecretMask(const std::vector<std::pair<std::string, std::string>>& s
       replacements_.push_back(
           {"\r\n" + secret + "\r\n", "\r\n" + mask + "\r\n"});  // as in Redis's AUTH
       replacements_.push_back({":" + secret + "@", ":" + mask + "@"});
-      for (const char* before : {"assword=", "assword: ", "pass "})
+      for (const std::string& before :
+           std::vector<std::string>{"assword=", "assword: ", "pass ", name + "="})
         replacements_.push_back({before + secret, before + mask, true});
-      replacements_.push_back({name + "=" + secret, name + "=" + mask, true});
     }
   }
   sort_stably_by(replacements_, [](const Replacement& one) { return -std::ssize(one.secret); });

@@ -80,7 +80,10 @@ class ProjectReader {
     if (++reads_ > most_compose_reads)
       refuse_compose(file, {whole_file, "the project reads more than 500 files"});
     std::error_code absent;
-    if (!fs::is_regular_file(file, absent)) refuse(whole_file, file.string() + " does not exist");
+    if (!fs::is_regular_file(file, absent))
+      refuse(whole_file, file.string() + " does not exist",
+             fs::exists(file.string() + ".example", absent) ? "make it from the example beside it"
+                                                            : "");
     if (fs::file_size(file, absent) > 1 << 20)
       refuse_compose(file, {whole_file, "the file is larger than 1 MiB"});
     const FileResult<std::string> bytes = read_file(file);

@@ -18,6 +18,7 @@ class DamageSearch {
     for (const FaultSpan& fault : run.record().faults) {
       if (!run.blame.is_cleared(fault)) faults_.push_back(&fault);
     }
+    find_duplicate_writers();
   }
 
   Cause find() const {
@@ -35,6 +36,27 @@ class DamageSearch {
 
  private:
   bool is_checked(const Touch& touch) const { return run_.is_checked(touch); }
+
+  /// If an invariant has found a value twice, only the units that wrote it can be to blame.
+  void find_duplicate_writers() {
+    const std::vector<InvariantResult>& results = run_.record().application.invariants;
+    const auto broken = std::ranges::find(results, Status::violated, &InvariantResult::status);
+    if (broken == results.end() || broken->duplicate.empty()) return;
+    const auto has_duplicate = [&](const Touch& write) {
+      return is_checked(write) &&
+             std::ranges::any_of(write.access->values, [&](const Field& field) {
+               return field.value.bytes == broken->duplicate;
+             });
+    };
+    for (const Unit& unit : run_.units) {
+      if (std::ranges::any_of(unit.writes, has_duplicate)) writers_.insert(&unit);
+    }
+    if (writers_.size() < 2) writers_.clear();
+  }
+
+  bool may_be_to_blame(const Unit* unit) const {
+    return writers_.empty() || writers_.contains(unit);
+  }
 
   bool has_checked_write(const Unit& unit, WorldTime since) const {
     return std::ranges::any_of(
@@ -65,6 +87,10 @@ class DamageSearch {
   /// A race on other data counts only if it can have led to the damage, and was not seen before
   /// without doing any.
   bool is_relevant(const Conflict& conflict, const std::vector<Conflict>& all) const {
+    if (!may_be_to_blame(conflict.a) && !may_be_to_blame(conflict.b)) return false;
+    const bool both_insert = conflict.a_last->access->kind == DataAccess::Kind::create &&
+                             conflict.b_write->access->kind == DataAccess::Kind::create;
+    if (both_insert && (!may_be_to_blame(conflict.a) || !may_be_to_blame(conflict.b))) return false;
     const WorldTime begin = std::max(conflict.a->from, conflict.b->from);
     if (conflict.end() <= onset_.after || begin > onset_.by) return false;
     if (needs_fault() && !run_.outcome.onset && conflict.end() < faults_.front()->from)
@@ -159,7 +185,7 @@ class DamageSearch {
     const auto rank = [&](const Unit* unit) {
       const bool is_target = !faults_.empty() && faults_.front()->targets.front() == unit->node;
       const Duration distance = std::max({unit->from - at, at - unit->to, 0ns});
-      return std::tuple(!is_target, unit->to < at && !is_target,
+      return std::tuple(!is_target, !may_be_to_blame(unit), unit->to < at && !is_target,
                         !is_target && !has_checked_write(*unit, {}), distance);
     };
     Cause cause;
@@ -195,6 +221,7 @@ class DamageSearch {
   const Investigation& run_;
   Onset onset_;
   std::vector<const FaultSpan*> faults_;  // that may be needed
+  std::set<const Unit*> writers_;         // of the duplicate; empty if they are not known
 };
 
 }  // namespace

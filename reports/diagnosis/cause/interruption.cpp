@@ -272,7 +272,7 @@ Cause unfinished_work(const Investigation& run, const Unit& unit, const Effects&
     return {};
   const bool was_confirmed = unit.request != nullptr && unit.request->result.code.starts_with('2');
   if (const Event* const lost = lost_transaction_of(unit, done)) {
-    const WorldTime closed = run.log().connections[*lost->connection].closed;
+    const WorldTime closed = run.log().connections[lost->connection.value_or(0)].closed;
     const bool has_reconnected =
         std::ranges::any_of(done, [&](const Touch* one) { return one->event->sent >= closed; });
     cause.mechanism = has_reconnected ? Mechanism::reconnected : Mechanism::outside_transaction;

@@ -104,7 +104,6 @@ bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTi
 /// Compares the renewals of the hold that expired with those of the other holds.
 void explain_renewals(const Investigation& run, const Belief& hold, WorldTime until, Cause& cause) {
   const Record& record = run.record();
-  const std::string client = client_name(record, hold.process);
   std::vector<const Event*> own;
   bool others_renew = false;
   for (const Event& event : run.log().events) {
@@ -153,7 +152,7 @@ Cause release_after_expiry(const Investigation& run) {
     find_lock_gap(run, {a, stale->from, stale->to}, {b, victim.from, victim.to}, cause);
     if (cause.mechanism != Mechanism::expired) continue;
     cause.mechanism = Mechanism::release_after_expiry;
-    cause.marks[&log.events[*victim.hold.deleted_by]] = "not the owner";
+    cause.marks[&log.events[victim.hold.deleted_by.value_or(0)]] = "not the owner";
     return cause;
   }
   return {};
@@ -163,6 +162,7 @@ Cause release_after_expiry(const Investigation& run) {
 
 Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   if (Cause cause = release_after_expiry(run); cause.anomaly != Anomaly::unknown) return cause;
+  if (!run.failure.incident) return {};
   const Incident& incident = *run.failure.incident;
   const Belief& first = *incident.first;
   const Belief& second = *incident.second;

@@ -40,8 +40,26 @@ bool changes_subject(const Unit& unit, const Event& event) {
   return false;
 }
 
+/// How many of the event's values the HTTP request contains. Short ones would match by chance.
+std::ptrdiff_t values_from(const Event* request, const Event& event) {
+  if (request == nullptr) return 0;
+  const auto is_in_request = [request](const Field& field) {
+    const std::string& value = field.value.bytes;
+    const auto has_value = [&](const Datum& body) {
+      return body.bytes.find(value) != std::string::npos;
+    };
+    return value.size() >= 3 && (request->statement.find(value) != std::string::npos ||
+                                 std::ranges::any_of(request->parameters, has_value));
+  };
+  std::ptrdiff_t count = 0;
+  for (const DataAccess& access : event.accesses)
+    count += std::ranges::count_if(access.where, is_in_request) +
+             std::ranges::count_if(access.values, is_in_request);
+  return count;
+}
+
 /// Event::unit is set only where the run proves it. Every other event continues the open unit of
-/// its process that fits best: by transaction, usual order of statements, cause and thread.
+/// its process that fits best: by transaction, values, usual order of statements, cause and thread.
 class UnitBuilder {
  public:
   UnitBuilder(const Record& record, const std::set<std::string>& lock_keys)
@@ -109,6 +127,7 @@ class UnitBuilder {
     // Any bytes of an unknown protocol may be a message that needs no reply.
     const bool is_idle = ready <= event.sent || last.protocol == Protocol::unknown;
     return std::tuple(is_linked || (is_idle && (is_request || same_thread || is_woken)), is_linked,
+                      values_from(unit.request, event),
                       is_request && successions_.contains({last.shape, event.shape}),
                       !is_request || !changes_subject(unit, event), is_woken && same_thread,
                       !is_request && same_thread && same_connection, is_woken,

@@ -40,6 +40,15 @@ services:
                     testing::Not(HasSubstr("TOKEN-4711"))));
 }
 
+TEST_F(NewApp, NamesTheOtherComposeFilesAndTakesOneOfThem) {
+  file("compose.yaml", "services: {web: {build: ., command: one}}");
+  file("compose.test.yaml", "services: {api: {build: ., command: two}}");
+  EXPECT_THAT(draft(), HasSubstr("pass it to `lockstep new app`: compose.test.yaml."));
+  std::filesystem::remove(path("lockstep.toml"));
+  EXPECT_THAT(lockstep_with({"new", "app", path("compose.test.yaml")}).out,
+              HasSubstr("[nodes.api]"));
+}
+
 TEST_F(NewApp, AProcfileAndItsVariablesAreEnough) {
   file("Procfile", "release: ./migrate\r\nweb: node server.js\r\n");
   file(".env", "REDIS_URL=redis://localhost\n");

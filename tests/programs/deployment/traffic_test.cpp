@@ -139,7 +139,9 @@ env = { "é" = "é", MAIL_TOKEN = 'HUSH-mail', REDIS_URL = "redis://:HUSH%2Durl@
 [[load]]
 post = "/?api_key=HUSH-query"
 headers.Authorization = "Bearer HUSH-header"
-body = '{"password": "HUSH-body"}'
+body = '{"password": "HUSH-body", "key": "#1"}'  # env.OLD_TOKEN = "HUSH-comment"
+[[invariant]]
+command = "true --token HUSH-check"
 )toml" + charged_once);
   const std::string printed =
       said_by({"test", app, "--runs", "1", "--set", "env=EXTRA_SECRET=HUSH-set", "-o", path("out"),

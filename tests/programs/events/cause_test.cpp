@@ -282,6 +282,20 @@ TEST_F(Causes, AStatementThatADriverSendsByItselfIsNoWork) {
   EXPECT_TRUE(is_preamble(log().events.back()));
 }
 
+TEST_F(Causes, OfTwoRacesTheOneThatInsertedTheDuplicateIsShown) {
+  for (const std::string name : {"'ann'", "'bob'"}) {
+    const int first = name == "'ann'" ? 1 : 3;
+    for (const int client : {first, first + 1})
+      sql(client, "SELECT 1 FROM users WHERE name = " + name);
+    for (const int client : {first, first + 1})
+      sql(client, "INSERT INTO users (name) VALUES (" + name + ")", "INSERT 0 1");
+  }
+  outcome.record.application.invariants.push_back(
+      {.name = "once", .status = Status::violated, .duplicate = "bob"});
+  EXPECT_EQ(cause(), "double-insert/no-lock");
+  EXPECT_THAT(diagnosis.cause, testing::AllOf(HasSubstr("app-3"), HasSubstr("app-4")));
+}
+
 TEST_F(Causes, AStarvingClientIsTracedToTheAcquisitionThatWasNeverReleased) {
   sql(1, "SELECT pg_try_advisory_lock(7)", "t");
   sql(2, "SELECT pg_try_advisory_lock(7)", "f");

@@ -21,7 +21,7 @@ inline reports::Diagnosis diagnosis_of(TestNetwork& network, const std::string& 
   if (outcome.verdicts.empty()) outcome.verdicts.emplace_back().at = record.ended_at;
   outcome.verdicts.front().property = property;
   outcome.verdicts.front().status = Status::violated;
-  return reports::diagnose(outcome).value();
+  return reports::diagnose(outcome).value_or(reports::Diagnosis());
 }
 
 }  // namespace lockstep::events

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # A landlord creates a listing, previews it, and publishes it.
 set -e
 curl -fsS --max-time 5 -d address=Main+Street "$1"

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # The payment provider delivers an event until a replica accepts it.
 for attempt in 0 1 2 3; do
     url="http://app-$((($1 + attempt) % 2 + 1)):8000/webhooks/purchase"
