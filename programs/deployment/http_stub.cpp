@@ -53,7 +53,7 @@ std::string HttpStubs::respond(const protocols::WholeHttpMessage& call,
 }
 
 /// It uses a tap as a real server does, so faults and the diagnosis treat both alike.
-Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, const StubSettings& settings,
+Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, StubSettings settings,
                                        std::string name, ConnectionPtr connection) {
   const std::unique_ptr<programs::Tap> tap =
       run.tap ? run.tap(env, {connection->peer(), connection->ports(), true}) : nullptr;
@@ -83,8 +83,7 @@ Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, const StubS
   (void)connection->send(programs::frame_of_bytes(std::move(response), std::move(text)));
 }
 
-Task<void> HttpStubs::serve(Env& env, programs::Run& run, const StubSettings& settings,
-                            std::string name) {
+Task<void> HttpStubs::serve(Env& env, programs::Run& run, StubSettings settings, std::string name) {
   for (;;) {
     ConnectionPtr connection = co_await env.accept();
     env.spawn(serve_connection(env, run, settings, name, std::move(connection)));

@@ -17,7 +17,7 @@ bool is_call_of(const protocols::WholeHttpMessage& call, const std::string& meth
 class HttpStubs {
  public:
   /// Serves every port of the node, and never returns.
-  Task<void> serve(Env& env, programs::Run& run, const StubSettings& settings, std::string name);
+  Task<void> serve(Env& env, programs::Run& run, StubSettings settings, std::string name);
   /// The calls that succeeded, without those that repeated an idempotency key.
   std::vector<protocols::WholeHttpMessage> calls_of(const std::string& name) const;
 
@@ -30,8 +30,8 @@ class HttpStubs {
 
   static std::string respond(const protocols::WholeHttpMessage& call, const StubSettings& settings,
                              State& state);
-  Task<void> serve_connection(Env& env, programs::Run& run, const StubSettings& settings,
-                              std::string name, ConnectionPtr connection);
+  Task<void> serve_connection(Env& env, programs::Run& run, StubSettings settings, std::string name,
+                              ConnectionPtr connection);
 
   std::map<std::string, State> states_;
 };

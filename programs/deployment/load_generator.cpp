@@ -141,7 +141,7 @@ NodeId LoadGenerator::next_replica(const Load& load) {
 }
 
 /// A response that lacks a value to capture leaves the result unknown.
-Task<HttpAnswer> LoadGenerator::send_step(Sender& sender, const HttpStep& step, NodeId replica) {
+Task<HttpAnswer> LoadGenerator::send_step(Sender& sender, HttpStep step, NodeId replica) {
   HttpCall call =
       http_call_of(step, sender.values, replica, deployment_.find(sender.load.group)->ready.port);
   call.timeout = sender.load.timeout;

@@ -72,7 +72,7 @@ class LoadGenerator {
   Task<void> run_sender(Env& env, std::size_t number, std::int64_t sender_number);
   Task<void> set_up(Sender& sender);
   Task<void> send_request(Sender& sender, std::size_t index);
-  Task<HttpAnswer> send_step(Sender& sender, const HttpStep& step, NodeId replica);
+  Task<HttpAnswer> send_step(Sender& sender, HttpStep step, NodeId replica);
   Task<void> run_command(Sender& sender, std::size_t index);
   Task<void> wait_before_retry(Env& env, std::int64_t retries);
   Duration time_to_next_request(Env& env, const Load& load);

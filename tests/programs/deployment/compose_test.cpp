@@ -108,7 +108,8 @@ TEST_F(Compose, ServicesBecomeServersJobsAndProgramsInTheOrderOfTheirDependencie
   file("compose.yaml", R"(
 services:
   api: {build: ., command: serve, ports: ["80:8000"], environment: {DB_HOST: data, DB_USER: ann},
-        depends_on: {migrate: {condition: service_completed_successfully}, worker: {condition: service_started}}}
+        depends_on: {migrate: {condition: service_completed_successfully},
+                     worker: {condition: service_started}}}
   worker: {build: ., command: work}
   migrate: {build: ., command: migrate}
   proxy: {image: nginx}

@@ -15,16 +15,16 @@ deployment::Access access_with(const std::string& variables, const std::string& 
 }
 
 TEST(ConnectionSettings, EachFormGivesTheHostUserAndDatabase) {
-  for (
-      const char* variables :
-      {R"(U = "jdbc:postgresql://pg.internal:5433/shop?user=ann&password=x")",
-       R"(DSN = "host=pg.internal port=5433 dbname=shop user='ann'")",
-       R"(C = "Host=pg.internal;Port=5433;Database=shop;Username=ann")",
-       R"(DB_DSN = "pgsql:host=pg.internal;port=5433;dbname=shop", DB_USER = "ann")",
-       R"(PGHOST = "pg.internal", PGPORT = 5433, PGUSER = "ann", PGDATABASE = "shop")",
-       R"(DB_HOST = "pg.internal", DB_PORT = 5433, DB_USERNAME = "ann", DB_NAME = "shop")",
-       R"(A__database__HOST = "pg.internal:5433", A__database__USER = "ann", A__database__NAME = "shop")",
-       R"(SPRING_DATASOURCE_URL = "jdbc:postgresql://pg.internal:5433/shop", SPRING_DATASOURCE_USERNAME = "ann")"}) {
+  for (const char* variables :
+       {R"(U = "jdbc:postgresql://pg.internal:5433/shop?user=ann&password=x")",
+        R"(DSN = "host=pg.internal port=5433 dbname=shop user='ann'")",
+        R"(C = "Host=pg.internal;Port=5433;Database=shop;Username=ann")",
+        R"(DB_DSN = "pgsql:host=pg.internal;port=5433;dbname=shop", DB_USER = "ann")",
+        R"(PGHOST = "pg.internal", PGPORT = 5433, PGUSER = "ann", PGDATABASE = "shop")",
+        R"(DB_HOST = "pg.internal", DB_PORT = 5433, DB_USERNAME = "ann", DB_NAME = "shop")",
+        R"(A__db__HOST = "pg.internal:5433", A__db__USER = "ann", A__db__NAME = "shop")",
+        R"(SPRING_DATASOURCE_URL = "jdbc:postgresql://pg.internal:5433/shop", )"
+        R"(SPRING_DATASOURCE_USERNAME = "ann")"}) {
     const deployment::Access access = access_with(variables);
     EXPECT_EQ(std::tie(access.user, access.database, access.port), std::tuple("ann", "shop", 5433))
         << variables;
@@ -34,7 +34,8 @@ TEST(ConnectionSettings, EachFormGivesTheHostUserAndDatabase) {
 
 TEST(ConnectionSettings, TheVariablesOfOtherServersChangeNothing) {
   const std::string others =
-      R"(SMTP_HOST = "mail", SMTP_USER = "bob", SMTP_PORT = 25, APP_NAME = "x", REDIS_SENTINEL_PORT = 26379, OPTIONS = "a=1 user=2")";
+      R"(SMTP_HOST = "mail", SMTP_USER = "bob", SMTP_PORT = 25, APP_NAME = "x", )"
+      R"(REDIS_SENTINEL_PORT = 26379, OPTIONS = "a=1 user=2")";
   const deployment::Access db = access_with(others);
   EXPECT_EQ(std::tie(db.user, db.database, db.port), std::tuple("postgres", "postgres", 5432));
   EXPECT_THAT(db.aliases, testing::IsEmpty());
