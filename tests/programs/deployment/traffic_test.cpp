@@ -54,7 +54,8 @@ def handle(request, body):
     if request.headers["Cookie"] != "session=1": return 401, "", {}
     if request.path == "/home": return 200, json.dumps({"user": {"tokens": ['say "hi"']}}), {}
     if request.headers["X-Token"] != 'say "hi"': return 403, "", {}
-    if request.path == "/carts": return 201, "", {"Location": f"http://shop/carts/{json.loads(body)['n']}"}
+    if request.path == "/carts":
+        return 201, "", {"Location": f"http://shop/carts/{json.loads(body)['n']}"}
     return charge(request.path.split("/")[2]) if json.loads(body) == ['say "hi"'] else (400, "", {})
 )py",
                                 R"toml([[load]]
@@ -132,7 +133,8 @@ import redis
 def handle(request, body):
     print(dict(os.environ), request.headers["Authorization"], body)
     redis.Redis.from_url(os.environ["REDIS_URL"]).set("last", os.environ["MAIL_TOKEN"])
-    return charge(os.environ["FILE_KEY"]) if request.headers["Authorization"] == "Bearer HUSH-header" else (401, "", {})
+    if request.headers["Authorization"] != "Bearer HUSH-header": return 401, "", {}
+    return charge(os.environ["FILE_KEY"])
 )py",
                                 R"toml(env_file = ".env"
 env = { "é" = "é", MAIL_TOKEN = 'HUSH-mail', REDIS_URL = "redis://:HUSH%2Durl@cache" }
