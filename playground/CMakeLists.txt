@@ -14,7 +14,7 @@ endforeach()
 foreach(pattern playground/wasm/main harness/contention harness/distrust harness/problems
     harness/quorum harness/recorder* harness/run formats/syntax/json_objects
     formats/syntax/json_writer formats/syntax/toml_* formats/text/blank_lines formats/text/utf8
-    reports/html/html reports/text/summary* reports/text/violation_words)
+    formats/protocols/values reports/html/html reports/text/summary* reports/text/violation_words)
   file(GLOB found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${pattern}.cpp)
   if(NOT found)
     message(FATAL_ERROR "No source matches ${pattern}.cpp. If it was renamed, update this list.")
