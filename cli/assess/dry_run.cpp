@@ -58,9 +58,10 @@ TextLines node_lines(const Outcome& outcome, const EventLog& log) {
     for (const std::string& node : *nodes) {
       TextLines facts;
       const auto own = std::ranges::find(outcome.logs, node, &NodeLog::node);
-      if (own != outcome.logs.end())
-        facts.push_back(
-            fmt::format("first output at {} s", own->text.substr(0, own->text.find(' '))));
+      if (own != outcome.logs.end()) {
+        const std::size_t end = own->text.find(' ');  // house: each line starts with its time
+        facts.push_back(fmt::format("first output at {} s", own->text.substr(0, end)));
+      }
       const auto request = std::ranges::find_if(
           log.events, [&](const Event& one) { return one.client == node && one.connection; });
       const auto reply = std::ranges::find_if(

@@ -75,10 +75,10 @@ Checked<Scenario> starting_point(const std::string& word,
     return scenario_of_deployment(word, services);
   if (word.ends_with(".yml") || word.ends_with(".yaml")) {
     return complain({ExitCode::bad_file,
-                     "Lockstep runs local programs, not container images",
+                     "a Compose file has no load and no invariant, so it is not a test yet",
                      word,
                      {},
-                     "draft a lockstep.toml from this file with: lockstep new app"});
+                     "draft a lockstep.toml from this file with: lockstep new app " + word});
   }
   if (find_backend(word) == nullptr && workers::names_program(word)) {
     if (needs_deployment(services))

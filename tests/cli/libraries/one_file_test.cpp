@@ -34,11 +34,11 @@ std::vector<Step> steps_of(const std::string& transcript) {
   return steps;
 }
 
-/// Times and counts differ between versions of Python and its libraries.
+/// Times, counts and addresses differ between versions of Python and its libraries.
 std::string without_numbers(const std::string& printed) {
   static const std::regex run("\nRun  [\\s\\S]*?\n\n|(\n +[0-9.]+ s  [^\n]*)+");
   static const std::regex number(
-      R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|[0-9][0-9.,]*)");
+      R"((once|[0-9]+ times)\s+by\s+(a\s+)?later\s+calls?|-[0-9a-f]{8}|[0-9][0-9.,]*)");
   return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), number, "#");
 }
 

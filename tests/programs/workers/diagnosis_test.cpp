@@ -121,6 +121,8 @@ try:
 except OSError:
     pass
 work()
+if me == "client-1":
+    os.rmdir("/dev/shm/shared/job")
 )");
   EXPECT_EQ(diagnosis.assumption, reports::Assumption::granted_first);
   EXPECT_THAT(evidence, Contains("client-2 mkdir(job) -> EEXIST"));
