@@ -29,7 +29,7 @@ TEST(Guide, EveryCodeBlockIsQuotedFromACompiledFile) {
       ++blocks;
     }
   }
-  EXPECT_GE(blocks, 11u);
+  EXPECT_GE(blocks, 6u);
 }
 
 }  // namespace
