@@ -1,5 +1,5 @@
 // What each lock costs: messages, rounds and simulated time per acquisition, alone and with 20
-// waiters, as the table in docs/costs.md. Simulated, and so the same on every machine.
+// waiters, as the table in bench/costs.md. Simulated, and so the same on every machine.
 //
 //   lockstep_costs                  prints the page
 //   lockstep_costs --check FILE     exits with 1 where FILE is not that page

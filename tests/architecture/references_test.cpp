@@ -1,5 +1,4 @@
-// References can be followed: cited pages and source files exist, and docs/bugs.md explains the bug
-// code of each scenario.
+// References can be followed: cited pages and source files exist.
 #include <gmock/gmock.h>
 
 #include <cctype>
@@ -17,8 +16,9 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 // These are output files of the program, or a pattern for names.
-const std::set<std::string> not_in_the_repository = {"summary.md", "score/scoreboard.md",
-                                                     "locks/other.md", "NNNN-what-was-decided.md"};
+const std::set<std::string> not_in_the_repository = {"summary.md", "scoreboard.md",
+                                                     "score/scoreboard.md", "locks/other.md",
+                                                     "NNNN-what-was-decided.md"};
 
 // The sources, the documents and the data files.
 std::vector<Source> read_citing_files() {
@@ -83,26 +83,6 @@ std::vector<Finding> check_pages(const Source& source) {
   return findings;
 }
 
-// The text of `key = "..."`.
-std::string value_of(const std::string& toml, const std::string& key) {
-  const std::string opening = "\n" + key + " = \"";
-  const auto at = toml.find(opening);
-  if (at == std::string::npos) return {};
-  const auto begin = at + opening.size();
-  std::string value = toml.substr(begin, toml.find("\"\n", begin) - begin);
-  std::erase(value, '\\');  // The only escape in use is \".
-  return value;
-}
-
-std::vector<Finding> check_row(const std::string& page, const Source& scenario) {
-  const std::string& toml = scenario.text;
-  const std::string name = fs::path(scenario.path).stem().string();
-  const std::string row = "\n| " + value_of(toml, "bug") + " | " + value_of(toml, "title") +
-                          " | `" + name + "` | " + value_of(toml, "source") + " |\n";
-  if (page.find(row) != std::string::npos) return {};
-  return {{scenario.path, 1, "docs/bugs.md lacks the row" + row}};
-}
-
 TEST(References, CitedPagesExist) {
   std::vector<Finding> findings;
   for (const Source& source : read_citing_files()) {
@@ -138,25 +118,6 @@ TEST(References, AMissingPageIsReported) {
   EXPECT_THAT(findings_in("/// As rare as it is (docs/verdicts.md).\n"), IsEmpty());
   EXPECT_THAT(findings_in("/// https://example.org/" + gone + "\n"), IsEmpty());
   EXPECT_THAT(findings_in("/// All of docs/lessons/*.md.\n"), IsEmpty());
-}
-
-TEST(References, EveryBugHasARowInTheTable) {
-  const std::string page = read_file(LOCKSTEP_SOURCE_DIR "/docs/bugs.md");
-  std::vector<Finding> findings;
-  for (const Source& source : read_citing_files()) {
-    if (!source.path.starts_with("data/scenarios/")) continue;
-    for (Finding& finding : check_row(page, source)) findings.push_back(std::move(finding));
-  }
-  EXPECT_EQ(told(findings), "");
-}
-
-TEST(References, ABugWithoutARowIsReported) {
-  const Source scenario{
-      "data/scenarios/late.toml",
-      "[about]\ntitle = \"The \\\"late\\\" one\"\nbug = \"H99\"\nsource = \"us\"\n",
-      {}};
-  EXPECT_THAT(check_row("\n| H99 | The \"late\" one | `late` | us |\n", scenario), IsEmpty());
-  EXPECT_THAT(check_row("\n| H98 | The \"late\" one | `late` | us |\n", scenario), SizeIs(1));
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 
 TEST(LockCatalog, TheCostsPageHasARowForEveryLock) {
   std::ostringstream content;
-  content << std::ifstream(LOCKSTEP_SOURCE_DIR "/docs/costs.md").rdbuf();
+  content << std::ifstream(LOCKSTEP_SOURCE_DIR "/bench/costs.md").rdbuf();
   const std::string page = content.str();
   for (const Backend& lock : all_backends()) {
     EXPECT_NE(page.find("\n| " + std::string(lock.name) + " |"), std::string::npos)

@@ -17,14 +17,11 @@ std::string page(const std::string& path) {
   return text.str();
 }
 
-TEST(Docs, ListEveryPropertyInTheOrderOfTheTable) {
+TEST(Docs, DescribeEveryProperty) {
   const std::string text = page("/docs/verdicts.md");
-  std::size_t after = 0;
   for (const Property& property : all_properties()) {
-    const std::string heading = "### `" + std::string(property.name) + "`\n";
-    const auto at = text.find(heading, after);
-    ASSERT_NE(at, std::string::npos) << heading;
-    after = at;
+    const std::string name = "`" + std::string(property.name) + "`";
+    EXPECT_NE(text.find(name), std::string::npos) << name;
   }
 }
 

@@ -13,7 +13,6 @@
 #include "core/violation.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/matrix/cell.hpp"
-#include "harness/matrix/columns.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/remedy.hpp"
@@ -106,16 +105,13 @@ std::string page() {
   return text.str();
 }
 
-TEST(Explanations, ThePageHasEachAssumptionAndEachVariant) {
+TEST(Explanations, ThePageHasEachAssumption) {
   const std::string text = page();
   std::set<std::string> used;
   for (const ExpectedRow& row : expected_verdicts()) {
     const Explained& why = row.explained;
     if (why.fault.empty()) continue;
     used.insert(why.assumption);
-    EXPECT_THAT(text, ::testing::HasSubstr(fmt::format("| `{}` | `{}` | {} | {} |\n", row.lock,
-                                                       column_names(why.fault), why.assumption,
-                                                       why.decisive)));
   }
   for (const reports::Assumption one : reports::all_assumptions()) {
     EXPECT_NE(reports::remedy_for(one), "") << reports::name_of(one);

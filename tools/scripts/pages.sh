@@ -7,11 +7,11 @@ do_costs() {
   configure release LOCKSTEP_TESTS=ON
   compile release lockstep_costs
   if [[ ${1:-} == --check ]]; then
-    exec "$root/build/release/lockstep_costs" --check "$root/docs/costs.md"
+    exec "$root/build/release/lockstep_costs" --check "$root/bench/costs.md"
   fi
-  "$root/build/release/lockstep_costs" >"$root/docs/costs.md.new"
-  mv "$root/docs/costs.md.new" "$root/docs/costs.md"
-  say "Wrote docs/costs.md"
+  "$root/build/release/lockstep_costs" >"$root/bench/costs.md.new"
+  mv "$root/bench/costs.md.new" "$root/bench/costs.md"
+  say "Wrote bench/costs.md"
 }
 
 # Generates docs/lessons from data/lessons/*.toml. The pictures are screenshots of the HTML lessons.

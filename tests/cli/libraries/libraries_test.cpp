@@ -54,7 +54,7 @@ class Libraries : public ScratchFolder {
   static std::vector<std::vector<std::string>> commands_of_findings() {
     std::vector<std::vector<std::string>> commands;
     std::istringstream page(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md"));
-    for (std::string line; std::getline(page, line) && line != "## Checked in the sources";) {
+    for (std::string line; std::getline(page, line) && line != "## Adding a library";) {
       if (!line.ends_with("--runs 1")) continue;
       std::istringstream in(line);
       std::vector<std::string> words{std::istream_iterator<std::string>(in), {}};
