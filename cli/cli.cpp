@@ -2,15 +2,20 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <exception>
 #include <optional>
+#include <sstream>
 #include <system_error>
 
 #include "cli/command_line.hpp"
+#include "cli/grammar/command.hpp"
 #include "cli/input/aliases.hpp"
 #include "cli/input/plug_in.hpp"
+#include "cli/input/project_file.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/guard.hpp"
+#include "cli/output/json_envelope.hpp"
 #include "cli/verbs.hpp"
 #include "formats/text/shell_word.hpp"
 #include "reports/wording/plain.hpp"
@@ -47,6 +52,7 @@ struct Dispatch {
   Checked<ExitCode> operator()(const ReplayRequest& r) const { return replay(r, context); }
   Checked<ExitCode> operator()(const CheckRequest& r) const { return check_file(r, context); }
   Checked<ExitCode> operator()(const ExplainRequest& r) const { return explain(r, context); }
+  Checked<ExitCode> operator()(const InitRequest& r) const { return init_project(r, context); }
   Checked<ExitCode> operator()(const NewRequest& r) const { return write_new(r, context); }
   Checked<ExitCode> operator()(const ManualRequest& r) const { return write_manual(r, context); }
   Checked<ExitCode> operator()(const LessonRequest& r) const { return lesson(r, context); }
@@ -66,18 +72,15 @@ void complete_request(Command& command, const Request& request) {
   }
 }
 
-Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
-                       std::vector<std::string> plugins) {
-  if (args.empty()) {
-    Terminal errors{.out = terminal.err, .err = terminal.err, .width = terminal.width};
-    return show_help({}, {errors}).map([](ExitCode) { return ExitCode::usage; });
-  }
-  Checked<Request> command = read_command_line(args);
-  if (!command) return complain(command.error());
-  Request& request = *command;
-  terminal.colours = request.colours;
-  terminal.quiet = request.quiet;
+Checked<ExitCode> run_request(Request& request, Terminal& terminal, std::vector<std::string> plugins,
+                            std::string& status) {
   plugins.insert(plugins.end(), request.plugins.begin(), request.plugins.end());
+  // The commands that the output suggests may name a file that has no project.
+  std::vector<std::string> suggested = request.plugins;
+  for (const std::string& plugin : project_plugins(request, plugins)) {
+    plugins.push_back(plugin);
+    suggested.push_back(plugin);
+  }
   if (!plugins.empty()) {
     // Help must work even if LOCKSTEP_PLUGIN names a broken plugin.
     const bool is_help = std::holds_alternative<HelpRequest>(request.verb);
@@ -86,8 +89,50 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
   }
   std::visit([&](auto& chosen) { complete_request(chosen, request); }, request.verb);
   if (const auto safe = check_nothing_is_lost(request); !safe) return complain(safe.error());
-  return std::visit(Dispatch{{terminal, request.json, request.plugins, request.verbose}},
+  return std::visit(Dispatch{{terminal, request.json, suggested, request.verbose, &status}},
                     request.verb);
+}
+
+/// These commands keep running after they have printed their JSON, so they complete it themselves.
+bool prints_while_running(const Request& request) {
+  const auto* const replay = std::get_if<ReplayRequest>(&request.verb);
+  return std::holds_alternative<OpenRequest>(request.verb) || (replay != nullptr && replay->wait);
+}
+
+Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
+                       std::vector<std::string> plugins) {
+  if (args.empty()) {
+    Terminal errors{.out = terminal.err, .err = terminal.err, .width = terminal.width};
+    return show_help({}, {errors}).map([](ExitCode) { return ExitCode::usage; });
+  }
+  Checked<Request> command = read_command_line(args);
+  if (!command) {
+    const std::size_t name = grammar::command_position(args);
+    if (std::ranges::count(args, "--json") > 0)
+      terminal.out << error_json(name < args.size() ? args[name] : "", command.error());
+    return complain(command.error());
+  }
+  Request& request = *command;
+  terminal.colours = request.colours;
+  terminal.quiet = request.quiet;
+  std::string status;
+  if (!request.json) return run_request(request, terminal, std::move(plugins), status);
+  std::ostringstream json;
+  Terminal buffered{prints_while_running(request) ? terminal.out : json,
+                    terminal.err,
+                    false,
+                    terminal.err_is_terminal,
+                    terminal.colours,
+                    terminal.no_colour_wanted,
+                    terminal.quiet,
+                    terminal.environment,
+                    terminal.width};
+  Checked<ExitCode> code = run_request(request, buffered, std::move(plugins), status);
+  terminal.out << (!code && json.view().empty()
+                       ? error_json(request.command, code.error())
+                       : with_envelope(json.str(), request.command, status,
+                                       code ? *code : code.error().code));
+  return code;
 }
 
 bool is_failed_thread_start(const std::exception& exception) {

@@ -84,6 +84,7 @@ class CommandParser {
     const std::string conflict =
         std::visit([](const auto& command) { return conflict_in(command); }, request_.verb);
     if (!conflict.empty()) return usage_error(conflict);
+    request_.command = name_;
     return request_;
   }
 
@@ -151,7 +152,7 @@ Checked<Request> read_command_line(std::vector<std::string> args) {
     return CommandParser(nullptr).parse(args);
   const std::string near = did_you_mean(*name, names_in(grammar::all_commands()));
   return wrong_usage(fmt::format("unknown command \"{}\"", *name), {},
-                     near.empty() ? "run 'lockstep help' to list the commands" : near);
+                     near.empty() ? "run 'lockstep help all' to list the commands" : near);
 }
 
 }  // namespace lockstep

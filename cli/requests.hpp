@@ -30,6 +30,7 @@ struct ScenarioRequest {
   std::uint64_t max_wait = 120;        // seconds of true time of such a run
   std::uint64_t max_memory = 2048;     // MiB of such a run
   std::vector<std::string> plugins{};  // those of the command line
+  std::string directory{};             // of a program; empty for the current one
 };
 
 /// Where a finished run goes; empty: nowhere.
@@ -72,7 +73,7 @@ struct SweepRequest {
   bool verbose = false;
 };
 struct TestRequest {
-  ScenarioRequest scenario;  // without faults
+  ScenarioRequest scenario;  // its lock is one of the targets
   std::optional<std::string> budget{};
   std::optional<std::uint64_t> runs{};
   std::vector<std::string> accepted{};  // identifiers of risks, or "risks"
@@ -83,6 +84,14 @@ struct TestRequest {
   bool verbose = false;
   std::string shard{};  // "2/4", "*/4" or "auto"; empty for the whole plan
   bool dry_run = false;
+  bool quick = false;
+  std::vector<std::string> targets{};
+  std::optional<std::string> findings{};  // the directory of saved findings, or "none"
+};
+struct InitRequest {
+  std::string target = ".";  // a directory, a Compose file, a program or a lock
+  std::string ci{};          // empty: as the repository suggests
+  ScenarioRequest options{};
 };
 struct CiRequest {
   std::string file = "lockstep.json";
@@ -91,6 +100,8 @@ struct CiRequest {
   std::vector<std::string> exports;
   bool fail_fast = false;
   bool json = false;
+  std::uint64_t workers = 0;
+  OutputFolder output{};
 };
 struct MergeRequest {
   std::string out;
@@ -259,13 +270,14 @@ struct Request {
                CompareRequest, VersusRequest, OpenRequest, PlaygroundRequest, OddsRequest,
                EnvelopeRequest, ReplayRequest, CheckRequest, ExplainRequest, NewRequest,
                ManualRequest, LessonRequest, LibrariesRequest, DoctorRequest, VersionRequest,
-               TestRequest, HelpRequest, CompleteRequest>
+               TestRequest, HelpRequest, CompleteRequest, InitRequest>
       verb{};
   std::vector<std::string> plugins{};
   bool json = false;
   bool quiet = false;
   Colours colours = Colours::automatic;
   bool verbose = false;
+  std::string command{};  // its name
 };
 
 }  // namespace lockstep

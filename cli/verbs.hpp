@@ -17,6 +17,12 @@ struct VerbContext {
   bool json = false;
   std::vector<std::string> plugins{};  // those of the command line
   bool verbose = false;
+  /// The `status` of the JSON output, if the exit code does not say enough.
+  std::string* status = nullptr;
+
+  void set_status(std::string_view name) const {
+    if (status != nullptr) *status = name;
+  }
 
   /// "lockstep explain --plugin ./libmine.so": the beginning of a command to go on with.
   std::string command(std::string_view verb) const;
@@ -46,6 +52,7 @@ Checked<ExitCode> draw_envelope(const EnvelopeRequest& request, VerbContext cont
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context);
 Checked<ExitCode> check_file(const CheckRequest& request, VerbContext context);
 Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context);
+Checked<ExitCode> init_project(const InitRequest& request, VerbContext context);
 Checked<ExitCode> write_new(const NewRequest& request, VerbContext context);
 Checked<ExitCode> write_manual(const ManualRequest& request, VerbContext context);
 Checked<ExitCode> show_help(const HelpRequest& request, VerbContext context);

@@ -18,7 +18,7 @@ target_compile_options(lockstep_public INTERFACE
 target_link_libraries(lockstep_public INTERFACE tl::expected fmt::fmt cereal::cereal)
 set_target_properties(lockstep_public PROPERTIES EXPORT_NAME headers)
 add_library(lockstep::headers ALIAS lockstep_public)
-include(LockstepProject)  # for a project that fetches our sources (docs/guide/in-ci.md)
+include(LockstepProject)  # for a project that fetches our sources (docs/install.md)
 
 # lockstep_export_functions(<executable>): all functions of the folders that plug-ins may call are in
 # it, called or not, and can be found by what it loads.

@@ -169,6 +169,9 @@ lockstep_unity_group(cli grammar/command grammar/check_command grammar/compare_c
 lockstep_unity_group(cli catalog/catalog help/completion help/content help/layout help/man_page
   help/verb_help input/aliases input/unknown_name reference/catalog_pages reference/command_pages
   reference/file_formats_page reference/markdown reference/pages)
+lockstep_unity_group(cli input/checkout input/fault_names input/finding_files input/project_file
+  output/json_envelope scaffold/verb_init scaffold/workflow)
+lockstep_unity_group(cli assess/dependency_versions assess/saved_findings assess/test_files)
 
 # These files all use the same file-local names.
 lockstep_compile_alone(checker properties/document properties/effect_exclusion
@@ -179,8 +182,8 @@ lockstep_compile_alone(checker properties/document properties/effect_exclusion
 lockstep_compile_alone(nemesis clock_jump crash delay gc_pause loss partition power_loss reorder)
 lockstep_compile_alone(workloads document election inventory job session_store throttled transfer)
 
-# CLI11 takes long to compile and defines many global names.
-lockstep_compile_alone(cli command_line)
+# CLI11 and Beast take long to compile and define many global names.
+lockstep_compile_alone(cli command_line browse/folder_server)
 
 # It defines TOML_IMPLEMENTATION, which must precede every include of toml++.
 lockstep_compile_alone(formats syntax/toml_parser)

@@ -85,6 +85,12 @@ lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::repor
 lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
+lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
+  programs/deployment/committed_finding.sh $<TARGET_FILE:lockstep>)
+foreach(runner pytest jest go)
+  lockstep_script_test(TestRunners.FailOnABugAndPassWithTheFix/${runner} real 300
+    docs/test_runners.sh $<TARGET_FILE:lockstep> ${runner})
+endforeach()
 lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
   programs/deployment/services.sh $<TARGET_FILE:lockstep>)
 foreach(service etcd zookeeper postgres mariadb)

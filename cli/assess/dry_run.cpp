@@ -221,8 +221,7 @@ std::vector<std::string> omissions_of(const Scenario& scenario) {
 
 Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
   if (!reports::uses_real_programs(job.options.base))
-    return wrong_usage("a dry run is for real programs", "--dry-run",
-                       "use: lockstep run " + job.request.scenario.lock);
+    return wrong_usage("a dry run is for real programs", "--dry-run", "remove this option");
   const std::unique_ptr<assess::Plan> plan = assess::plan_for_programs(job.options);
   const assess::Trial probe = plan->next_round().front();
   const assess::TrialRun observed = assess::run_trial(probe, job.bounds);

@@ -8,8 +8,13 @@
 
 namespace lockstep {
 
+struct SearchEnd {
+  bool was_interrupted = false;
+  Duration estimate{};  // of the time for the whole search; zero if there is none
+};
+
 /// Returns the report without its findings.
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
-                                    const TestJob& job, bool was_interrupted);
+                                    const TestJob& job, const SearchEnd& end);
 
 }  // namespace lockstep

@@ -5,12 +5,19 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "cli/assess/saved_findings.hpp"
 #include "cli/input/aliases.hpp"
+#include "cli/input/deployment_source.hpp"
+#include "cli/input/fault_names.hpp"
+#include "cli/input/project_file.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/input/unknown_name.hpp"
 #include "core/finding.hpp"
 #include "harness/run.hpp"
+#include "harness/search/default_faults.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/worker_lock.hpp"
+#include "programs/workers/command.hpp"
 
 namespace lockstep {
 namespace {
@@ -20,9 +27,12 @@ constexpr std::string_view all_risks = "risks";
 constexpr std::uint64_t max_program_events = 5'000'000;
 constexpr std::uint64_t max_deployment_events = 25'000'000;
 
-/// The aliases of --faults also work in --accept.
+/// Stands for the faults of the scenario or the finding that is the target.
+constexpr std::string_view saved_faults = "saved";
+
+/// The names of --faults also work in --accept.
 bool names_risk(const std::string& word, const std::string& risk) {
-  return word == risk || word == resolve_fault_alias(risk);
+  return std::ranges::count(faults_named(word), risk, &FaultNames::risk) > 0;
 }
 
 Checked<void> check_accepted(const std::vector<std::string>& accepted) {
@@ -30,7 +40,7 @@ Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   for (const RiskType& type : risk_types) known.emplace_back(type.id);
   for (const std::string& id : accepted) {
     const auto matches = [&](const std::string& risk) { return names_risk(id, risk); };
-    if (std::ranges::any_of(known, matches)) continue;
+    if (id == all_risks || std::ranges::any_of(known, matches)) continue;
     const std::string near = did_you_mean(id, known);
     return wrong_usage(
         fmt::format("\"{}\" is not the identifier of a risk; bugs cannot be accepted", id),
@@ -40,7 +50,7 @@ Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   return {};
 }
 
-/// The test keeps a scenario's lock and data, and replaces its faults and its timing.
+/// The test keeps a scenario's lock and data, and adds runs with other faults and timing.
 void keep_setup_of_scenario(DrawOptions& options) {
   options.given.insert(options.given.end(), {"workload", "resource"});
   for (const Settings::Entry& entry : options.base.lock_settings.entries()) {
@@ -56,27 +66,128 @@ void keep_setup_of_application(DrawOptions& options) {
   if (server_groups_of(options.base).empty()) options.given.emplace_back("duration");
 }
 
+Checked<void> select_faults(TestJob& job) {
+  std::vector<std::string>& faults = job.request.scenario.faults;
+  std::erase_if(faults, [](const std::string& one) {
+    return resolve_fault_alias(one) == default_faults_name;
+  });
+  job.has_only_saved_runs |= std::ranges::count(faults, saved_faults) > 0;
+  if (std::erase(faults, saved_faults) > 0 && !faults.empty())
+    return wrong_usage("\"saved\" cannot be combined with other faults", "--faults saved");
+  job.selection.is_all = faults.empty() && !job.has_only_saved_runs;
+  for (const std::string& fault : faults) {
+    if (faults_named(fault).empty() && find_fault_kind(fault) == nullptr) {
+      return wrong_usage(fmt::format("unknown fault \"{}\"", fault), "--faults " + fault,
+                         advice_for_fault(fault));
+    }
+    assess::FaultSelection one = selection_of(fault);
+    job.selection.risks.merge(one.risks);
+    job.selection.kinds.merge(one.kinds);
+    job.selection.risks.emplace(assess::conditions::contention.id);
+  }
+  return {};
+}
+
+Checked<void> apply_project(TestJob& job, const ProjectFile& project) {
+  TestRequest& request = job.request;
+  job.project = project.path;
+  job.reasons = project.test.accepted;
+  for (const auto& [risk, reason] : job.reasons) {
+    Checked<void> known = check_accepted({risk});
+    if (!known)
+      return complain(
+          {ExitCode::bad_file, known.error().what, project.path, {}, known.error().advice});
+  }
+  if (!request.budget) request.budget = project.test.budget;
+  if (!request.runs) request.runs = project.test.runs;
+  if (request.scenario.faults.empty() && !job.has_only_saved_runs)
+    request.scenario.faults = project.test.faults;
+  if (const auto& directory = project.test.findings; directory && !request.findings)
+    request.findings = *directory == "none" ? *directory : project.resolve(*directory);
+  return {};
+}
+
+/// Returns whether the target is a scenario, and not a lock, a program or an application.
+Checked<bool> prepare_target(TestJob& job, const ProjectFile& project) {
+  ScenarioRequest without_faults = job.request.scenario;
+  without_faults.faults.clear();
+  Checked<DrawOptions> options = drawing(without_faults);
+  if (!options) return complain(options.error());
+  job.options = std::move(*options);
+  job.bounds = bounds_of(job.request.scenario);
+  const ScenarioRequest named = with_project(without_faults, project);
+  const bool is_scenario = find_backend(named.lock) == nullptr && !names_deployment(named.lock) &&
+                           !workers::names_program(named.lock, named.directory);
+  if (job.options.base.lock == worker_lock) {
+    if (job.bounds.events == 0) job.bounds.events = max_program_events;
+  } else if (job.options.base.lock == deployment::deployment_lock) {
+    if (job.bounds.events == 0) job.bounds.events = max_deployment_events;
+    keep_setup_of_application(job.options);
+  } else if (is_scenario) {
+    keep_setup_of_scenario(job.options);
+  }
+  return is_scenario;
+}
+
+Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
+  if (is_finding(job.target)) return add_saved_finding(job, job.target);
+  if (is_scenario && (job.selection.is_all || job.has_only_saved_runs)) {
+    job.saved.push_back({job.target, {}, {job.options.base}});
+  } else if (job.has_only_saved_runs) {
+    return wrong_usage("only a scenario or a finding has saved faults", "--faults saved",
+                       "remove this option");
+  }
+  if (!job.findings_directory.empty()) add_saved_findings(job);
+  return {};
+}
+
 }  // namespace
 
-Checked<TestJob> test_job_of(const TestRequest& request) {
-  if (const Checked<void> ok = check_accepted(request.accepted); !ok) return complain(ok.error());
-  Checked<Duration> budget = usual_model_budget;
-  if (request.budget) budget = length_of_time("--budget", *request.budget);
-  if (!budget) return complain(budget.error());
-  Checked<DrawOptions> options = drawing(request.scenario);
-  if (!options) return complain(options.error());
-  Bounds bounds = bounds_of(request.scenario);
-  if (options->base.lock == worker_lock) {
-    if (bounds.events == 0) bounds.events = max_program_events;
-  } else if (options->base.lock == deployment::deployment_lock) {
-    if (bounds.events == 0) bounds.events = max_deployment_events;
-    keep_setup_of_application(*options);
-  } else if (find_backend(request.scenario.lock) == nullptr) {
-    keep_setup_of_scenario(*options);
+assess::FaultSelection selection_of(const std::string& fault) {
+  assess::FaultSelection selection{.is_all = false, .kinds = {fault}};
+  for (const FaultNames* row : faults_named(fault)) {
+    // A late release is what a pause can lead to, and has no trial of its own.
+    selection.risks.emplace(row->risk == "late-release" ? "pause" : row->risk);
   }
-  return TestJob{request, std::move(*options), bounds,
-                 request.budget ? std::optional(*budget) : std::nullopt,
-                 test_command(request, *budget)};
+  if (find_fault_kind(fault) != nullptr) {
+    selection.risks.erase("failover");  // That would select all faults of a cluster.
+  } else {
+    for (std::string& kind : translate_fault(fault, &FaultNames::kinds))
+      selection.kinds.insert(std::move(kind));
+  }
+  return selection;
+}
+
+Checked<TestJob> test_job_of(const TestRequest& typed) {
+  if (const Checked<void> ok = check_accepted(typed.accepted); !ok) return complain(ok.error());
+  TestJob job{.request = typed, .options = {}, .target = typed.scenario.lock};
+  TestRequest& request = job.request;
+  if (request.quick && !request.runs) request.runs = 1;
+  TestRequest for_command = request;
+  if (is_finding(job.target)) {
+    const Checked<std::string> file = project_for_finding(job.target);
+    if (!file) return complain(file.error());
+    if (!file->empty()) request.scenario.lock = *file;
+    job.has_only_saved_runs = request.scenario.faults.empty();
+  }
+  const bool is_lock = find_backend(request.scenario.lock) != nullptr;
+  const Checked<ProjectFile> project =
+      is_lock ? ProjectFile() : project_file_of(request.scenario.lock);
+  if (!project) return complain(project.error());
+  Checked<void> ok = apply_project(job, *project);
+  if (ok) ok = select_faults(job);
+  if (!ok) return complain(ok.error());
+  if (request.budget) {
+    const Checked<Duration> budget = length_of_time("--budget", *request.budget);
+    if (!budget) return complain(budget.error());
+    job.budget = *budget;
+  }
+  job.command = test_command(for_command, job.budget.value_or(usual_model_budget));
+  const Checked<bool> is_scenario = prepare_target(job, *project);
+  if (!is_scenario) return complain(is_scenario.error());
+  choose_findings_directory(job, *project, *is_scenario);
+  if (ok = add_saved_runs(job, *is_scenario); !ok) return complain(ok.error());
+  return job;
 }
 
 std::string test_command(const TestRequest& request, Duration budget) {
@@ -86,14 +197,21 @@ std::string test_command(const TestRequest& request, Duration budget) {
     command +=
         fmt::format(" --budget {}s", std::chrono::ceil<std::chrono::seconds>(budget).count());
   }
-  if (request.runs) command += fmt::format(" --runs {}", *request.runs);
+  if (request.runs)
+    command += request.runs == 1 ? " --quick" : fmt::format(" --runs {}", *request.runs);
   return command;
 }
 
-bool accepts(const TestRequest& request, const std::string& risk) {
-  return std::ranges::any_of(request.accepted, [&](const std::string& id) {
+std::optional<std::string> acceptance_of(const TestJob& job, const std::string& risk) {
+  const auto covers = [&](const std::string& id) {
     return names_risk(id, risk) || id == all_risks;
-  });
+  };
+  if (const auto exact = job.reasons.find(risk); exact != job.reasons.end()) return exact->second;
+  for (const auto& [id, reason] : job.reasons) {
+    if (covers(id)) return reason;
+  }
+  if (std::ranges::any_of(job.request.accepted, covers)) return "";
+  return std::nullopt;
 }
 
 }  // namespace lockstep

@@ -1,12 +1,15 @@
 #pragma once
 // A request for `lockstep test`, checked.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "cli/input/finding_files.hpp"
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
+#include "harness/assess/narrowed_plan.hpp"
 #include "harness/campaign/shard.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"
@@ -18,20 +21,42 @@ constexpr Duration longest_test = 1h;
 /// Decides how many runs a model gets without a budget.
 constexpr Duration usual_model_budget = 60s;
 
+/// A saved finding, or the run of a scenario that has faults of its own.
+struct SavedRunOfTest {
+  std::string path;
+  FindingNotes notes;  // without an identifier if it is no finding
+  assess::SavedTrial trial;
+  bool is_selected = true;
+};
+
 struct TestJob {
-  TestRequest request;
+  TestRequest request;  // with the options of lockstep.toml that apply to the search
   DrawOptions options;
   Bounds bounds{};
   std::optional<Duration> budget{};
   std::string command{};  // runs the same test
   Shard shard{};
+  std::string target{};                          // as it was typed
+  std::string project{};                         // the path of the target's lockstep.toml
+  std::map<std::string, std::string> reasons{};  // for the risks that this file accepts
+  assess::FaultSelection selection{};
+  std::vector<SavedRunOfTest> saved{};
+  bool has_only_saved_runs = false;
+  std::string findings_directory{};  // empty if the test uses none
+  bool saves_findings = false;
+  std::vector<std::string> warnings{};
 };
 
+/// The target is `request.scenario.lock`.
 Checked<TestJob> test_job_of(const TestRequest& request);
+
+/// The conditions that one word of --faults selects.
+assess::FaultSelection selection_of(const std::string& fault);
 
 /// The command line for the same test, without the options for output.
 std::string test_command(const TestRequest& request, Duration budget);
 
-bool accepts(const TestRequest& request, const std::string& risk);
+/// The reason for which a risk is accepted, which is empty for --accept.
+std::optional<std::string> acceptance_of(const TestJob& job, const std::string& risk);
 
 }  // namespace lockstep

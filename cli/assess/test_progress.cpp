@@ -49,7 +49,17 @@ void TestProgress::update(const assess::SearchProgress& progress,
     found_[{symptom->kind, symptom->id}] = {now - begin_, cpu_time_of_tree("self") - cpu_before_};
     if (symptom->kind == FindingKind::bug && !first_bug_) first_bug_ = now - begin_;
   }
+  if (progress.work_planned > 0) estimate_ = now - begin_ + time_needed(progress);
   if (display_.due()) display_.show(line(progress));
+}
+
+Duration TestProgress::time_needed(const assess::SearchProgress& progress) const {
+  // Until a trial has ended, the observation shows how long a short run takes.
+  const Duration per_work =
+      progress.work_done == 0
+          ? last_round_ / 4
+          : (Clock::now() - round_began_) / static_cast<std::int64_t>(progress.work_done);
+  return per_work * static_cast<std::int64_t>(progress.work_planned - progress.work_done);
 }
 
 std::string TestProgress::line(const assess::SearchProgress& progress) const {
@@ -58,16 +68,11 @@ std::string TestProgress::line(const assess::SearchProgress& progress) const {
         std::ranges::count_if(found_, [kind](const auto& one) { return one.first.first == kind; });
     return reports::counted(static_cast<std::uint64_t>(found), name_of(kind));
   };
-  const std::string text = fmt::format("{}, {}, {}", reports::counted(progress.runs, "run"),
-                                       count(FindingKind::bug), count(FindingKind::risk));
+  std::string text = fmt::format("{}, {}, {}", reports::counted(progress.runs, "run"),
+                                 count(FindingKind::bug), count(FindingKind::risk));
   if (progress.work_planned == 0) return text + ", observing";
-  // Until a trial has ended, the observation shows how long a short run takes.
-  const Duration per_work =
-      progress.work_done == 0
-          ? last_round_ / 4
-          : (Clock::now() - round_began_) / static_cast<std::int64_t>(progress.work_done);
-  const Duration needed =
-      per_work * static_cast<std::int64_t>(progress.work_planned - progress.work_done);
+  if (!progress.fault.empty()) text += fmt::format(", testing {}", progress.fault);
+  const Duration needed = time_needed(progress);
   const Duration left = std::max<Duration>(limit_ - (Clock::now() - begin_), 0s);
   if (needed <= left) return fmt::format("{}, about {} s left", text, needed / 1s + 1);
   return fmt::format("{}, at most {} s left of about {} s needed", text, left / 1s, needed / 1s);

@@ -21,6 +21,8 @@ class TestProgress {
               const std::optional<assess::Symptom>& symptom);
   void show_explaining();
 
+  /// The time that the whole search needs; zero if that is not known yet.
+  Duration estimate() const { return estimate_; }
   std::optional<Duration> first_bug() const { return first_bug_; }
   /// The real time and the CPU time until a run first showed the symptom.
   std::pair<Duration, Duration> time_to(const assess::Symptom& symptom) const;
@@ -28,6 +30,7 @@ class TestProgress {
  private:
   using Clock = std::chrono::steady_clock;
 
+  Duration time_needed(const assess::SearchProgress& progress) const;
   std::string line(const assess::SearchProgress& progress) const;
 
   Progress display_;
@@ -35,6 +38,7 @@ class TestProgress {
   Clock::time_point begin_ = Clock::now();
   Clock::time_point round_began_ = begin_;
   Duration last_round_{};  // its length
+  Duration estimate_{};
   Duration cpu_before_;
   std::optional<Duration> first_bug_;
   std::map<std::pair<FindingKind, std::string>, std::pair<Duration, Duration>> found_;

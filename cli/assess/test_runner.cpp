@@ -5,8 +5,10 @@
 #include <filesystem>
 #include <tuple>
 
+#include "cli/assess/saved_findings.hpp"
 #include "cli/assess/test_coverage.hpp"
 #include "cli/assess/test_progress.hpp"
+#include "cli/input/saved_scenarios.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
@@ -29,9 +31,15 @@ constexpr std::int64_t search_percent_with_findings = 70;
 constexpr std::int64_t shrink_percent = 87;
 constexpr std::int64_t explain_percent = 100;
 
-std::unique_ptr<assess::Plan> plan_for(const DrawOptions& options) {
-  return supports_default_faults(options.base) ? assess::plan_for_model(options)
-                                               : assess::plan_for_programs(options);
+std::unique_ptr<assess::NarrowedPlan> plan_for(const TestJob& job) {
+  std::vector<assess::SavedTrial> saved;
+  for (const SavedRunOfTest& one : job.saved) {
+    if (one.is_selected) saved.push_back(one.trial);
+  }
+  const auto make = supports_default_faults(job.options.base) ? assess::plan_for_model
+                                                              : assess::plan_for_programs;
+  return std::make_unique<assess::NarrowedPlan>(make(job.options, job.selection), job.selection,
+                                                std::move(saved));
 }
 
 /// What shrinking must keep. A smaller run that breaks an invariant in another way, for example
@@ -53,7 +61,7 @@ class TestRun {
  public:
   TestRun(const TestJob& job, Terminal& terminal)
       : job_(job),
-        plan_(plan_for(job.options)),
+        plan_(plan_for(job)),
         progress_(terminal, job.budget.value_or(longest_test)),
         pool_(static_cast<unsigned>(job.request.workers)) {}
 
@@ -79,7 +87,8 @@ class TestRun {
     if (!list.empty()) progress_.show_explaining();
     std::vector<Explained> explained(list.size());
     pool_.for_each(list.size(), [&](std::size_t i) { explained[i] = explain(list[i]); });
-    FinishedTest finished{coverage_report(*plan_, findings, job_, interrupt_.flag()), {}};
+    FinishedTest finished{
+        coverage_report(*plan_, findings, job_, {interrupt_.flag(), progress_.estimate()}), {}};
     reports::TestReport& report = finished.report;
     std::vector<reports::TestFinding> all;
     all.reserve(explained.size());
@@ -88,7 +97,9 @@ class TestRun {
     for (const std::size_t i : reports::order_of(all, is_cluster)) {
       report.findings.push_back(std::move(all[i]));
       finished.runs.push_back(std::move(explained[i].run));
+      finished.conditions.push_back(list[i].trial.conditions);
     }
+    report_saved_runs(job_, plan_->results(), report);
     for (const auto& [fault, symptom] : findings.failures) {
       reports::FaultResult& result = report.failures[fault] = {symptom.kind, symptom.id};
       // Shrinking may have renamed the finding.
@@ -132,7 +143,9 @@ class TestRun {
     if (!outcome.failure.empty() || CancellationScope::is_cancelled() || interrupt_.flag())
       return outcome;
     if (!plan_->type().is_program) {
-      add_counterfactuals(outcome);
+      const NamedScenario* const known = known_bug_of(outcome.scenario);
+      add_counterfactuals(outcome,
+                          known == nullptr ? nullptr : find_named_scenario(known->name + "-fixed"));
       return outcome;
     }
     find_needed_faults(outcome, [&](const Scenario& other) { return reduction.outcome_of(other); });
@@ -145,18 +158,24 @@ class TestRun {
     const assess::LockType type = plan_->type();
     assess::Reduction reduction(finding, type, job_.bounds);
     const bool is_note = finding.symptom.kind == FindingKind::note;
-    if (!is_note) {
+    const std::optional<std::size_t> saved = finding.trial.saved;
+    // A saved finding is small already, and a built-in scenario is a story that must stay whole.
+    const bool is_small = saved && (job_.has_only_saved_runs || !job_.findings_directory.empty() ||
+                                    known_bug_of(finding.trial.scenario) != nullptr);
+    if (!is_note && !is_small) {
       const CancellationScope scope([this] { return has_used(shrink_percent); });
       reduction.shrink(cause_of_run);
       if (CancellationScope::is_cancelled()) was_hurried_ = true;
     }
     const assess::Symptom& symptom = reduction.symptom();
-    Explained explained{
-        {.id = symptom.id,
-         .kind = symptom.kind,
-         .accepted = symptom.kind == FindingKind::risk && accepts(job_.request, symptom.id),
-         .runs = finding.runs,
-         .seed = finding.trial.scenario.seed}};
+    const std::optional<std::string> reason =
+        symptom.kind == FindingKind::risk ? acceptance_of(job_, symptom.id) : std::nullopt;
+    Explained explained{{.id = symptom.id,
+                         .kind = symptom.kind,
+                         .accepted = reason.has_value(),
+                         .runs = finding.runs,
+                         .seed = finding.trial.scenario.seed,
+                         .reason = reason.value_or("")}};
     if (type.is_program) {
       std::tie(explained.finding.found_after, explained.finding.found_after_cpu) =
           progress_.time_to(finding.symptom);
@@ -174,6 +193,10 @@ class TestRun {
             .value_or(reports::Diagnosis{.result = symptom.property + " was violated",
                                          .cause = "The failure did not recur with the same seed, "
                                                   "so the target is not deterministic."});
+    // A program's fix follows from its cause, but a model's is the usual one for such a failure.
+    if (!type.is_program && symptom.kind == FindingKind::bug && !diagnosis.fix.verified &&
+        !diagnosis.fix.text.empty())
+      diagnosis.fix.text += " Lockstep has not verified this fix.";
     if (type.is_program && explained.run.trace.entries.empty() && diagnosis.fix.text.empty()) {
       diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
     }
@@ -182,7 +205,7 @@ class TestRun {
 
   const TestJob& job_;
   const Clock::time_point begin_ = Clock::now();
-  const std::unique_ptr<assess::Plan> plan_;
+  const std::unique_ptr<assess::NarrowedPlan> plan_;
   std::atomic<bool> has_findings_ = false;
   std::atomic<bool> was_hurried_ = false;
   InterruptScope interrupt_;
@@ -202,6 +225,7 @@ FinishedTest run_test(const TestJob& job, Terminal& terminal) {
   std::error_code absent;
   const std::string& target = job.request.scenario.lock;
   if (std::filesystem::is_regular_file(target, absent)) finished.report.file = target;
+  if (!job.project.empty()) finished.report.file = job.project;
   for (reports::TestFinding& finding : finished.report.findings) {
     if (finding.kind != FindingKind::note) finding.reproduce = job.command + " -o out/test";
   }

@@ -14,6 +14,7 @@ struct FinishedTest {
   reports::TestReport report;
   std::vector<Outcome> runs;  // the shrunk run of each finding; empty for a note
   ExitCode code{};
+  std::vector<std::vector<assess::Condition>> conditions{};  // of the trial of each finding
 };
 
 ExitCode exit_code_of(reports::TestStatus status);

@@ -1,52 +1,19 @@
 // lockstep test: says whether a lock is safe, and what to change.
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cctype>
+
 #include "cli/assess/dry_run.hpp"
-#include "cli/assess/test_runner.hpp"
+#include "cli/assess/saved_findings.hpp"
+#include "cli/assess/test_files.hpp"
 #include "cli/check/output.hpp"
+#include "cli/input/checkout.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
-#include "cli/verbs.hpp"
-#include "formats/scenario/toml.hpp"
-#include "reports/html/timeline.hpp"
 
 namespace lockstep {
 namespace {
-
-std::vector<OutputFile> result_files(const FinishedTest& finished) {
-  const reports::TestReport& report = finished.report;
-  std::vector<OutputFile> files{{"test.json", test_json(report)},
-                                {"index.html", test_page(report)}};
-  for (std::size_t i = 0; i < report.findings.size(); ++i) {
-    const reports::TestFinding& finding = report.findings[i];
-    if (finding.kind == FindingKind::note) continue;
-    const Outcome& run = finished.runs[i];
-    files.push_back({scenario_file_of(finding), write_scenario(run.scenario)});
-    files.push_back(
-        {timeline_file_of(finding), reports::timeline_page(run, {.finding = finding.kind})});
-    std::ranges::move(log_files(run.logs, log_prefix_of(finding)), std::back_inserter(files));
-  }
-  return files;
-}
-
-void point_to_saved_runs(reports::TestReport& report, const std::string& directory,
-                         const VerbContext& context) {
-  for (reports::TestFinding& finding : report.findings) {
-    if (finding.kind == FindingKind::note) continue;
-    finding.reproduce = context.command("explain", path_in(directory, scenario_file_of(finding)));
-  }
-}
-
-void print_result(const FinishedTest& finished, const TestRequest& request,
-                  const VerbContext& context) {
-  const reports::TestReport& report = finished.report;
-  reports::TextOptions text = text_options(context, request.verbose);
-  text.exit_code = static_cast<int>(finished.code);
-  if (!request.output.empty()) text.report = path_in(request.output, "index.html");
-  if (!report.findings.empty() && is_open(report.findings.front())) {
-    text.reproduce = report.findings.front().reproduce;
-  }
-  context.terminal.out << (context.json ? test_json(report) : test_text(report, text))
-                       << std::flush;
-}
 
 /// Parallel CI jobs may each test another target, so only --shard splits a test.
 Checked<Shard> shard_of(const TestRequest& request, const Terminal& terminal) {
@@ -55,6 +22,106 @@ Checked<Shard> shard_of(const TestRequest& request, const Terminal& terminal) {
       choose_shard(request.shard == "auto" ? "" : request.shard, terminal.environment);
   if (!shard) return wrong_usage(shard.error(), "--shard " + request.shard);
   return *shard;
+}
+
+/// The subdirectory of -o for one of several targets, such as "2-worker.py".
+std::string directory_name_for(const TestJob& job, std::size_t index) {
+  constexpr std::size_t longest_name = 60;
+  std::string name = job.target.substr(job.target.find_last_of('/', job.target.size() - 2) + 1);
+  std::erase_if(name, [](unsigned char c) {
+    return std::isalnum(c) == 0 && c != '.' && c != '-' && c != '_';
+  });
+  return fmt::format("{}-{}", index + 1, name.substr(0, longest_name));
+}
+
+/// Checks all targets and their output directories before the first test starts.
+Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& shard) {
+  const std::vector<std::string> targets = expand_targets(request.targets);
+  if (targets.size() > 1 && (request.dry_run || shard.count > 1))
+    return wrong_usage("this option needs a single target",
+                       request.dry_run ? "--dry-run" : "--shard");
+  std::vector<TestJob> jobs;
+  for (const std::string& target : targets) {
+    TestRequest one = request;
+    one.scenario.lock = target;
+    Checked<TestJob> job = test_job_of(one);
+    if (!job) return complain(job.error());
+    job->shard = shard;
+    if (targets.size() > 1 && !request.output.empty()) {
+      job->request.output = path_in(request.output, directory_name_for(*job, jobs.size()));
+      if (const Checked<void> ok = check_output(job->request.output); !ok)
+        return complain(ok.error());
+    }
+    jobs.push_back(std::move(*job));
+  }
+  return jobs;
+}
+
+FinishedTest test_target(const TestJob& job, const VerbContext& context) {
+  note_checkout(job.options.base, job.target, context.terminal);
+  FinishedTest finished = run_test(job, context.terminal);
+  save_findings(job, finished);
+  point_to_saved_runs(finished.report, job.request.output, context);
+  return finished;
+}
+
+reports::CheckSuite suite_of_all(const std::vector<reports::TestReport>& results) {
+  if (results.size() == 1) return test_suite(results.front());
+  reports::CheckSuite all{"lockstep test", std::to_string(results.front().seed), {}};
+  for (const reports::TestReport& report : results) {
+    const reports::CheckSuite suite = test_suite(report);
+    for (reports::CheckCase one : suite.cases) {
+      one.name = report.subject + "/" + one.name;
+      all.cases.push_back(std::move(one));
+    }
+    for (const std::string& warning : suite.warnings)
+      all.warnings.push_back(report.subject + ": " + warning);
+  }
+  return all;
+}
+
+/// What the tests of all targets have found, and the files for the top of the output directory.
+struct TestResults {
+  std::vector<reports::TestReport> reports{};
+  std::vector<OutputFile> files{};
+  ExitCode code = ExitCode::met;
+};
+
+TestResults test_one(const TestJob& job, const VerbContext& context) {
+  const FinishedTest finished = test_target(job, context);
+  const std::string& output = job.request.output;
+  // The result is printed first, so that it is not lost if a file cannot be written.
+  context.terminal.out << (context.json ? test_json(finished.report)
+                                        : test_output(finished, output, context))
+                       << std::flush;
+  TestResults results{.reports = {finished.report}, .code = finished.code};
+  if (!output.empty()) results.files = test_files(finished, output);
+  return results;
+}
+
+Checked<TestResults> test_several(const std::vector<TestJob>& jobs, const VerbContext& context) {
+  Terminal& terminal = context.terminal;
+  TestResults results;
+  for (const TestJob& job : jobs) {
+    const FinishedTest finished = test_target(job, context);
+    const std::string& output = job.request.output;
+    if (!context.json && !terminal.quiet)
+      terminal.out << test_output(finished, output, context) << "\n" << std::flush;
+    if (!output.empty()) {
+      const Checked<void> ok = write_output(output, test_files(finished, output), terminal);
+      if (!ok) return complain(ok.error());
+    }
+    results.reports.push_back(finished.report);
+    const bool was_interrupted = finished.code == ExitCode::interrupted;
+    results.code = was_interrupted ? finished.code : worse(results.code, finished.code);
+    if (was_interrupted) break;
+  }
+  reports::TextOptions text = text_options(context, false);
+  text.exit_code = static_cast<int>(results.code);
+  results.files = {{"test.json", tests_json(results.reports)}};
+  terminal.out << (context.json ? results.files.front().content : tests_text(results.reports, text))
+               << std::flush;
+  return results;
 }
 
 }  // namespace
@@ -72,28 +139,26 @@ Checked<ExitCode> test_lock(const TestRequest& typed, VerbContext context) {
   if (!exports) return complain(exports.error());
   const Checked<void> writable = check_machines(request.junit, request.output);
   if (!writable) return complain(writable.error());
-  Checked<TestJob> job = test_job_of(request);
-  if (!job) return complain(job.error());
-  job->shard = *shard;
-  if (request.dry_run) return dry_run(*job, context);
+  const Checked<std::vector<TestJob>> jobs = jobs_of(request, *shard);
+  if (!jobs) return complain(jobs.error());
+  if (request.dry_run) return dry_run(jobs->front(), context);
 
-  FinishedTest finished = run_test(*job, context.terminal);
-  if (saves) point_to_saved_runs(finished.report, request.output, context);
-  // The result is printed first, so that it is not lost if a file cannot be written.
-  print_result(finished, request, context);
-  const reports::CheckSuite suite = test_suite(finished.report);
+  Checked<TestResults> results = jobs->size() == 1
+                                     ? Checked<TestResults>(test_one(jobs->front(), context))
+                                     : test_several(*jobs, context);
+  if (!results) return complain(results.error());
+  const reports::CheckSuite suite = suite_of_all(results->reports);
   const auto exported = write_exports(*exports, suite);
   if (!exported) return complain(exported.error());
   if (saves) {
-    std::vector<OutputFile> files = result_files(finished);
-    files.insert(files.end(), exported->begin(), exported->end());
-    if (const Checked<void> ok = write_output(request.output, files, context.terminal); !ok) {
+    results->files.insert(results->files.end(), exported->begin(), exported->end());
+    if (const Checked<void> ok = write_output(request.output, results->files, context.terminal);
+        !ok)
       return complain(ok.error());
-    }
   }
   const Checked<void> written = tell_machines(suite, request.junit, context.terminal);
   if (!written) return complain(written.error());
-  return finished.code;
+  return results->code;
 }
 
 }  // namespace lockstep

@@ -24,12 +24,11 @@ std::string first_page(const std::filesystem::path& folder) {
 Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context) {
   std::error_code absent;
   if (!std::filesystem::is_directory(request.folder, absent)) {
-    return complain(
-        {ExitCode::bad_file,
-         "directory not found",
-         request.folder,
-         {},
-         "save results with -o first, for example 'lockstep run write-after-pause -o out'"});
+    return complain({ExitCode::bad_file,
+                     "directory not found",
+                     request.folder,
+                     {},
+                     "save results with -o first, for example 'lockstep test redlock -o out'"});
   }
   Checked<FolderServer> server =
       FolderServer::listen(request.folder, static_cast<std::uint16_t>(request.port));
@@ -38,7 +37,8 @@ Checked<ExitCode> open_folder(const OpenRequest& request, VerbContext context) {
   Terminal& terminal = context.terminal;
   if (context.json) {
     JsonWriter json{0};
-    json.object().field("schema_version", 1).field("verb", "open").field("url", url).end();
+    json.object().field("schema_version", 1).field("verb", "open").field("url", url);
+    json.field("status", "ok").end();
     terminal.out << json.text() << std::endl;
   } else {
     terminal.out << url << std::endl;

@@ -32,7 +32,8 @@ Checked<ExitCode> open_playground(const PlaygroundRequest& request, VerbContext 
   Terminal& terminal = context.terminal;
   if (context.json) {
     JsonWriter json{0};
-    json.object().field("schema_version", 1).field("verb", "playground").field("url", url).end();
+    json.object().field("schema_version", 1).field("verb", "playground").field("url", url);
+    json.field("status", "ok").end();
     terminal.out << json.text() << "\n";
   } else {
     terminal.out << (request.file.empty() ? url : reports::printable(request.file)) << "\n";

@@ -184,8 +184,8 @@ const std::vector<Topic>& all_topics() {
        "known bugs. Test one with `lockstep test NAME`.",
        lock_entries},
       {"scenarios", "scenario", "Scenarios",
-       "Each scenario reproduces a known bug. Run it with `lockstep run NAME`, and its fixed "
-       "version with `lockstep run NAME-fixed`.",
+       "Each scenario reproduces a known bug. Run it with `lockstep test NAME --faults saved`. "
+       "Its fixed version is NAME-fixed.",
        scenario_entries},
       {"workloads", "workload", "Workloads",
        "A workload is what clients do while they hold the lock. Choose one with `--workload`, and "

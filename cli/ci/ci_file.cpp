@@ -69,7 +69,8 @@ const PlacedJson& blamed(const PlacedJson& table, const std::string& where) {
     return setting == nullptr ? settings : *setting;
   }
   if (where.starts_with("--fault-every")) return or_table("fault_every");
-  for (const char* name : {"workload", "resource", "faults", "clients", "duration", "seed"}) {
+  for (const char* name :
+       {"workload", "resource", "faults", "clients", "duration", "seed", "service"}) {
     if (where.starts_with(std::string("--") + name)) return or_table(name);
   }
   return or_table("lock");
@@ -103,6 +104,12 @@ FileResult<ScenarioRequest> request_in(const PlacedJson& table,
     const auto names = texts_in(*faults, "faults");
     if (!names) return misread(names.error());
     request.faults = *names;
+  }
+  if (const PlacedJson* service = table.find("service")) {
+    const auto names =
+        service->kind == Kind::text ? std::vector{service->text} : texts_in(*service, "service");
+    if (!names) return misread(names.error());
+    request.services = *names;
   }
   if (const PlacedJson* settings = table.find("settings")) {
     if (settings->kind != Kind::table) return wrong(*settings, "settings must be an object");
@@ -139,7 +146,7 @@ FileResult<void> read_expectation(const PlacedJson& table, CiCheck& check) {
 
 FileResult<TestJob> read_test(const PlacedJson& table, const std::filesystem::path& directory,
                               std::optional<std::uint64_t> runs) {
-  for (const char* name : {"faults", "fault_every", "strategy", "expect", "properties"}) {
+  for (const char* name : {"fault_every", "strategy", "expect", "properties"}) {
     if (const PlacedJson* field = table.find(name)) {
       return wrong(*field, fmt::format("a check with the mode \"test\" cannot have \"{}\"", name),
                    "remove this field; the test chooses its own faults");
@@ -147,7 +154,7 @@ FileResult<TestJob> read_test(const PlacedJson& table, const std::filesystem::pa
   }
   const auto scenario = request_in(table, directory);
   if (!scenario) return misread(scenario.error());
-  TestRequest request{.scenario = *scenario, .runs = runs};
+  TestRequest request{.scenario = *scenario, .runs = runs, .findings = "none"};
   const PlacedJson* accept = table.find("accept");
   if (accept != nullptr) {
     const auto names = texts_in(*accept, "accept");
@@ -163,9 +170,10 @@ FileResult<TestJob> read_test(const PlacedJson& table, const std::filesystem::pa
 
 FileResult<CiCheck> read_check(const PlacedJson& table, const std::filesystem::path& directory) {
   if (table.kind != Kind::table) return wrong(table, "a check must be an object");
-  const auto known = known_fields(
-      table, {"name", "lock", "settings", "workload", "resource", "clients", "duration", "faults",
-              "fault_every", "seed", "strategy", "runs", "expect", "properties", "mode", "accept"});
+  const auto known =
+      known_fields(table, {"name", "lock", "settings", "workload", "resource", "clients",
+                           "duration", "faults", "fault_every", "seed", "strategy", "runs",
+                           "expect", "properties", "mode", "accept", "service"});
   if (!known) return misread(known.error());
   CiCheck check;
   const PlacedJson* name = table.find("name");

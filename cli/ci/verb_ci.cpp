@@ -5,12 +5,13 @@
 #include <chrono>
 #include <filesystem>
 
-#include "cli/assess/test_runner.hpp"
+#include "cli/assess/test_files.hpp"
 #include "cli/check/output.hpp"
 #include "cli/ci/ci_file.hpp"
 #include "cli/ci/corpus.hpp"
 #include "cli/ci/evidence.hpp"
 #include "cli/input/scenario_source.hpp"
+#include "cli/output/explained_run.hpp"
 #include "cli/output/exports.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/output/shrink_files.hpp"
@@ -21,6 +22,8 @@
 #include "formats/text/shell_word.hpp"
 #include "harness/campaign/rows.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -106,7 +109,7 @@ std::string harm_in(const SweepResult& result) {
   std::string text;
   for (const auto& [name, count] : result.properties) {
     if (count.violated == 0 || count.broken > 0) continue;
-    text += fmt::format("{} {} in {}", text.empty() ? "violated, but not guaranteed:" : ",", name,
+    text += fmt::format("{} {} in {}", text.empty() ? "also violated:" : ",", name,
                         reports::counted(count.violated, "run"));
   }
   return text;
@@ -141,6 +144,7 @@ class CiSession {
   CiSession(const CiRequest& request, const CiFile& file, const VerbContext& context)
       : file_(file),
         request_(request),
+        context_(context),
         terminal_(context.terminal),
         explain_(context.command("explain") + " "),
         corpus_(std::filesystem::path(request.file).parent_path() / file.corpus) {}
@@ -163,13 +167,31 @@ class CiSession {
       }
       const auto left = static_cast<std::int64_t>(file_.checks.size() - i);
       const Duration share = std::max<Duration>((end - Clock::now()) / left, 1ms);
-      if (file_.checks[i].test) {
-        test(file_.checks[i].name, *file_.checks[i].test, share);
-      } else if (const Checked<void> ok = sweep(file_.checks[i], share); !ok) {
-        return complain(ok.error());
-      }
+      const CiCheck& check = file_.checks[i];
+      const Checked<void> ok =
+          check.test ? test(check.name, *check.test, share) : sweep(check, share);
+      if (!ok) return complain(ok.error());
     }
     return code_;
+  }
+
+  reports::Answer answer() const {
+    if (code_ == ExitCode::met)
+      return has_lost_data_ ? reports::Answer::warn : reports::Answer::pass;
+    const bool is_open = code_ == ExitCode::undecided || code_ == ExitCode::interrupted;
+    return is_open ? reports::Answer::unknown : reports::Answer::fail;
+  }
+
+  std::string last_line() const {
+    const auto passed = std::ranges::count_if(cases_, [](const reports::CheckCase& one) {
+      return one.failure.empty() && !one.undecided;
+    });
+    return fmt::format(
+        "{} (exit {}): {}\n", answer_label(answer(), terminal_.colours_on_out()),
+        static_cast<int>(code_),
+        answer() == reports::Answer::warn
+            ? "data lost, which fails `lockstep test`"
+            : fmt::format("{} of {} passed", passed, reports::counted(cases_.size(), "check")));
   }
 
   const std::vector<reports::CheckCase>& cases() const { return cases_; }
@@ -249,10 +271,18 @@ class CiSession {
   }
 
   /// Each finding is a case of its own, so that reports show accepted risks too.
-  void test(const std::string& name, TestJob job, Duration budget) {
+  Checked<void> test(const std::string& name, TestJob job, Duration budget) {
+    const std::string output = request_.output.empty() ? "" : path_in(request_.output, name);
+    if (!output.empty()) {
+      if (Checked<void> ok = check_output(output); !ok) return ok;
+    }
+    job.request.workers = request_.workers;
     job.budget = budget;
     job.command = test_command(job.request, budget);
-    const FinishedTest finished = run_test(job, terminal_);
+    FinishedTest finished = run_test(job, terminal_);
+    point_to_saved_runs(finished.report, output, context_);
+    finished.report.subject = name;
+    if (!request_.json) terminal_.out << test_output(finished, output, context_) << std::flush;
     reports::CheckSuite suite = reports::test_suite(finished.report);
     for (reports::CheckCase& one : suite.cases) {
       one.name = name + "/" + one.name;
@@ -262,12 +292,13 @@ class CiSession {
         extent.not_tested = finished.report.not_tested;
         extent.warnings = finished.report.warnings;
       }
-      const std::string more =
-          one.remark.empty() ? reports::counted(extent.runs, "run") : one.remark;
-      tell(std::move(one), std::move(extent), more);
+      cases_.push_back(std::move(one));
+      extents_.push_back(std::move(extent));
     }
     const bool interrupted = finished.code == ExitCode::interrupted;
     code_ = interrupted ? finished.code : worse(code_, finished.code);
+    if (output.empty()) return {};
+    return write_output(output, test_files(finished, output), terminal_);
   }
 
   Checked<FinishedSweep> search(const CiCheck& check, Duration budget) {
@@ -277,6 +308,7 @@ class CiSession {
     job.strategy = check.strategy;
     job.runs = check.runs.value_or(without_end);
     job.budget = budget;
+    job.workers = static_cast<unsigned>(request_.workers);
     job.will_shrink = [&](const SweepResult& so_far) { return !found_in(so_far, check).empty(); };
     job.keep_failures = !check.violation_expected;
     job.note = [&](const Outcome& outcome) { return note_of(outcome, check); };
@@ -328,6 +360,8 @@ class CiSession {
     } else {
       one.remark = harm_in(result);
       if (!one.remark.empty()) more += "; " + one.remark;
+      for (const auto& [name, count] : result.properties)
+        has_lost_data_ |= count.violated > 0 && !reports::worst_harm({name}).empty();
     }
     tell(std::move(one), extent_of(result, check), more);
     if (result.interrupted) code_ = ExitCode::interrupted;
@@ -373,6 +407,7 @@ class CiSession {
   /// `more`: what is told of one that passed.
   void tell(reports::CheckCase one, Extent extent, const std::string& more = {}) {
     const bool failed = !one.failure.empty();
+    one.is_error = one.undecided && code_ == ExitCode::undecided;
     const Status status = failed          ? Status::violated
                           : one.undecided ? Status::unknown
                                           : Status::holds;
@@ -399,12 +434,14 @@ class CiSession {
 
   const CiFile& file_;
   const CiRequest& request_;
+  const VerbContext& context_;
   Terminal& terminal_;
   std::string explain_;  // the beginning of a command to look at a failure with
   Corpus corpus_;
   std::vector<reports::CheckCase> cases_;
   std::vector<Extent> extents_;
   ExitCode code_ = ExitCode::met;
+  bool has_lost_data_ = false;  // in a check that passed
 };
 
 std::vector<std::string> warnings_of(const CiSession& session) {
@@ -443,6 +480,17 @@ void tell_json(const CiSession& session, Terminal& terminal) {
 Checked<ExitCode> check_repository(const CiRequest& asked, VerbContext context) {
   CiRequest request = asked;
   request.json = context.json;
+  std::error_code absent;
+  if (request.file == CiRequest().file && !std::filesystem::exists(request.file, absent) &&
+      std::filesystem::exists(deployment::default_deployment_file, absent)) {
+    return test_lock({.scenario = {},
+                      .budget = request.budget,
+                      .workers = request.workers,
+                      .junit = request.junit,
+                      .exports = request.exports,
+                      .output = request.output},
+                     context);
+  }
   const Checked<CiFile> file = load_ci_file(request.file);
   if (!file) return complain(file.error());
   Duration budget = file->budget.value_or(usual_budget);
@@ -457,7 +505,12 @@ Checked<ExitCode> check_repository(const CiRequest& asked, VerbContext context) 
   CiSession session(request, *file, context);
   const Checked<ExitCode> code = session.run(budget);
   if (!code) return complain(code.error());
-  if (context.json) tell_json(session, context.terminal);
+  context.set_status(name_of(session.answer()));
+  if (context.json) {
+    tell_json(session, context.terminal);
+  } else {
+    context.terminal.out << session.last_line();
+  }
   const std::string seed = std::to_string(file->checks.front().options.base.seed);
   const reports::CheckSuite suite{"lockstep ci", seed, session.cases(), warnings_of(session)};
   if (const auto ok = write_exports(*exports, suite); !ok) return complain(ok.error());

@@ -103,6 +103,7 @@ std::string frozen_text(WorldTime at, const std::vector<FrozenNode>& nodes, cons
 std::string frozen_json(WorldTime at, const std::vector<FrozenNode>& nodes, const Freeze& freeze) {
   JsonWriter json;
   json.object().field("schema_version", 1).field("verb", "freeze").field("at_ns", nanos(at));
+  json.field("status", "ok");
   json.key("processes").array();
   for (const FrozenNode& node : nodes) {
     for (const FrozenProcess& process : node.processes) {

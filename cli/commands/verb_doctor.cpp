@@ -71,9 +71,9 @@ Capability output_folders() {
 
 Capability real_redis() {
   const std::string server = found_program("redis-server");
-  return {"real redis", !server.empty(),
-          server.empty() ? "for ./dev test --real: apt-get install redis-server"
-                         : "for ./dev test --real: " + server};
+  return {
+      "real redis", !server.empty(),
+      server.empty() ? "to test against the real server: apt-get install redis-server" : server};
 }
 
 Capability container_images() {

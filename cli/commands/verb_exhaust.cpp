@@ -7,6 +7,7 @@
 #include "backends/backend.hpp"
 #include "checker/check_result.hpp"
 #include "checker/property.hpp"
+#include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
@@ -24,10 +25,14 @@
 namespace lockstep {
 namespace {
 
+bool is_exhaustive_kind(const std::string& name) {
+  return std::ranges::any_of(exhaustive_kinds(),
+                             [&](const ExhaustKind& kind) { return kind.is_selected_by({name}); });
+}
+
 Checked<void> check_names(const ExhaustRequest& request) {
   for (const std::string& name : request.kinds) {
-    const auto is_named = [&](const ExhaustKind& kind) { return kind.is_selected_by({name}); };
-    if (std::ranges::any_of(exhaustive_kinds(), is_named)) continue;
+    if (is_exhaustive_kind(name)) continue;
     return wrong_usage(
         fmt::format("an exhaustive search cannot inject \"{}\"", name), "--faults " + name,
         fmt::format("use one of: {}, partition", fmt::join(names_in(exhaustive_kinds()), ", ")));
@@ -237,7 +242,15 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
 
 }  // namespace
 
-Checked<ExitCode> place_faults(const ExhaustRequest& request, VerbContext context) {
+Checked<ExitCode> place_faults(const ExhaustRequest& typed, VerbContext context) {
+  ExhaustRequest request = typed;
+  request.kinds = translate_faults(typed.kinds, &FaultNames::kinds, is_exhaustive_kind);
+  // A name such as "failover" also stands for kinds that this search does not have.
+  if (std::ranges::any_of(request.kinds, is_exhaustive_kind)) {
+    std::erase_if(request.kinds, [&](const std::string& kind) {
+      return !is_exhaustive_kind(kind) && std::ranges::count(typed.kinds, kind) == 0;
+    });
+  }
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }

@@ -3,6 +3,8 @@
 
 #include <filesystem>
 
+#include "cli/input/checkout.hpp"
+#include "cli/input/finding_files.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
@@ -37,8 +39,7 @@ std::string steps_before(const Outcome& outcome) {
   while (end < entries.size() && entries[end].at <= until) ++end;
   constexpr std::size_t shown = 24;
   const std::size_t begin = end > shown ? end - shown : 0;
-  std::string text =
-      fmt::format("The last {} steps before {} is violated\n", end - begin, first->property);
+  std::string text = fmt::format("The last {} steps before the failure\n", end - begin);
   for (std::size_t i = begin; i < end; ++i) {
     const TraceEntry& entry = entries[i];
     const std::string who =
@@ -80,6 +81,7 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
       std::filesystem::exists(request.run, absent) ? nullptr : find_named_scenario(request.run);
   const Checked<SavedRun> saved = named != nullptr ? as_saved_run(*named) : load_run(request.run);
   if (!saved) return complain(saved.error());
+  note_checkout(saved->scenario, request.run, context.terminal);
   const TimedOutcome timed = explained_run(saved->scenario, named, bounds_of_folder(request.run));
   Terminal& terminal = context.terminal;
   const auto exported = write_exports(*exports, timed.outcome);
@@ -95,6 +97,7 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
   }
   const ExitCode code = code_of(timed.outcome, false);
   if (context.json) {
+    context.set_status(name_of(reports::answer_of(timed.outcome, {})));
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);
     return code;
   }
@@ -102,8 +105,12 @@ Checked<ExitCode> explain(const ExplainRequest& request, VerbContext context) {
   // The scenario of a finding has no outcome.json to compare a replay with.
   const bool has_outcome =
       std::filesystem::exists(std::filesystem::path(saved->folder) / "outcome.json", absent);
-  if (named == nullptr)
+  if (is_finding(saved->scenario_path)) {
+    const bool is_directory = saved->scenario_path.ends_with("/scenario.toml");
+    text.reproduce = context.command("test", is_directory ? saved->folder : saved->scenario_path);
+  } else if (named == nullptr) {
     text.reproduce = context.command(has_outcome ? "replay" : "run", request.run);
+  }
   if (keep) text.report = path_in(request.output, "timeline.html");
   reports::RunNotes notes{.appendix = steps_before(timed.outcome)};
   if (const NamedScenario* bug = known_bug_of(saved->scenario)) notes.background = bug->about.story;

@@ -5,6 +5,7 @@
 
 #include "backends/backend.hpp"
 #include "cli/commands/matrix_text.hpp"
+#include "cli/input/fault_names.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
@@ -40,8 +41,9 @@ Checked<void> check_names(const MatrixRequest& request) {
     const std::string near = did_you_mean(fault, known);
     std::string advice =
         near.empty() ? fmt::format("use one of: {}", fmt::join(known, ", ")) : near;
-    if (find_fault_kind(fault) != nullptr) {
-      advice = fmt::format("test it with: lockstep sweep {} --faults {}",
+    if (find_fault_kind(fault) != nullptr || !faults_named(fault).empty()) {
+      advice = fmt::format("test it with: lockstep {} {} --faults {}",
+                           faults_named(fault).empty() ? "sweep" : "test",
                            request.locks.empty() ? "redis-setpx" : request.locks.front(), fault);
     }
     return wrong_usage(fmt::format("the matrix has no test for \"{}\"", fault), "--faults " + fault,
@@ -201,7 +203,11 @@ ExitCode code_of(const std::vector<MatrixCell>& cells, bool interrupted) {
 
 }  // namespace
 
-Checked<ExitCode> measure_cells(const MatrixRequest& request, VerbContext context) {
+Checked<ExitCode> measure_cells(const MatrixRequest& typed, VerbContext context) {
+  MatrixRequest request = typed;
+  request.faults =
+      translate_faults(typed.faults, &FaultNames::columns,
+                       [](const std::string& name) { return !select_columns(name).empty(); });
   if (const Checked<void> known = check_names(request); !known) return complain(known.error());
   if (!request.output.empty()) {
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());

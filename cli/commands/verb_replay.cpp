@@ -6,6 +6,8 @@
 #include <optional>
 
 #include "cli/commands/freeze_run.hpp"
+#include "cli/input/checkout.hpp"
+#include "cli/input/finding_files.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
 #include "cli/verbs.hpp"
@@ -133,18 +135,23 @@ void tell_json(const SavedOutcome& saved, const Outcome& now,
 Checked<ExitCode> replay(const ReplayRequest& request, VerbContext context) {
   const Checked<SavedRun> saved = load_run(request.run);
   if (!saved) return complain(saved.error());
+  const bool explains = request.until.empty() && is_finding(saved->scenario_path);
+  if (!explains) note_checkout(saved->scenario, request.run, context.terminal);
   if (!request.until.empty()) return freeze_run(request, saved->scenario, context);
   if (!request.queries.empty() || !request.commands.empty() || !request.output.empty() ||
       request.wait) {
     return wrong_usage("--query, --exec, --wait and -o need a frozen run", {},
                        "add --until end, or a time");
   }
+  // A finding outlives changes of the program, so it has no digest to compare with.
+  if (explains) return explain({request.run, {}, {}}, context);
   const Checked<SavedOutcome> before = load_outcome(*saved);
   if (!before) return complain(before.error());
   const Bounds bounds{.events = before->event_limit};
   TimedOutcome now = timed_run(saved->scenario, false, bounds);
   const std::optional<Divergence> diverged = divergence(*before, now.outcome);
   (context.json ? tell_json : tell_text)(*before, now.outcome, diverged, context);
+  context.terminal.out << std::flush;
   if (!diverged && !context.json && !context.terminal.quiet) {
     prepare_diagnosis(now.outcome, nullptr, bounds);
     if (const auto diagnosis = reports::diagnose(now.outcome)) {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "cli/input/checkout.hpp"
+#include "cli/input/fault_names.hpp"
 #include "cli/input/required.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/explained_run.hpp"
@@ -10,9 +12,10 @@
 #include "cli/output/run_files.hpp"
 #include "cli/verbs.hpp"
 #include "core/violation.hpp"
+#include "harness/search/default_faults.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
-#include "reports/export/outcome_json.hpp"
 #include "reports/diagnosis/severity.hpp"
+#include "reports/export/outcome_json.hpp"
 #include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -36,12 +39,17 @@ std::string note_on_fix(const NamedScenario& saved, const Outcome& outcome, Exit
                      reports::listed(prevented));
 }
 
-/// A sweep of the same scenario over many seeds.
-std::string sweep_command(const RunRequest& request, const std::vector<std::string>& required) {
+/// The test of the same target. It has no trial for a plugin's own faults, but a sweep does.
+std::string next_command(const RunRequest& request) {
   ScenarioRequest scenario = request.scenario;
   scenario.swarm = false;
-  if (scenario.faults == std::vector<std::string>{"none"}) scenario.faults.clear();
-  return "lockstep sweep" + words_of(scenario, false) + require_flag(required);
+  const bool needs_sweep = std::ranges::any_of(scenario.faults, [](const std::string& fault) {
+    return faults_named(fault).empty() && fault != default_faults_name;
+  });
+  if (needs_sweep) return "lockstep sweep" + words_of(scenario, false);
+  scenario.faults.clear();
+  scenario.fault_every.reset();
+  return "lockstep test" + words_of(scenario, false);
 }
 
 void print_run(const RunRequest& request, const std::vector<std::string>& required,
@@ -55,7 +63,7 @@ void print_run(const RunRequest& request, const std::vector<std::string>& requir
       text.reproduce = context.command("explain", request.output);
     }
   }
-  reports::RunNotes notes{.required = required, .next = sweep_command(request, required)};
+  reports::RunNotes notes{.required = required, .next = next_command(request)};
   const NamedScenario* saved = find_named_scenario(request.scenario.lock);
   if (saved != nullptr && saved->scenario == outcome.scenario) {
     if (saved->fixed) {
@@ -90,6 +98,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
   const Checked<DrawOptions> options = drawing(request.scenario);
   if (!options) return complain(options.error());
   const Scenario scenario = draw(*options, options->base.seed);
+  note_checkout(scenario, request.scenario.lock, context.terminal);
   const bool keep = !request.output.empty();
   // Tracing costs little beside real programs, and much less than running them again for it.
   const bool traces = keep || !exports->empty() || reports::uses_real_programs(scenario);
@@ -122,6 +131,7 @@ Checked<ExitCode> run_one(const RunRequest& request, VerbContext context) {
                             ? code_of(timed.outcome, expected)
                             : exit_code_of(reports::answer_of(timed.outcome, *required), expected);
   if (context.json) {
+    context.set_status(name_of(reports::answer_of(timed.outcome, *required)));
     terminal.out << reports::outcome_json(timed.outcome, timed.wall);
   } else {
     print_run(request, *required, timed.outcome, code, context);

@@ -50,8 +50,8 @@ OptionGroup global_options(Request& request) {
               Option{"-v,--verbose", "", &request.verbose,
                      "Show any details that the short output omits"},
               Option{"-q,--quiet", "", &request.quiet,
-                     "Hide progress and hints. The commands run, sweep and demo print only their "
-                     "first line"},
+                     "Hide progress and hints. The commands test, run, sweep and demo print only "
+                     "their first line"},
               Option{"--json", "", &request.json, "Print the result as JSON"},
               Option{"--color", "WHEN", set_color, "When to use color"}
                   .one_of({"auto", "always", "never"})

@@ -5,9 +5,10 @@ namespace lockstep::grammar {
 namespace {
 
 OptionGroup saved_run_argument(std::string& run) {
-  return {
-      "Arguments",
-      {Option{"", "RUN", &run, "A directory that -o wrote, or a scenario file"}.required().path()}};
+  return {"Arguments",
+          {Option{"", "RUN", &run, "A saved finding, a directory that -o wrote, or a scenario file"}
+               .required()
+               .path()}};
 }
 
 OptionGroup failing_run_argument(std::string& run) {
@@ -109,9 +110,10 @@ CommandGroup debug_commands() {
              "lockstep shrink write-after-pause --property no-lost-update"}},
            bind_shrink},
           {"replay",
-           "Verify that a saved run reproduces exactly, or freeze it",
-           "Repeats the run and compares it with the saved result, step by step. Exits with 3 if "
-           "they differ. With --until, it stops real programs at that moment and lists their "
+           "Repeat a finding or a saved run step by step, or freeze it",
+           "A finding is shown message by message. Another run is compared with its saved result, "
+           "and the exit code is 3 if they differ. With --until, it stops real programs at that "
+           "moment and lists their "
            "processes.",
            {{"Replay the run in out/", "lockstep replay out"},
             {"Print the comparison as JSON", "lockstep replay out/scenario.toml --json"}},

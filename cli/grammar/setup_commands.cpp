@@ -80,7 +80,7 @@ CommandGroup setup_commands() {
            bind_without_options<VersionRequest>},
           {"help",
            "Show help for a command or topic",
-           "Without a topic, lists all commands.",
+           "Without a topic, lists the main commands. `all` lists the others too.",
            {{"Show a command's options", "lockstep help sweep"},
             {"Explain the exit codes", "lockstep help exit-codes"}},
            bind_help},

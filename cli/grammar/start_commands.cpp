@@ -1,4 +1,4 @@
-// The commands for new users: demo, list, new, lesson and playground.
+// The commands for new users: init, demo, list, new, lesson and playground.
 #include <fmt/format.h>
 #include "cli/catalog/catalog.hpp"
 #include "cli/grammar/shared_options.hpp"
@@ -23,6 +23,24 @@ OptionGroups bind_list(Request& request) {
                .suggest(topics),
            Option{"", "NAME", &list.name, "An entry to show in detail, or a word to search for"},
        }}};
+}
+
+OptionGroups bind_init(Request& request) {
+  auto& init = request.verb.emplace<InitRequest>();
+  return {
+      {"Arguments",
+       {Option{"", "TARGET", &init.target,
+               "An application's directory or Compose file, your own program, or a lock"}
+            .listed_in({"locks"})
+            .path()}},
+      {"Project",
+       {Option{"--ci", "SYSTEM", &init.ci, "The CI system for the workflow"}
+            .one_of({"github", "gitlab", "none"})
+            .by_default("gitlab if the repository uses it, and otherwise github"),
+        Option{"--service", "SERVICE", &init.options.services,
+               "The server that your program connects to, as for `lockstep test`"}
+            .listed_in({"services", "clusters"})}},
+  };
 }
 
 OptionGroups bind_new(Request& request) {
@@ -86,6 +104,13 @@ OptionGroups bind_playground(Request& request) {
 CommandGroup start_commands() {
   return {"Get started",
           {
+              {"init",
+               "Draft a lockstep.toml and a CI workflow for your code",
+               "Reads a Compose file, a Procfile, package.json and .env, as far as they exist. "
+               "Never overwrites existing files.",
+               {{"Draft both files for the application in this directory", "lockstep init"},
+                {"Test one program on GitLab", "lockstep init ./worker.py --ci gitlab"}},
+               bind_init},
               {"demo",
                "Show a lock failing, and how fencing tokens prevent data loss",
                "Pauses a client while it holds a lock, once without fencing tokens and once with "
@@ -102,7 +127,7 @@ CommandGroup start_commands() {
                 {"Find the locks that model a library", "lockstep list locks redisson"}},
                bind_list},
               {"new",
-               "Create a project for your own lock or application",
+               "Create an example, or a project for a lock in C++",
                "Never overwrites existing files.",
                {{"Create an example web shop that has a lock bug", "lockstep new example shop"},
                 {"Start a Redis lock in C++", "lockstep new lock my-lock --on redis"}},

@@ -6,23 +6,38 @@ namespace {
 
 OptionGroups bind_test(Request& request) {
   auto& test = request.verb.emplace<TestRequest>();
-  test.scenario.lock = "lockstep.toml";
   return {
-      {"Arguments", {lock_argument(test.scenario)}},
-      scenario_options(test.scenario),
+      {"Arguments",
+       {Option{"", "TARGET", &test.targets,
+               "A lockstep.toml, your own program, a built-in lock or scenario (see `lockstep "
+               "list`), a scenario file, or a saved finding"}
+            .by_default("lockstep.toml")
+            .variadic()
+            .listed_in({"locks", "scenarios"})
+            .path()}},
       {"Search",
        {
+           Option{"--quick", "", &test.quick,
+                  "Go through the plan once, and stop at the first bug"},
+           Option{"-f,--faults", "FAULTS", &test.scenario.faults,
+                  "Try only these faults (see `lockstep list risks`), or `none`. `saved` repeats "
+                  "only a scenario's own run"}
+               .comma_separated()
+               .by_default("all")
+               .suggest({"none", "saved"})
+               .listed_in({"risks"}),
            Option{"--dry-run", "", &test.dry_run,
                   "Make one run without faults, show what the programs did, and estimate the test"},
            budget_option(test.budget, "the whole plan, for up to 1h"),
            Option{"-n,--runs", "N", &test.runs,
-                  "Repeat the plan with other seeds until N runs are made, or a bug is found"}
-               .by_default("one pass"),
+                  "Make at least N runs, with other seeds if needed, and stop at the first bug"}
+               .by_default("the whole plan"),
            Option{"--shard", "I/N", &test.shard,
                   "Run only part I of N of the plan, and `merge` the results. `auto` and `*/4` ask "
                   "the batch system. The name after -o may contain the placeholder {shard}"},
            workers_option(&test.workers),
        }},
+      scenario_options(test.scenario),
       {"Exit code",
        {Option{"--accept", "RISKS", &test.accepted,
                "Do not fail for these risks (see `lockstep list risks`). `risks` accepts all"}
@@ -31,6 +46,10 @@ OptionGroups bind_test(Request& request) {
             .listed_in({"risks"})}},
       {"Output",
        {output_option(test.output, "the HTML report and the minimal failing cases"),
+        Option{"--findings", "DIR", &test.findings,
+               "Where findings are saved, to be tried first by later tests, or `none`"}
+            .by_default("lockstep-findings, for your own code")
+            .output_path(),
         junit_option(test.junit), export_option(test.exports)}},
       limit_options(test.scenario),
   };
@@ -104,56 +123,64 @@ OptionGroups bind_ci(Request& request) {
       {"Arguments", {Option{"", "FILE", &ci.file, "The file that defines the checks"}.path()}},
       {"Search",
        {budget_option(ci.budget, "the file's budget, or 60s"),
-        Option{"--fail-fast", "", &ci.fail_fast, "Stop at the first check that fails"}}},
-      {"Output", {junit_option(ci.junit), export_option(ci.exports)}},
+        Option{"--fail-fast", "", &ci.fail_fast, "Stop at the first check that fails"},
+        workers_option(&ci.workers)}},
+      {"Output",
+       {output_option(ci.output, "the report of each check that has the mode `test`"),
+        junit_option(ci.junit), export_option(ci.exports)}},
   };
 }
 
 }  // namespace
 
 CommandGroup test_commands() {
-  return {"Test a lock",
-          {
-              {"test",
-               "Find bugs and risks, and say what to change",
-               "Chooses the faults for you. A bug is something that a correct lock of this type "
-               "would not do. A risk is a condition that the lock's design cannot tolerate. Add -v "
-               "to explain every finding and list what was tested.",
-               {{"Test a built-in lock", "lockstep test redlock"},
-                {"Test your own program, and save an HTML report",
-                 "lockstep test ./worker.py -o report"},
-                {"Fail only on bugs", "lockstep test redis-setpx-lease --accept risks"}},
-               bind_test},
-              {"sweep",
-               "Run many simulations with the faults you choose",
-               "Each run has its own seed. The default fault set contains the faults that a "
-               "correct lock of this type tolerates. With that set, the scenario options that you "
-               "omit may vary between runs.",
-               {{"Test a lock under the default fault set", "lockstep sweep redlock --runs 200"},
-                {"Choose the faults, and save an HTML report",
-                 "lockstep sweep redis-setpx --faults gc-pause,crash -o report"},
-                {"Check that fencing tokens prevent lost updates",
-                 "lockstep sweep zk-seq -f gc-pause -r fence-all --require no-lost-update"}},
-               bind_sweep},
-              {"run",
-               "Run one simulation",
-               "The same options and seed always give the same run. Options override the values of "
-               "a scenario. Add -v for all checks, all settings and the digest.",
-               {{"Run a known bug", "lockstep run write-after-pause"},
-                {"Inject pauses, and save the run in out/",
-                 "lockstep run redis-setpx --faults gc-pause --seed 42 -o out"},
-                {"Change the lease and the number of clients",
-                 "lockstep run redlock --set ttl=5s --clients 5"}},
-               bind_run},
-              check_command(),
-              {"ci",
-               "Run the checks in lockstep.json",
-               "Replays the saved failures of earlier runs first, and then tries new seeds.",
-               {{"Run all checks", "lockstep ci"},
-                {"Limit the time, and write a report for the CI server",
-                 "lockstep ci --budget 5m --junit results.xml"}},
-               bind_ci},
-          }};
+  return {
+      "Test a lock",
+      {
+          {"test",
+           "Find bugs and risks, and say what to change",
+           "Damaged data fails, and protected data passes. A bug is something that a correct lock "
+           "of this type "
+           "would not do. A risk is a condition that the lock's design cannot tolerate. Add -v "
+           "to explain every finding and list what was tested.",
+           {{"Test a built-in lock", "lockstep test redlock"},
+            {"Compare two locks under pauses",
+             "lockstep test redlock zk-seq --quick --faults pause"},
+            {"Test your own program, and save an HTML report",
+             "lockstep test ./worker.py -o report"},
+            {"Fail only on bugs", "lockstep test redis-setpx-lease --accept risks"}},
+           bind_test},
+          {"sweep",
+           "Run many simulations with the faults you choose",
+           "Each run has its own seed. The default fault set contains the faults that a "
+           "correct lock of this type tolerates. With that set, the scenario options that you "
+           "omit may vary between runs.",
+           {{"Test a lock under the default fault set", "lockstep sweep redlock --runs 200"},
+            {"Choose the faults, and save an HTML report",
+             "lockstep sweep redis-setpx --faults gc-pause,crash -o report"},
+            {"Check that fencing tokens prevent lost updates",
+             "lockstep sweep zk-seq -f gc-pause -r fence-all --require no-lost-update"}},
+           bind_sweep},
+          {"run",
+           "Run one simulation",
+           "The same options and seed always give the same run. Options override the values of "
+           "a scenario. Add -v for all checks, all settings and the digest.",
+           {{"Run a known bug", "lockstep run write-after-pause"},
+            {"Inject pauses, and save the run in out/",
+             "lockstep run redis-setpx --faults gc-pause --seed 42 -o out"},
+            {"Change the lease and the number of clients",
+             "lockstep run redlock --set ttl=5s --clients 5"}},
+           bind_run},
+          check_command(),
+          {"ci",
+           "Run the checks in lockstep.json",
+           "Replays the saved failures of earlier runs first, and then tries new seeds. Without "
+           "that file, it runs `lockstep test`, which new projects should use.",
+           {{"Run all checks", "lockstep ci"},
+            {"Limit the time, and write a report for the CI server",
+             "lockstep ci --budget 5m --junit results.xml"}},
+           bind_ci},
+      }};
 }
 
 }  // namespace lockstep::grammar

@@ -64,8 +64,9 @@ Section global_option_section() {
 
 std::vector<grammar::Example> first_examples() {
   return {
-      {"Test a built-in lock", "lockstep test redlock"},
+      {"Test the application that lockstep.toml describes", "lockstep test"},
       {"Test your own program", "lockstep test ./worker.py"},
+      {"Test a built-in lock", "lockstep test redlock"},
       {"Find out from logs whether two hosts held a lock", "lockstep check app-1.log app-2.log"}};
 }
 
@@ -90,29 +91,39 @@ std::vector<Section> exit_code_sections() {
            exit_term(ExitCode::interrupted,
                      "The command was interrupted. Partial results are kept."),
        }},
-      {"",
-       "In `run` and `sweep`, the lock's guarantees decide the exit code. A run can lose updates "
-       "and still exit with 0 if the lock does not guarantee against that. To fail only on lost "
-       "updates, add `--require no-lost-update`."},
-      {"", "With `--expect violation`, a violation exits with 0 and a pass exits with 1."},
-      {"Statuses",
-       "",
+      {"Statuses of lockstep test",
+       "Damaged data fails, and protected data passes.",
        {
-           {"PASS", "The property was tested, and no violation was found. This is not a proof."},
+           {"BUG",
+            "A correct lock of this type would not fail in this way: it fails without a fault or "
+            "under one that it should tolerate, stays broken afterward, or crashes. Exit code 1."},
+           {"RISK",
+            "No bug was found, but the data is unsafe under a fault that this design cannot "
+            "tolerate. Exit code 1, unless you accept the risk."},
+           {"PASS",
+            "The whole plan found no bug and no risk that you have not accepted. This is not a "
+            "proof. Exit code 0."},
+           {"UNKNOWN", "Too little was observed. The output says what is missing. Exit code 2."},
+       }},
+      {"Results of single properties",
+       "`run`, `sweep`, `ci` and `check` report each property. The lock's own guarantees decide "
+       "their exit code, so a run can lose updates and exit with 0. `--require no-lost-update` "
+       "changes that. With `--expect violation`, a violation exits with 0 and a pass with 1.",
+       {
+           {"PASS", "The property was tested, and no violation was found."},
            {"FAIL", "The property was violated, and it decides the exit code."},
            {"WARN",
             "The property was violated, but it does not decide the exit code. Data may be "
             "damaged."},
-           {"BUG",
-            "`lockstep test` found a failure that a correct lock of this type would not have."},
-           {"RISK",
-            "`lockstep test` found no bug, but the lock's design cannot tolerate a fault. The exit "
-            "code is 1 unless you add `--accept`."},
            {"UNKNOWN", "The check is inconclusive. This does not count as a pass."},
            {"-", "The run did not test the property. This does not count as a pass."},
            {"INFO", "A metric, which cannot pass or fail."},
            {"ERROR", "Code crashed or threw an exception."},
        }},
+      {"",
+       "With `--json`, `verb` is the command, and `status` is its status in lowercase. `check` has "
+       "`holds` and `violated` instead. A command that has no status has `ok`, `fail`, `unknown`, "
+       "`diverged`, `interrupted` or `error`, according to its exit code."},
   };
 }
 
@@ -120,7 +131,8 @@ std::vector<Section> alias_sections() {
   std::vector<Section> sections{
       {"",
        "Both names in each row mean the same. Names of faults, settings and resource policies also "
-       "work in scenario files and in lockstep.json."},
+       "work in scenario files and in lockstep.json. `--faults` also takes the names of risks, and "
+       "of the columns of `matrix` and `libraries`."},
       {"Options",
        "",
        {
@@ -160,6 +172,7 @@ std::vector<Section> environment_sections() {
 
 grammar::Words help_words() {
   grammar::Words words = names_in(grammar::all_commands());
+  words.emplace_back("all");
   for (const HelpTopic& topic : help_topics) words.emplace_back(topic.name);
   for (const catalog::Topic& topic : catalog::all_topics()) words.emplace_back(topic.name);
   return words;

@@ -131,6 +131,7 @@ std::string man_page(const std::string& version) {
         "",
         {{"lockstep.toml", "Describes your application for `lockstep test`."},
          {"lockstep.json", "Defines the checks for `lockstep ci`."},
+         {"lockstep-findings/", "The findings that `lockstep test` has saved, and tries first."},
          {"scenario.toml", "Holds all inputs of a saved run, in its output directory."}}}});
   out += ".SH EXAMPLES\n" + roff_examples(first_examples());
   for (const char* name : {"sweep", "run", "shrink"})

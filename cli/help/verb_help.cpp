@@ -29,7 +29,27 @@ std::string example_lines(const std::string& command, std::size_t width) {
   return out + '\n';
 }
 
+/// What a new user needs, in the order of use.
+constexpr std::string_view main_commands[] = {"init",  "test", "replay", "open",
+                                              "check", "list", "lesson", "doctor"};
+
 std::string overview_help(const Terminal& terminal) {
+  help::Section commands{"Commands"};
+  for (const std::string_view name : main_commands)
+    commands.terms.push_back({std::string(name), grammar::find_command(name)->summary});
+  std::string out = help_header(help::tagline, help::general_usage, terminal);
+  out += fmt::format("{}\n{}\n", help::format_sections({commands}, terminal),
+                     terminal.paint("Examples:", "1"));
+  for (const grammar::Example& example : help::first_examples())
+    out += example_lines(example.command, terminal.width);
+  const help::Section footer{
+      "",
+      "Run `lockstep help <COMMAND>` for options, `lockstep help all` for the other commands, "
+      "or `lockstep help exit-codes`."};
+  return out + '\n' + help::format_sections({footer}, terminal);
+}
+
+std::string all_commands_help(const Terminal& terminal) {
   constexpr std::size_t names_column = 17;
   std::vector<help::Section> sections;
   std::string brief_groups;
@@ -45,13 +65,7 @@ std::string overview_help(const Terminal& terminal) {
       sections.back().terms.push_back({command.name, command.summary});
   }
   std::string out = help_header(help::tagline, help::general_usage, terminal);
-  out += fmt::format("{}\n{}\n{}\n", format_sections(sections, terminal), brief_groups,
-                     terminal.paint("Examples:", "1"));
-  for (const grammar::Example& example : help::first_examples())
-    out += example_lines(example.command, terminal.width);
-  const help::Section footer{
-      "", "Run `lockstep help <COMMAND>` for options, or `lockstep help exit-codes`."};
-  return out + '\n' + help::format_sections({footer}, terminal);
+  return out + fmt::format("{}\n{}", format_sections(sections, terminal), brief_groups);
 }
 
 std::string command_help(const grammar::Command& command, const Terminal& terminal) {
@@ -84,6 +98,8 @@ Checked<ExitCode> show_help(const HelpRequest& request, VerbContext context) {
   const auto* topic = std::ranges::find(help::help_topics, request.topic, &help::HelpTopic::name);
   if (request.topic.empty()) {
     terminal.out << overview_help(terminal);
+  } else if (request.topic == "all") {
+    terminal.out << all_commands_help(terminal);
   } else if (const grammar::Command* command = grammar::find_command(request.topic)) {
     terminal.out << command_help(*command, terminal);
   } else if (topic != std::end(help::help_topics)) {
@@ -93,10 +109,10 @@ Checked<ExitCode> show_help(const HelpRequest& request, VerbContext context) {
     return list(listing, std::move(context));
   } else {
     const std::string near = did_you_mean(request.topic, help::help_words());
-    return wrong_usage(fmt::format("unknown command or topic \"{}\"", request.topic), {},
-                       near.empty()
-                           ? "run 'lockstep help' for commands, or 'lockstep help help' for topics"
-                           : near);
+    return wrong_usage(
+        fmt::format("unknown command or topic \"{}\"", request.topic), {},
+        near.empty() ? "run 'lockstep help all' for commands, or 'lockstep help help' for topics"
+                     : near);
   }
   return ExitCode::met;
 }

@@ -9,6 +9,11 @@
 
 namespace lockstep {
 
+/// The path itself, or the lockstep.toml in it if it is a directory.
+std::string deployment_file_named_by(const std::string& path);
+/// Reads a file in any encoding that can be detected.
+FileResult<std::string> read_deployment_text(const std::string& file);
+
 /// Whether the path is that of a deployment's file, or of a directory with a lockstep.toml.
 bool names_deployment(const std::string& path);
 /// `services` are added to those of the file.
@@ -18,11 +23,10 @@ Checked<Scenario> scenario_of_deployment(const std::string& path,
 /// Whether a program needs a deployment for these services: there are several, or one by its name.
 bool needs_deployment(const std::vector<std::string>& services);
 Checked<Scenario> deployment_of_program(const std::string& command,
-                                        const std::vector<std::string>& services);
+                                        const std::vector<std::string>& services,
+                                        const std::string& directory);
 
-/// Checks that a saved deployment can run here. If its directory is gone, it moves to the nearest
-/// one with a lockstep.toml, at or above `scenario_path` or else the current directory. A program
-/// without such a file moves to the current directory.
-Checked<void> locate_deployment(Scenario& scenario, const std::string& scenario_path);
+/// Hides the secrets of real programs, and checks that a deployment can run in its directory.
+Checked<void> check_deployment(Scenario& scenario, const std::string& scenario_path);
 
 }  // namespace lockstep

@@ -9,12 +9,17 @@
 
 #include "backends/backend.hpp"
 #include "cli/input/aliases.hpp"
+#include "cli/input/checkout.hpp"
 #include "cli/input/deployment_source.hpp"
+#include "cli/input/fault_names.hpp"
+#include "cli/input/finding_files.hpp"
+#include "cli/input/project_file.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/input/unknown_name.hpp"
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/scenario/toml.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/injection/cluster_faults.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
@@ -52,7 +57,9 @@ Checked<void> check_program(const Scenario& scenario) {
   const std::vector<std::string> words = workers::split_command(command);
   std::error_code absent;
   const bool is_path = !words.empty() && words.front().find('/') != std::string::npos;
-  if (!words.empty() && (!is_path || fs::is_regular_file(words.front(), absent))) return {};
+  const fs::path directory = scenario.lock_settings.text("directory");
+  if (!words.empty() && (!is_path || fs::is_regular_file(directory / words.front(), absent)))
+    return {};
   return complain({ExitCode::bad_file,
                    "program not found",
                    words.empty() ? "command" : words.front(),
@@ -60,31 +67,39 @@ Checked<void> check_program(const Scenario& scenario) {
                    "run this command in the directory where the scenario was created"});
 }
 
-Scenario scenario_of_program(const std::string& command) {
+Scenario scenario_of_program(const std::string& command, const std::string& directory) {
   Scenario scenario;
   scenario.lock = scenario.workload = worker_lock;
   scenario.lock_settings.put("command", command);
+  if (!directory.empty())
+    scenario.lock_settings.put("directory", fs::canonical(directory).string());
   return scenario;
 }
 
 /// The scenario that the flags then change.
-Checked<Scenario> starting_point(const std::string& word,
-                                 const std::vector<std::string>& services) {
+Checked<Scenario> starting_point(const ScenarioRequest& request) {
+  const std::string& word = request.lock;
+  const std::vector<std::string>& services = request.services;
   std::error_code absent;
   if (find_backend(word) == nullptr && names_deployment(word))
     return scenario_of_deployment(word, services);
   if (word.ends_with(".yml") || word.ends_with(".yaml")) {
-    return complain({ExitCode::bad_file,
-                     "a Compose file has no load and no invariant, so it is not a test yet",
-                     word,
-                     {},
-                     "draft a lockstep.toml from this file with: lockstep new app " + word});
+    return complain(
+        {ExitCode::bad_file,
+         "a Compose file has no load and no invariant, so it is not a test yet",
+         word,
+         {},
+         "draft a lockstep.toml from this file with: lockstep init " + shell_word(word)});
   }
-  if (find_backend(word) == nullptr && workers::names_program(word)) {
+  if (find_backend(word) == nullptr && workers::names_program(word, request.directory)) {
+    const std::string command = workers::command_for(word, request.directory);
     if (needs_deployment(services))
-      return deployment_of_program(workers::command_for(word), services);
-    return scenario_of_program(workers::command_for(word));
+      return deployment_of_program(command, services, request.directory);
+    return scenario_of_program(command, request.directory);
   }
+  if (find_backend(word) == nullptr &&
+      fs::is_regular_file(fs::path(word) / "scenario.toml", absent))
+    return load_scenario(fs::path(word) / "scenario.toml");
   if (looks_like_file(word) || (find_backend(word) == nullptr && fs::is_regular_file(word, absent)))
     return load_scenario(word);
   if (find_backend(word) == nullptr) {
@@ -235,6 +250,24 @@ Checked<void> apply(Scenario& scenario, const ScenarioRequest& request) {
   return applied ? apply_start_date(scenario) : applied;
 }
 
+/// Long work is no fault that can be injected. A model works for longer, and the requests of a
+/// program are delayed.
+Checked<void> apply_long_work(Scenario& scenario, ScenarioRequest& request) {
+  if (find_fault_kind("long-work") != nullptr || std::erase(request.faults, "long-work") == 0)
+    return {};
+  const Backend& backend = *find_backend(scenario.lock);
+  Scenario whole = scenario;
+  fill_defaults(whole);
+  if (backend.guests != nullptr || !whole.lock_settings.contains(backend.lease)) {
+    if (std::ranges::count(request.faults, "delay") == 0) request.faults.emplace_back("delay");
+    return {};
+  }
+  const SettingValue work = whole.lock_settings.duration(backend.lease) * 2;
+  request.settings.push_back("work_max=" + to_text(work));
+  if (request.faults.empty()) request.faults = {"none"};
+  return set(scenario, request.settings.back());
+}
+
 /// Stands for a calm run where kinds of faults are named.
 constexpr std::string_view no_faults = "none";
 
@@ -331,14 +364,21 @@ Checked<Duration> length_of_time(const std::string& flag, const std::string& tex
 }
 
 Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
-  ScenarioRequest request = as_typed;
+  const Checked<ProjectFile> project =
+      find_backend(as_typed.lock) == nullptr ? project_file_of(as_typed.lock) : ProjectFile();
+  if (!project) return complain(project.error());
+  ScenarioRequest request = with_project(as_typed, *project);
   for (std::string& fault : request.faults) fault = resolve_fault_alias(fault);
-  Checked<Scenario> scenario = starting_point(request.lock, request.services);
+  request.faults =
+      translate_faults(request.faults, &FaultNames::kinds,
+                       [](const std::string& name) { return find_fault_kind(name) != nullptr; });
+  Checked<Scenario> scenario = starting_point(request);
   if (!scenario) return complain(scenario.error());
   Checked<void> ok;
   if (!request.instead.empty()) ok = replace_lock(*scenario, request.instead);
   if (ok) ok = apply(*scenario, request);
-  if (ok) ok = locate_deployment(*scenario, request.lock);
+  if (ok) ok = check_deployment(*scenario, request.lock);
+  if (ok) ok = apply_long_work(*scenario, request);
   if (ok) ok = check_faults(request.faults);
   if (!ok) return complain(ok.error());
   fill_defaults(*scenario);
@@ -406,8 +446,9 @@ Checked<Scenario> checked_scenario(const std::string& path, std::string_view con
                                    const ScenarioFile& file) {
   FileResult<Scenario> scenario = resolved(file);
   if (!scenario) return bad_file(path, content, scenario.error());
-  if (const Checked<void> there = locate_deployment(*scenario, path); !there)
-    return complain(there.error());
+  Checked<void> located = find_checkout(*scenario, path);
+  if (located) located = check_deployment(*scenario, path);
+  if (!located) return complain(located.error());
   for (const Problem& problem : problems_of(*scenario)) {
     return bad_file(path, content, FileError{file.place_of(problem.where), problem.what});
   }
@@ -437,16 +478,18 @@ Checked<SavedRun> load_run(const std::string& run) {
                      "no such file or directory",
                      run,
                      {},
-                     "save a run with: lockstep run LOCK -o DIR"});
+                     "save findings with: lockstep test -o DIR"});
   }
   saved.folder = folder ? run : fs::path(run).parent_path().string();
   saved.scenario_path = folder ? (fs::path(run) / "scenario.toml").string() : run;
   if (folder && !fs::exists(saved.scenario_path, absent)) {
+    if (const std::string finding = main_finding_in(run); !finding.empty())
+      return load_run(finding);
     return complain({ExitCode::bad_file,
-                     "this directory has no scenario.toml",
+                     "this directory has no scenario.toml and no finding",
                      run,
                      {},
-                     advice_for_directory(run)});
+                     "save findings with: lockstep test -o DIR"});
   }
   Checked<Scenario> scenario = load_scenario(saved.scenario_path);
   if (!scenario) return complain(scenario.error());

@@ -8,9 +8,9 @@
 #include "backends/backend.hpp"
 #include "cli/catalog/catalog.hpp"
 #include "cli/help/layout.hpp"
+#include "cli/input/fault_names.hpp"
 #include "core/suggest.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/matrix/columns.hpp"
 #include "nemesis/fault_kind.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/wording/plain.hpp"
@@ -49,24 +49,10 @@ std::string advice_for_name(const std::string& typed, const std::vector<std::str
   return fmt::format("use one of {}", fmt::join(known, ", "));
 }
 
-std::string advice_for_directory(const std::string& directory) {
-  std::vector<std::string> findings;
-  for (const std::filesystem::path& file : files_in_directory(directory)) {
-    if (file.filename().string().starts_with("finding.") && file.extension() == ".toml")
-      findings.push_back(shell_word(file.string()));
-  }
-  if (findings.empty()) return "save a run with: lockstep run LOCK -o DIR";
-  return fmt::format("name one of its findings: {}", fmt::join(findings, ", "));
-}
-
 std::string advice_for_fault(const std::string& typed) {
-  for (const MatrixColumn& column : matrix_columns()) {
-    if ((column.name != typed && column.code != typed) || column.faults.empty()) continue;
-    return fmt::format("that is a column of the matrix; here, use --faults {}",
-                       fmt::join(column.faults, ","));
-  }
   std::vector<std::string> known = names_in(all_fault_kinds());
-  known.insert(known.end(), {"pause", "default", "none"});
+  std::ranges::move(all_fault_names(), std::back_inserter(known));
+  known.emplace_back("default");
   return advice_for_name(typed, known, "faults");
 }
 

@@ -13,10 +13,7 @@ namespace lockstep {
 std::string advice_for_name(const std::string& typed, const std::vector<std::string>& known,
                             const std::string& topic);
 
-/// For a directory without a saved run. Lists the findings that `lockstep test` saved there.
-std::string advice_for_directory(const std::string& directory);
-
-/// Also knows the names of the matrix columns.
+/// Also knows the names that other commands use.
 std::string advice_for_fault(const std::string& typed);
 
 /// Users often type a product or a library, so this error lists the locks that match `typed`.

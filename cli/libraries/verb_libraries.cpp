@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <mutex>
 
+#include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/libraries/files.hpp"
 #include "cli/libraries/other_version.hpp"
@@ -308,7 +309,10 @@ Checked<ExitCode> install_and_list(const Libraries& libraries, const LibrariesRe
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
   deployment::add_deployment_lock();  // Trials with several servers need it.
-  const auto trials = select_by_name(library_trials(), find_library_trial, request.faults, "fault");
+  const auto is_trial = [](const std::string& name) { return find_library_trial(name) != nullptr; };
+  const auto trials =
+      select_by_name(library_trials(), find_library_trial,
+                     translate_faults(request.faults, &FaultNames::trial, is_trial), "fault");
   if (!trials) return complain(trials.error());
   const auto all = load_requested(request);
   if (!all) return complain(all.error());

@@ -71,18 +71,23 @@ fs::path beside(const fs::path& place) {
   }
 }
 
+/// The closest directory above the file that exists. Those below it are created on demand.
+fs::path existing_folder(const fs::path& place) {
+  fs::path folder = place.parent_path();
+  std::error_code problem;
+  while (folder.has_relative_path() && !fs::exists(folder, problem)) folder = folder.parent_path();
+  return folder;
+}
+
 Checked<void> check_folder(const std::string& path, const fs::path& place) {
-  const fs::path folder = place.parent_path();
+  const fs::path folder = existing_folder(place);
   std::error_code problem;
   if (!place.has_filename()) {
     return cannot_write(path, "the path names a directory", "add a file name to the path");
   }
   if (folder.empty() || fs::is_directory(folder, problem)) return {};
-  const bool there = fs::exists(folder, problem);
-  return cannot_write(path,
-                      there ? fmt::format("{} is not a directory", folder.string())
-                            : fmt::format("the directory {} does not exist", folder.string()),
-                      there ? "use another path" : "create the directory, or use another path");
+  return cannot_write(path, fmt::format("{} is not a directory", folder.string()),
+                      "use another path");
 }
 
 enum class Kind { file, folder, stream };  // stream: written to as it stands
@@ -136,7 +141,7 @@ Checked<void> check_output_file(const std::string& path) {
   }
   const fs::path place = without_links(path);
   if (Checked<void> ok = check_folder(path, place); !ok) return ok;
-  const fs::path trial = beside(place);
+  const fs::path trial = beside(existing_folder(place) / place.filename());
   std::error_code absent;
   if (!write_new_file(trial.string(), {})) return cannot_write(path, errno);
   fs::remove(trial, absent);
@@ -196,6 +201,8 @@ Checked<void> write_whole_file(const std::string& path, const std::string& conte
   }
   const fs::path place = without_links(path);
   if (Checked<void> ok = check_folder(path, place); !ok) return ok;
+  std::error_code problem;  // Writing the file then reports it.
+  fs::create_directories(place.parent_path(), problem);
   if (replace(place, content)) return {};
   return cannot_write(path, errno);
 }

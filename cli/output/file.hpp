@@ -26,7 +26,7 @@ bool lies_in(const std::string& path, const std::string& folder);
 
 /// Writes a file whole or not at all: whoever looks sees the old content or all of the new. A
 /// symbolic link stays one, and what it leads to is replaced. What is no regular file, such as a
-/// pipe or /dev/stdout, is written to as it stands. The folder must be there.
+/// pipe or /dev/stdout, is written to as it stands. Missing directories are created.
 Checked<void> write_whole_file(const std::string& path, const std::string& content);
 
 }  // namespace lockstep

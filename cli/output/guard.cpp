@@ -36,6 +36,8 @@ CommandPaths paths_of(const Command& command) {
   CommandPaths paths;
   if constexpr (std::is_same_v<Command, CheckRequest>) add_check_inputs(command, paths.inputs);
   if constexpr (requires { command.scenario; }) paths.inputs.emplace_back(command.scenario.lock);
+  if constexpr (requires { command.targets; })
+    paths.inputs.insert(paths.inputs.end(), command.targets.begin(), command.targets.end());
   if constexpr (requires { command.campaign; }) paths.inputs.emplace_back(command.campaign);
   if constexpr (requires { command.a; }) {
     for (const std::string& side : {command.a, command.b}) {

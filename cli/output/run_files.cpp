@@ -80,7 +80,7 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std
   std::optional<KnownFix> known;
   if (fixed != nullptr) {
     if (outcome.kept_for.empty()) outcome.kept_for = fixed->about.violates;
-    known = {fixed->scenario, fixed->about.fix, "lockstep run " + fixed->name};
+    known = {fixed->scenario, fixed->about.fix, "lockstep test " + fixed->name + " --faults saved"};
     std::ranges::replace(known->text, '\n', ' ');
     known->text.erase(known->text.find_last_not_of(' ') + 1);  // house: trims trailing blanks
     if (known->scenario.seed != outcome.scenario.seed) {

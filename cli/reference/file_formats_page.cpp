@@ -125,8 +125,8 @@ OutputFile file_formats_page() {
       "This file defines the checks for `lockstep ci`. Its JSON Schema is `lockstep.schema.json`.",
       schema_files::lockstep_schema_json);
   add("lockstep.toml",
-      "This file describes an application with its services, load and invariants. `lockstep new "
-      "app` drafts one. Its JSON Schema is `deployment.schema.json`.",
+      "This file describes what `lockstep test` tests, and the accepted risks. `lockstep init` "
+      "drafts one. Its JSON Schema is `deployment.schema.json`.",
       schema_files::deployment_schema_json);
   add("JSON output of a run",
       "`run` and `explain` print this object with `--json`, and save it as `outcome.json`. Its "

@@ -91,7 +91,7 @@ void mention_other_compose_files(const fs::path& directory, const std::string& c
   }
   if (others.empty()) return;
   draft.omissions.push_back(fmt::format(
-      "To use another Compose file, pass it to `lockstep new app`: {}.", fmt::join(others, ", ")));
+      "To use another Compose file, pass it to `lockstep init`: {}.", fmt::join(others, ", ")));
 }
 
 void add_services_in(const Variables& variables, AppDraft& draft) {

@@ -1,5 +1,5 @@
 #pragma once
-// `lockstep new app`: drafts a lockstep.toml from the files that describe an application already.
+// Drafts a lockstep.toml from the files that describe an application already.
 
 #include <cstdint>
 #include <filesystem>
@@ -49,6 +49,10 @@ Checked<AppDraft> draft_app(const std::filesystem::path& directory,
 Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& draft);
 /// The text of lockstep.toml. Each guess has a comment that starts with `guess_mark`.
 std::string text_of_draft(const AppDraft& draft);
+
+/// The text of a lockstep.toml that names a program or a lock.
+std::string text_of_target(const std::string& target, const std::vector<std::string>& services,
+                           const std::vector<std::string>& plugins);
 
 constexpr std::string_view guess_mark = "# GUESS:";
 

@@ -71,6 +71,16 @@ std::string example_invariant(const AppDraft& draft) {
 
 }  // namespace
 
+std::string text_of_target(const std::string& target, const std::vector<std::string>& services,
+                           const std::vector<std::string>& plugins) {
+  std::string text = "[test]\n" + toml_line("target", toml_string(target));
+  if (!services.empty()) text += toml_line("service", toml_strings(services));
+  if (!plugins.empty()) text += toml_line("plugin", toml_strings(plugins));
+  return text +
+         "\n# A risk that is listed here does not fail the test. Each needs a reason.\n[accept]\n"
+         "# pause = \"the job may run twice\"\n";
+}
+
 std::string text_of_draft(const AppDraft& draft) {
   std::string text = draft.sources.empty()
                          ? ""

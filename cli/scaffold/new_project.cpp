@@ -7,10 +7,10 @@
 
 #include "backends/backend.hpp"
 #include "checker/model.hpp"
-#include "cli/build.hpp"
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/scaffold/app_draft.hpp"
+#include "cli/scaffold/workflow.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "repository.hpp"
 #include "template_files.hpp"
 #include "workloads/workload.hpp"
 
@@ -142,33 +142,13 @@ struct Sources {
 };
 
 /// The CI file, with the release that this is, and without the line that calls `lockstep ci` where
-/// there is nothing to check. Only a release knows whose repository it is from.
+/// there is nothing to check.
 std::string ci_file(std::string_view checks) {
-  std::string text(templates::ci_yml);
-  const auto cut = [&](std::size_t from, std::size_t to) { text.erase(from, to - from); };
-  const std::string_view repository = LOCKSTEP_REPOSITORY;
-  if (!repository.empty()) {
-    const std::size_t hint = text.find("  # OWNER");
-    cut(hint, text.find('\n', hint));
-    replace_all(text, "OWNER/lockstep", std::string(repository));
-  }
-  replace_all(text, "VERSION", build_version());
+  std::string text = with_release(std::string(templates::ci_yml));
   if (checks.empty()) {
     const std::size_t from = text.rfind('\n', text.find("lockstep ci ")) + 1;
-    cut(from, text.find('\n', from) + 1);
+    text.erase(from, text.find('\n', from) + 1 - from);
   }
-  return text;
-}
-
-/// The same for a program, which nobody builds.
-std::string ci_file_of_program() {
-  std::string text = ci_file(templates::worker_checks_json);
-  const std::size_t steps = text.find("- run: cmake");
-  text.replace(steps, text.find("- run: lockstep") - steps,
-               "- run: sudo apt-get update\n"
-               "      - run: sudo apt-get install -y python3-redis\n      ");
-  replace_all(text, " --plugin build/libmy_lock.so --junit build/", " --junit ");
-  replace_all(text, "build/lockstep", "lockstep");
   return text;
 }
 
@@ -176,9 +156,9 @@ std::vector<OutputFile> project_of_program(const std::string& name) {
   const auto fill = [&name](std::string_view text) { return filled(text, "program", name, {}); };
   return {{fill("my_lock.py"), fill(templates::worker_py)},
           {"README.md", fill(templates::worker_readme_md)},
-          {".github/workflows/lockstep.yml", fill(ci_file_of_program())},
-          {".gitignore", "/out/\n/lockstep-failures/\n"},
-          {"lockstep.json", fill(templates::worker_checks_json)}};
+          {github_workflow_path, github_workflow({.packages = {"python3-redis"}})},
+          {".gitignore", "/out/\n/lockstep-report/\n"},
+          {"lockstep.toml", text_of_target(fill("./my_lock.py"), {}, {})}};
 }
 
 Checked<Sources> sources_of(const std::string& what, const std::string& on) {

@@ -9,6 +9,7 @@
 #include "cli/scaffold/app_draft.hpp"
 #include "cli/scaffold/install_location.hpp"
 #include "cli/scaffold/new_project.hpp"
+#include "cli/scaffold/workflow.hpp"
 #include "cli/verbs.hpp"
 #include "example_files.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -66,11 +67,9 @@ void make_scripts_executable(const std::string& folder, const std::vector<Output
 }
 
 void tell_of_program(const std::string& folder, const std::string& file, Terminal& terminal) {
-  terminal.out << fmt::format("{}: {}, and its checks in lockstep.json\n",
-                              reports::printable(folder), file);
+  terminal.out << fmt::format("{}: {}, and its lockstep.toml\n", reports::printable(folder), file);
   if (terminal.quiet) return;
-  terminal.out << fmt::format("\n  cd {}\n  lockstep run ./{} --faults gc-pause --seed 9\n",
-                              shell_path(folder), file);
+  terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
 }
 
 void tell(const NewRequest& request, const std::string& folder,
@@ -79,7 +78,7 @@ void tell(const NewRequest& request, const std::string& folder,
     terminal.out << fmt::format("{}: a ticket shop with a bug, and its lockstep.toml\n",
                                 reports::printable(folder));
     if (!terminal.quiet)
-      terminal.out << fmt::format("\n  cd {}\n  lockstep test\n", shell_path(folder));
+      terminal.out << fmt::format("\n  cd {}\n  lockstep test --quick\n", shell_path(folder));
     return;
   }
   if (request.what == "server") {
@@ -110,8 +109,8 @@ void tell(const NewRequest& request, const std::string& folder,
   terminal.out << fmt::format("  cd {}\n  cmake -B build && cmake --build build\n",
                               shell_path(folder));
   if (request.what == "lock") {
-    terminal.out << fmt::format("  lockstep sweep --plugin build/{} {} --faults {}\n", library,
-                                request.name, faults_that_find(request.what, request.on));
+    terminal.out << fmt::format("  lockstep test --plugin build/{} {} --quick\n", library,
+                                request.name);
   } else {
     terminal.out << fmt::format("  lockstep list --plugin build/{}\n  ctest --test-dir build\n",
                                 library);
@@ -125,7 +124,13 @@ Checked<std::vector<OutputFile>> files_for(const NewRequest& request) {
       files.push_back({std::string(name), std::string(text)});
     return files;
   };
-  if (request.what == "example") return copy(example::files);
+  if (request.what == "example") {
+    const WorkflowDraft workflow{
+        .packages = {
+            "gunicorn postgresql python3-flask python3-psycopg2 python3-redis redis-server"}};
+    files.push_back({github_workflow_path, github_workflow(workflow)});
+    return copy(example::files);
+  }
   if (request.what == "server") return copy(example_server::files);
   if (request.what == "workers") return copy(example_workers::files);
   return new_project(request.what, request.name, request.on);

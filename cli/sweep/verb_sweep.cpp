@@ -208,6 +208,7 @@ Checked<ExitCode> sweep_seeds(const SweepRequest& asked, VerbContext context) {
                                                         : code_of(*finished, violation_expected);
   // First what a person or a pipe gets: a file that can't be written then loses nothing.
   if (context.json) {
+    context.set_status(name_of(reports::answer_of(summary_of(*finished))));
     terminal.out << json_of(*finished);
   } else {
     print_sweep(request, *finished, failure, code, context);

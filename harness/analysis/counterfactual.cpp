@@ -168,7 +168,7 @@ std::optional<Scenario> with_token_lock(const Scenario& scenario) {
   return problems_of(changed).empty() ? std::optional(changed) : std::nullopt;
 }
 
-/// Repeats the run with the new resource if that is the only change, and else sweeps the new setup.
+/// Repeats the run with the new resource if that is the only change, and else tests the new setup.
 std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagnosis,
                         const Scenario& fixed, const std::string& again) {
   const std::string_view resource =
@@ -180,8 +180,8 @@ std::string command_for(const Outcome& outcome, const reports::Diagnosis& diagno
   std::set<std::string> kinds;
   for (const std::size_t fault : diagnosis.faults) kinds.insert(original.faults[fault].kind);
   if (kinds.empty() || original.workload != "counter") return "";
-  return fmt::format("lockstep sweep {} --resource {} --faults {} --require no-lost-update",
-                     fixed.lock, resource, fmt::join(kinds, ","));
+  return fmt::format("lockstep test {} --resource {} --faults {}", fixed.lock, resource,
+                     fmt::join(kinds, ","));
 }
 
 /// The closest setup in which the resource rejects a stale holder.

@@ -32,11 +32,12 @@ class EpisodeTrials {
     }
   }
 
-  std::vector<std::vector<Trial>> all() {
+  std::vector<std::vector<Trial>> all(const FaultSelection& selection) {
     if (facts_.groups.empty()) return {};
     Recipes of_leader;
     Recipes others;
     for (const ClusterRecipe* recipe : cluster_recipes_for(facts_)) {
+      if (!selection.has(*recipe)) continue;
       // The points of the clients have the faults of clients, if there are separate ones.
       if (recipe->aim == ClusterRecipe::Aim::client && facts_.has_holds) continue;
       (recipe->aim == ClusterRecipe::Aim::leader ? of_leader : others).push_back(recipe);
@@ -49,12 +50,13 @@ class EpisodeTrials {
       }
     }
     // Only the first episode of a run begins exactly at a grant, so the order changes once.
-    for (int pass = 0; pass < 2; ++pass, std::ranges::rotate(others, others.begin() + 1)) {
+    for (int pass = 0; pass < 2 && !others.empty(); ++pass) {
       for (std::size_t i = 0; i < others.size(); i += episodes_per_run) {
         const auto part =
             std::span(others).subspan(i, std::min(episodes_per_run, others.size() - i));
         lists[1].push_back(trial_of({part.begin(), part.end()}));
       }
+      std::ranges::rotate(others, others.begin() + 1);
     }
     return lists;
   }
@@ -96,8 +98,9 @@ class EpisodeTrials {
 
 }  // namespace
 
-std::vector<std::vector<Trial>> cluster_trials(const Outcome& observed, const Profile& profile) {
-  return EpisodeTrials(observed, profile).all();
+std::vector<std::vector<Trial>> cluster_trials(const Outcome& observed, const Profile& profile,
+                                               const FaultSelection& selection) {
+  return EpisodeTrials(observed, profile).all(selection);
 }
 
 }  // namespace lockstep::assess

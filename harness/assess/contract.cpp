@@ -96,4 +96,26 @@ Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const Loc
   return row->at_server.assumed_away(std::ranges::count(type.durable_servers, target) == 0);
 }
 
+std::vector<Condition> conditions_in(const Outcome& outcome, const LockType& type) {
+  std::vector<Condition> all;
+  for (const FaultSpan& fault : outcome.record.faults) {
+    Condition condition = condition_of(outcome, fault, type);
+    const auto is_client = [&](const std::string& node) {
+      return std::ranges::count(outcome.record.processes, node) > 0;
+    };
+    if (fault.kind == "partition" && std::ranges::any_of(fault.targets, is_client))
+      condition = conditions::partition;
+    if (fault.kind == "delay" && std::ranges::count(fault.targets, "resource") > 0)
+      condition = conditions::delayed_write;
+    if (outcome.record.faults.size() > 1 && condition.stress == Stress::none)
+      condition.stress = Stress::delay;
+    all.push_back(condition);
+  }
+  const Settings& work = outcome.scenario.workload_settings;
+  if (work.contains("work_max") && work.duration("work_max") > type.lease / 2)
+    all.push_back(conditions::long_work);
+  if (all.empty()) all.push_back(conditions::contention);
+  return all;
+}
+
 }  // namespace lockstep::assess

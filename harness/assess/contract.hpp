@@ -41,6 +41,10 @@ Allowance allowance_of(const Condition& condition, Lifetime lifetime);
 /// The condition that a fault in a run of real programs stands for.
 Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const LockType& type);
 
+/// The conditions of a model's run whose faults no plan chose. They allow at least as much as a
+/// plan's would, so that an unusual fault leads to no false bug.
+std::vector<Condition> conditions_in(const Outcome& outcome, const LockType& type);
+
 /// The longest time for which the fault may have held something up.
 Duration delay_of(const Outcome& outcome, const FaultSpan& fault);
 

@@ -154,7 +154,7 @@ Outcome run_model(const Scenario& scenario, const Bounds& bounds, bool needs_rec
 TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
   TrialRun made{.outcome = {}, .was_made = std::vector<bool>(trial.attempts.size())};
   if (find_backend(trial.scenario.lock)->guests == nullptr) {
-    made.outcome = run_model(trial.scenario, bounds, trial.is_probe);
+    made.outcome = run_model(trial.scenario, bounds, trial.is_probe || trial.saved);
     return made;
   }
   Director director(trial, made);

@@ -89,7 +89,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
 }
 
 void Findings::plan(const Trial& trial) {
-  if (trial.is_retry) return;
+  if (trial.is_retry || trial.is_silent || trial.saved) return;
   for (const Attempt& attempt : trial.attempts) {
     ++points[attempt.main.fault.when.step].planned;
     add_once(planned, attempt.condition);
@@ -105,18 +105,22 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   saw_contention = saw_contention || result.is_contended;
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
+  if (trial.is_silent) return;
   if (!result.program_error.empty()) {
     keep_first(excused_error,
                std::string(trial.conditions.front().summary) + ": " + result.program_error);
   }
-  for (const Condition& condition : result.tested) add_once(tested, condition);
+  for (const Condition& condition : result.tested) {
+    if (!trial.saved) add_once(tested, condition);
+  }
   for (const std::string& point : result.points) ++points[point].made;
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
   // Of the conditions of one run, a risk belongs to the one that it is named after.
   const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
   const Condition& condition = named == trial.conditions.end() ? trial.conditions.front() : *named;
-  Symptom& worst = failures.try_emplace(std::string(condition.summary), symptom).first->second;
+  const std::string fault(trial.saved ? "saved runs" : condition.summary);
+  Symptom& worst = failures.try_emplace(fault, symptom).first->second;
   if (symptom.kind < worst.kind) worst = symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =

@@ -5,6 +5,7 @@
 #include "backends/backend.hpp"
 #include "harness/assess/model_injections.hpp"
 #include "harness/assess/plan.hpp"
+#include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
 #include "harness/run.hpp"
@@ -38,12 +39,14 @@ bool renews(const Backend& backend) {
 
 class ModelPlan final : public Plan {
  public:
-  explicit ModelPlan(const DrawOptions& options)
+  ModelPlan(const DrawOptions& options, const FaultSelection& selection)
       : options_(options),
         backend_(*find_backend(options.base.lock)),
         injections_(injections_for(backend_)),
         long_work_(conditions::long_work.with(renews(backend_) ? Stress::none : Stress::delay)),
         seed_(options.base.seed) {
+    std::ranges::copy_if(injections_, std::back_inserter(selected_),
+                         [&](const Injection& one) { return selection.has(one.condition); });
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
     const Claims& claims = backend_.claims;
@@ -64,7 +67,7 @@ class ModelPlan final : public Plan {
       add_trials_without_faults(trials, seeds_without_faults);
       add_deadline_probes(trials);
     } else {
-      for (const Injection& injection : injections_) {
+      for (const Injection& injection : selected_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
       if (round_ > last_plain_round) add_trials_without_faults(trials, seeds_per_fault);
@@ -90,6 +93,22 @@ class ModelPlan final : public Plan {
     stops_late_ = stops_late_ || (overlaps && backend_.claims.held_by_session);
     const bool has_deadline = type_.has_deadline || (ends > 0 && backend_.claims.checks_lease);
     type_.has_deadline = has_deadline && !stops_late_;
+  }
+
+  std::vector<Condition> conditions_of(const Scenario& scenario) const override {
+    std::vector<Condition> all = conditions_in(watched_run(scenario), type_);
+    for (Condition& condition : all) {
+      // A partition between the servers of this lock may be one that makes it fail over.
+      const bool may_fail_over = condition.id == conditions::server_partition.id ||
+                                 condition.id == conditions::partition.id;
+      for (const Injection& injection : injections_) {
+        const Condition& planned = injection.condition;
+        const bool is_alike = planned.id == condition.id ||
+                              (may_fail_over && planned.id == conditions::leader_change.id);
+        condition.breaks_assumption |= is_alike && planned.breaks_assumption;
+      }
+    }
+    return all;
   }
 
   LockType type() const override { return type_; }
@@ -147,7 +166,7 @@ class ModelPlan final : public Plan {
     shape.begin_together = random.below(4) == 0;
     shape.long_work = random.below(3) == 0;
     std::vector<Injection> chosen{injection};
-    const Injection& second = random.pick(injections_);
+    const Injection& second = random.pick(selected_);
     if (random.below(2) == 0 && can_combine(injection, second)) chosen.push_back(second);
     Trial trial = make(chosen, shape);
     trial.reports_risks = false;
@@ -202,6 +221,7 @@ class ModelPlan final : public Plan {
   const DrawOptions options_;
   const Backend& backend_;
   const std::vector<Injection> injections_;
+  std::vector<Injection> selected_;
   const Condition long_work_;
   RunShape usual_;
   LockType type_;
@@ -213,8 +233,8 @@ class ModelPlan final : public Plan {
 
 }  // namespace
 
-std::unique_ptr<Plan> plan_for_model(const DrawOptions& options) {
-  return std::make_unique<ModelPlan>(options);
+std::unique_ptr<Plan> plan_for_model(const DrawOptions& options, const FaultSelection& selection) {
+  return std::make_unique<ModelPlan>(options, selection);
 }
 
 }  // namespace lockstep::assess

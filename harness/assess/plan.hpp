@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/assess/fault_selection.hpp"
 #include "harness/assess/trial.hpp"
 #include "harness/draw.hpp"
 
@@ -26,6 +27,11 @@ class Plan {
     return {};
   }
 
+  /// The conditions of a scenario that this plan did not make. A program's follow from its run.
+  virtual std::vector<Condition> conditions_of(const Scenario&) const {
+    return {conditions::contention};
+  }
+
   /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.
   virtual bool is_complete() const = 0;
 
@@ -38,12 +44,16 @@ class Plan {
   virtual std::vector<std::string> inferred() const { return {}; }
 };
 
+// A plan combines only selected faults in one run. NarrowedPlan removes its other trials.
+
 /// For a built-in lock or a plugin with a lease setting. Runs are cheap, so there are thousands,
 /// with faults that wait for the steps of the protocol.
-std::unique_ptr<Plan> plan_for_model(const DrawOptions& options);
+std::unique_ptr<Plan> plan_for_model(const DrawOptions& options,
+                                     const FaultSelection& selection = {});
 
 /// For workers, applications and clusters, and for a plugin without a lease setting. It watches
 /// runs without faults, and then tries each fault at each point that they showed.
-std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options);
+std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options,
+                                        const FaultSelection& selection = {});
 
 }  // namespace lockstep::assess

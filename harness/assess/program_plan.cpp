@@ -10,6 +10,7 @@
 #include "harness/assess/cluster_trials.hpp"
 #include "harness/assess/plan.hpp"
 #include "harness/assess/point_trials.hpp"
+#include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
 
@@ -60,8 +61,10 @@ std::vector<Trial> interleaved(std::vector<std::vector<Trial>> lists) {
 
 class ProgramPlan final : public Plan {
  public:
-  explicit ProgramPlan(const DrawOptions& options)
-      : options_(options), backend_(*find_backend(options.base.lock)) {
+  ProgramPlan(const DrawOptions& options, FaultSelection selection)
+      : options_(options),
+        selection_(std::move(selection)),
+        backend_(*find_backend(options.base.lock)) {
     Scenario& base = options_.base;
     base.faults.clear();
     if (!is_given("duration")) base.duration = duration_for_plugin;
@@ -122,6 +125,11 @@ class ProgramPlan final : public Plan {
         trials_at_new_points(trial, run, recurring_.empty() ? known_ : recurring_, profile_),
         std::back_inserter(trials));
     return trials;
+  }
+
+  std::vector<Condition> conditions_of(const Scenario& scenario) const override {
+    if (profile_.type.is_program) return {conditions::contention};
+    return conditions_in(watched_run(scenario), profile_.type);
   }
 
   bool is_complete() const override { return is_complete_; }
@@ -234,7 +242,7 @@ class ProgramPlan final : public Plan {
       for (Observation& seen : observations_)
         aim::put_if_there(seen.scenario.lock_settings, backend_.lease, lease);
     }
-    std::vector<std::vector<Trial>> lists = cluster_trials(*observed_, profile_);
+    std::vector<std::vector<Trial>> lists = cluster_trials(*observed_, profile_, selection_);
     std::ranges::move(point_trials(observations_.front(), profile_, !recurring_.empty()),
                       std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
@@ -251,6 +259,7 @@ class ProgramPlan final : public Plan {
   }
 
   DrawOptions options_;
+  FaultSelection selection_;
   const Backend& backend_;
   Profile profile_;
   std::unique_ptr<Outcome> observed_;  // the first usable run of this pass
@@ -267,8 +276,9 @@ class ProgramPlan final : public Plan {
 
 }  // namespace
 
-std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options) {
-  return std::make_unique<ProgramPlan>(options);
+std::unique_ptr<Plan> plan_for_programs(const DrawOptions& options,
+                                        const FaultSelection& selection) {
+  return std::make_unique<ProgramPlan>(options, selection);
 }
 
 }  // namespace lockstep::assess

@@ -93,7 +93,9 @@ class Round {
       const std::lock_guard lock(mutex_);
       ++progress_.runs;
       if (i + 1 == lane.steps.size()) progress_.work_done += work_of(lane.steps.front().trial);
-      if (options_.on_progress) options_.on_progress(progress_, result.symptom);
+      progress_.fault = trial.saved ? "saved runs" : trial.conditions.front().summary;
+      if (options_.on_progress)
+        options_.on_progress(progress_, trial.is_silent ? std::nullopt : result.symptom);
     }
     const std::lock_guard lock(mutex_);
     lane.is_finished = true;
@@ -119,8 +121,8 @@ class Round {
       }
       findings_.plan(step.trial);
       findings_.add(step.trial, *step.result);
-      const bool is_lost =
-          !step.result->is_conclusive && step.trial.attempts.empty() && !step.trial.is_probe;
+      const bool is_lost = !step.result->is_conclusive && step.trial.attempts.empty() &&
+                           !step.trial.is_probe && !step.trial.saved;
       if (type_.is_program && is_lost) ++findings_.missing_runs;
     }
     if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);

@@ -17,6 +17,7 @@ struct SearchProgress {
   std::uint64_t work_done = 0;
   std::uint64_t work_planned = 0;
   bool is_new_round = false;
+  std::string_view fault{};  // of the latest run
 };
 
 struct SearchOptions {

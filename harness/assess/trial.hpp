@@ -54,6 +54,8 @@ struct Trial {
   bool seeks_new_points = false;
   bool is_retry = false;  // Its attempts were planned before.
   bool has_other_seed = false;
+  bool is_silent = false;              // A probe whose fault was not selected reports nothing.
+  std::optional<std::size_t> saved{};  // which of the saved runs it repeats
 };
 
 struct TrialRun {

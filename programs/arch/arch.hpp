@@ -1,7 +1,7 @@
 #pragma once
 // Everything about real programs that depends on the CPU architecture, apart from syscalls.hpp.
 // CMake compiles <processor>.cpp of this directory if it exists, and unsupported.cpp otherwise.
-// docs/simulated-machine.md lists the steps of a port.
+// programs/arch/README.md lists the steps of a port.
 
 #include <linux/seccomp.h>
 #include <sys/user.h>

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <cassert>
 #include <filesystem>
 #include <fstream>
@@ -11,7 +12,6 @@
 
 #include "core/digest.hpp"
 #include "core/suggest.hpp"
-#include "formats/syntax/toml_depth.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/read_groups.hpp"
 #include "programs/deployment/read_traffic.hpp"
@@ -23,8 +23,6 @@
 
 namespace lockstep::deployment {
 namespace {
-
-constexpr std::size_t largest_deployment = 1 << 20;
 
 const Words probe_keys{"sql", "redis", "command", "calls", "item", "service"};
 
@@ -142,7 +140,7 @@ void read_holds(const toml::node& node, Deployment& deployment) {
 Deployment read_deployment(const toml::table& table, const DeploymentSource& source) {
   const Fields file(table, "the file",
                     {"schema_version", "compose", "services", "app", "nodes", "load", "invariant",
-                     "holds", "duration", "settle", "start_date"});
+                     "holds", "duration", "settle", "start_date", "test", "accept"});
   file.number("schema_version", 1, 1, 1);
   Deployment deployment{.directory = source.directory};
   read_groups(file, source, deployment);
@@ -165,21 +163,10 @@ Deployment read_deployment(const toml::table& table, const DeploymentSource& sou
   return deployment;
 }
 
-FileResult<toml::table> parse_table(std::string_view text) {
-  if (text.size() > largest_deployment) return misread(whole_file, "the file is larger than 1 MiB");
-  if (const FileResult<void> depth = check_toml_key_depth(text); !depth) {
-    return misread(depth.error());
-  }
-  toml::parse_result parsed = toml::parse(text);
-  if (parsed) return std::move(parsed).table();
-  const toml::parse_error& error = parsed.error();
-  return misread({error.source().begin.line, error.source().begin.column},
-                 "this is not valid TOML: " + std::string(error.description()));
-}
-
 FileResult<Deployment> read_source(const DeploymentSource& source) {
   try {
-    if (source.worker_service) return worker_deployment(source.command, *source.worker_service);
+    if (source.worker_service)
+      return worker_deployment(source.command, *source.worker_service, source.directory);
     const FileResult<toml::table> table = parse_table(source.text);
     if (!table) return misread(table.error());
     return read_deployment(*table, source);
@@ -257,9 +244,12 @@ std::vector<ServerGroup> Deployment::server_groups() const {
 bool is_deployment_file(std::string_view text) {
   const FileResult<toml::table> table = parse_table(text);
   if (!table)
-    return has_part(text, "[app]") || has_part(text, "[services]") || text.starts_with("compose");
-  return !table->contains("lock") && (table->contains("app") || table->contains("services") ||
-                                      table->contains("nodes") || table->contains("compose"));
+    return has_part(text, "[app]") || has_part(text, "[services]") || has_part(text, "[test]") ||
+           text.starts_with("compose");
+  const auto has = [&](const char* key) { return table->contains(key); };
+  return !has("lock") &&
+         std::ranges::any_of(std::array{"app", "services", "nodes", "compose", "test", "accept"},
+                             has);
 }
 
 FileResult<std::shared_ptr<const Deployment>> load_deployment(const DeploymentSource& saved) {

@@ -355,10 +355,12 @@ void test_last_cluster_alone(Deployment& deployment) {
 
 }  // namespace
 
-Deployment worker_deployment(const std::string& command, const std::string& service) {
-  Deployment deployment{.directory = {}, .programs = {clients_running(command, {})}};
+Deployment worker_deployment(const std::string& command, const std::string& service,
+                             const std::string& directory) {
+  Deployment deployment{.directory = directory, .programs = {clients_running(command, directory)}};
   deployment.programs.front().is_verbatim = true;
   if (service != "none") deployment.services.push_back(service_of_worker(service));
+  for (NodeGroup& server : deployment.services) server.directory = directory;
   announce_servers(deployment, true);
   complete_access(deployment);
   return deployment;

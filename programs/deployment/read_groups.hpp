@@ -9,6 +9,7 @@ namespace lockstep::deployment {
 void read_groups(const Fields& file, const DeploymentSource& source, Deployment& deployment);
 
 /// A worker with its only service, which may be "none". Throws BadValue.
-Deployment worker_deployment(const std::string& command, const std::string& service);
+Deployment worker_deployment(const std::string& command, const std::string& service,
+                             const std::string& directory);
 
 }  // namespace lockstep::deployment

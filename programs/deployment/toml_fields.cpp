@@ -5,8 +5,22 @@
 #include <algorithm>
 
 #include "core/suggest.hpp"
+#include "formats/syntax/toml_depth.hpp"
 
 namespace lockstep::deployment {
+
+FileResult<toml::table> parse_table(std::string_view text) {
+  constexpr std::size_t largest_file = 1 << 20;
+  if (text.size() > largest_file) return misread(whole_file, "the file is larger than 1 MiB");
+  if (const FileResult<void> depth = check_toml_key_depth(text); !depth) {
+    return misread(depth.error());
+  }
+  toml::parse_result parsed = toml::parse(text);
+  if (parsed) return std::move(parsed).table();
+  const toml::parse_error& error = parsed.error();
+  return misread({error.source().begin.line, error.source().begin.column},
+                 "this is not valid TOML: " + std::string(error.description()));
+}
 
 Place place_in_file(const toml::node& node) {
   return {std::max<std::size_t>(node.source().begin.line, 1),

@@ -19,6 +19,9 @@ struct BadValue {
   FileError error;
 };
 
+/// Refuses a text that is too large or too deeply nested.
+FileResult<toml::table> parse_table(std::string_view text);
+
 Place place_in_file(const toml::node& node);
 [[noreturn]] void refuse(const Place& place, std::string text, std::string advice = {});
 /// `did you mean "x"?` if one of `known` is near, and otherwise the list of them.

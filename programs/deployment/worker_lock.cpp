@@ -40,6 +40,8 @@ void add_worker_lock() {
   lock.parameters = {{"command", std::string(), "the command that each client runs"},
                      {"service", std::string("redis"),
                       "redis, redis:5, none, or the name or command of a real server"},
+                     {"directory", std::string(),
+                      "the directory in which the programs run, if it is not the current one"},
                      {"lease", Duration(10s),
                       "the program's lease (TTL), which determines the length of generated faults"},
                      {"start_date", std::string(workers::default_start_date),

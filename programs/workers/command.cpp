@@ -108,8 +108,8 @@ programs::Program program_of(std::string_view command, const std::string& direct
   return program;
 }
 
-std::string command_for(const std::string& word) {
-  if (!is_file(word) || split_command(word) == std::vector{word}) return word;
+std::string command_for(const std::string& word, const std::string& directory) {
+  if (!is_file(fs::path(directory) / word) || split_command(word) == std::vector{word}) return word;
   std::string escaped;
   for (const char c : word) {
     if (std::string_view(" \t\n'\"\\").find(c) != std::string_view::npos) escaped += '\\';
@@ -118,12 +118,12 @@ std::string command_for(const std::string& word) {
   return escaped;
 }
 
-bool names_program(const std::string& word) {
-  const std::vector<std::string> words = split_command(command_for(word));
+bool names_program(const std::string& word, const std::string& directory) {
+  const std::vector<std::string> words = split_command(command_for(word, directory));
   if (words.empty()) return false;
-  const std::string& file = words.front();
+  const std::string file = fs::path(directory) / words.front();
   if (file.ends_with(".toml")) return false;
-  if (!is_file(file)) return words.size() > 1 && file.find('/') == std::string::npos;
+  if (!is_file(file)) return words.size() > 1 && words.front().find('/') == std::string::npos;
   return has_executable_header(file) || interpreter_of(file) != nullptr;
 }
 

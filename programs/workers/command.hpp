@@ -24,9 +24,9 @@ programs::Program program_of(std::string_view command, const std::string& direct
 
 /// Whether an argument of Lockstep names a program rather than a scenario. It does if it is a
 /// command with arguments, an ELF file, or a script with "#!" or a known extension.
-bool names_program(const std::string& word);
+bool names_program(const std::string& word, const std::string& directory = {});
 /// The command for such an argument. A file name is escaped so that it stays one word.
-std::string command_for(const std::string& word);
+std::string command_for(const std::string& word, const std::string& directory = {});
 
 /// What every program gets, also in a container image: "NAME=value".
 std::vector<std::string> deterministic_variables();

@@ -1,6 +1,8 @@
 // The result of `lockstep test` for programs: JSON, and the checks behind JUnit and SARIF.
 #include <fmt/core.h>
 
+#include <array>
+
 #include "formats/syntax/json_writer.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/export/diagnosis_json.hpp"
@@ -25,6 +27,7 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.key("fix").object().field("text", fix_of(finding));
   json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
   json.field("reproduce", finding.reproduce);
+  json.field("reason", finding.reason).field("saved", finding.saved);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
   if (finding.found_after_cpu) json.field("found_after_cpu_ms", *finding.found_after_cpu / 1ms);
   json.field("severity", name_of(diagnosis.severity)).end();
@@ -54,28 +57,18 @@ void write_coverage(JsonWriter& json, const TestReport& report) {
   json.field("plan", report.plan);
 }
 
-CheckCase case_of(const TestFinding& finding) {
-  CheckCase one{fmt::format("{}/{}", name_of(finding.kind), finding.id)};
-  std::string text = summary_of(finding);
-  if (finding.kind != FindingKind::note) {
-    text += ". " + finding.diagnosis.cause;
-    const std::string fix = fix_of(finding);
-    one.detail = (fix.empty() ? "" : "Fix: " + fix + " ") + "Reproduce: " + finding.reproduce;
+void write_saved_findings(JsonWriter& json, const TestReport& report) {
+  constexpr std::array names{"fails", "passes", "missed", "not_tried"};
+  json.key("saved_findings").array();
+  for (const SavedFindingResult& one : report.saved) {
+    json.object().field("path", one.path);
+    json.field("result", names.at(static_cast<std::size_t>(one.result)));
+    json.field("text", one.text).end();
   }
-  if (is_open(finding)) {
-    one.failure = text;
-  } else {
-    one.remark = finding.accepted ? "accepted risk: " + text : text;
-    one.otherwise = finding.accepted ? CheckResult::fail : CheckResult::pass;
-  }
-  add_evidence(one, finding.diagnosis);
-  return one;
+  json.end();
 }
 
-}  // namespace
-
-std::string test_json(const TestReport& report) {
-  JsonWriter json;
+void write_test(JsonWriter& json, const TestReport& report) {
   json.object().field("schema_version", 1).field("verb", "test");
   json.field("status", name_of(status_of(report))).field("summary", summary_of(report));
   json.field("target", report.subject).key("findings").array();
@@ -88,7 +81,43 @@ std::string test_json(const TestReport& report) {
   json.field("cut_short", report.was_cut_short).key("first_bug_ms");
   report.first_bug ? json.value(*report.first_bug / 1ms) : json.null();
   write_coverage(json, report);
+  write_saved_findings(json, report);
   json.field("wall_ms", report.wall / 1ms).end();
+}
+
+CheckCase case_of(const TestFinding& finding) {
+  CheckCase one{fmt::format("{}/{}", name_of(finding.kind), finding.id)};
+  one.description = summary_of(finding);
+  if (finding.kind != FindingKind::note) {
+    const std::string fix = fix_of(finding);
+    one.detail = fmt::format("Cause: {}\n{}Reproduce: {}", finding.diagnosis.cause,
+                             fix.empty() ? "" : "Fix: " + fix + "\n", finding.reproduce);
+  }
+  if (is_open(finding)) {
+    one.failure = one.description;
+  } else {
+    one.remark = finding.accepted ? "accepted risk: " + one.description : one.description;
+    if (!finding.reason.empty()) one.remark += ". Reason: " + finding.reason;
+    one.otherwise = finding.accepted ? CheckResult::fail : CheckResult::pass;
+  }
+  add_evidence(one, finding.diagnosis);
+  return one;
+}
+
+}  // namespace
+
+std::string test_json(const TestReport& report) {
+  JsonWriter json;
+  write_test(json, report);
+  return json.text() + "\n";
+}
+
+std::string tests_json(const std::vector<TestReport>& reports) {
+  JsonWriter json;
+  json.object().field("schema_version", 1).field("verb", "test");
+  json.field("status", name_of(status_of(reports))).key("tests").array();
+  for (const TestReport& report : reports) write_test(json, report);
+  json.end().end();
   return json.text() + "\n";
 }
 
@@ -97,7 +126,8 @@ CheckSuite test_suite(const TestReport& report) {
   for (const TestFinding& finding : report.findings) suite.cases.push_back(case_of(finding));
   if (status_of(report) != TestStatus::bug) {
     CheckCase no_bugs{"no-bugs"};
-    no_bugs.undecided = !report.unknown.empty();
+    no_bugs.description = "the test finished its plan and found no bug";
+    no_bugs.undecided = no_bugs.is_error = !report.unknown.empty();
     no_bugs.remark = report.unknown;
     no_bugs.detail = report.remedy;
     suite.cases.push_back(std::move(no_bugs));

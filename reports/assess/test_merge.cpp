@@ -28,7 +28,8 @@ TestFinding finding_in(const nlohmann::json& json) {
                       .accepted = json.at("accepted"),
                       .runs = json.at("runs"),
                       .seed = json.at("seed"),
-                      .reproduce = json.at("reproduce")};
+                      .reproduce = json.at("reproduce"),
+                      .reason = json.value("reason", "")};
   Diagnosis& diagnosis = finding.diagnosis;
   for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
     if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;

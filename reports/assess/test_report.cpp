@@ -84,6 +84,14 @@ TestStatus status_of(const TestReport& report) {
   return report.unknown.empty() ? TestStatus::pass : TestStatus::unknown;
 }
 
+TestStatus status_of(const std::vector<TestReport>& reports) {
+  for (const TestStatus status : {TestStatus::bug, TestStatus::risk, TestStatus::unknown}) {
+    const auto has_it = [status](const TestReport& one) { return status_of(one) == status; };
+    if (std::ranges::any_of(reports, has_it)) return status;
+  }
+  return TestStatus::pass;
+}
+
 std::string summary_of(const TestFinding& finding) {
   switch (finding.kind) {
     case FindingKind::bug: return finding.diagnosis.result;
@@ -107,6 +115,9 @@ std::string summary_of(const TestReport& report) {
   const std::string part =
       report.shards > 1 ? fmt::format(" of shard {}/{}", report.shard, report.shards) : "";
   const std::string runs = counted(report.runs, "run") + part;
+  if (accepted == 0 && report.has_only_saved_runs)
+    return "the saved run " +
+           (report.saved.empty() ? "shows no bug or risk" : report.saved.front().text);
   if (accepted == 0) return "no bugs or risks found in " + runs;
   return fmt::format("no bugs found in {}; {} accepted", runs,
                      counted(static_cast<std::uint64_t>(accepted), "risk"));

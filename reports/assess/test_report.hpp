@@ -31,12 +31,23 @@ struct TestFinding {
   std::optional<Duration> found_after{};
   std::optional<Duration>
       found_after_cpu{};  // the CPU time of Lockstep and the programs until then
+  std::string reason{};   // why the risk is accepted
+  std::string saved{};    // the directory that keeps it for later tests
 };
 
 /// The worst failure in the runs with one kind of fault.
 struct FaultResult {
   FindingKind kind{};
   std::string id{};  // of its finding, which a bug may have displaced from the report
+};
+
+/// What became of a run that an earlier test saved.
+struct SavedFindingResult {
+  enum class Result : std::uint8_t { fails, passes, missed, not_tried };
+
+  std::string path;
+  Result result{};
+  std::string text{};  // completes a sentence that starts with the path
 };
 
 struct TestReport {
@@ -64,6 +75,9 @@ struct TestReport {
   bool was_interrupted = false;
   std::set<std::string> faults{};                 // those of `tested` that are faults
   std::map<std::string, FaultResult> failures{};  // by entry of `tested`
+  std::vector<SavedFindingResult> saved{};
+  bool has_only_saved_runs = false;
+  std::string new_findings_in{};  // the directory, if this test has added to it
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes
@@ -82,6 +96,8 @@ std::string coverage_text(const TestReport& report);
 
 /// An accepted risk does not count.
 TestStatus status_of(const TestReport& report);
+/// The worst status.
+TestStatus status_of(const std::vector<TestReport>& reports);
 bool is_open(const TestFinding& finding);
 
 /// The result in one line, without the status and the subject.
@@ -99,6 +115,9 @@ std::string log_prefix_of(const TestFinding& finding);
 std::string test_text(const TestReport& report, const TextOptions& options);
 std::string test_json(const TestReport& report);
 std::string test_page(const TestReport& report);
+/// The results of several targets, as a table and as one JSON object.
+std::string tests_text(const std::vector<TestReport>& reports, const TextOptions& options);
+std::string tests_json(const std::vector<TestReport>& reports);
 /// One case for each finding, for JUnit, SARIF and Markdown.
 CheckSuite test_suite(const TestReport& report);
 

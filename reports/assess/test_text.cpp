@@ -15,6 +15,22 @@ namespace {
 
 constexpr std::size_t min_evidence_lines = 6;
 
+std::string upper(std::string_view word) {
+  std::string text(word);
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
+}
+
+std::string label_of_status(TestStatus status, const AnsiStyle& style) {
+  const std::string word = upper(name_of(status));
+  if (status == TestStatus::bug) return style.red(word);
+  return status == TestStatus::pass ? style.green(word) : style.yellow(word);
+}
+
+std::string help_line(const std::string& text) {
+  return "help: " + wrapped(printable(text), 6, terminal_columns) + "\n";
+}
+
 class TestText {
  public:
   TestText(const TestReport& report, const TextOptions& options)
@@ -44,17 +60,7 @@ class TestText {
  private:
   bool is_full() const { return options_.detail == Detail::full; }
 
-  static std::string upper(std::string_view word) {
-    std::string text(word);
-    for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    return text;
-  }
-
-  std::string status_label() const {
-    const std::string word = upper(name_of(status_));
-    if (status_ == TestStatus::bug) return style_.red(word);
-    return status_ == TestStatus::pass ? style_.green(word) : style_.yellow(word);
-  }
+  std::string status_label() const { return label_of_status(status_, style_); }
 
   std::string first_line() const {
     const std::size_t indent = name_of(status_).size() + 2;
@@ -67,6 +73,7 @@ class TestText {
   std::string next_step() const {
     const bool has_accepted = std::ranges::any_of(report_.findings, &TestFinding::accepted);
     const std::string text = status_ == TestStatus::unknown ? report_.remedy
+                             : report_.has_only_saved_runs  ? "Keep it as a regression test."
                              : has_accepted
                                  ? "Nothing needs to change while you accept these risks."
                                  : "Nothing needs to change for the tested conditions.";
@@ -114,8 +121,14 @@ class TestText {
     if (!notes.empty()) {
       notes.front().insert(0, "Two clients held the lock, but the resource protected the data: ");
     }
-    return bugs + field("Risks", risks) + field("Accepted", accepted) + field("Note", notes) +
-           timeout;
+    std::string reasons;
+    for (const TestFinding& finding : report_.findings) {
+      if (!finding.accepted || finding.reason.empty()) continue;
+      reasons += field("Accepted", {fmt::format("{}: {}", finding.id, finding.reason)});
+      std::erase(accepted, finding.id);
+    }
+    return bugs + field("Risks", risks) + reasons + field("Accepted", accepted) +
+           field("Note", notes) + timeout;
   }
 
   std::string coverage(bool with_tested) const {
@@ -128,11 +141,30 @@ class TestText {
     return text;
   }
 
+  std::string saved_lines() const {
+    std::string text;
+    for (const SavedFindingResult& one : report_.saved) {
+      if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs)
+        text += field("Fixed", {one.path + " " + one.text});
+    }
+    return text;
+  }
+
   std::string ending() const {
-    std::string text = warning_lines(report_.warnings, options_) + reproduce_lines(options_);
+    std::string text =
+        saved_lines() + warning_lines(report_.warnings, options_) + reproduce_lines(options_);
+    if (!report_.new_findings_in.empty()) {
+      text += help_line(fmt::format("commit {}, and later tests try these findings first",
+                                    report_.new_findings_in));
+    }
     if (status_ == TestStatus::risk) {
-      text += fmt::format("help: to accept a risk, add --accept {}, or --accept risks for all\n",
-                          report_.findings.front().id);
+      const std::string& risk = report_.findings.front().id;
+      text += help_line(
+          report_.file.ends_with("lockstep.toml")
+              ? fmt::format(
+                    "to accept a risk, add {} = \"the reason\" under [accept] in lockstep.toml",
+                    risk)
+              : fmt::format("to accept a risk, add --accept {}, or --accept risks for all", risk));
     }
     const auto count = [&](FindingKind kind) {
       const auto matches = [kind](const TestFinding& one) {
@@ -149,7 +181,7 @@ class TestText {
     return text + fmt::format("{}{}: {}; {}{}\n", status_label(), code, counts,
                               counted(report_.runs, "run"),
                               report_.was_interrupted ? " until it was interrupted"
-                              : report_.was_cut_short ? " until the time was up"
+                              : report_.was_cut_short ? " in the time for searching"
                                                       : "");
   }
 
@@ -163,6 +195,22 @@ class TestText {
 
 std::string test_text(const TestReport& report, const TextOptions& options) {
   return TestText(report, options).whole();
+}
+
+std::string tests_text(const std::vector<TestReport>& reports, const TextOptions& options) {
+  constexpr std::size_t label_width = 9;
+  const AnsiStyle style(options.colour);
+  std::string text;
+  std::uint64_t passed = 0;
+  for (const TestReport& report : reports) {
+    const TestStatus status = status_of(report);
+    passed += status == TestStatus::pass ? 1 : 0;
+    text += labelled(label_of_status(status, style),
+                     fmt::format("{}: {}", report.subject, summary_of(report)), label_width);
+  }
+  return text +
+         fmt::format("{} (exit {}): {} of {} passed\n", label_of_status(status_of(reports), style),
+                     options.exit_code.value_or(0), passed, counted(reports.size(), "target"));
 }
 
 }  // namespace lockstep::reports

@@ -59,14 +59,15 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
     const bool is_client = std::ranges::count(outcome.record.processes, fault.targets[0]) > 0;
     return nodes + (is_client || fault.to == never ? " crashed" : " restarted after a crash");
   }
+  const std::string clock =
+      fault.targets.size() == 1 ? nodes + "'s clock" : "the clocks of " + nodes;
   if (kind == "clock-jump") {
-    return fmt::format("{}'s clock jumped {} {}", nodes, amount,
-                       planned.amount < 0 ? "back" : "forward");
+    return fmt::format("{} jumped {} {}", clock, amount, planned.amount < 0 ? "back" : "forward");
   }
   if (kind == "clock-drift") {
-    return fmt::format("{}'s clock ran {:.3g}% {}", nodes,
+    return fmt::format("{} ran {:.3g}% {} than real time", clock,
                        static_cast<double>(std::abs(planned.amount)) / 1e7,
-                       planned.amount < 0 ? "slow" : "fast");
+                       planned.amount < 0 ? "slower" : "faster");
   }
   if (kind == "delay") {
     return delayed_messages(planned, fault.targets) + " were delayed by up to " + amount;
@@ -96,7 +97,7 @@ std::string describe_prolonged_pause(const Record& record, const FaultSpan& faul
       end = std::max(end, std::min(other.to, record.ended_at));
     }
   }
-  return end == fault.to ? "" : fmt::format(", and again until {} s", to_text(end));
+  return end == fault.to ? "" : fmt::format("; another pause follows until {} s", to_text(end));
 }
 
 std::string fault_label(const Outcome& outcome, const FaultSpan& fault) {

@@ -343,7 +343,9 @@ std::string change_text(const Outcome& outcome, const ServiceEvent& event) {
     case GrantChange::granted: return fmt::format("grants {} to {}", event.lock, holder);
     case GrantChange::renewed:
       return fmt::format("{} {}'s lease{}", is_foreign ? "changes" : "renews", holder, by);
-    case GrantChange::released: return fmt::format("releases {}'s lock{}", holder, by);
+    case GrantChange::released:
+      if (!is_foreign) return fmt::format("releases {}'s lock", holder);
+      return fmt::format("lets {} release {}'s lock", client_name(record, event.by), holder);
     case GrantChange::evicted: return fmt::format("evicts {}'s lock", holder);
     case GrantChange::forgotten: return fmt::format("loses {}'s lock", holder);
     case GrantChange::revoked: return fmt::format("removes {}'s lock on request", holder);

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/warnings.hpp"
@@ -68,13 +69,38 @@ std::string skipped_text(const CheckCase& one) {
   return fmt::format("{}: {}", prefix, one.remark);
 }
 
+std::vector<std::string> detail_lines(const CheckCase& one) {
+  std::vector<std::string> lines;
+  std::istringstream text(one.detail);
+  for (std::string line; std::getline(text, line);) lines.push_back(line);
+  return lines;
+}
+
+std::string junit_body(const CheckCase& one) {
+  std::string body;
+  for (const std::string& line : detail_lines(one))
+    body += (body.empty() ? "" : "\n") + in_xml(line);
+  for (const std::string& step : one.steps) body += "\n  " + in_xml(step);
+  return body;
+}
+
+/// The cause, the fix and the events of a failure, which are too long for a cell of the table.
+std::string markdown_details(const CheckCase& one) {
+  if (one.failure.empty() || one.steps.empty()) return "";
+  std::string text = fmt::format("\n#### {}\n\n", in_markdown(one.name));
+  for (const std::string& line : detail_lines(one)) text += in_markdown(line) + "\n\n";
+  for (const std::string& step : one.steps) text += "1. " + in_markdown(step) + "\n";
+  return text;
+}
+
 /// The child of a <testcase>; empty for a pass.
 std::string junit_result(const CheckCase& one) {
   if (!one.failure.empty()) {
     return fmt::format("<failure message=\"{}\">{}</failure>", in_xml(one.failure),
-                       in_xml(one.detail));
+                       junit_body(one));
   }
-  if (one.is_error) return fmt::format("<error message=\"{}\"/>", in_xml(one.remark));
+  if (one.is_error)
+    return fmt::format("<error message=\"{}\">{}</error>", in_xml(one.remark), junit_body(one));
   if (result_of(one) == CheckResult::pass) return {};
   return fmt::format("<skipped message=\"{}\"/>", in_xml(skipped_text(one)));
 }
@@ -222,9 +248,10 @@ std::string step_summary(const CheckSuite& suite) {
     const bool unguaranteed = result_of(one) == CheckResult::fail && one.failure.empty();
     const std::string_view mark = unguaranteed ? unguaranteed_failure : label_of(result_of(one));
     std::string why = one.failure.empty() ? one.remark : one.failure;
-    if (!one.failure.empty() && !one.detail.empty()) why += ": " + one.detail;
+    if (!one.failure.empty() && !one.detail.empty() && one.steps.empty()) why += ": " + one.detail;
     text += fmt::format("| {} | {} | {} |\n", mark, in_markdown(one.name), in_markdown(why));
   }
+  for (const CheckCase& one : suite.cases) text += markdown_details(one);
   return text + markdown_warnings(suite.warnings) + "\n";
 }
 

@@ -24,9 +24,10 @@ struct CheckCase {
   /// The result if there is no `failure` and the case is not `undecided`. Here `fail` means a
   /// violation of a property that the lock does not guarantee, which leaves the exit code alone.
   CheckResult otherwise = CheckResult::pass;
-  bool is_error = false;                 // it is undecided because a program failed
+  bool is_error = false;                 // it is undecided, and that fails the command
   int line = 0;                          // in `file`; 0 if it is unknown
   std::vector<SourceLine> step_lines{};  // for each of `steps`, if any is known
+  std::string description{};             // what the check is about; empty if its name says that
 };
 
 /// Adds the evidence as steps, and points to its line of code if that is known.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "checker/property.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
@@ -21,7 +22,11 @@ void write_tool(JsonWriter& json, const CheckSuite& suite) {
   json.key("rules").array();
   for (const CheckCase& one : suite.cases) {
     json.object().field("id", one.name);
-    write_text(json, "shortDescription", one.name);
+    const Property* const property = find_property(one.name);
+    write_text(json, "shortDescription",
+               !one.description.empty() ? one.description
+               : property != nullptr    ? std::string(property->summary)
+                                        : one.name);
     json.key("properties").object().field("result", name_of(result_of(one))).end();
     json.end();
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "checker/property.hpp"
@@ -123,6 +124,11 @@ std::string require_help(const std::string& property, std::string_view only) {
 
 }  // namespace
 
+std::string_view name_of(Answer answer) {
+  constexpr std::array names{"pass", "warn", "fail", "unknown", "error"};
+  return names.at(static_cast<std::size_t>(answer));
+}
+
 bool decides_exit_code(std::string_view property, bool guaranteed,
                        const std::vector<std::string>& required) {
   return required.empty() ? guaranteed : std::ranges::find(required, property) != required.end();
@@ -165,9 +171,11 @@ Answer pass_or_warn(const std::vector<CheckRow>& rows, const std::vector<std::st
   return warns ? Answer::warn : Answer::pass;
 }
 
-std::string_view warning_reason(const std::vector<std::string>& required) {
-  return required.empty() ? "; this lock does not guarantee against that"
-                          : "; the required checks passed";
+std::string_view warning_reason(const std::vector<CheckRow>& rows,
+                                const std::vector<std::string>& required) {
+  if (!required.empty()) return "; the required checks passed";
+  return damage_in(rows).empty() ? "; the lock does not claim to prevent that"
+                                 : "; `lockstep test` fails on such damage";
 }
 
 std::string answer_label(Answer answer, bool colour) {
@@ -271,6 +279,10 @@ std::string status_line(Answer answer, const std::vector<CheckRow>& rows, std::s
   if (count(Answer::warn) > 0) counts += counted(count(Answer::warn), "warning") + ", ";
   if (count(Answer::unknown) > 0) counts += fmt::format("{} unknown, ", count(Answer::unknown));
   const std::string code = options.exit_code ? fmt::format(" (exit {})", *options.exit_code) : "";
+  if (answer == Answer::warn && options.exit_code == 0 && !damage_in(rows).empty()) {
+    return fmt::format("{}{}: data lost, which fails `lockstep test`; {}\n",
+                       answer_label(answer, options.colour), code, seeds);
+  }
   return fmt::format("{}{}: {}{} passed; {}\n", answer_label(answer, options.colour), code, counts,
                      count(Answer::pass), seeds);
 }

@@ -24,6 +24,9 @@ enum class Answer : std::uint8_t {
   error     // the code of a lock, or of Lockstep, crashed
 };
 
+/// "pass", "warn" and so on.
+std::string_view name_of(Answer answer);
+
 enum class Detail : std::uint8_t { headline, brief, full };
 
 struct TextOptions {
@@ -66,7 +69,8 @@ std::string intact_data_text(const std::vector<CheckRow>& rows);
 Answer pass_or_warn(const std::vector<CheckRow>& rows, const std::vector<std::string>& required);
 
 /// The end of a WARN headline, which says why the violation does not fail the command.
-std::string_view warning_reason(const std::vector<std::string>& required);
+std::string_view warning_reason(const std::vector<CheckRow>& rows,
+                                const std::vector<std::string>& required);
 
 /// "PASS", "WARN" and so on, in color.
 std::string answer_label(Answer answer, bool colour);

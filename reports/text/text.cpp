@@ -157,7 +157,7 @@ class RunText {
   /// The reason for the warning must follow the violation, and not the news that the data is
   /// intact.
   std::string warning_result() const {
-    std::string why(warning_reason(notes_.required));
+    std::string why(warning_reason(rows_, notes_.required));
     if (!diagnosis_) return why;
     if (diagnosis_->severity == Severity::harm) return diagnosis_->result + why;
     return violation_text(diagnosis_->property, Tense::past) + why + intact_data_text(rows_);

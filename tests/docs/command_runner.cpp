@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "tests/docs/page.hpp"
 
@@ -116,6 +117,16 @@ Said CommandRunner::run(const std::string& command) {
                             (root_ / "browser").string() + "'; cd '" + working_directory_.string() +
                             "'; trap 'pwd >" + pwd_file + "' EXIT; " + command);
   working_directory_ = read_file(pwd_file).substr(0, read_file(pwd_file).find('\n'));
+  return result;
+}
+
+Said CommandRunner::run_in_copy(const std::string& command) {
+  const fs::path original = std::exchange(working_directory_, root_ / "copy");
+  fs::remove_all(working_directory_);
+  fs::copy(original, working_directory_,
+           fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+  Said result = run(command);
+  working_directory_ = original;
   return result;
 }
 

@@ -30,6 +30,8 @@ class CommandRunner {
   /// Runs a command in the directory where the last one ended. A command that opens a browser is
   /// interrupted, as with Ctrl-C.
   Said run(const std::string& command);
+  /// Runs a command without an effect on later ones.
+  Said run_in_copy(const std::string& command);
   void write_file(const std::string& file, const std::vector<std::string>& lines) const;
   std::filesystem::path start_directory() const { return root_ / "here"; }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 
 #include "tests/docs/command_runner.hpp"
 #include "tests/docs/json_fields.hpp"
@@ -58,6 +59,20 @@ bool is_acceptable_exit(const std::string& command, int code) {
   return code == 0 || (code == 1 && command.starts_with("lockstep "));
 }
 
+/// Runs what a tutorial's output suggests, in a copy of the directory so that the page is not
+/// affected. A command that the page runs itself is not repeated.
+void expect_suggestions_work(const std::string& output, const std::string& page,
+                             CommandRunner& runner, std::set<std::string>& tried) {
+  for (const std::string& command : suggested_commands(output)) {
+    const std::string own_line = "$ " + command.substr(command.rfind("lockstep "));
+    if (page.find(own_line) != std::string::npos || !tried.insert(command).second) continue;
+    const Said result = runner.run_in_copy(command);
+    // A draft's dry run cannot pass yet, but it must run.
+    const bool is_draft = command.ends_with("--dry-run") && result.code == 2;
+    EXPECT_TRUE(result.code == 0 || result.code == 1 || is_draft) << command << "\n" << result.text;
+  }
+}
+
 class Commands : public testing::TestWithParam<std::string> {};
 
 TEST_P(Commands, RunAsDocumented) {
@@ -71,6 +86,8 @@ TEST_P(Commands, RunAsDocumented) {
   const std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();
   CommandRunner runner(fs::path(testing::TempDir()) / fs::path(name).filename(),
                        with_files ? (root / GetParam()).parent_path() : "");
+  const bool is_tutorial = std::ranges::count(introductory_pages(), root / GetParam()) > 0;
+  std::set<std::string> suggestions;
   for (const Step& step : steps_of(blocks_of(read_file(root / GetParam())))) {
     SCOPED_TRACE(GetParam() + ":" + std::to_string(step.line) + ": " + step.command);
     if (!step.file.empty()) {
@@ -91,6 +108,8 @@ TEST_P(Commands, RunAsDocumented) {
           << result.text;
       const auto expected = with_files ? in_current_wording(step.lines) : step.lines;
       EXPECT_EQ(expected.empty() ? "" : output_mismatch(expected, result.text), "");
+      if (is_tutorial)
+        expect_suggestions_work(result.text, read_file(root / GetParam()), runner, suggestions);
     }
   }
   // Such a page regenerates those files in again/. Their JSON must keep every released field.
@@ -99,6 +118,12 @@ TEST_P(Commands, RunAsDocumented) {
     EXPECT_THAT(missing_fields(read_file(runner.start_directory() / file), now), testing::IsEmpty())
         << file;
   }
+}
+
+TEST(SuggestedCommands, AreFoundWithTheirDirectoryAndContinuationLines) {
+  EXPECT_THAT(suggested_commands("Reproduce  lockstep test a \\\n    --quick\n"
+                                 "which fails `lockstep test`\n  cd shop\n  lockstep test\n"),
+              testing::ElementsAre("lockstep test a --quick", "  cd shop && lockstep test"));
 }
 
 TEST(Released, AMissingOrRetypedFieldIsReported) {

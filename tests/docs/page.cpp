@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <regex>
 #include <sstream>
 
 namespace lockstep::pages {
@@ -146,6 +147,32 @@ std::string output_mismatch(const std::vector<std::string>& expected, const std:
   if (furthest == trimmed.size())
     return "the page does not show the end of this output:\n" + output;
   return "the page shows\n" + trimmed[furthest] + "\nbut the output was:\n" + output;
+}
+
+std::vector<std::string> suggested_commands(const std::string& output) {
+  static const std::regex command(R"((?:^(?:Reproduce|Next|Try)? +|: )(lockstep [a-z].*)$)");
+  const std::string joined = std::regex_replace(output, std::regex(R"(\\\n +)"), "");
+  std::vector<std::string> commands;
+  std::string directory;
+  std::istringstream lines(joined);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("  cd ")) directory = line + " && ";
+    if (std::smatch match; std::regex_search(line, match, command))
+      commands.push_back(directory + match.str(1));
+  }
+  return commands;
+}
+
+std::vector<std::filesystem::path> introductory_pages() {
+  const std::filesystem::path directory = LOCKSTEP_SOURCE_DIR;
+  const std::string index = read_file(directory / "docs/README.md");
+  const std::size_t begin = index.find("\n## Tutorials");
+  const std::size_t end = index.find("\n## ", begin + 1);
+  std::vector<std::filesystem::path> pages = {directory / "README.md"};
+  for (std::size_t at = index.find("](", begin); at < end; at = index.find("](", at + 1)) {
+    pages.push_back(directory / "docs" / index.substr(at + 2, index.find(')', at) - at - 2));
+  }
+  return pages;
 }
 
 }  // namespace lockstep::pages

@@ -33,6 +33,13 @@ std::vector<Step> steps_of(const std::vector<Block>& blocks);
 /// Returns the `lockstep` commands that the page mentions in inline code or in a script.
 std::vector<std::string> mentions_in(const std::string& page);
 
+/// The commands that an output suggests, as a reader would paste them. Each starts with the `cd`
+/// that was printed before it.
+std::vector<std::string> suggested_commands(const std::string& output);
+
+/// The README, and the pages that the manual's index lists as tutorials.
+std::vector<std::filesystem::path> introductory_pages();
+
 /// Describes how the output differs from the expected lines, or returns "" if it matches. "..."
 /// matches any text within a line. On a line of its own, it matches any number of lines.
 std::string output_mismatch(const std::vector<std::string>& expected, const std::string& output);

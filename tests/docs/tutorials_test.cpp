@@ -16,19 +16,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The README, and the pages that the manual's index lists as tutorials.
-std::vector<fs::path> introductory_pages() {
-  const fs::path directory = LOCKSTEP_SOURCE_DIR;
-  const std::string index = read_file(directory / "docs/README.md");
-  const std::size_t begin = index.find("\n## Tutorials");
-  const std::size_t end = index.find("\n## ", begin + 1);
-  std::vector<fs::path> pages = {directory / "README.md"};
-  for (std::size_t at = index.find("](", begin); at < end; at = index.find("](", at + 1)) {
-    pages.push_back(directory / "docs" / index.substr(at + 2, index.find(')', at) - at - 2));
-  }
-  return pages;
-}
-
 bool is_run(const std::string& command) {
   return !needs_other_machines(command) && !command.starts_with("build/") &&
          !command.starts_with("lockstep libraries");

@@ -69,6 +69,8 @@ default-jre-headless | real    | runs ZooKeeper
 pgbouncer            | real    | the real pooler that the simulated one is compared with
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
 golang-go            | real    | builds the example worker in Go
+python3-pytest       | real    | runs the manual's example for pytest
+jest                 | real    | runs the manual's example for Jest
 golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java
 libpostgresql-jdbc-java | real | a driver whose decoded statements are compared with PostgreSQL's log

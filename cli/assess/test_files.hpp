@@ -1,0 +1,23 @@
+#pragma once
+// The files that `-o` gets from a test.
+
+#include <string>
+#include <vector>
+
+#include "cli/assess/test_runner.hpp"
+#include "cli/output/folder.hpp"
+#include "cli/verbs.hpp"
+
+namespace lockstep {
+
+std::vector<OutputFile> test_files(const FinishedTest& finished, const std::string& directory);
+
+/// Gives each finding the command for its saved run. `directory` is empty if there is no -o.
+void point_to_saved_runs(reports::TestReport& report, const std::string& directory,
+                         const VerbContext& context);
+
+/// The terminal output of one target.
+std::string test_output(const FinishedTest& finished, const std::string& directory,
+                        const VerbContext& context);
+
+}  // namespace lockstep

@@ -1,0 +1,104 @@
+#include "cli/input/checkout.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/input/deployment_source.hpp"
+#include "core/program_settings.hpp"
+#include "formats/scenario/toml.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/workers/command.hpp"
+#include "reports/diagnosis/requested_lease.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path real_path(const fs::path& path) {
+  std::error_code absent;
+  return fs::weakly_canonical(fs::absolute(path / "file"), absent).parent_path();
+}
+
+/// The relative paths by which the scenario's checkout can be recognized.
+std::vector<std::string> landmarks_of(const Settings& settings) {
+  const deployment::DeploymentSource source = deployment::source_of(settings);
+  if (source.file_name.ends_with(".toml")) return {source.file_name};
+  // Release 813cb53 wrote a definition for a program, and kept its command only as the name.
+  const bool is_named_by_command = source.command.empty() && settings.contains("name");
+  std::vector<std::string> words =
+      workers::split_command(is_named_by_command ? settings.text("name") : source.command);
+  std::erase_if(words, [](const std::string& word) { return word.starts_with('/'); });
+  return words;
+}
+
+bool has_landmark(const fs::path& directory, const std::vector<std::string>& landmarks) {
+  return std::ranges::any_of(landmarks, [&](const std::string& file) {
+    std::error_code absent;
+    return fs::is_regular_file(directory / file, absent);
+  });
+}
+
+fs::path checkout_above(const fs::path& start, const std::vector<std::string>& landmarks) {
+  for (fs::path at = real_path(start); at.has_relative_path(); at = at.parent_path()) {
+    if (has_landmark(at, landmarks)) return at;
+  }
+  return {};
+}
+
+fs::path checkout_for(const Scenario& scenario, const fs::path& file) {
+  const std::vector<std::string> landmarks = landmarks_of(scenario.lock_settings);
+  const fs::path saved = deployment::source_of(scenario.lock_settings).directory;
+  std::error_code absent;
+  // A scenario from a campaign has no file.
+  const fs::path beside = fs::is_regular_file(file, absent) ? file.parent_path() / "." : "";
+  if (!beside.empty()) {
+    if (saved.is_relative() && !saved.empty() && has_landmark(beside / saved, landmarks))
+      return beside / saved;
+    if (fs::path above = checkout_above(beside, landmarks); !above.empty()) return above;
+  }
+  if (saved.is_absolute() && fs::is_directory(saved, absent)) return saved;
+  if (fs::path here = checkout_above(".", landmarks); !here.empty()) return here;
+  if (saved.is_relative() && !saved.empty() && fs::is_directory(beside / saved, absent))
+    return beside / saved;
+  return runs_deployment(scenario) ? checkout_above(".", {deployment::default_deployment_file})
+                                   : ".";
+}
+
+}  // namespace
+
+Checked<void> find_checkout(Scenario& scenario, const std::string& file) {
+  if (!reports::uses_real_programs(scenario)) return {};
+  const fs::path found = checkout_for(scenario, file);
+  if (found.empty()) {
+    return complain({ExitCode::bad_file,
+                     "the application's directory does not exist here",
+                     deployment::source_of(scenario.lock_settings).directory,
+                     {},
+                     "move the file into the application's checkout, or run this command there"});
+  }
+  const bool is_implied = !runs_deployment(scenario) && real_path(found) == real_path(".");
+  scenario.lock_settings.put("directory", is_implied ? "" : real_path(found).string());
+  return {};
+}
+
+std::string portable_scenario(Scenario scenario, const std::string& directory) {
+  if (!reports::uses_real_programs(scenario)) return write_scenario(scenario);
+  const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
+  const fs::path place = real_path(directory);
+  if (std::ranges::mismatch(checkout, place).in1 == checkout.end())
+    scenario.lock_settings.put("directory", checkout.lexically_relative(place).string());
+  return write_scenario(scenario);
+}
+
+void note_checkout(const Scenario& scenario, const std::string& target, Terminal& terminal) {
+  if (terminal.quiet || !reports::uses_real_programs(scenario) || names_deployment(target) ||
+      workers::names_program(target))
+    return;
+  const fs::path checkout = real_path(deployment::source_of(scenario.lock_settings).directory);
+  if (checkout == real_path(".")) return;
+  terminal.err << "note: the programs run in " << reports::printable(checkout.string()) << "\n";
+}
+
+}  // namespace lockstep

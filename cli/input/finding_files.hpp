@@ -1,0 +1,42 @@
+#pragma once
+// Recognizes saved findings. One is a file finding.ID.toml that -o wrote, or a directory with
+// scenario.toml and finding.json.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/support/complaint.hpp"
+#include "harness/assess/conditions.hpp"
+
+namespace lockstep {
+
+constexpr const char* finding_file_name = "finding.json";
+
+/// The content of finding.json.
+struct FindingNotes {
+  std::string id{};
+  bool is_bug = false;
+  std::string summary{};
+  std::string project{};  // the path of its lockstep.toml from the finding; empty if it has none
+  std::string target{};   // what the command line added to that
+  std::vector<assess::Condition> conditions{};  // only of a model
+  std::map<std::string, std::string> versions{};
+};
+
+std::string finding_json(const FindingNotes& notes);
+/// For a file that -o wrote, only the identifier is known.
+Checked<FindingNotes> read_finding_notes(const std::string& finding);
+
+bool is_finding(const std::string& path);
+/// The findings in a directory, by name.
+std::vector<std::string> findings_in(const std::string& directory);
+/// The finding that a result of `lockstep test` shows first; empty if there is none.
+std::string main_finding_in(const std::string& directory);
+/// The lockstep.toml that a finding was saved for; empty if there is none.
+std::string project_of_finding(const std::string& path);
+
+/// Replaces each directory of findings by its findings. No target means lockstep.toml.
+std::vector<std::string> expand_targets(const std::vector<std::string>& targets);
+
+}  // namespace lockstep

@@ -1,0 +1,170 @@
+// lockstep init: drafts a lockstep.toml, and a CI workflow that tests it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "backends/backend.hpp"
+#include "cli/input/scenario_source.hpp"
+#include "cli/output/file.hpp"
+#include "cli/output/folder.hpp"
+#include "cli/scaffold/app_draft.hpp"
+#include "cli/scaffold/workflow.hpp"
+#include "cli/verbs.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/service_kinds.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// How a CI job usually installs the dependencies that a file lists.
+struct DependencyFile {
+  const char* name;
+  const char* packages;
+  const char* command;
+};
+constexpr DependencyFile dependency_files[] = {
+    {"requirements.txt", "python3-pip",
+     "sudo pip install --break-system-packages --ignore-installed -r requirements.txt"},
+    {"package-lock.json", "npm", "npm ci"},
+    {"Gemfile", "ruby-bundler", "sudo bundle install"},
+    {"go.mod", "golang-go", "go build"},
+    {"CMakeLists.txt", "cmake g++-12", "CXX=g++-12 cmake -B build && cmake --build build"}};
+
+struct ProjectDraft {
+  fs::path directory = ".";
+  std::string text{};  // of lockstep.toml
+  WorkflowDraft workflow{};
+  bool is_application = false;
+};
+
+bool is_present(const fs::path& path) {
+  std::error_code absent;
+  return fs::exists(fs::symlink_status(path, absent));
+}
+
+void add_package(const std::string& package, WorkflowDraft& workflow) {
+  if (std::ranges::count(workflow.packages, package) == 0) workflow.packages.push_back(package);
+}
+
+void add_packages_of(const std::string& service, WorkflowDraft& workflow) {
+  const auto* const kind = deployment::find_service_kind(service.substr(0, service.find(':')));
+  if (kind != nullptr) add_package(kind->packages, workflow);
+}
+
+/// A file that exists says more about the servers than a draft can.
+void add_packages_of_file(const fs::path& file, WorkflowDraft& workflow) {
+  ScenarioRequest request;
+  request.lock = file;
+  const Checked<DrawOptions> options = drawing(request);
+  if (!options) return;
+  const auto loaded = deployment::deployment_of(options->base.lock_settings);
+  if (!loaded) return;
+  for (const deployment::NodeGroup& service : (*loaded)->services) {
+    if (service.kind != nullptr && !service.image) add_package(service.kind->packages, workflow);
+  }
+}
+
+Checked<ProjectDraft> draft_application(const fs::path& directory, const std::string& compose) {
+  const Checked<AppDraft> app = draft_app(directory, compose);
+  if (!app) return complain(app.error());
+  ProjectDraft draft{directory, text_of_draft(*app), {}, true};
+  for (const DraftService& service : app->services) add_packages_of(service.kind, draft.workflow);
+  if (!app->compose_file.empty()) {
+    add_package("skopeo umoci", draft.workflow);
+    draft.workflow.commands.emplace_back("docker compose build");
+  }
+  return draft;
+}
+
+Checked<ProjectDraft> draft_project(const InitRequest& request, const VerbContext& context) {
+  const fs::path target = request.target;
+  std::error_code absent;
+  if (find_backend(request.target) == nullptr && fs::is_directory(target, absent))
+    return draft_application(target, "");
+  if (target.extension() == ".yml" || target.extension() == ".yaml")
+    return draft_application(target.has_parent_path() ? target.parent_path() : ".",
+                             target.filename());
+  ScenarioRequest scenario = request.options;
+  scenario.lock = request.target;
+  if (const Checked<DrawOptions> known = drawing(scenario); !known) return complain(known.error());
+  ProjectDraft draft{.text = text_of_target(request.target, scenario.services, context.plugins)};
+  for (const std::string& service : scenario.services) add_packages_of(service, draft.workflow);
+  return draft;
+}
+
+fs::path repository_of(const fs::path& directory) {
+  for (fs::path at = fs::canonical(directory); at.has_relative_path(); at = at.parent_path()) {
+    if (is_present(at / ".git")) return fs::proximate(at);
+  }
+  return directory;
+}
+
+/// GitLab has one file for all jobs, so one that exists must include the new one.
+OutputFile workflow_file(const std::string& system, ProjectDraft draft) {
+  for (const DependencyFile& file : dependency_files) {
+    if (!is_present(draft.directory / file.name) || !draft.workflow.commands.empty()) continue;
+    add_package(file.packages, draft.workflow);
+    draft.workflow.commands.emplace_back(file.command);
+  }
+  const fs::path root = repository_of(draft.directory);
+  draft.workflow.directory = fs::relative(draft.directory, root);
+  const bool has_gitlab = is_present(root / ".gitlab-ci.yml");
+  if (system == "github" || (system.empty() && !has_gitlab))
+    return {(root / github_workflow_path).lexically_normal(), github_workflow(draft.workflow)};
+  return {(root / (has_gitlab ? ".gitlab/lockstep.yml" : ".gitlab-ci.yml")).lexically_normal(),
+          gitlab_workflow(draft.workflow)};
+}
+
+void print_init(const std::vector<std::string>& written, const std::vector<std::string>& kept,
+                const ProjectDraft& draft, const VerbContext& context) {
+  std::ostream& out = context.terminal.out;
+  if (context.json) {
+    JsonWriter json;
+    json.object().field("schema_version", 1).field("files", written).field("kept", kept).end();
+    out << json.text() << "\n";
+    return;
+  }
+  for (const std::string& file : written) {
+    out << "Wrote " << reports::printable(file) << "\n";
+    if (file.ends_with(".gitlab/lockstep.yml"))
+      out << "Add it to .gitlab-ci.yml with: include: .gitlab/lockstep.yml\n";
+  }
+  for (const std::string& file : kept)
+    out << "Kept the existing " << reports::printable(file) << "\n";
+  if (context.terminal.quiet) return;
+  out << fmt::format("\nCheck the lines marked GUESS, and then run:\n\n  lockstep test{}{}\n",
+                     draft.is_application ? " --dry-run" : "",
+                     draft.directory == "." ? "" : " " + shell_path(draft.directory));
+}
+
+}  // namespace
+
+Checked<ExitCode> init_project(const InitRequest& request, VerbContext context) {
+  Checked<ProjectDraft> draft = draft_project(request, context);
+  if (!draft) return complain(draft.error());
+  const fs::path file = (draft->directory / deployment::default_deployment_file).lexically_normal();
+  if (is_present(file)) add_packages_of_file(file, draft->workflow);
+  std::vector<OutputFile> files{{file, draft->text}};
+  if (request.ci != "none") files.push_back(workflow_file(request.ci, *draft));
+  std::vector<std::string> written;
+  std::vector<std::string> kept;
+  for (const OutputFile& one : files) {
+    if (is_present(one.name)) {
+      kept.push_back(one.name);
+      continue;
+    }
+    if (const Checked<void> ok = write_whole_file(one.name, one.content); !ok)
+      return complain(ok.error());
+    written.push_back(one.name);
+  }
+  print_init(written, kept, *draft, context);
+  return ExitCode::met;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,68 @@
+#include "cli/scaffold/workflow.hpp"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+#include "cli/build.hpp"
+#include "formats/syntax/json_writer.hpp"
+#include "formats/text/shell_word.hpp"
+#include "repository.hpp"
+#include "template_files.hpp"
+
+namespace lockstep {
+namespace {
+
+/// Returns false if the text does not have the placeholder.
+bool fill_placeholder(std::string& text, std::string_view placeholder, const std::string& value) {
+  const std::size_t at = text.find(placeholder);
+  if (at != std::string::npos) text.replace(at, placeholder.size(), value);
+  return at != std::string::npos;
+}
+
+/// `directory` is the directory as the template needs it. No line gets more than one value.
+std::string fill_workflow(std::string_view workflow, const WorkflowDraft& draft,
+                          const std::string& directory) {
+  std::vector<std::string> steps = draft.commands;
+  if (!draft.packages.empty()) {
+    steps.insert(steps.begin(), fmt::format("sudo apt-get update && sudo apt-get install -y {}",
+                                            fmt::join(draft.packages, " ")));
+  }
+  const std::string prefix = draft.directory == "." ? "" : draft.directory + "/";
+  std::istringstream lines(with_release(std::string(workflow)));
+  std::string text;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with("SETUP")) {
+      line.erase(line.rfind(' ') + 1);
+      for (const std::string& step : steps) text += line + step + "\n";
+      continue;
+    }
+    if (!fill_placeholder(line, "DIRECTORY", directory)) fill_placeholder(line, "PREFIX", prefix);
+    text += line + "\n";
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string with_release(std::string workflow) {
+  const std::string repository = LOCKSTEP_REPOSITORY;  // NOLINT(readability-redundant-string-init)
+  const std::size_t hint = workflow.find("  # OWNER");
+  if (!repository.empty() && hint != std::string::npos) {
+    workflow.erase(hint, workflow.find('\n', hint) - hint);
+    fill_placeholder(workflow, "OWNER/lockstep", repository);
+  }
+  while (fill_placeholder(workflow, "VERSION", build_version())) {
+  }
+  return workflow;
+}
+
+std::string github_workflow(const WorkflowDraft& draft) {
+  return fill_workflow(templates::test_on_github_yml, draft, json_quoted(draft.directory));
+}
+
+std::string gitlab_workflow(const WorkflowDraft& draft) {
+  return fill_workflow(templates::test_on_gitlab_yml, draft, shell_path(draft.directory));
+}
+
+}  // namespace lockstep

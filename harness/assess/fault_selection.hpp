@@ -1,0 +1,27 @@
+#pragma once
+// The part of a plan that `lockstep test --faults` asks for.
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "harness/assess/conditions.hpp"
+#include "harness/injection/cluster_faults.hpp"
+
+namespace lockstep::assess {
+
+struct FaultSelection {
+  bool is_all = true;
+  std::set<std::string, std::less<>> risks{};  // values of Condition::id
+  std::set<std::string, std::less<>> kinds{};  // of the faults of a cluster
+
+  bool has(const ClusterRecipe& recipe) const {
+    return is_all || risks.contains(conditions::leader_change.id) || kinds.contains(recipe.kind);
+  }
+  bool has(const Condition& condition) const {
+    return condition.recipe != nullptr ? has(*condition.recipe)
+                                       : is_all || risks.contains(condition.id);
+  }
+};
+
+}  // namespace lockstep::assess

@@ -1,0 +1,136 @@
+// Findings that `lockstep test` saves, and what later tests in this or another checkout make of
+// them.
+#include "programs/deployment/deployment_lock.hpp"
+#include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
+#include "tests/programs/host_support.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+/// With two commands, a crash between them leaves a lock that never expires.
+std::string worker_that_acquires_by(const std::string& acquire) {
+  return R"(#!/usr/bin/python3 -S
+import socket, time
+redis = socket.create_connection(("redis", 6379)).makefile("rwb", buffering=0)
+def call(command):
+    redis.write(command.encode() + b"\r\n")
+    return redis.readline().strip() in (b"+OK", b":1")
+for _ in range(4):
+    print('{"wants": "job"}', flush=True)
+    while not ()" +
+         acquire + R"(): time.sleep(0.25)
+    print('{"holds": "job"}', flush=True)
+    time.sleep(0.2)
+    print('{"releases": "job"}', flush=True)
+    call("DEL job")
+    time.sleep(0.3)
+)";
+}
+
+const std::string in_two_steps = R"(call("SETNX job 1") and call("PEXPIRE job 4000"))";
+
+class SavedFindings : public ScratchFolder {
+ protected:
+  void SetUp() override {
+    LOCKSTEP_NEEDS_PROGRAMS();
+    deployment::add_deployment_lock();
+    fs::create_directory(path("first"));
+    fs::current_path(path("first"));
+    file("first/worker.py", worker_that_acquires_by(in_two_steps));
+  }
+  void TearDown() override { fs::current_path(before_); }
+
+  static nlohmann::json test_crashes(const std::string& target = "./worker.py") {
+    return run_json({"test", target, "--quick", "--faults", "client-crash"});
+  }
+
+  /// Moves away from the first checkout, which keeps its bug.
+  void copy_checkout() const {
+    fs::copy(path("first"), path("second"), fs::copy_options::recursive);
+    fs::current_path(path(""));
+  }
+
+ private:
+  fs::path before_ = fs::current_path();
+};
+
+TEST_F(SavedFindings, AreSavedOnceWithoutAPathOfThisMachineAndAreTriedByTheNextTest) {
+  const nlohmann::json first = test_crashes();
+  ASSERT_EQ(first.at("status"), "bug") << first.dump(2);
+  EXPECT_EQ(first.at("findings")[0].at("reproduce"), "lockstep test lockstep-findings/deadlock");
+  EXPECT_THAT(names("first/lockstep-findings/deadlock"),
+              ElementsAre("finding.json", "scenario.toml"));
+  const std::string saved = content("lockstep-findings/deadlock/scenario.toml");
+  EXPECT_THAT(saved, Not(HasSubstr(path(""))));
+  const auto notes = nlohmann::json::parse(content("lockstep-findings/deadlock/finding.json"));
+  EXPECT_TRUE(notes.at("versions").contains("python3")) << notes.dump(2);
+
+  const nlohmann::json second = test_crashes();
+  EXPECT_THAT(field_of_each(second.at("saved_findings"), "result"), ElementsAre("fails"));
+  EXPECT_LT(second.at("runs"), first.at("runs").get<int>() + 1);
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
+  EXPECT_EQ(content("lockstep-findings/deadlock/scenario.toml"), saved);
+}
+
+TEST_F(SavedFindings, RunTheCheckoutThatContainsThemAndPassOnceItIsFixed) {
+  ASSERT_EQ(test_crashes().at("status"), "bug");
+  copy_checkout();
+  const std::string finding = "second/lockstep-findings/deadlock";
+  file("second/worker.py", worker_that_acquires_by("time.sleep(0.013) or " + in_two_steps));
+  const Ran edited = lockstep_with({"test", finding});
+  EXPECT_EQ(edited.code, ExitCode::violation) << edited.out;
+  EXPECT_THAT(edited.err, HasSubstr("the programs run in " + path("second")));
+
+  file("second/worker.py",
+       worker_that_acquires_by(R"(call("SET job 1 NX PX 4000") and call("PEXPIRE job 4000"))"));
+  const nlohmann::json fixed = run_json({"test", finding});
+  EXPECT_NE(fixed.at("status"), "bug") << fixed.dump(2);
+  EXPECT_EQ(lockstep_with({"test", "first/lockstep-findings"}).code, ExitCode::violation);
+}
+
+TEST_F(SavedFindings, SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) {
+  ASSERT_EQ(test_crashes().at("status"), "bug");
+  file("first/worker.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
+  auto notes = nlohmann::json::parse(content("lockstep-findings/deadlock/finding.json"));
+  notes["versions"]["lockstep"] = "0.0.1";
+  file("first/lockstep-findings/deadlock/finding.json", notes.dump());
+
+  const nlohmann::json alone = run_json({"test", "lockstep-findings/deadlock"});
+  EXPECT_EQ(alone.at("status"), "unknown");
+  EXPECT_THAT(alone.at("unknown").get<std::string>(),
+              testing::AllOf(HasSubstr("does not reach its fault"), HasSubstr("was 0.0.1")));
+}
+
+TEST_F(SavedFindings, OfAProjectUseItsFileFromAnyDirectory) {
+  file("first/lockstep.toml", "[test]\ntarget = './worker.py'\n");
+  fs::current_path(path(""));
+  ASSERT_EQ(test_crashes("first").at("status"), "bug");
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock"));
+  file("first/other.py", worker_that_acquires_by(R"(call("SET job 1 NX PX 4000"))"));
+  file("first/lockstep.toml", "[test]\ntarget = './other.py'\n");
+  EXPECT_NE(run_json({"test", "first/lockstep-findings/deadlock"}).at("status"), "bug");
+}
+
+TEST_F(SavedFindings, ThatAreUnreadableCauseAWarningAndAreKept) {
+  fs::create_directories("lockstep-findings/deadlock");
+  file("first/lockstep-findings/deadlock/finding.json", "<<<<<<< HEAD");
+  const nlohmann::json result = test_crashes();
+  EXPECT_THAT(result.at("warnings").dump(), HasSubstr("lockstep-findings/deadlock was not tried"));
+  EXPECT_THAT(names("first/lockstep-findings"), ElementsAre("deadlock", "deadlock-2"));
+  EXPECT_EQ(lockstep_with({"test", "lockstep-findings/deadlock"}).code, ExitCode::bad_file);
+}
+
+TEST_F(SavedFindings, AreNotSavedForABuiltInLockOrIfTheUserDeclines) {
+  run_json({"test", "redis-setpx-del", "--quick"});
+  run_json({"test", "./worker.py", "--quick", "--faults", "client-crash", "--findings", "none"});
+  EXPECT_THAT(names("first"), ElementsAre("worker.py"));
+}
+
+}  // namespace
+}  // namespace lockstep

@@ -1,0 +1,59 @@
+#include "tests/cli/driver.hpp"
+#include "tests/cli/output_text.hpp"
+
+namespace lockstep {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::AllOf;
+using testing::HasSubstr;
+
+class InitCommand : public ScratchFolder {
+ protected:
+  void SetUp() override {
+    fs::create_directory(path(".git"));
+    fs::current_path(path(""));
+  }
+  void TearDown() override { fs::current_path(before_); }
+
+ private:
+  fs::path before_ = fs::current_path();
+};
+
+TEST_F(InitCommand, WritesAFileThatTestsTheTargetAndAWorkflowThatKeepsTheReport) {
+  ASSERT_EQ(lockstep_with({"init", "redis-setpx-del"}).code, ExitCode::met);
+  EXPECT_EQ(run_json({"test", "--quick"}).at("status"), "bug");
+  EXPECT_THAT(content(".github/workflows/lockstep.yml"),
+              AllOf(HasSubstr("run: lockstep test -o lockstep-report"), HasSubstr("if: always()")));
+}
+
+TEST_F(InitCommand, PutsTheWorkflowAtTheRootAndInstallsWhatTheApplicationNeeds) {
+  fs::create_directory(path("my api"));
+  file("my api/Procfile", "web: gunicorn app:app\n");
+  file("my api/.env", "DATABASE_URL=postgresql://localhost/shop\n");
+  file("my api/requirements.txt", "flask\n");
+  ASSERT_EQ(lockstep_with({"init", "my api"}).code, ExitCode::met);
+  EXPECT_THAT(content("my api/lockstep.toml"), HasSubstr("gunicorn app:app"));
+  EXPECT_THAT(content(".github/workflows/lockstep.yml"),
+              AllOf(HasSubstr("working-directory: \"my api\""), HasSubstr("install -y postgresql"),
+                    HasSubstr("-r requirements.txt"), HasSubstr("my api/lockstep-findings")));
+}
+
+TEST_F(InitCommand, KeepsExistingFilesAndFollowsTheRepositorysCiSystem) {
+  file("lockstep.toml", "[test]\ntarget = 'redlock'\n");
+  file(".gitlab-ci.yml", "mine");
+  const Ran ran = lockstep_with({"init"});
+  EXPECT_THAT(ran.out, AllOf(HasSubstr("Kept the existing lockstep.toml"),
+                             HasSubstr("include: .gitlab/lockstep.yml")));
+  EXPECT_EQ(content("lockstep.toml"), "[test]\ntarget = 'redlock'\n");
+  EXPECT_EQ(content(".gitlab-ci.yml"), "mine");
+  EXPECT_THAT(content(".gitlab/lockstep.yml"), HasSubstr("junit: lockstep-report/junit.xml"));
+}
+
+TEST_F(InitCommand, WritesNothingForAnUnknownTarget) {
+  EXPECT_EQ(lockstep_with({"init", "redlok"}).code, ExitCode::usage);
+  EXPECT_THAT(names(), testing::ElementsAre(".git"));
+}
+
+}  // namespace
+}  // namespace lockstep
