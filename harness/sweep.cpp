@@ -1,6 +1,7 @@
 #include "harness/sweep.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <condition_variable>
 #include <deque>
 #include <mutex>
@@ -165,7 +166,9 @@ class Joiner {
       return Job{place, seeker_.next(seed_at(place))};
     }
     std::unique_lock guard(mutex_);
-    ready_.wait(guard, [this] { return over() || !jobs_.empty() || prepared_ >= options_.runs; });
+    // Plain wait() needs GLIBCXX_3.4.30, which RHEL 9 lacks.
+    ready_.wait_until(guard, std::chrono::steady_clock::time_point::max(),
+                      [this] { return over() || !jobs_.empty() || prepared_ >= options_.runs; });
     if (over() || jobs_.empty()) return std::nullopt;
     Job job = std::move(jobs_.front());
     jobs_.pop_front();

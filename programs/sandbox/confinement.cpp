@@ -9,8 +9,6 @@
 #include <array>
 #include <cstdint>
 
-#include "programs/descriptor.hpp"
-
 namespace lockstep::programs {
 namespace {
 
@@ -29,21 +27,28 @@ constexpr std::uint32_t kept_capabilities = 1u << CAP_CHOWN | 1u << CAP_DAC_OVER
 bool set_mount_attributes(int directory, const char* path, std::uint64_t attributes) {
   mount_attr change{};
   change.attr_set = attributes;
-  return ::mount_setattr(directory, path, AT_EMPTY_PATH | AT_RECURSIVE, &change, sizeof change) ==
-         0;
+  return ::syscall(SYS_mount_setattr, directory, path, AT_EMPTY_PATH | AT_RECURSIVE, &change,
+                   sizeof change) == 0;
 }
 
 Descriptor read_only_copy(const char* path) {
-  Descriptor tree(::open_tree(AT_FDCWD, path, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE));
+  Descriptor tree = clone_mount(path, AT_RECURSIVE);
   if (!set_mount_attributes(tree.number(), "", MOUNT_ATTR_RDONLY)) tree.close();
   return tree;
 }
 
-bool attach_mount(const Descriptor& tree, const char* path) {
-  return ::move_mount(tree.number(), "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH) == 0;
+}  // namespace
+
+// This file calls syscall(), because glibc wraps open_tree, move_mount and mount_setattr only since
+// version 2.36.
+Descriptor clone_mount(const char* path, unsigned flags) {
+  return Descriptor(static_cast<int>(
+      ::syscall(SYS_open_tree, AT_FDCWD, path, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | flags)));
 }
 
-}  // namespace
+bool attach_mount(const Descriptor& tree, const char* path) {
+  return ::syscall(SYS_move_mount, tree.number(), "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH) == 0;
+}
 
 bool protect_the_machine() {
   std::array<Descriptor, harmless_devices.size()> devices;
@@ -56,7 +61,7 @@ bool protect_the_machine() {
   // A node that cannot mount its own /proc keeps this one.
   mount_attr writable{};
   writable.attr_clr = MOUNT_ATTR_RDONLY;
-  ::mount_setattr(AT_FDCWD, "/proc", 0, &writable, sizeof writable);
+  ::syscall(SYS_mount_setattr, AT_FDCWD, "/proc", 0, &writable, sizeof writable);
   return true;
 }
 

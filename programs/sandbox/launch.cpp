@@ -176,8 +176,7 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
     return "mount, for a private disk";
   }
   // Clone the shared directory before it becomes read-only and an overlay covers it.
-  const Descriptor shared(
-      ::open_tree(AT_FDCWD, config.shared, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+  const Descriptor shared = clone_mount(config.shared);
   if (!protect_the_machine()) return "mount_setattr, for a private disk";
   // Linux refuses a new /proc if a container masks parts of the old one. The node then gets no
   // snapshot, because sparing the fork server needs the PIDs of the node's own /proc.
@@ -196,9 +195,7 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
   }
   (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options);
   ::mkdir(shared_dir, 0777);
-  if (::move_mount(shared.number(), "", AT_FDCWD, shared_dir, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
-    return "mount, for the shared directory";
-  }
+  if (!attach_mount(shared, shared_dir)) return "mount, for the shared directory";
   for (const MountStep& step : config.mounts) {
     if (is_shared(step) && !execute_mount_step(step)) return step.source.c_str();
   }
