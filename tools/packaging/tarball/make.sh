@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# make.sh BUILD FOLDER: makes a relocatable tarball for Linux with this machine's glibc or a newer
-# one. It contains the installed files, and their shared libraries in lib/lockstep/.
+# make.sh BUILD FOLDER: makes a relocatable tarball for Linux with glibc 2.34 or newer, and prints
+# its path. It contains the installed files, and their shared libraries in lib/lockstep/.
 set -euo pipefail
 shopt -s inherit_errexit
 build=$1
@@ -21,12 +21,6 @@ trap 'rm -rf "$work"' EXIT
 tree=$work/$name
 own=$tree/lib/lockstep
 
-# The loader searches lib/lockstep, then the system's directories, and then lib/lockstep/else. So the
-# system's libstdc++ and libgcc_s win: a plugin from a newer compiler needs them, and they are
-# backward compatible.
-search="\$ORIGIN/../lib/lockstep:/usr/lib/$machine-linux-gnu:/usr/lib64:/usr/lib"
-search+=":\$ORIGIN/../lib/lockstep/else"
-
 # Prints the path of a library for the target machine.
 find_library() {
   local file
@@ -37,17 +31,16 @@ find_library() {
   return 1
 }
 
-# Copies a program's shared libraries and theirs, except for glibc, which the system must provide.
-# ldd cannot list them for another architecture.
+# Copies a program's shared libraries and theirs, except for glibc and gcc's runtime, which the
+# system must provide. ldd cannot list them for another architecture.
 bundle_libraries_of() {
   local needed library copy
   needed=$(patchelf --print-needed "$1")
   for library in $needed; do
     case ${library%%.so*} in
-      libc | libm | libdl | libpthread | librt | ld-linux*) continue ;;
-      libstdc++ | libgcc_s) copy=$own/else/$library ;;
-      *) copy=$own/$library ;;
+      libc | libm | libdl | libpthread | librt | ld-linux* | libstdc++ | libgcc_s) continue ;;
     esac
+    copy=$own/$library
     [[ ! -f $copy ]] || continue
     install -m 644 "$(find_library "$library")" "$copy"
     bundle_libraries_of "$copy"
@@ -64,9 +57,10 @@ headers_of() {
 }
 
 cmake --install "$build" --prefix "$tree" --strip >"$build/tarball.log"
-mkdir -p "$own/else" "$own/gtest/lib"
+mkdir -p "$own/gtest/lib"
 bundle_libraries_of "$tree/bin/lockstep"
-patchelf --set-rpath "$search" "$tree/bin/lockstep"
+patchelf --set-rpath "\$ORIGIN/../lib/lockstep" "$tree/bin/lockstep"
+"$here/symbol_versions.sh" "$tree/bin/lockstep" "$own"/*.so*
 
 for package in libfmt-dev libexpected-dev libcereal-dev; do headers_of "$package" "$own/include"; done
 headers_of libgtest-dev "$own/gtest/include"
@@ -85,13 +79,13 @@ sed -i -E 's/(tl::expected|fmt::fmt|cereal::cereal)/lockstep::dependencies/g
   s/(protobuf::libprotobuf-lite|ZLIB::ZLIB|pugixml::pugixml|simdjson::simdjson)/lockstep::libraries/g
   s/\/usr\/lib\/[^;"<>]*\/lib(lua[^;"<>]*|m|pg_query|uchardet|utf8proc)\.so/lockstep::libraries/g' \
   "$package"/lockstep-{checker,plugin,testing}.cmake
-if grep -nE "/usr/|$build" "$package"/*.cmake; then
+if grep -nE "/usr/|$build" "$package"/*.cmake >&2; then
   echo "error: the lines above contain paths of the build machine" >&2
   exit 1
 fi
 
 # Include the license of each bundled library. This machine's packages have the same licenses.
-for file in "$own"/*.so* "$own"/else/*; do
+for file in "$own"/*.so*; do
   dpkg -S "*/$(uname -m)-linux-gnu/$(basename "$file")" 2>/dev/null | sed 's/:.*//' || true
 done | sort -u | cat - <(printf '%s\n' libfmt-dev libexpected-dev libcereal-dev libgtest-dev) |
   while IFS= read -r package; do
@@ -103,3 +97,4 @@ sed "s/@NAME@/$name/g; s/@MACHINE@/$machine/" "$here/README" >"$tree/share/doc/l
 mkdir -p "$folder"
 tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \
   -cf - "$name" | gzip -9n >"$folder/$name.tar.gz"
+echo "$folder/$name.tar.gz"
