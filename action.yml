@@ -1,13 +1,29 @@
 name: Lockstep
-description: Install Lockstep, which tests distributed locks, with its C++ headers and libraries
+description: Install Lockstep, which tests distributed locks, and optionally run a test
 branding:
   icon: lock
   color: blue
+
+inputs:
+  test:
+    description: >-
+      The arguments of `lockstep test`, such as `lockstep.toml --budget 10m`. The action adds
+      `--output` and uploads the report. Without this input, it only installs Lockstep.
+    default: ''
+  working-directory:
+    description: The directory in which the test runs.
+    default: .
+  report-name:
+    description: The name of the report's artifact. Each job of a workflow needs its own name.
+    default: lockstep-report
 
 outputs:
   folder:
     description: The installation directory. The action adds its bin/ to PATH.
     value: ${{ steps.get.outputs.folder }}
+  report:
+    description: The directory of the HTML and JUnit reports, if the action ran a test.
+    value: ${{ steps.test.outputs.report }}
 
 runs:
   using: composite
@@ -35,3 +51,17 @@ runs:
       run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" prepare'
     - shell: bash
       run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" use'
+
+    - id: test
+      if: inputs.test != ''
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        ARGUMENTS: ${{ inputs.test }}
+      run: '"$GITHUB_ACTION_PATH/tools/packaging/action.sh" test'
+    # The report matters most after a failure.
+    - if: always() && steps.test.outputs.report != ''
+      uses: actions/upload-artifact@v6
+      with:
+        name: ${{ inputs.report-name }}
+        path: ${{ steps.test.outputs.report }}

@@ -43,6 +43,13 @@ expect "$(env -u CXX "$action/tools/packaging/action.sh" use)" "lockstep $versio
 expect "$(cat "$GITHUB_PATH")" "$(output folder)/bin"
 ! command -v g++-12 >/dev/null || expect "$(cat "$GITHUB_ENV")" CXX=g++-12
 
+# The input `test` is split into arguments without expansion, and Lockstep's exit code is the step's.
+printf '#!/bin/sh\nprintf "[%%s]" "$@"\nexit 2\n' >"$(output folder)/bin/lockstep"
+run_test() { ARGUMENTS=$1 RUNNER_TEMP=$work "$action/tools/packaging/action.sh" test || echo " exit $?"; }
+said=$(run_test $'"my app.toml" --runs 1\n$HOME *')
+expect "$said" "[test][my app.toml][--runs][1][\$HOME][*][--output][$(output report)][--export][junit] exit 2"
+expect "$(run_test '"unmatched' 2>/dev/null | tail -n 1)" " exit 64"
+
 # mock NAME SCRIPT: replaces a command, so that the steps below cannot change this machine.
 mkdir "$work/mocks"
 PATH=$work/mocks:$PATH

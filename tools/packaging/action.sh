@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The steps of action.yml: `get` downloads the release, `build` compiles if there is none, `prepare` allows
-# user namespaces, and `use` sets up PATH. For the GITHUB_* variables and files, see
-# "Workflow commands" on docs.github.com.
+# user namespaces, `use` sets up PATH, and `test` runs `lockstep test`. For the GITHUB_* variables and files,
+# see "Workflow commands" on docs.github.com.
 set -euo pipefail
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 folder=${RUNNER_TOOL_CACHE:-$HOME/.cache}/lockstep
@@ -40,7 +40,7 @@ get() {
 }
 
 build() {
-  "$source/dev" install "$folder"
+  "$source/dev" install --no-playground "$folder"
 }
 
 # Real programs need user namespaces, which Ubuntu 24.04 restricts. The setting applies to the whole
@@ -65,7 +65,19 @@ use() {
   "$folder/bin/lockstep" --version
 }
 
+# xargs splits ARGUMENTS at spaces and line breaks, and honors quotes. Unlike a shell, it expands nothing.
+run_test() {
+  local work arguments
+  work=$(mktemp -d "${RUNNER_TEMP:-/tmp}/lockstep.XXXXXX")
+  xargs --no-run-if-empty printf '%s\0' <<<"${ARGUMENTS:-}" >"$work/arguments" ||
+    { echo "::error::The input \"test\" has an unmatched quote." && exit 64; }
+  mapfile -d '' arguments <"$work/arguments"
+  echo "report=$work/report" >>"$GITHUB_OUTPUT"
+  exec "$folder/bin/lockstep" test "${arguments[@]}" --output "$work/report" --export junit
+}
+
 case ${1:-} in
   get | build | prepare | use) "$1" ;;
-  *) echo "usage: action.sh get|build|prepare|use" >&2 && exit 64 ;;
+  test) run_test ;;
+  *) echo "usage: action.sh get|build|prepare|use|test" >&2 && exit 64 ;;
 esac
