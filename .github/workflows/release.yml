@@ -1,5 +1,6 @@
-# For a tag: runs the nightly checks, then builds the packages for Debian 12 and 13 and the tarball,
-# tests them in clean roots, and attaches them to the release. Each architecture has its own runner.
+# For a tag: runs the nightly checks, then builds the packages for Debian 12 and 13, the tarball,
+# the wheel, the npm package and the image. It tests them, and attaches them to the release.
+# Each architecture has its own runner.
 name: release
 on:
   push:
@@ -17,7 +18,7 @@ jobs:
     runs-on: ${{ matrix.architecture == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     container:
       image: debian:bookworm
-      options: --privileged  # the clean roots mount /proc
+      options: --privileged  # the clean roots mount /proc, and Podman runs the image
     timeout-minutes: 240
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates ccache curl git
@@ -45,8 +46,8 @@ jobs:
           pattern: packages-*
           merge-multiple: true
       - run: |
-          sha256sum -- *.deb *.tar.gz >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" ./*.deb ./*.tar.gz SHA256SUMS --generate-notes
+          sha256sum -- *.deb *.tar.gz *.whl *.tgz >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" ./*.deb ./*.tar.gz ./*.whl ./*.tgz SHA256SUMS --generate-notes
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

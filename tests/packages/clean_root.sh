@@ -92,12 +92,33 @@ serve_repository() {
 
 # test_installation PREFIX: tests the example application and the shipped files as an ordinary user.
 test_installation() {
-  apt_install gunicorn postgresql python3-flask python3-psycopg2 python3-redis redis-server
+  # shellcheck disable=SC2046  # each package is a separate argument
+  apt_install $(grep -v '^#' "$source/tools/container/packages.txt")
   cp -r "$source/examples" "$source"/tests/packages/{example_app,shipped_files}.sh "$root/"
   as_user PATH="$1/bin:/usr/bin" /example_app.sh
   echo "$suite: as an ordinary user, $1/bin/lockstep test finds the bug of the example application"
   as_user LOCKSTEP_REQUIRE_PROGRAMS=1 /shipped_files.sh "$1"
   inside sh -c 'rm -rf /examples /home/user/example.* /home/user/.cache'
+}
+
+# test_interrupt COMMAND: SIGTERM must reach Lockstep, which then exits with 130.
+test_interrupt() {
+  # shellcheck disable=SC2016  # the inner shell expands these
+  as_user sh -c 'timeout --foreground --preserve-status --kill-after 30 3 "$0" sweep redis-setpx \
+    --resource same-store --runs 100000000; test $? = 130' "$1"
+}
+
+# expect_files_of TARBALL DIRECTORY: the directory must have every file of the tarball, which must
+# include the playground. Executables must stay executable.
+expect_files_of() {
+  local tree=$work/tarball file
+  mkdir "$tree"
+  tar -xzf "$1" -C "$tree" --strip-components=1
+  [[ -s $tree/share/lockstep/playground.html ]] || { echo "the playground is missing"; exit 1; }
+  while IFS= read -r file; do
+    cmp "$tree/$file" "$2/$file"
+    [[ ! -x $tree/$file || -x $2/$file ]] || { echo "$file is not executable"; exit 1; }
+  done < <(find "$tree" -type f -printf '%P\n')
 }
 
 # test_new_project [NAME=VALUE...]: runs new_project.sh in the chroot with these variables.

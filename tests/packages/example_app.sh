@@ -16,7 +16,7 @@ finds() {
 }
 
 cp /examples/ticket_shop/* .
-finds 'no seat is sold twice' test
+finds 'no seat is sold twice' test --runs 1
 grep -q '^BUG' ../output
 
 cp /examples/clusters/*.py .

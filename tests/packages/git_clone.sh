@@ -21,9 +21,9 @@ inside chown -R user: /lockstep.git
 as_user git clone "$repository" "$clone"
 as_user env -C "$clone" ./dev run
 as_user env -C "$clone" ./dev install /home/user/.local
-grep 'playground' "$work/output"
+test -s "$root/home/user/.local/share/lockstep/playground.html"
 if [[ -n $directory ]]; then
-  as_user LOCKSTEP_REPOSITORY="${LOCKSTEP_REPOSITORY:-}" "$clone/dev" package --native
+  as_user LOCKSTEP_REPOSITORY="${LOCKSTEP_REPOSITORY:-}" "$clone/dev" package --native --deb-only
   mkdir -p "$directory"
   cp "$root$clone"/build/packages/*.deb "$directory/"
 fi

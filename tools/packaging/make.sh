@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# make.sh BUILD DIRECTORY: writes the Debian packages and the tarball of a native or cross build tree.
+# make.sh BUILD DIRECTORY [FORMAT...]: writes the Debian packages of a native or cross build tree,
+# and these formats: tarball, wheel, npm and image. The last three are made from the tarball.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=$(realpath "$1")
@@ -15,4 +16,9 @@ export SOURCE_DATE_EPOCH
 cpack -G DEB --config "$build/CPackConfig.cmake" >"$build/packages.log" 2>&1 ||
   { cat "$build/packages.log" >&2 && exit 1; }
 rm -rf _CPack_Packages
-"$here/tarball/make.sh" "$build" .
+for format in "${@:3}"; do
+  case $format in
+    tarball) tarball=$("$here/tarball/make.sh" "$build" .) ;;
+    *) "$here/$format.sh" "$tarball" . ;;
+  esac
+done

@@ -88,6 +88,13 @@ dpkg-dev             | deb     | finds what the packages depend on
 file                 | deb     | cpack finds executables with it
 patchelf             | deb     | sets the library path of the command in the tarball
 libgtest-dev         | deb     | goes into the tarball, for the tests of new projects
+python3-wheel        | wheel   | packs the wheel
+mmdebstrap           | image   | creates the image's Debian system
+uidmap               | image   | lets an ordinary user do that
+umoci                | image   | assembles the image
+skopeo               | image   | writes it as an archive for `docker load`
+podman               | podman  | runs the image
+runc                 | podman  | its runtime, which unlike crun accepts hybrid cgroups
 chromium             | browser | runs the browser tests
 firefox-esr          | browser | runs the playground's tests too
 nodejs               | browser | runs those tests
@@ -239,8 +246,8 @@ need() {
 
 do_doctor() {
   local set row state
-  for set in program tests real browser playground library bench accuracy docs deb clang arm64 arm64-vm fuzz format lint new shell scripts \
-    python; do
+  for set in program tests real browser playground library bench accuracy docs deb wheel image podman clang arm64 \
+    arm64-vm fuzz format lint new shell scripts python; do
     printf '%s\n' "$(purpose_of "$set")"
     while IFS= read -r row; do
       state=present
@@ -269,6 +276,9 @@ purpose_of() {
     accuracy) echo "The programs with known bugs (./dev accuracy)" ;;
     docs) echo "The documentation site (./dev docs)" ;;
     deb) echo "The packages (./dev package)" ;;
+    wheel) echo "The wheel (./dev package)" ;;
+    image) echo "The container image (./dev package)" ;;
+    podman) echo "The image's test (./dev package --check)" ;;
     clang) echo "The second compiler (./dev test --preset clang, ./dev digests)" ;;
     arm64) echo "The cross build (./dev arm64)" ;;
     arm64-vm) echo "The arm64 virtual machine (./dev arm64)" ;;
