@@ -123,7 +123,7 @@ class Profile(unittest.TestCase):
     def test_each_addition_to_dockers_default_is_needed(self):
         additions = [(index, name) for index, rule in enumerate(PROFILE["syscalls"])
                      if is_addition(rule) for name in rule["names"]]
-        self.assertEqual(len(additions), 9)  # docs/containers.md lists them.
+        self.assertEqual(len(additions), 9)  # tools/packaging/README.md lists them.
         for index, name in additions:
             smaller = copy.deepcopy(PROFILE)
             rule = smaller["syscalls"][index]
