@@ -40,8 +40,9 @@ foreach(place "man|share/man/man1|lockstep.1" "bash|share/bash-completion/comple
   install(FILES ${PROJECT_BINARY_DIR}/manual/${form} DESTINATION ${folder} RENAME ${name}
     COMPONENT runtime)
 endforeach()
+# data/libraries/services has only a symbolic link, whose target is built into the command.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/data/libraries DESTINATION share/lockstep COMPONENT runtime
-  PATTERN node_modules EXCLUDE PATTERN __pycache__ EXCLUDE
+  PATTERN node_modules EXCLUDE PATTERN __pycache__ EXCLUDE PATTERN services EXCLUDE
   PATTERN *.sh PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE
     WORLD_READ WORLD_EXECUTE)
 # libraries/install.sh reads the servers' packages from these files.
