@@ -46,8 +46,8 @@ jobs:
           pattern: packages-*
           merge-multiple: true
       - run: |
-          sha256sum -- *.deb *.tar.gz *.whl *.tgz >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" ./*.deb ./*.tar.gz ./*.whl ./*.tgz SHA256SUMS --generate-notes
+          sha256sum -- *.deb *.tar.gz *.whl *.tgz *.zst >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" ./*.deb ./*.tar.gz ./*.whl ./*.tgz ./*.zst SHA256SUMS --generate-notes
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

@@ -35,4 +35,5 @@ umoci config --image "$image" --config.user lockstep --config.workingdir /projec
   --config.label "org.opencontainers.image.version=$version"
 skopeo copy --quiet --additional-tag lockstep:latest "oci:$image" \
   "docker-archive:$work/image.tar:lockstep:$version"
-gzip -n <"$work/image.tar" >"$directory/lockstep-$version-image-$machine.tar.gz"
+# Debian 12's Podman rejects this archive if it is gzipped.
+zstd --quiet -9 <"$work/image.tar" >"$directory/lockstep-$version-image-$machine.tar.zst"

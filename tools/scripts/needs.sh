@@ -93,6 +93,7 @@ mmdebstrap           | image   | creates the image's Debian system
 uidmap               | image   | lets an ordinary user do that
 umoci                | image   | assembles the image
 skopeo               | image   | writes it as an archive for `docker load`
+zstd                 | image   | compresses that archive
 podman               | podman  | runs the image
 runc                 | podman  | its runtime, which unlike crun accepts hybrid cgroups
 chromium             | browser | runs the browser tests

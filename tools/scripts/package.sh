@@ -76,7 +76,7 @@ check_packages() {
   [[ $# -gt 0 ]] || set -- bookworm trixie
   machine=$(uname -m)
   tarball=$(find "$folder" -name "lockstep-*-linux-$machine.tar.gz")
-  image=$(find "$folder" -name "lockstep-*-image-$machine.tar.gz")
+  image=$(find "$folder" -name "lockstep-*-image-$machine.tar.zst")
   for suite in "$@"; do
     other=
     [[ $suite == "$(debian_release)" ]] || other=$folder/$suite
