@@ -79,6 +79,9 @@ apt_install() { quietly apt-get -q install -y --no-install-recommends "$@"; }
 # Shares the host's ccache with the chroot, if the host uses ccache.
 share_ccache() {
   command -v ccache >/dev/null || return 0
+  # The cache has hits only if the system headers are the host's, which has security updates.
+  echo "deb http://deb.debian.org/debian-security $suite-security main" >>"$root/etc/apt/sources.list"
+  quietly apt-get -q update
   apt_install ccache
   mkdir -p "$root/ccache"
   ccache=$(ccache --get-config cache_dir)
