@@ -72,8 +72,8 @@ void complete_request(Command& command, const Request& request) {
   }
 }
 
-Checked<ExitCode> run_request(Request& request, Terminal& terminal, std::vector<std::string> plugins,
-                            std::string& status) {
+Checked<ExitCode> run_request(Request& request, Terminal& terminal,
+                              std::vector<std::string> plugins, std::string& status) {
   plugins.insert(plugins.end(), request.plugins.begin(), request.plugins.end());
   // The commands that the output suggests may name a file that has no project.
   std::vector<std::string> suggested = request.plugins;

@@ -49,7 +49,7 @@ std::string more_time(const TestJob& job, Duration estimate) {
     return fmt::format("Give it more time: add --budget {}s, or split it with --shard.", seconds);
   const std::string needed =
       estimate > *job.budget ? fmt::format(", or raise it to {}s", seconds) : "";
-  return fmt::format("Give it more time: remove the budget{}. --shard can split the work.", needed);
+  return fmt::format("Give it more time: remove --budget{}. --shard can split the work.", needed);
 }
 
 /// The first word of --faults that selects nothing that was tested.

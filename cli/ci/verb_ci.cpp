@@ -407,7 +407,7 @@ class CiSession {
   /// `more`: what is told of one that passed.
   void tell(reports::CheckCase one, Extent extent, const std::string& more = {}) {
     const bool failed = !one.failure.empty();
-    one.is_error = one.undecided && code_ == ExitCode::undecided;
+    one.is_error = one.undecided && code_ != ExitCode::violation;
     const Status status = failed          ? Status::violated
                           : one.undecided ? Status::unknown
                                           : Status::holds;

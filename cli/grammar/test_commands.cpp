@@ -143,8 +143,7 @@ CommandGroup test_commands() {
            "of this type "
            "would not do. A risk is a condition that the lock's design cannot tolerate. Add -v "
            "to explain every finding and list what was tested.",
-           {{"Test a built-in lock", "lockstep test redlock"},
-            {"Compare two locks under pauses",
+           {{"Compare two built-in locks under pauses",
              "lockstep test redlock zk-seq --quick --faults pause"},
             {"Test your own program, and save an HTML report",
              "lockstep test ./worker.py -o report"},

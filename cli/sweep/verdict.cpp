@@ -121,6 +121,9 @@ reports::CheckSuite suite_of(const FinishedSweep& sweep, bool violation_expected
     none.remark = open;
     suite.cases.push_back(std::move(none));
   }
+  if (code_of(sweep, false) == ExitCode::undecided) {
+    for (reports::CheckCase& one : suite.cases) one.is_error = one.undecided;
+  }
   add_broken_runs(sweep.result, suite);
   return suite;
 }

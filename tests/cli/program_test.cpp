@@ -59,10 +59,10 @@ TEST_F(Program, CanBeCheckedInCi) {
 TEST_F(Program, ANewOneComesWithItsChecks) {
   const Ran ran = lockstep_with({"new", "program", "my-mail", "-o", path("mail")});
   EXPECT_EQ(ran.code, ExitCode::met) << ran.err;
-  EXPECT_THAT(content(path("mail/lockstep.json")), HasSubstr("\"lock\": \"./my_mail.py\""));
+  EXPECT_THAT(content(path("mail/lockstep.toml")), HasSubstr("target = \"./my_mail.py\""));
   const std::string pipeline = content(path("mail/.github/workflows/lockstep.yml"));
-  EXPECT_THAT(pipeline, HasSubstr("      - run: sudo apt-get install -y python3-redis\n"
-                                  "      - run: lockstep ci --junit lockstep.xml\n"));
+  EXPECT_THAT(pipeline, HasSubstr("sudo apt-get install -y python3-redis\n"
+                                  "      - run: lockstep test -o lockstep-report"));
 }
 
 TEST_F(Program, OnlyProgramsAcceptAService) {

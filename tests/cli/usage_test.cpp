@@ -102,7 +102,7 @@ TEST(Usage, EachMistakeIsNamedWithANextStep) {
   std::string errors;
   for (const char* line :
        {"--json", "--seed 1 run redlock", "run redlock --seed", "run redlock extra",
-        "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-pause",
+        "run redlock --expect maybe", "run redlock -o a -o b", "run redlock --faults client-paus",
         "run redlock --faults default,crash", "run redlock --set colour=red",
         "run zk-seq --set ttl=5s", "exhaust redlock --faults 9", "lesson --all the-herd",
         "envelope redlock --x pause=0..1s", "completion csh", "manual markdown"}) {
@@ -187,7 +187,7 @@ TEST(Usage, ARunThatIsNotThereIsToldWithHowOneIsSaved) {
   for (const char* verb : {"shrink", "odds", "replay", "explain"}) {
     const Ran ran = lockstep_with({verb, "no/such/run"});
     EXPECT_EQ(ran.code, ExitCode::bad_file) << verb;
-    EXPECT_THAT(ran.err, testing::HasSubstr("lockstep run LOCK -o DIR")) << verb;
+    EXPECT_THAT(ran.err, testing::HasSubstr("lockstep test -o DIR")) << verb;
   }
 }
 

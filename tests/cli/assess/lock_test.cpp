@@ -74,9 +74,9 @@ TEST_F(TestCommand, APartitionIsNotBlamedForALeaseThatLongWorkOutlasts) {
   EXPECT_THAT(ids_of(run_json(test_of({"redis-watchdog"})), "risk"), Contains("partition"));
 }
 
-TEST_F(TestCommand, ExplainingTheOutputDirectoryListsItsFindings) {
+TEST_F(TestCommand, ExplainingTheOutputDirectoryShowsItsFirstFinding) {
   lockstep_with(test_of({"redis-setpx-del", "-o", path("out")}));
-  EXPECT_THAT(lockstep_with({"explain", path("out")}).err,
+  EXPECT_THAT(lockstep_with({"explain", path("out")}).out,
               HasSubstr(path("out/finding.foreign-release.toml")));
 }
 
@@ -173,7 +173,7 @@ TEST_F(TestCommand, CiIsGreenWithAcceptedRisksAndRedForANewBug) {
 
 TEST_F(TestCommand, CiRefusesFieldsOfTheOtherMode) {
   for (const char* fields :
-       {R"("mode": "test", "faults": ["crash"])", R"("mode": "tset")",
+       {R"("mode": "test", "expect": "safe")", R"("mode": "tset")",
         R"("expect": "safe", "accept": ["pause"])", R"("mode": "test", "accept": ["deadlock"])"}) {
     const std::string checks = checks_with(std::string(R"("lock": "redlock", )") + fields);
     EXPECT_EQ(lockstep_with({"ci", checks}).code, ExitCode::bad_file) << fields;

@@ -124,7 +124,7 @@ TEST_F(Ci, WhatAnInterruptCutShortOrLeftOutIsNoPass) {
   EXPECT_EQ(code, ExitCode::interrupted);
   EXPECT_THAT(out.str(), HasSubstr("UNKNOWN  first: interrupted after "));
   EXPECT_THAT(out.str(), HasSubstr("UNKNOWN  second: not run"));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"2\" failures=\"0\" skipped=\"2\""));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("skipped=\"0\" errors=\"2\""));
 }
 
 TEST_F(Ci, FailFastEndsAtTheFirstOfTheCorpus) {
@@ -166,7 +166,7 @@ TEST_F(Ci, APropertyThatIsNeverJudgedIsNoPass) {
   EXPECT_EQ(ran.code, ExitCode::undecided) << ran.out;
   EXPECT_THAT(ran.out,
               HasSubstr("UNKNOWN  a: fenced-safety does not apply to this scenario: it needs an "));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("inconclusive: fenced-safety does not apply"));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("<error message=\"fenced-safety does not"));
   const Ran told = lockstep_with({"ci", checks(check("a", "safe", fenced)), "-q", "--json"});
   EXPECT_THAT(told.out, HasSubstr("\"reason\": \"fenced-safety does not apply to this scenario"));
 }

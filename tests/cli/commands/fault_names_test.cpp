@@ -47,10 +47,10 @@ TEST(FaultNames, AFaultSelectsEachMatrixColumnThatTestsItOnce) {
                     {"delay", "S,T,E"}});
 }
 
-TEST(FaultNames, TheMatrixSuggestsASweepForAFaultWithoutAColumn) {
+TEST(FaultNames, TheMatrixSuggestsATestForAFaultWithoutAColumn) {
   const Ran ran = lockstep_with({"matrix", "--locks", "redlock", "--faults", "sigterm"});
   EXPECT_EQ(ran.code, ExitCode::usage);
-  EXPECT_THAT(ran.err, HasSubstr("lockstep sweep redlock --faults sigterm"));
+  EXPECT_THAT(ran.err, HasSubstr("lockstep test redlock --faults sigterm"));
 }
 
 TEST(FaultNames, ExhaustGivesTheSameJsonForOldAndNewNames) {

@@ -80,7 +80,7 @@ TEST_F(Replay, ABrokenOutcomeIsPlaced) {
 TEST_F(Replay, AFolderThatHoldsNoRunIsNamed) {
   const Ran ran = lockstep_with({"replay", path("")});
   EXPECT_EQ(ran.code, ExitCode::bad_file);
-  EXPECT_THAT(ran.err, StartsWith("error: this directory has no scenario.toml\n"));
+  EXPECT_THAT(ran.err, StartsWith("error: this directory has no scenario.toml and no finding\n"));
 }
 
 TEST_F(Replay, ExplainTellsTheSameRunWithItsSteps) {

@@ -65,16 +65,11 @@ TEST_F(OutputFiles, ThatArePipesAreWrittenToAndStayPipes) {
   EXPECT_THAT(names(), ElementsAre("pipe"));
 }
 
-TEST_F(OutputFiles, InAFolderThatIsNotThereAreAClearError) {
-  for (const auto& ask :
-       {check_output_file(path("no/junit.xml")), write_whole_file(path("no/junit.xml"), "new")}) {
-    ASSERT_FALSE(ask);
-    EXPECT_EQ(ask.error().code, ExitCode::bad_file);
-    EXPECT_EQ(ask.error().what,
-              "this file cannot be written: the directory " + path("no") + " does not exist");
-    EXPECT_THAT(ask.error().advice, HasSubstr("create the directory"));
-  }
+TEST_F(OutputFiles, GetTheirMissingDirectoriesOnlyWhenTheyAreWritten) {
+  EXPECT_TRUE(check_output_file(path("new/reports/junit.xml")));
   EXPECT_TRUE(names().empty());
+  EXPECT_TRUE(write_whole_file(path("new/reports/junit.xml"), "new"));
+  EXPECT_EQ(content(path("new/reports/junit.xml")), "new");
 }
 
 TEST_F(OutputFiles, ThatAreFoldersAreRefused) {

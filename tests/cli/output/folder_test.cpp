@@ -155,7 +155,7 @@ TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {
 TEST_F(NewProject, OfAProgramInstallsItsPackagesBeforeItRunsLockstep) {
   lockstep_with({"new", "program", "mine", "-o", path("mine"), "-q"});
   EXPECT_THAT(content(path("mine/.github/workflows/lockstep.yml")),
-              HasSubstr("\n      - run: sudo apt-get update\n      - run: sudo apt-get install"));
+              HasSubstr("\n      - run: sudo apt-get update && sudo apt-get install"));
 }
 
 TEST_F(NewProject, TakesNoNameThatIsTaken) {

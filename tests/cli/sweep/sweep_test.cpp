@@ -204,6 +204,7 @@ class RemovesAFolder : public std::stringbuf {
  protected:
   int sync() override {
     std::filesystem::remove_all(folder_);
+    std::ofstream(folder_) << "A file cannot contain the report.";
     return 0;
   }
 
@@ -221,13 +222,13 @@ TEST_F(Sweep, AFileThatCantBeWrittenLosesNoResult) {
                                 Terminal{out, err});
   EXPECT_EQ(code, ExitCode::bad_file);
   EXPECT_THAT(out.str(), testing::StartsWith("PASS"));
-  EXPECT_THAT(buffer.str(), HasSubstr("this file cannot be written: the directory "));
+  EXPECT_THAT(buffer.str(), HasSubstr("is not a directory"));
 }
 
 TEST_F(Sweep, WhereNothingCanBeWrittenNothingIsRun) {
   for (const auto& [flag, name] :
        {std::pair("--junit", "/proc/lockstep.xml"), std::pair("--export", "junit=/proc/x.xml"),
-        std::pair("-o", "/proc/lockstep"), std::pair("--junit", "/nowhere/at/all.xml")}) {
+        std::pair("-o", "/proc/lockstep"), std::pair("--junit", "/proc/at/all.xml")}) {
     const Ran ran = sweep({"--runs", "1000000000", flag, name});
     EXPECT_EQ(ran.code, ExitCode::bad_file) << flag;
     EXPECT_THAT(ran.err, testing::StartsWith("error: ")) << "no progress comes before it: " << flag;
