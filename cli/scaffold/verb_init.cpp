@@ -15,6 +15,7 @@
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/service_kinds.hpp"
+#include "programs/images/host_tool.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -98,9 +99,15 @@ Checked<ProjectDraft> draft_project(const InitRequest& request, const VerbContex
   return draft;
 }
 
+/// A directory that a repository ignores, such as one below build/, is not a part of it.
 fs::path repository_of(const fs::path& directory) {
-  for (fs::path at = fs::canonical(directory); at.has_relative_path(); at = at.parent_path()) {
-    if (is_present(at / ".git")) return fs::proximate(at);
+  constexpr std::uint64_t most_output = 4096;
+  const fs::path start = fs::canonical(directory);
+  for (fs::path at = start; at.has_relative_path(); at = at.parent_path()) {
+    if (!is_present(at / ".git")) continue;
+    const auto ignored = programs::run_host_tool(
+        {"git", "-C", at, "--git-dir=.git", "--work-tree=.", "check-ignore", "-q", start}, most_output);
+    return ignored ? directory : fs::proximate(at);
   }
   return directory;
 }

@@ -18,6 +18,7 @@ constexpr auto rewordings = std::to_array<std::pair<const char*, const char*>>({
      "two clients think they hold the lock\n$2smallest case$3\n    pattern: $1"},
     {"sqlite holds", "sqlite contains"},
     {"breaks as expected: (.*), at seed", "fails as expected: $1 at seed"},
+    {"(PASS     gap: .*)", "$1\nPASS (exit 0): ..."},
 });
 
 }  // namespace

@@ -9,7 +9,12 @@ cp "$(dirname "$0")"/test_runners/* "$work"
 cd "$work"
 case $2 in
   pytest) set -- pytest-3 ;;
-  jest) echo '{}' >package.json && set -- jest ;;
+  jest)
+    command -v npm >/dev/null || exit 77
+    echo '{}' >package.json
+    npm install --silent --no-audit --no-fund --ignore-scripts jest@29
+    set -- node_modules/.bin/jest
+    ;;
   go) printf 'module locks\n' >go.mod && set -- go test -count=1 ;;
 esac
 command -v "$1" >/dev/null || exit 77

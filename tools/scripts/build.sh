@@ -160,9 +160,9 @@ do_accuracy() {
 do_bench() {
   need program bench
   if [[ ${1:-} == --page ]]; then
-    need tests real
+    need tests
     configure release LOCKSTEP_BENCH=ON LOCKSTEP_TESTS=ON
-    compile release lockstep lockstep_bench lockstep_checker_bench plugins/libstateful.so
+    compile release lockstep lockstep_bench lockstep_checker_bench stateful
     "$root/bench/page.sh" "$root/build/release" >"$root/build/results.md"
     mv "$root/build/results.md" "$root/bench/results.md"
     say "Wrote bench/results.md"

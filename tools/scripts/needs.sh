@@ -70,7 +70,6 @@ pgbouncer            | real    | the real pooler that the simulated one is compa
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
 golang-go            | real    | builds the example worker in Go
 python3-pytest       | real    | runs the manual's example for pytest
-jest                 | real    | runs the manual's example for Jest
 golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java
 libpostgresql-jdbc-java | real | a driver whose decoded statements are compared with PostgreSQL's log
@@ -128,6 +127,7 @@ default-jdk-headless | accuracy | builds the cases in Java
 libpostgresql-jdbc-java | accuracy | a driver for Java
 libpq-dev            | accuracy | a driver for C
 libbenchmark-dev     | bench   | measures time per operation
+etcd-server          | bench   | the cluster whose speed is measured
 libsimgrid-dev       | bench   | the simulator that benchmarks compare with
 clang-19             | clang   | the second compiler
 clang-19             | playground | compiles for browsers

@@ -1,3 +1,5 @@
+#include <cstdlib>
+
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 
@@ -48,6 +50,15 @@ TEST_F(InitCommand, KeepsExistingFilesAndFollowsTheRepositorysCiSystem) {
   EXPECT_EQ(content("lockstep.toml"), "[test]\ntarget = 'redlock'\n");
   EXPECT_EQ(content(".gitlab-ci.yml"), "mine");
   EXPECT_THAT(content(".gitlab/lockstep.yml"), HasSubstr("junit: lockstep-report/junit.xml"));
+}
+
+TEST_F(InitCommand, StaysInADirectoryThatTheRepositoryIgnores) {
+  if (std::system("git init -q .") != 0) GTEST_SKIP() << "needs git";
+  file(".gitignore", "/scratch/\n");
+  fs::create_directory(path("scratch"));
+  ASSERT_EQ(lockstep_with({"init", "scratch"}).code, ExitCode::met);
+  EXPECT_TRUE(fs::exists("scratch/.github/workflows/lockstep.yml"));
+  EXPECT_FALSE(fs::exists(".github"));
 }
 
 TEST_F(InitCommand, WritesNothingForAnUnknownTarget) {

@@ -43,7 +43,7 @@ services:
 TEST_F(NewApp, NamesTheOtherComposeFilesAndTakesOneOfThem) {
   file("compose.yaml", "services: {web: {build: ., command: one}}");
   file("compose.test.yaml", "services: {api: {build: ., command: two}}");
-  EXPECT_THAT(draft(), HasSubstr("pass it to `lockstep new app`: compose.test.yaml."));
+  EXPECT_THAT(draft(), HasSubstr("pass it to `lockstep init`: compose.test.yaml."));
   std::filesystem::remove(path("lockstep.toml"));
   EXPECT_THAT(lockstep_with({"new", "app", path("compose.test.yaml")}).out,
               HasSubstr("[nodes.api]"));
