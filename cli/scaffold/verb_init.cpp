@@ -106,7 +106,8 @@ fs::path repository_of(const fs::path& directory) {
   for (fs::path at = start; at.has_relative_path(); at = at.parent_path()) {
     if (!is_present(at / ".git")) continue;
     const auto ignored = programs::run_host_tool(
-        {"git", "-C", at, "--git-dir=.git", "--work-tree=.", "check-ignore", "-q", start}, most_output);
+        {"git", "-C", at, "--git-dir=.git", "--work-tree=.", "check-ignore", "-q", start},
+        most_output);
     return ignored ? directory : fs::proximate(at);
   }
   return directory;

@@ -127,6 +127,7 @@ std::string brief(const Settings& settings) {
   std::string out;
   for (const Settings::Entry& entry : settings.entries()) {
     std::string value = to_text(entry.value);
+    if (entry.name == "directory" && value.empty()) continue;  // It stands for the current one.
     if (const auto* length = std::get_if<Duration>(&entry.value)) {
       value = brief(*length);
       std::erase(value, ' ');
