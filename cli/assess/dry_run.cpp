@@ -17,6 +17,7 @@
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/text/answer.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -253,7 +254,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
     problem = "the programs did no work that could be tested";
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
-      violation != nullptr ? fmt::format("{} was violated without any fault", violation->property)
+      violation != nullptr ? reports::violation_label(violation->property) + " without any fault"
       : problem.empty()    ? "the programs ran without faults, and no fault was tested"
                            : problem;
   if (!job.request.output.empty()) {

@@ -184,7 +184,8 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
     }
     if (saved.notes.id.empty()) continue;  // A scenario's own run is no finding.
     if (one.result == SavedStatus::missed && !job.has_only_saved_runs)
-      report.warnings.push_back(fmt::format("{} {}", one.path, one.text));
+      report.warnings.push_back(
+          fmt::format("{} {}. If this test does not find it again, delete it", one.path, one.text));
     report.saved.push_back(one);
     for (reports::TestFinding& finding : report.findings) {
       const bool shows_it =

@@ -104,6 +104,16 @@ void add_services_in(const Variables& variables, AppDraft& draft) {
   }
 }
 
+void guess_schema(const fs::path& directory, AppDraft& draft) {
+  for (DraftService& service : draft.services) {
+    const deployment::ServiceKind* const kind = deployment::find_service_kind(service.kind);
+    if (kind == nullptr || kind->init.empty()) continue;
+    for (const char* file : {"schema.sql", "db/schema.sql", "db/structure.sql", "init.sql"}) {
+      if (service.init.empty() && !text_of_file(directory / file).empty()) service.init = file;
+    }
+  }
+}
+
 }  // namespace
 
 Checked<AppDraft> draft_app(const fs::path& directory, const std::string& compose_file) {
@@ -136,6 +146,7 @@ Checked<AppDraft> draft_app(const fs::path& directory, const std::string& compos
     guess_port(program, *variables);
   }
   add_services_in(*variables, draft);
+  guess_schema(directory, draft);
   return draft;
 }
 

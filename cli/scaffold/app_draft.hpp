@@ -15,6 +15,7 @@ struct DraftService {
   std::string name;
   std::string kind;
   std::string guess{};  // why it is only a guess; empty if it is none
+  std::string init{};   // a file that may create its tables
 };
 
 struct DraftProgram {

@@ -90,8 +90,16 @@ std::string text_of_draft(const AppDraft& draft) {
   const bool has_compose = !draft.compose_file.empty();
   if (has_compose) text += compose_line(draft) + "\n";
   text += "[services]\n";
-  for (const DraftService& service : draft.services)
-    text += toml_line(service.name, toml_string(service.kind), service.guess);
+
+  for (const DraftService& service : draft.services) {
+    const std::string kind = toml_string(service.kind);
+    text +=
+        service.init.empty()
+            ? toml_line(service.name, kind, service.guess)
+            : toml_line(service.name,
+                        fmt::format("{{ kind = {}, init = {} }}", kind, toml_string(service.init)),
+                        "this file creates the tables");
+  }
   if (draft.services.empty() && !has_compose)
     text += fmt::format("{} no service was detected. Add one like this: db = \"postgres\"\n",
                         guess_mark);

@@ -41,6 +41,9 @@ std::vector<Trial> NarrowedPlan::follow_up(const Trial& trial, const TrialRun& r
   const std::optional<Symptom> symptom = classify(run.outcome, trial, type());
   if (symptom && symptom->kind != FindingKind::note) result.symptom = symptom;
   if (++result.runs == saved_.at(*trial.saved).seeds || result.symptom || !is_conclusive) return {};
+
+  // A point that two runs did not reach is gone, and waiting for it takes long.
+  if (result.runs >= 2 && !result.was_hit) return {};
   Trial next = trial;
   ++next.scenario.seed;
   return {next};

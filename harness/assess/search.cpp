@@ -92,7 +92,11 @@ class Round {
         result.run = std::make_shared<TrialRun>(std::move(made));
       const std::lock_guard lock(mutex_);
       ++progress_.runs;
-      if (i + 1 == lane.steps.size()) progress_.work_done += work_of(lane.steps.front().trial);
+
+      const bool is_last = i + 1 == lane.steps.size();
+      // Each further seed of a saved run is work that the round did not plan.
+      if (trial.saved && !is_last) progress_.work_planned += work_of(trial);
+      if (trial.saved || is_last) progress_.work_done += work_of(lane.steps.front().trial);
       progress_.fault = trial.saved ? "saved runs" : trial.conditions.front().summary;
       if (options_.on_progress)
         options_.on_progress(progress_, trial.is_silent ? std::nullopt : result.symptom);

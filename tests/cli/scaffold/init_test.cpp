@@ -33,9 +33,11 @@ TEST_F(InitCommand, PutsTheWorkflowAtTheRootAndInstallsWhatTheApplicationNeeds) 
   fs::create_directory(path("my api"));
   file("my api/Procfile", "web: gunicorn app:app\n");
   file("my api/.env", "DATABASE_URL=postgresql://localhost/shop\n");
+  file("my api/schema.sql", "CREATE TABLE orders (id int);\n");
   file("my api/requirements.txt", "flask\n");
   ASSERT_EQ(lockstep_with({"init", "my api"}).code, ExitCode::met);
-  EXPECT_THAT(content("my api/lockstep.toml"), HasSubstr("gunicorn app:app"));
+  EXPECT_THAT(content("my api/lockstep.toml"),
+              AllOf(HasSubstr("gunicorn app:app"), HasSubstr("init = \"schema.sql\"")));
   EXPECT_THAT(content(".github/workflows/lockstep.yml"),
               AllOf(HasSubstr("working-directory: \"my api\""), HasSubstr("install -y postgresql"),
                     HasSubstr("-r requirements.txt"), HasSubstr("my api/lockstep-findings")));
