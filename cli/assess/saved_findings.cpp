@@ -165,9 +165,13 @@ void add_saved_findings(TestJob& job) {
       continue;
     }
     SavedRunOfTest& saved = job.saved.back();
-    const bool needs_fault = !saved.notes.is_bug || !saved.trial.scenario.faults.empty();
+    const auto is_selected = [&](const Fault& fault) {
+      return job.selection.kinds.contains(fault.kind);
+    };
     saved.is_selected =
-        job.selection.is_all || !needs_fault || job.selection.risks.contains(saved.notes.id);
+        job.selection.is_all ||
+        (saved.notes.is_bug ? std::ranges::all_of(saved.trial.scenario.faults, is_selected)
+                            : job.selection.risks.contains(saved.notes.id));
   }
 }
 
@@ -175,8 +179,8 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
                        reports::TestReport& report) {
   auto result = results.begin();
   for (const SavedRunOfTest& saved : job.saved) {
-    const reports::SavedFindingResult one =
-        result_of_saved(saved, saved.is_selected ? *result++ : assess::SavedResult(), job);
+    const assess::SavedResult made = saved.is_selected ? *result++ : assess::SavedResult();
+    const reports::SavedFindingResult one = result_of_saved(saved, made, job);
     const bool is_open = one.result == SavedStatus::missed || one.result == SavedStatus::not_tried;
     if (job.has_only_saved_runs && is_open && report.unknown.empty()) {
       report.unknown = "the saved run " + one.text;
@@ -189,9 +193,8 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
     report.saved.push_back(one);
     for (reports::TestFinding& finding : report.findings) {
       const bool shows_it =
-          one.result == SavedStatus::fails
-              ? (result - 1)->symptom->id == finding.id
-              : one.result == SavedStatus::not_tried && saved.notes.id == finding.id;
+          made.symptom ? made.symptom->id == finding.id
+                       : one.result == SavedStatus::not_tried && saved.notes.id == finding.id;
       if (shows_it && finding.saved.empty() && finding.kind != FindingKind::note)
         finding.saved = saved.path;
     }

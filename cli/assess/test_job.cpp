@@ -163,7 +163,7 @@ Checked<TestJob> test_job_of(const TestRequest& typed) {
   TestJob job{.request = typed, .options = {}, .target = typed.scenario.lock};
   TestRequest& request = job.request;
   if (request.quick && !request.runs) request.runs = 1;
-  TestRequest for_command = request;
+  const TestRequest for_command = request;
   if (is_finding(job.target)) {
     const Checked<std::string> file = project_for_finding(job.target);
     if (!file) return complain(file.error());

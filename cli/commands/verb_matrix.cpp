@@ -85,7 +85,7 @@ std::string json_of(const std::vector<MatrixCell>& cells, bool interrupted) {
     json.field("effect_violations", cell.effect_violations);
     json.field("liveness_violations", cell.liveness_violations);
     json.field("failures", cell.failures);
-    if (cell.scenario) {
+    if (cell.scenario && cell.seed) {
       json.field("seed", *cell.seed).field("scenario", write_scenario(*cell.scenario));
     }
     json.end();

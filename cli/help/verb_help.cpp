@@ -64,7 +64,7 @@ std::string all_commands_help(const Terminal& terminal) {
     for (const grammar::Command& command : group.commands)
       sections.back().terms.push_back({command.name, command.summary});
   }
-  std::string out = help_header(help::tagline, help::general_usage, terminal);
+  const std::string out = help_header(help::tagline, help::general_usage, terminal);
   return out + fmt::format("{}\n{}", format_sections(sections, terminal), brief_groups);
 }
 

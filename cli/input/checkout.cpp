@@ -49,7 +49,7 @@ fs::path checkout_above(const fs::path& start, const std::vector<std::string>& l
 
 fs::path checkout_for(const Scenario& scenario, const fs::path& file) {
   const std::vector<std::string> landmarks = landmarks_of(scenario.lock_settings);
-  const fs::path saved = deployment::source_of(scenario.lock_settings).directory;
+  fs::path saved = deployment::source_of(scenario.lock_settings).directory;
   std::error_code absent;
   // A scenario from a campaign has no file.
   const fs::path beside = fs::is_regular_file(file, absent) ? file.parent_path() / "." : "";

@@ -153,7 +153,7 @@ void print_init(const std::vector<std::string>& written, const std::vector<std::
 
 }  // namespace
 
-Checked<ExitCode> init_project(const InitRequest& request, VerbContext context) {
+Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& context) {
   Checked<ProjectDraft> draft = draft_project(request, context);
   if (!draft) return complain(draft.error());
   const fs::path file = (draft->directory / deployment::default_deployment_file).lexically_normal();

@@ -233,7 +233,8 @@ Cause cause_of_damage(const Investigation& run) {
   if (cause.anomaly != Anomaly::unknown || onset.after != WorldTime{}) return cause;
   // If no shorter run has passed, those runs may have failed only because the work was not done.
   Cause later = DamageSearch(run, whole_run).find();
-  return later.anomaly != Anomaly::unknown ? later : cause;
+  if (later.anomaly != Anomaly::unknown) return later;
+  return cause;
 }
 
 }  // namespace lockstep::reports

@@ -15,6 +15,9 @@ deployment::Access access_with(const std::string& variables, const std::string& 
 }
 
 TEST(ConnectionSettings, EachFormGivesTheHostUserAndDatabase) {
+  const char* const spring =
+      R"(SPRING_DATASOURCE_URL = "jdbc:postgresql://pg.internal:5433/shop", )"
+      R"(SPRING_DATASOURCE_USERNAME = "ann")";
   for (const char* variables :
        {R"(U = "jdbc:postgresql://pg.internal:5433/shop?user=ann&password=x")",
         R"(DSN = "host=pg.internal port=5433 dbname=shop user='ann'")",
@@ -22,9 +25,7 @@ TEST(ConnectionSettings, EachFormGivesTheHostUserAndDatabase) {
         R"(DB_DSN = "pgsql:host=pg.internal;port=5433;dbname=shop", DB_USER = "ann")",
         R"(PGHOST = "pg.internal", PGPORT = 5433, PGUSER = "ann", PGDATABASE = "shop")",
         R"(DB_HOST = "pg.internal", DB_PORT = 5433, DB_USERNAME = "ann", DB_NAME = "shop")",
-        R"(A__db__HOST = "pg.internal:5433", A__db__USER = "ann", A__db__NAME = "shop")",
-        R"(SPRING_DATASOURCE_URL = "jdbc:postgresql://pg.internal:5433/shop", )"
-        R"(SPRING_DATASOURCE_USERNAME = "ann")"}) {
+        R"(A__db__HOST = "pg.internal:5433", A__db__USER = "ann", A__db__NAME = "shop")", spring}) {
     const deployment::Access access = access_with(variables);
     EXPECT_EQ(std::tie(access.user, access.database, access.port), std::tuple("ann", "shop", 5433))
         << variables;
