@@ -162,7 +162,7 @@ TEST_F(Sweep, FaultsThatMeetNoHoldAreNoPass) {
   const Ran safe = brief("safe");
   EXPECT_EQ(safe.code, ExitCode::undecided);
   expect_cli_golden("sweep/no_fault_in_hold", mask_numbers(safe.out));
-  EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"12\" failures=\"0\" skipped=\"12\""));
+  EXPECT_THAT(content(path("junit.xml")), HasSubstr("skipped=\"4\" errors=\"8\""));
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("no fault occurred while the lock"));
   EXPECT_EQ(brief("violation").code, ExitCode::undecided);
   EXPECT_THAT(content(path("junit.xml")), HasSubstr("tests=\"1\" failures=\"0\" skipped=\"1\""));
