@@ -23,7 +23,7 @@ Checked<void> add_saved_finding(TestJob& job, const std::string& path);
 /// Adds those in the job's directory that belong to its target. An unusable one causes a warning.
 void add_saved_findings(TestJob& job);
 
-/// Says what became of each saved run.
+/// Adds the result of each saved run to the report.
 void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult>& results,
                        reports::TestReport& report);
 

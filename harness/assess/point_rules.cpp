@@ -157,8 +157,13 @@ PointFaults restarts(const Point& point, const Profile& profile, const Scenario&
     groups[store.substr(0, store.rfind('-'))].push_back(store);
   const Duration downtime = std::min<Duration>(rounded_up(profile.type.lease / 20), 200ms);
   PointFaults faults;
-  for (const auto& [name, servers] : groups)
+  for (const auto& [name, servers] : groups) {
     faults.push_back({aim::fault_of("crash", servers, downtime)});
+    // A waiter may exit when it is refused a connection. One that never notices the restart gets
+    // the lost lock.
+    if (profile.type.has_simulated_service && point.is_in_hold)
+      faults.push_back({aim::fault_of("crash", servers, 1ms)});
+  }
   return faults;
 }
 

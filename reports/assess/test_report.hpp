@@ -41,7 +41,7 @@ struct FaultResult {
   std::string id{};  // of its finding, which a bug may have displaced from the report
 };
 
-/// What became of a run that an earlier test saved.
+/// The result of a run that an earlier test saved.
 struct SavedFindingResult {
   enum class Result : std::uint8_t { fails, passes, missed, not_tried };
 

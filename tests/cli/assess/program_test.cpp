@@ -67,6 +67,15 @@ class TestOfProgram : public ScratchFolder {
   }
 };
 
+TEST_F(TestOfProgram, LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) {
+  if (!std::filesystem::exists("/usr/lib/python3/dist-packages/redis"))
+    GTEST_SKIP() << "needs Debian's python3-redis";
+  const nlohmann::json result =
+      run_json({"test", "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR "/examples/workers/worker.py",
+                "--faults", "state-loss", "--findings", "none"});
+  EXPECT_THAT(field_of_each(result.at("findings"), "id"), Contains("state-loss")) << result.dump(2);
+}
+
 TEST_F(TestOfProgram, ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   const nlohmann::json result = test_worker("");
   EXPECT_EQ(result.at("status"), "risk") << result.dump(2);
