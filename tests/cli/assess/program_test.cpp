@@ -70,9 +70,9 @@ class TestOfProgram : public ScratchFolder {
 TEST_F(TestOfProgram, LostStateIsARiskAlthoughWaitersExitWhileRedisIsDown) {
   if (!std::filesystem::exists("/usr/lib/python3/dist-packages/redis"))
     GTEST_SKIP() << "needs Debian's python3-redis";
+  const std::string worker = "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR "/examples/workers/worker.py";
   const nlohmann::json result =
-      run_json({"test", "/usr/bin/python3 " LOCKSTEP_SOURCE_DIR "/examples/workers/worker.py",
-                "--faults", "state-loss", "--findings", "none"});
+      run_json({"test", worker, "--faults", "state-loss", "--findings", "none"});
   EXPECT_THAT(field_of_each(result.at("findings"), "id"), Contains("state-loss")) << result.dump(2);
 }
 
