@@ -167,10 +167,10 @@ struct MatrixRequest {
 };
 struct LibrariesRequest {
   std::vector<std::string> names;      // empty: all
-  std::vector<std::string> faults;     // codes of trials; empty: all
+  std::vector<std::string> faults;     // codes of columns; empty: all
   std::string folder;                  // empty: libraries/ if there is one, or else data/libraries/
   std::optional<std::string> against;  // another version of the one that is named
-  std::uint64_t runs = 3;              // of each cell at most
+  std::uint64_t runs = 1;              // the seeds with which each test is made
   std::uint64_t seed = 1;              // the first
   std::optional<std::string> budget;   // how long, in real time
   std::uint64_t workers = 0;

@@ -156,7 +156,7 @@ lockstep_unity_group(cli check/follow_check check/initial_state check/order_grap
   output/envelope_page scaffold/new_project sweep/coverage sweep/see_again)
 lockstep_unity_group(cli commands/verb_compare commands/verb_demo sweep/job)
 lockstep_unity_group(cli commands/verb_envelope commands/verb_replay input/saved_scenarios
-  libraries/trial output/shrink_files sweep/progress)
+  libraries/cells output/shrink_files sweep/progress)
 lockstep_unity_group(cli commands/verb_exhaust scaffold/verb_new)
 lockstep_unity_group(cli commands/verb_explain commands/verb_run commands/verb_versus
   input/scenario_source output/run_files sweep/verb_sweep sweep/verdict)

@@ -35,8 +35,9 @@ struct ServerGroup {
   bool keeps_grants = true;
   /// It only supports another group, as Sentinels do. Faults aim at it less often.
   bool is_auxiliary = false;
-  Duration failover = 3s;  // how long it needs to replace a leader
-  std::string process{};   // a process that may pause while the rest of its node runs
+  Duration failover = 3s;           // how long it needs to replace a leader
+  std::string process{};            // a process that may pause while the rest of its node runs
+  bool can_change_members = false;  // It has commands that remove and add a server.
 };
 
 /// A line of a server's log that shows a decision, such as an election or an expiry.
@@ -71,6 +72,9 @@ struct ClusterLog {
   std::vector<ServerLine> lines{};
   std::optional<ServerFailure> failure{};  // also of a server that belongs to no group
   std::optional<MessageStorm> storm{};
+  bool uses_datagrams = false;  // between its servers
+  /// Digests of the kinds of lines that its servers printed, sorted. They tell runs apart.
+  std::vector<std::uint64_t> log_patterns{};
 
   /// Null if the node belongs to no group.
   const ServerGroup* group_of(const std::string& node) const {

@@ -50,6 +50,8 @@ inline constexpr auto risk_types = std::to_array<RiskType>({
     {"server-pause", "a server pauses"},
     {"server-partition", "servers cannot reach each other"},
     {"slow-disk", "a server's disk is slow"},
+    {"disk-error", "a server's disk returns errors"},
+    {"membership", "a server is removed and added again"},
     {"state-loss", "a server loses its state"},
     {"server-clock-jump", "a server's clock jumps"},
     {"client-clock-jump", "a client's clock jumps"},

@@ -128,6 +128,14 @@ void check_target_role(std::vector<Problem>& out, const std::string& where, cons
   } else if (fault.kind == "sigterm") {
     const bool is_program = is_server && is_real_server(service_of(scenario));
     if (!is_client && !is_program) needed = "a client or a real server";
+  } else if (fault.kind == "membership") {
+    const std::optional<RoleTarget> role = parse_role_target(target);
+    const auto has_commands = [&](const ServerGroup& group) {
+      return group.can_change_members &&
+             (role ? role->group == group.name : is_in_group(target, group.name));
+    };
+    if (std::ranges::none_of(server_groups_of(scenario), has_commands))
+      needed = "a server of a cluster with the key \"membership\"";
   } else if (fault.kind == "redis-error") {
     if (!is_server || target.starts_with("sentinel-")) needed = "a Redis server";
   }
@@ -266,7 +274,8 @@ std::string harmless_to(const std::string& lock, std::string_view fault_kind) {
   if (kind != nullptr && kind->strikes_at != nullptr && find_backend(lock)->guests != nullptr) {
     return "Lockstep cannot inject a fault into a single thread of a real program";
   }
-  if ((fault_kind == "sql-error" || fault_kind == "http-error") &&
+  if ((fault_kind == "sql-error" || fault_kind == "http-error" || fault_kind == "disk-error" ||
+       fault_kind == "membership") &&
       find_backend(lock)->guests == nullptr) {
     return fmt::format("{} needs a real program, and {} is a built-in lock", fault_kind, lock);
   }
@@ -287,6 +296,13 @@ std::string harmless_to(const Scenario& scenario, std::string_view fault_kind) {
   }
   if (service == "none" && (fault_kind == "connection-reset" || fault_kind == "release-race")) {
     return fmt::format("{} needs a lock server, but the service is \"none\"", fault_kind);
+  }
+  if (fault_kind == "membership" && !service.empty() &&
+      std::ranges::none_of(server_groups_of(scenario), &ServerGroup::can_change_members)) {
+    return "membership needs a cluster with the key \"membership\"";
+  }
+  if (fault_kind == "disk-error" && names_redis_servers(service)) {
+    return "disk-error needs a real server, but the service is the simulated Redis";
   }
   return harmless_to(scenario.lock, fault_kind);
 }

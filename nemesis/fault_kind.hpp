@@ -74,7 +74,9 @@ struct FaultKind {
   X(slow_disk)             \
   X(process_pause)         \
   X(sql_error)             \
-  X(http_error)
+  X(http_error)            \
+  X(disk_error)            \
+  X(membership)
 
 namespace faults {
 #define LOCKSTEP_DECLARE(name) FaultKind name();

@@ -11,13 +11,20 @@ Fault draw(Random& random, const Cluster& cluster, Duration within) {
   return fault;
 }
 
-Undo strike(sim::World&, const Fault&, const std::vector<sim::Node*>& targets) {
-  for (sim::Node* node : targets) node->power_off();
+constexpr std::string_view torn_detail = "torn";
+
+Undo strike(sim::World&, const Fault& fault, const std::vector<sim::Node*>& targets) {
+  for (sim::Node* node : targets) {
+    const bool tears = node->powered() && fault.detail == torn_detail;
+    node->power_off();
+    if (tears) node->program_trouble().torn_at = node->lost_power_at();
+  }
   return start_again(targets);
 }
 
 std::string tell(const Fault& fault, const std::vector<sim::Node*>& targets) {
-  return names_of(targets) + " lost power" + for_how_long(fault);
+  return names_of(targets) + " lost power" + for_how_long(fault) +
+         (fault.detail == torn_detail ? ", with torn writes" : "");
 }
 
 }  // namespace
@@ -26,6 +33,7 @@ FaultKind faults::power_loss() {
   return {.name = "power-loss",
           .summary = "a machine loses power; unsynced writes may be lost, and its peers get no FIN",
           .amount = "",
+          .details = {"", torn_detail},
           .targets_max = 16,
           .draw = draw,
           .strike = strike,

@@ -12,6 +12,7 @@
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/vdso_image.hpp"
 #include "programs/net/resolver.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -43,6 +44,13 @@ struct StartedProgram {
   Descriptor page_file;
 };
 
+/// Decides what the node's last power loss has left of its writes, if it tore them.
+std::optional<Random> tearing_of(sim::Node& node) {
+  const std::optional<SteadyTime> torn_at = node.program_trouble().torn_at;
+  if (!torn_at || torn_at != node.lost_power_at()) return std::nullopt;
+  return node.world().random("torn writes").fork(index_of(node.id())).fork(node.incarnation());
+}
+
 Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
   const Result<std::string> exec_args = serialize_exec_args(program);
   if (!exec_args) return fail(exec_args.error());
@@ -51,7 +59,8 @@ Result<StartedProgram> launch(Env& env, Run& run, const Program& program) {
   const Result<Machine*> machine = run.machines().boot(env.id(), run.limits, reuse_key,
                                                        env.wall_now().time_since_epoch(), program);
   if (!machine) return fail(machine.error());
-  (*machine)->recover_from(static_cast<sim::Node&>(env).lost_power_at());
+  auto& node = static_cast<sim::Node&>(env);
+  (*machine)->recover_from(node.lost_power_at(), tearing_of(node));
   Supervisor& supervisor = *(*machine)->supervisor;
   if ((*machine)->is_new && supervisor.snapshot())
     return StartedProgram{*machine, supervisor.snapshot()->page_file.duplicate()};

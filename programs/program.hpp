@@ -171,6 +171,8 @@ class Run {
       on_call_failure;
   /// Called for each segment or datagram that a program sends.
   std::function<void(NodeId from, NodeId to)> on_message;
+  /// Called for each datagram, besides `on_message`.
+  std::function<void(NodeId from, NodeId to)> on_datagram;
 
   /// Called when a program connects, and when a connection to a program arrives. It may return
   /// null.

@@ -52,6 +52,16 @@ class KernelHooks {
   virtual void fail_next_call(CallFailure /*failure*/, const std::function<void()>& /*done*/) {}
 };
 
+/// What faults do to a node, and only real programs notice. It outlives the node's processes.
+struct ProgramTrouble {
+  // These count the faults in force.
+  int failing_syncs = 0;
+  int full_disks = 0;
+  int removals = 0;  // from its cluster
+  /// The power loss at this time left a part of the unsynced writes on the disk.
+  std::optional<SteadyTime> torn_at{};
+};
+
 /// Invariant: no coroutine of a node that is not `up` ever runs.
 class Node final : public Env, public Runtime {
  public:
@@ -109,6 +119,7 @@ class Node final : public Env, public Runtime {
   void set_hooks(KernelHooks* hooks) { hooks_ = hooks; }
   /// Null unless the node runs a real program.
   KernelHooks* hooks() const { return hooks_; }
+  ProgramTrouble& program_trouble() { return program_trouble_; }
   bool is_step_delayed() const { return delayed_ != nullptr; }
 
   /// Says whether the simulated process watches `is_terminating`. A restart resets it.
@@ -230,6 +241,7 @@ class Node final : public Env, public Runtime {
   SimDisk disk_;
   std::optional<SteadyTime> lost_power_at_;
   KernelHooks* hooks_ = nullptr;
+  ProgramTrouble program_trouble_;
   bool handles_sigterm_ = false;
   std::function<void()> on_exit_;  // set between SIGTERM and the exit
   std::string_view step_to_delay_;

@@ -190,6 +190,15 @@ Checked<TestJob> test_job_of(const TestRequest& typed) {
   return job;
 }
 
+TestJob test_job_of(Scenario base, std::string target) {
+  TestJob job{.request = {}, .options = {}, .target = std::move(target)};
+  job.bounds = bounds_of(job.request.scenario);
+  job.bounds.events = base.lock == worker_lock ? max_program_events : max_deployment_events;
+  job.options.base = std::move(base);
+  job.options.given = {"clients", "lease"};
+  return job;
+}
+
 std::string test_command(const TestRequest& request, Duration budget) {
   std::string command = "lockstep test" + words_of(request.scenario, true);
   // A longer budget makes the same runs first, so the default covers every shorter one.

@@ -50,6 +50,10 @@ struct TestJob {
 /// The target is `request.scenario.lock`.
 Checked<TestJob> test_job_of(const TestRequest& request);
 
+/// For real programs that no command line describes. The test keeps the scenario's clients and
+/// lease, and saves no findings.
+TestJob test_job_of(Scenario base, std::string target);
+
 /// The conditions that one word of --faults selects.
 assess::FaultSelection selection_of(const std::string& fault);
 

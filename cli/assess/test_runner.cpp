@@ -113,6 +113,7 @@ class TestRun {
           "there was no time to shrink every finding, so a saved run may have more faults than it "
           "needs");
     }
+    finished.search = findings;
     report.first_bug = progress_.first_bug();
     report.wall = Clock::now() - begin_;
     finished.code = interrupt_.flag() ? ExitCode::interrupted : exit_code_of(status_of(report));

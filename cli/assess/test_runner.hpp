@@ -6,6 +6,7 @@
 #include "cli/assess/test_job.hpp"
 #include "cli/support/terminal.hpp"
 #include "core/outcome.hpp"
+#include "harness/assess/findings.hpp"
 #include "reports/assess/test_report.hpp"
 
 namespace lockstep {
@@ -15,6 +16,7 @@ struct FinishedTest {
   std::vector<Outcome> runs;  // the shrunk run of each finding; empty for a note
   ExitCode code{};
   std::vector<std::vector<assess::Condition>> conditions{};  // of the trial of each finding
+  assess::Findings search{};                                 // before shrinking
 };
 
 ExitCode exit_code_of(reports::TestStatus status);

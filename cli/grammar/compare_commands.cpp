@@ -126,7 +126,7 @@ OptionGroups bind_libraries(Request& request) {
                .comma_separated()
                .by_default("all")
                .listed_in({"library-faults"}),
-           Option{"-n,--runs", "N", &libraries.runs, "Maximum runs per library and fault"},
+           Option{"-n,--runs", "N", &libraries.runs, "Test each library with N seeds"},
            Option{"-s,--seed", "N", &libraries.seed, "The first seed"}.range(0, UINT64_MAX),
            budget_option(libraries.budget, "no limit"),
            workers_option(&libraries.workers),
@@ -175,8 +175,8 @@ CommandGroup compare_commands() {
                bind_matrix},
               {"libraries",
                "Test published lock libraries against real servers",
-               "Runs each unmodified library under each fault. To install a library and its server "
-               "first, run `lockstep libraries --install NAME`.",
+               "Runs `lockstep test` on each unmodified library. To install a library and its "
+               "server first, run `lockstep libraries --install NAME`.",
                {{"Test one library under pauses", "lockstep libraries redis-py --faults gc-pause"},
                 {"Save an HTML report",
                  "lockstep libraries redis-py --faults crash --runs 1 -o report"}},

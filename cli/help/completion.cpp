@@ -9,8 +9,8 @@
 #include "cli/help/content.hpp"
 #include "cli/input/aliases.hpp"
 #include "cli/input/saved_scenarios.hpp"
+#include "cli/libraries/columns.hpp"
 #include "cli/libraries/setup.hpp"
-#include "cli/libraries/trial.hpp"
 #include "cli/verbs.hpp"
 #include "formats/scenario/lesson.hpp"
 #include "harness/analysis/envelope.hpp"
@@ -112,7 +112,7 @@ class Completer {
     } else if (topic == "libraries") {
       for (const deployment::Library& one : list_shipped_libraries()) offer(one.name, one.title);
     } else if (topic == "library-faults") {
-      for (const LibraryTrial& trial : library_trials()) offer(trial.name, trial.heading);
+      for (const FaultColumn& column : fault_columns()) offer(column.name, column.heading);
     } else if (topic == "matrix-faults") {
       offer_entries("columns");
       for (const auto& name : matrix_fault_names()) offer(name);

@@ -7,10 +7,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "cli/output/run_files.hpp"
-#include "cli/support/spread.hpp"
 #include "formats/scenario/toml.hpp"
-#include "harness/run.hpp"
 #include "reports/html/library_report.hpp"
 #include "reports/html/timeline.hpp"
 
@@ -19,16 +16,13 @@ namespace {
 
 using deployment::Library;
 using reports::LibraryCell;
-using reports::LibraryResult;
 using reports::LibraryRow;
 
 /// A library that already fails without faults gets one report, instead of one for each fault.
 bool needs_maintainer_report(const LibraryRow& row, const LibraryCell& cell) {
   const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
-  const bool fails_without_faults =
-      no_fault != row.cells.end() && no_fault->result > LibraryResult::excludes;
-  return cell.answerable == reports::ResponsibleParty::library &&
-         (!fails_without_faults || cell.fault == "none");
+  const bool fails_without_faults = no_fault != row.cells.end() && is_library_bug(*no_fault);
+  return is_library_bug(cell) && (!fails_without_faults || cell.fault == "none");
 }
 
 reports::ReportedProgram program_of(const Library& library) {
@@ -41,40 +35,19 @@ reports::ReportedProgram program_of(const Library& library) {
 
 }  // namespace
 
-std::vector<OutputFile> library_files(reports::LibraryTable& table,
-                                      const std::vector<const Library*>& libraries,
-                                      const std::vector<const LibraryTrial*>& trials,
-                                      unsigned workers) {
-  const std::size_t columns = trials.size();
-  std::vector<std::size_t> failing;
-  for (std::size_t i = 0; i < table.rows.size() * columns; ++i) {
-    const LibraryCell& cell = table.rows[i / columns].cells[i % columns];
-    if (cell.result > LibraryResult::excludes) failing.push_back(i);
-  }
-  std::vector<std::vector<OutputFile>> files(failing.size());
-  spread(workers, failing.size(), [&](std::size_t i) {
-    const std::size_t column = failing[i] % columns;
-    const Library& library = *libraries[failing[i] / columns];
-    LibraryRow& row = table.rows[failing[i] / columns];
-    LibraryCell& cell = row.cells[column];
-    const Scenario scenario = trial_scenario(library, *trials[column], cell.seed);
-    Outcome outcome = run(scenario, RunOptions{.trace = true});
-    add_counterfactuals(outcome);
-    const std::string name = fmt::format("{}.{}", library.name, cell.fault);
-    cell.story = "cell." + name + ".html";
-    const reports::Background about{
-        .title = fmt::format("{} {}: {}", row.title, row.version, table.columns[column].heading)};
-    files[i] = {{cell.story, timeline_page(outcome, about)},
-                {"cell." + name + ".toml", write_scenario(scenario)}};
-    if (!needs_maintainer_report(row, cell)) return;
-    cell.report = "report." + name + ".md";
-    files[i].push_back({cell.report, library_report(row, table.columns[column], cell,
-                                                    program_of(library), outcome)});
-  });
-  std::vector<OutputFile> all;
-  for (std::vector<OutputFile>& cell_files : files)
-    std::ranges::move(cell_files, std::back_inserter(all));
-  return all;
+std::vector<OutputFile> cell_files(const Library& library, const LibraryRow& row,
+                                   const reports::LibraryColumn& column, LibraryCell& cell,
+                                   const Outcome& run) {
+  const std::string name = fmt::format("{}.{}", library.name, cell.fault);
+  cell.story = "cell." + name + ".html";
+  const reports::Background about{
+      .title = fmt::format("{} {}: {}", row.title, row.version, column.heading)};
+  std::vector<OutputFile> files{{cell.story, timeline_page(run, about)},
+                                {"cell." + name + ".toml", write_scenario(run.scenario)}};
+  if (!needs_maintainer_report(row, cell)) return files;
+  cell.report = "report." + name + ".md";
+  files.push_back({cell.report, library_report(row, column, cell, program_of(library), run)});
+  return files;
 }
 
 }  // namespace lockstep

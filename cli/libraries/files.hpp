@@ -1,21 +1,20 @@
 #pragma once
-// The files that `lockstep libraries -o` writes for failing cells.
+// The files that `lockstep libraries -o` writes for a failing cell.
 
 #include <vector>
 
-#include "cli/libraries/trial.hpp"
 #include "cli/output/folder.hpp"
+#include "core/outcome.hpp"
 #include "programs/deployment/library.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 
-/// Returns a timeline and a scenario for each failing cell, and a report for the maintainers if the
-/// library can fix the failure. Stores the file names in the cells. The table's rows must be in the
-/// order of `libraries`, and its columns in the order of `trials`.
-std::vector<OutputFile> library_files(reports::LibraryTable& table,
-                                      const std::vector<const deployment::Library*>& libraries,
-                                      const std::vector<const LibraryTrial*>& trials,
-                                      unsigned workers);
+/// Returns the timeline and the scenario of `run`, and a report for the maintainers if it shows a
+/// bug. Stores the file names in the cell, which belongs to `row`.
+std::vector<OutputFile> cell_files(const deployment::Library& library,
+                                   const reports::LibraryRow& row,
+                                   const reports::LibraryColumn& column, reports::LibraryCell& cell,
+                                   const Outcome& run);
 
 }  // namespace lockstep

@@ -1,17 +1,12 @@
 #pragma once
-// Prints the table of `lockstep libraries`: one row for each library, and a legend.
+// The results of `lockstep libraries` for a terminal: the libraries of each store with the safest
+// first, and how to handle their risks.
 
 #include "cli/support/terminal.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 
-void print_table_header(const reports::LibraryTable& table, Terminal& terminal);
-void print_library_row(const reports::LibraryTable& table, const reports::LibraryRow& row,
-                       Terminal& terminal);
-
-/// Explains only the labels that occur in the table.
-void print_table_legend(const reports::LibraryTable& table, std::string_view install_command,
-                        Terminal& terminal);
+void print_libraries(const reports::LibraryTable& table, Terminal& terminal);
 
 }  // namespace lockstep

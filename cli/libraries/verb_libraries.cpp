@@ -1,44 +1,31 @@
-// lockstep libraries: tests published lock libraries under each fault.
+// lockstep libraries: runs `lockstep test` on a directory of published lock libraries.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
-#include <chrono>
 #include <filesystem>
-#include <mutex>
 
 #include "cli/input/fault_names.hpp"
 #include "cli/input/scenario_source.hpp"
-#include "cli/libraries/files.hpp"
+#include "cli/libraries/library_row.hpp"
 #include "cli/libraries/other_version.hpp"
 #include "cli/libraries/setup.hpp"
 #include "cli/libraries/terminal_table.hpp"
-#include "cli/libraries/trial.hpp"
-#include "cli/output/run_files.hpp"
-#include "cli/support/interrupt.hpp"
-#include "cli/support/spread.hpp"
 #include "cli/verbs.hpp"
-#include "formats/scenario/toml.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
-#include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/program.hpp"
-#include "reports/html/libraries_page.hpp"
-#include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using deployment::Library;
 using reports::LibraryCell;
 using reports::LibraryResult;
 using reports::LibraryRow;
 using reports::LibraryTable;
 using Libraries = std::vector<const Library*>;
-using Trials = std::vector<const LibraryTrial*>;
 
 /// Returns the wanted items in the order of `all`, or all of them if none is named.
 template <class Item, class Find>
@@ -72,58 +59,22 @@ Checked<Libraries> select_libraries(const std::vector<Library>& all,
   return select_by_name(all, find, names, "library");
 }
 
-LibraryTable empty_table(const Libraries& libraries, const Trials& trials) {
+LibraryTable empty_table(const Libraries& libraries, const FaultColumns& columns) {
   LibraryTable table;
-  table.all_tried = trials.size() == library_trials().size();
-  for (const LibraryTrial* trial : trials) {
-    table.columns.push_back(
-        {std::string(trial->code), std::string(trial->heading), std::string(trial->name)});
-  }
+  table.all_tried = columns.size() == fault_columns().size();
+  for (const FaultColumn* column : columns) table.columns.push_back(column_of_table(*column));
   for (const Library* library : libraries) {
     const deployment::Installed found = installed(*library);
     LibraryRow row{
         library->name,       library->title,        found.version,
         library->language(), library->service_name, std::string(lifetime_name(library->lifetime)),
         library->source,     found.missing,         {}};
-    for (const LibraryTrial* trial : trials) {
-      row.cells.push_back({.fault = std::string(trial->code)});
+    for (const FaultColumn* column : columns) {
+      row.cells.push_back({.fault = std::string(column->code)});
     }
     table.rows.push_back(std::move(row));
   }
   return table;
-}
-
-/// Returns the worst result of several seeds. Stops at a lost update, because nothing is worse.
-LibraryCell measure_cell(const Library& library, const LibraryTrial& trial,
-                         const LibrariesRequest& request, const std::atomic<bool>& stop) {
-  LibraryCell worst;
-  std::uint64_t runs = 0;
-  for (std::uint64_t i = 0; i < request.runs && !stop; ++i) {
-    const LibraryCell cell =
-        cell_for_outcome(run(trial_scenario(library, trial, request.seed + i)));
-    ++runs;
-    if (cell.result == LibraryResult::undecided || cell.result > worst.result) worst = cell;
-    if (cell.result == LibraryResult::undecided || cell.result == LibraryResult::update_lost) break;
-  }
-  worst.runs = runs;
-  worst.fault = trial.code;
-  const Remedy remedy = trial.remedy(library.lifetime);
-  worst.answerable = remedy.answerable;
-  worst.remedy = remedy.text;
-  const bool is_service_issue = remedy.answerable == reports::ResponsibleParty::service;
-  // A notification cannot prevent every lost update: it may arrive between a check and the write.
-  const bool would_help =
-      worst.notified == reports::LossNotice::in_time && worst.result == LibraryResult::two_held;
-  if (would_help && !is_service_issue) {
-    worst.answerable = reports::ResponsibleParty::user;
-    worst.remedy = "the library reported the lost lock in time, so check before each write";
-  }
-  const std::string folder = library.file.substr(0, library.file.rfind('/'));
-  const bool is_default_folder = request.folder.empty() && !request.against;
-  worst.again = fmt::format(
-      "lockstep libraries {}{} --faults {} --seed {} --runs 1", shell_word(library.name),
-      is_default_folder ? "" : " --in " + shell_word(folder), trial.name, worst.seed);
-  return worst;
 }
 
 std::string json_of(const LibraryTable& table) {
@@ -134,6 +85,7 @@ std::string json_of(const LibraryTable& table) {
     json.object().field("name", row.name).field("title", row.title);
     json.field("version", row.version).field("language", row.language);
     json.field("service", row.service).field("ends_with", row.lifetime);
+    json.field("status", name_of(status_of(row))).field("advice", advice_for(table, row));
     json.field("source", row.source).key("missing").array();
     for (const std::string& package : row.missing) json.value(package);
     json.end().key("cells").array();
@@ -156,36 +108,6 @@ std::string json_of(const LibraryTable& table) {
   return json.text() + "\n";
 }
 
-/// A progress line that counts the finished cells.
-struct CellProgress {
-  Terminal& terminal;
-  std::size_t all;
-  void show(std::size_t done) const {
-    if (terminal.quiet || !terminal.err_is_terminal) return;
-    terminal.err << fmt::format("\r{} of {} cells\x1b[K{}", done, all,
-                                done == all ? "\r\x1b[K" : "")
-                 << std::flush;
-  }
-};
-
-/// If a library fails without faults, attributes all of its failures to the library.
-void attribute_failures(LibraryRow& row) {
-  const auto no_fault = std::ranges::find(row.cells, "none", &LibraryCell::fault);
-  if (no_fault == row.cells.end() || no_fault->result <= LibraryResult::excludes) return;
-  for (LibraryCell& cell : row.cells) {
-    cell.answerable = reports::ResponsibleParty::library;
-    if (cell.fault != "none") cell.remedy = "this library fails even without faults";
-  }
-}
-
-/// Runs one seed of one cell, and prints it as `lockstep run` does.
-ExitCode print_single_run(const Scenario& scenario, VerbContext context) {
-  Outcome outcome = run(scenario, RunOptions{.trace = true});
-  add_counterfactuals(outcome);
-  context.terminal.out << reports::tell(outcome, {.colour = context.terminal.colours_on_out()});
-  return code_of(outcome, false);
-}
-
 std::string command_of(const LibrariesRequest& request) {
   std::string command = "lockstep libraries";
   for (const std::string& name : request.names) command += " " + shell_word(name);
@@ -198,69 +120,45 @@ std::string command_of(const LibrariesRequest& request) {
 
 ExitCode code_of(const LibraryTable& table) {
   if (table.interrupted) return ExitCode::interrupted;
-  ExitCode code = ExitCode::met;
+  reports::TestStatus worst = reports::TestStatus::pass;
   for (const LibraryRow& row : table.rows) {
-    for (const LibraryCell& cell : row.cells) {
-      if (cell.result > LibraryResult::excludes) return ExitCode::violation;
-      const bool unsure = cell.result == LibraryResult::undecided || !row.missing.empty();
-      if (unsure) code = ExitCode::undecided;
-    }
+    const reports::TestStatus status = status_of(row);
+    if (status < reports::TestStatus::pass) return exit_code_of(status);
+    // A library to which no selected fault applies has nothing to decide.
+    const auto is_absent = [](const LibraryCell& cell) { return cell.runs == 0; };
+    if (!row.missing.empty() || !std::ranges::all_of(row.cells, is_absent))
+      worst = std::max(worst, status);
   }
-  return code;
+  return exit_code_of(worst);
 }
 
-/// The cells to measure, and the deadline.
-struct Job {
-  const Libraries& libraries;
-  const Trials& trials;
-  const LibrariesRequest& request;
-  const std::atomic<bool>& interrupted;
-  Clock::time_point end = Clock::time_point::max();
-  bool is_over() const { return interrupted || Clock::now() >= end; }
-};
-
-/// Measures the cells in parallel, and prints the rows in order as they finish.
-void measure_table(LibraryTable& table, const Job& job, Terminal& terminal, bool silent) {
-  const std::size_t columns = job.trials.size();
-  const CellProgress progress{terminal, table.rows.size() * columns};
-  std::vector<std::size_t> unfinished(table.rows.size(), columns);
-  std::size_t printed = 0;
-  std::size_t done = 0;
-  std::mutex mutex;
-  spread(static_cast<unsigned>(job.request.workers), progress.all, [&](std::size_t i) {
-    LibraryRow& row = table.rows[i / columns];
-    const Library& library = *job.libraries[i / columns];
-    const LibraryTrial& trial = *job.trials[i % columns];
-    LibraryCell cell;
-    if (row.missing.empty() && trial.applies_to(library) && !job.is_over()) {
-      cell = measure_cell(library, trial, job.request, job.interrupted);
-    }
-    const std::lock_guard guard(mutex);
-    if (cell.runs > 0) row.cells[i % columns] = std::move(cell);
-    --unfinished[i / columns];
-    progress.show(++done);
-    for (; printed < unfinished.size() && unfinished[printed] == 0; ++printed) {
-      attribute_failures(table.rows[printed]);
-      if (!silent) print_library_row(table, table.rows[printed], terminal);
-    }
-  });
-  table.interrupted = job.is_over();
-}
-
-Checked<void> write_table_files(LibraryTable& table, const Job& job, Terminal& terminal) {
-  std::vector<OutputFile> files =
-      library_files(table, job.libraries, job.trials, static_cast<unsigned>(job.request.workers));
+Checked<ExitCode> test_all(const Libraries& libraries, LibraryTable table, LibraryTester& tester,
+                           const std::string& output, const VerbContext& context) {
+  Terminal& terminal = context.terminal;
+  for (std::size_t i = 0; i < libraries.size() && !tester.is_over(); ++i) {
+    LibraryRow& row = table.rows[i];
+    if (!row.missing.empty()) continue;
+    if (const Checked<void> ok = tester.test(*libraries[i], row); !ok) return complain(ok.error());
+    if (terminal.quiet || libraries.size() == 1) continue;
+    terminal.err << fmt::format("{} of {}: {} {}\n", i + 1, libraries.size(), status_label_of(row),
+                                reports::printable(row.name));
+  }
+  table.interrupted = tester.is_over();
+  if (context.json) {
+    terminal.out << json_of(table);
+  } else {
+    print_libraries(table, terminal);
+  }
+  if (output.empty()) return code_of(table);
+  std::vector<OutputFile>& files = tester.files();
   files.push_back({"index.html", libraries_page(table)});
   files.push_back({"libraries.json", json_of(table)});
   files.push_back({"libraries.md", libraries_markdown(table)});
-  return write_output(job.request.output, files, terminal);
-}
-
-/// Whether the request is for a single run instead of a table.
-bool is_one_run(const Job& job) {
-  return job.request.runs == 1 && job.request.output.empty() && job.libraries.size() == 1 &&
-         job.trials.size() == 1 && job.trials.front()->applies_to(*job.libraries.front()) &&
-         installed(*job.libraries.front()).missing.empty();
+  if (const Checked<void> ok = write_output(output, files, terminal); !ok)
+    return complain(ok.error());
+  if (!terminal.quiet)
+    terminal.err << "Saved to " << reports::printable(output) << ": open index.html\n";
+  return code_of(table);
 }
 
 /// Each node needs a private disk. Otherwise a server would find the files of the previous run, and
@@ -308,12 +206,12 @@ Checked<ExitCode> install_and_list(const Libraries& libraries, const LibrariesRe
 }  // namespace
 
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
-  deployment::add_deployment_lock();  // Trials with several servers need it.
-  const auto is_trial = [](const std::string& name) { return find_library_trial(name) != nullptr; };
-  const auto trials =
-      select_by_name(library_trials(), find_library_trial,
-                     translate_faults(request.faults, &FaultNames::trial, is_trial), "fault");
-  if (!trials) return complain(trials.error());
+  deployment::add_deployment_lock();  // Tests with several servers need it.
+  const auto is_column = [](const std::string& name) { return find_fault_column(name) != nullptr; };
+  const auto columns =
+      select_by_name(fault_columns(), find_fault_column,
+                     translate_faults(request.faults, &FaultNames::trial, is_column), "fault");
+  if (!columns) return complain(columns.error());
   const auto all = load_requested(request);
   if (!all) return complain(all.error());
   auto libraries = select_libraries(*all, request.names);
@@ -334,30 +232,21 @@ Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext con
     if (const Checked<void> ok = check_output(request.output); !ok) return complain(ok.error());
   }
   if (const Checked<void> ok = check_disks(*libraries); !ok) return complain(ok.error());
-  InterruptScope interrupt;
-  Job job{*libraries, *trials, request, interrupt.flag()};
+  auto end = LibraryTester::Clock::time_point::max();
   if (request.budget) {
     const Checked<Duration> budget = length_of_time("--budget", *request.budget);
     if (!budget) return complain(budget.error());
-    job.end = Clock::now() + *budget;
+    end = LibraryTester::Clock::now() + *budget;
   }
-  if (!context.json && is_one_run(job)) {
-    return print_single_run(trial_scenario(*libraries->front(), *trials->front(), request.seed),
-                            context);
-  }
-  Terminal& terminal = context.terminal;
-  LibraryTable table = empty_table(*libraries, *trials);
+  LibraryTester tester(request, *columns, end, context);
+  LibraryTable table = empty_table(*libraries, *columns);
   table.command = command_of(request);
-  if (!context.json) print_table_header(table, terminal);
-  measure_table(table, job, terminal, context.json);
-  if (!context.json) print_table_legend(table, table.command + " --install", terminal);
-  if (!request.output.empty()) {
-    const Checked<void> saved = write_table_files(table, job, terminal);
-    if (!saved) return complain(saved.error());
-    if (!terminal.quiet)
-      terminal.err << "Saved to " << reports::printable(request.output) << ": open index.html\n";
-  }
-  if (context.json) terminal.out << json_of(table);
+  const bool is_one_test = request.runs == 1 && request.output.empty() && !context.json &&
+                           libraries->size() == 1 && columns->size() == 1 &&
+                           table.rows.front().missing.empty();
+  if (!is_one_test) return test_all(*libraries, std::move(table), tester, request.output, context);
+  if (const std::optional<ExitCode> code = tester.print_test(*libraries->front())) return *code;
+  print_libraries(table, context.terminal);
   return code_of(table);
 }
 

@@ -98,8 +98,11 @@ constexpr Condition server_pause{"server-pause", "server pauses", Stress::delay}
 constexpr Condition server_partition{"server-partition", "partitions between servers",
                                      Stress::delay};
 constexpr Condition server_restart{"server-restart", "server restarts", Stress::restart};
+constexpr Condition disk_error{"disk-error", "disk errors", Stress::delay};
+constexpr Condition membership_change{"membership", "membership changes", Stress::delay};
 constexpr Condition lost_state{"state-loss", "server state loss", Stress::state_loss};
 constexpr Condition leader_change{"failover", "failover", Stress::failover};
+constexpr Condition overlapping_faults{"failover", "overlapping faults", Stress::failover};
 constexpr Condition election_outage{"failover", "power loss during an election", Stress::delay,
                                     Variation::during_election};
 

@@ -120,8 +120,9 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
   const Condition& condition = named == trial.conditions.end() ? trial.conditions.front() : *named;
   const std::string fault(trial.saved ? "saved runs" : condition.summary);
-  Symptom& worst = failures.try_emplace(fault, symptom).first->second;
-  if (symptom.kind < worst.kind) worst = symptom;
+  const auto [worst, is_first] = failures.try_emplace(fault, symptom);
+  if (is_first || shows_more_damage(symptom, worst->second)) failed_runs[fault] = result.run;
+  if (symptom.kind < worst->second.kind) worst->second = symptom;
   auto known = std::ranges::find_if(list, [&](const Finding& finding) {
     const bool same_sort =
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);

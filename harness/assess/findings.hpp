@@ -47,6 +47,8 @@ struct Findings {
   std::vector<Condition> tested;  // the conditions of conclusive runs
   std::map<std::string, PointCoverage> points;
   std::map<std::string, Symptom> failures;  // the worst one, by Condition::summary
+  /// The run of each entry of `failures`; null for a model.
+  std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
   bool saw_contention = false;
   bool was_stopped = false;     // the search ended before its work was done
   bool has_all_rounds = false;  // that a pass needs

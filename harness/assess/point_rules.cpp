@@ -149,22 +149,45 @@ PointFaults partitions(const Point& point, const Profile& profile, const Scenari
   return {cut};
 }
 
-/// Servers with one name and different numbers restart together.
-PointFaults restarts(const Point& point, const Profile& profile, const Scenario&) {
-  if (!point.follows_effect) return {};
+/// Servers with one name and different numbers fail together.
+std::map<std::string, std::vector<std::string>> groups_of_stores(const Profile& profile) {
   std::map<std::string, std::vector<std::string>> groups;
   for (const std::string& store : profile.stores)
     groups[store.substr(0, store.rfind('-'))].push_back(store);
-  const Duration downtime = std::min<Duration>(rounded_up(profile.type.lease / 20), 200ms);
+  return groups;
+}
+
+Duration downtime_of(const Profile& profile) {
+  return std::min<Duration>(rounded_up(profile.type.lease / 20), 200ms);
+}
+
+PointFaults restarts(const Point& point, const Profile& profile, const Scenario&) {
+  if (!point.follows_effect) return {};
   PointFaults faults;
-  for (const auto& [name, servers] : groups) {
-    faults.push_back({aim::fault_of("crash", servers, downtime)});
+  for (const auto& [name, servers] : groups_of_stores(profile)) {
+    faults.push_back({aim::fault_of("crash", servers, downtime_of(profile))});
     // A waiter may exit when it is refused a connection. One that never notices the restart gets
     // the lost lock.
     if (profile.type.has_simulated_service && point.is_in_hold)
       faults.push_back({aim::fault_of("crash", servers, 1ms)});
   }
   return faults;
+}
+
+/// The simulated Redis loses its state in every restart.
+PointFaults lost_disks(const Point& point, const Profile& profile, const Scenario&) {
+  if (!starts_a_phase(point, profile) || profile.type.has_simulated_service) return {};
+  PointFaults faults;
+  for (const auto& [name, servers] : groups_of_stores(profile))
+    faults.push_back({aim::fault_of("state-loss", servers, downtime_of(profile))});
+  return faults;
+}
+
+PointFaults lossy_links(const Point& point, const Profile& profile, const Scenario& scenario) {
+  if (!calls_a_server(point, scenario) || !point.changes || !can_outlast_lease(profile)) return {};
+  PointFault loss = on_self("loss", rounded_up(profile.type.lease));
+  loss.fault.amount = 200'000;
+  return {loss};
 }
 
 PointFaults clock_jumps(std::vector<std::string> nodes, const Point& point,
@@ -209,6 +232,8 @@ const PointRule all_point_rules[] = {
     {conditions::partition, Rank::not_for_clusters, partitions},
     {conditions::server_clock.assumed_away(), Rank::not_for_clusters, server_jumps},
     {conditions::client_clock.assumed_away(), Rank::not_for_clusters, client_jumps},
+    {conditions::lost_state.assumed_away(), Rank::on_request, lost_disks},
+    {conditions::lost_packets, Rank::on_request, lossy_links},
 };
 
 }  // namespace

@@ -14,8 +14,9 @@ constexpr Duration longest_tested_lease = 10min;
 
 struct PointRule {
   /// A point that does not recur needs a run for each fault, so only the main faults go there. The
-  /// others do if the program has no recurring point for them.
-  enum class Rank : std::uint8_t { main, usual, not_for_clusters };
+  /// others do if the program has no recurring point for them. Hardly any application survives a
+  /// fault `on_request`, or it is slow to test, so only --faults adds it.
+  enum class Rank : std::uint8_t { main, usual, not_for_clusters, on_request };
 
   Condition condition;
   Rank rank;

@@ -146,11 +146,14 @@ Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
 }  // namespace
 
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
-                                             bool has_recurring_points) {
+                                             bool has_recurring_points,
+                                             const FaultSelection& selection) {
   const bool is_cluster = !server_groups_of(seen.scenario).empty();
   std::vector<std::vector<Trial>> lists;
   for (const PointRule& rule : point_rules()) {
     if (is_cluster && rule.rank == PointRule::Rank::not_for_clusters) continue;
+    const bool is_requested = !is_cluster && selection.risks.contains(rule.condition.id);
+    if (rule.rank == PointRule::Rank::on_request && !is_requested) continue;
     const bool loses_state =
         profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
     Trial empty{

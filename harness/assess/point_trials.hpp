@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/assess/fault_selection.hpp"
 #include "harness/assess/point_rules.hpp"
 
 namespace lockstep::assess {
@@ -18,7 +19,8 @@ struct Observation {
 
 /// One list of trials for each rule that applies.
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
-                                             bool has_recurring_points);
+                                             bool has_recurring_points,
+                                             const FaultSelection& selection);
 
 /// Trials for the attempts that a run did not make, or whose result it could not check.
 std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive);

@@ -1,5 +1,5 @@
 // The plan for real programs: observe, measure the lease if no request shows it, and try every
-// point. Later passes repeat that with other seeds.
+// point. Later passes repeat that with other seeds, but a cluster gets a guided search instead.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 #include "backends/backend.hpp"
 #include "core/program_settings.hpp"
-#include "harness/assess/cluster_trials.hpp"
+#include "harness/assess/guided_search.hpp"
 #include "harness/assess/plan.hpp"
 #include "harness/assess/point_trials.hpp"
 #include "harness/contained.hpp"
@@ -82,6 +82,10 @@ class ProgramPlan final : public Plan {
   }
 
   std::vector<Trial> next_round() override {
+    if (guided_) {
+      stage_ = Stage::guided;
+      return guided_->next_round();
+    }
     if (stage_ == Stage::faults || (stage_ == Stage::observation && !observed_)) {
       const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster : 1);
       if (stage_ == Stage::observation && !may_start_again) return {};
@@ -99,6 +103,7 @@ class ProgramPlan final : public Plan {
   }
 
   void learn(const Trial&, const Outcome& outcome) override {
+    if (stage_ == Stage::guided) return guided_->learn(outcome);
     if (stage_ == Stage::lease) return learn_lease(outcome);
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
     if (!observed_) observed_ = std::make_unique<Outcome>(outcome);
@@ -143,7 +148,8 @@ class ProgramPlan final : public Plan {
     std::vector<std::string> names{"code that these runs did not reach"};
     if (!is_cluster_) names.insert(names.begin(), {"failover", "clock drift"});
     if (!is_complete_) names.insert(names.begin(), "all faults");
-    if (is_cluster_) names.emplace_back("membership changes");
+    if (is_cluster_ && !harmless_to(options_.base, "membership").empty())
+      names.emplace_back("membership changes");
     if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");
     }
@@ -160,7 +166,7 @@ class ProgramPlan final : public Plan {
   }
 
  private:
-  enum class Stage : std::uint8_t { observation, lease, faults };
+  enum class Stage : std::uint8_t { observation, lease, faults, guided };
 
   bool is_given(std::string_view name) const {
     return std::ranges::count(options_.given, name) > 0;
@@ -242,9 +248,13 @@ class ProgramPlan final : public Plan {
       for (Observation& seen : observations_)
         aim::put_if_there(seen.scenario.lock_settings, backend_.lease, lease);
     }
-    std::vector<std::vector<Trial>> lists = cluster_trials(*observed_, profile_, selection_);
-    std::ranges::move(point_trials(observations_.front(), profile_, !recurring_.empty()),
-                      std::back_inserter(lists));
+    const ClusterTrials of_cluster(*observed_, profile_, selection_);
+    std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
+    if (is_cluster_ && !of_cluster.recipes().empty())
+      guided_ = std::make_unique<GuidedSearch>(of_cluster, *observed_);
+    std::ranges::move(
+        point_trials(observations_.front(), profile_, !recurring_.empty(), selection_),
+        std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
     std::vector<Trial> trials = interleaved(std::move(lists));
     for (Observation& seen : std::span(observations_).subspan(1)) {
@@ -252,7 +262,7 @@ class ProgramPlan final : public Plan {
       std::erase_if(seen.points, [this](const Point& point) {
         return std::ranges::count(observations_.front().points, point.request, &Point::request) > 0;
       });
-      std::ranges::move(interleaved(point_trials(seen, profile_, true)),
+      std::ranges::move(interleaved(point_trials(seen, profile_, true, selection_)),
                         std::back_inserter(trials));
     }
     return trials;
@@ -263,6 +273,7 @@ class ProgramPlan final : public Plan {
   const Backend& backend_;
   Profile profile_;
   std::unique_ptr<Outcome> observed_;  // the first usable run of this pass
+  std::unique_ptr<GuidedSearch> guided_;
   std::vector<Observation> observations_;
   std::set<std::string> known_;
   std::set<std::string> recurring_;

@@ -1,6 +1,7 @@
 #include "harness/injection/cluster_faults.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
@@ -130,6 +131,59 @@ Faults crash_holder(const EpisodeTarget& target, Random&) {
   return {fault_of("crash", {target.client}, 1s)};
 }
 
+Faults tear_writes(const EpisodeTarget& target, Random& random) {
+  Fault outage = fault_of("power-loss", {all_of(target)}, 100ms);
+  outage.detail = "torn";
+  // A write is unsynced for only a moment, unless the disk is slow.
+  const Duration slow = whole_milliseconds(target.outage / 4);
+  outage.when.after = whole_milliseconds(random.between(slow / 2, slow));
+  Faults faults = with_amount(fault_of("slow-disk", {all_of(target)}, slow), slow.count());
+  faults.push_back(std::move(outage));
+  return faults;
+}
+
+/// The reboot is what an operator would do, and it shows whether the errors were ignored.
+Faults break_disk(const EpisodeTarget& target, std::string detail) {
+  Faults faults{fault_of("disk-error", {target.leader}, target.outage),
+                fault_of("power-loss", {all_of(target)}, 100ms)};
+  faults.front().detail = std::move(detail);
+  faults.back().when.after = target.outage;
+  return faults;
+}
+
+Faults fail_syncs(const EpisodeTarget& target, Random&) {
+  return break_disk(target, "");
+}
+
+Faults fill_disk(const EpisodeTarget& target, Random&) {
+  return break_disk(target, "full");
+}
+
+Faults change_members(const EpisodeTarget& target, Random& random) {
+  return {
+      fault_of("membership", {random.below(2) == 0 ? target.leader : target.other}, target.outage)};
+}
+
+/// A fault of links takes one node, and covers all of its links.
+Faults disturb_datagrams(const EpisodeTarget& target, const std::string& kind) {
+  Faults faults;
+  for (const std::string& node : target.group.nodes)
+    faults.push_back(with_amount(fault_of(kind, {node}, target.outage), 250'000).front());
+  return faults;
+}
+
+Faults duplicate_datagrams(const EpisodeTarget& target, Random&) {
+  return disturb_datagrams(target, "duplicate");
+}
+
+Faults reorder_datagrams(const EpisodeTarget& target, Random&) {
+  return disturb_datagrams(target, "reorder");
+}
+
+bool has_membership_commands(const ServerGroup& group) {
+  return group.can_change_members;
+}
+
 template <std::size_t Count>
 bool has_nodes(const ServerGroup& group) {
   return group.nodes.size() >= Count;
@@ -142,9 +196,8 @@ bool names_process(const ServerGroup& group) {
 using Target = ClusterRecipe::Aim;
 const ClusterRecipe all_recipes[] = {
     {"a paused leader", "gc-pause", Target::leader, pause_leader},
-    {"a failover to a lagging follower", "partition", Target::leader, fail_over_with_lag,
-     has_nodes<2>, true},
-    {"a crash of the leader", "crash", Target::leader, crash_leader},
+    {lagging_failover_recipe, "partition", Target::leader, fail_over_with_lag, has_nodes<2>, true},
+    {leader_crash_recipe, "crash", Target::leader, crash_leader},
     {"an isolated leader", "partition", Target::leader, isolate_leader},
     {"power loss of all servers", "power-loss", Target::servers, cut_power_of_all},
     {"a slow disk", "slow-disk", Target::servers, slow_down_disk},
@@ -161,6 +214,14 @@ const ClusterRecipe all_recipes[] = {
     {"clock drift", "clock-drift", Target::servers, drift_clock},
     {"clock jumps", "clock-jump", Target::servers, jump_clock},
     {"client crashes", "crash", Target::client, crash_holder},
+    {"torn writes", "power-loss", Target::servers, tear_writes, nullptr, false, true},
+    {"failed syncs", "disk-error", Target::servers, fail_syncs, nullptr, false, true},
+    {"a full disk", "disk-error", Target::servers, fill_disk, nullptr, false, true},
+    {"membership changes", "membership", Target::servers, change_members, has_membership_commands,
+     false, true},
+    {"duplicated datagrams", "duplicate", Target::servers, duplicate_datagrams, nullptr, false,
+     true},
+    {"reordered datagrams", "reorder", Target::servers, reorder_datagrams, nullptr, false, true},
 };
 
 /// An auxiliary group gets its turn in every fourth episode that is not about the leader.
@@ -215,6 +276,8 @@ ClusterFacts cluster_facts_of(const Scenario& scenario) {
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts) {
   std::vector<const ClusterRecipe*> recipes;
   for (const ClusterRecipe& recipe : all_recipes) {
+    if (recipe.needs_observation && !facts.was_observed) continue;
+    if ((recipe.kind == "duplicate" || recipe.kind == "reorder") && !facts.uses_datagrams) continue;
     if (recipe.fits == nullptr || std::ranges::any_of(facts.groups, recipe.fits)) {
       recipes.push_back(&recipe);
     }
@@ -225,30 +288,48 @@ std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts)
 std::vector<std::string> cluster_fault_kinds() {
   std::vector<std::string> kinds;
   for (const ClusterRecipe& recipe : all_recipes) {
+    if (recipe.needs_observation) continue;
     if (std::ranges::count(kinds, recipe.kind) == 0) kinds.emplace_back(recipe.kind);
   }
   return kinds;
 }
 
-void Episodes::add(const ClusterRecipe& recipe, Random& random) {
+void Episodes::add(const ClusterRecipe& recipe, Random& random, EpisodeStart start) {
   const ServerGroup& group = choose_group(facts_, recipe, random);
+  if (end_ == 0s) start = EpisodeStart::after_recovery;
   const bool at_grant = end_ == 0s && facts_.has_holds;
   auto [leader, other] = leader_and_other(facts_, group, random);
+  if (start == EpisodeStart::at_election && !leader.ends_with(":leader"))
+    start = EpisodeStart::during_last;
+  const bool overlaps = start != EpisodeStart::after_recovery;
+  // An overlapping fault may also be too short for a failover.
   const Duration outage =
-      whole_milliseconds(random.between(group.failover * 5 / 4, group.failover * 2));
+      whole_milliseconds(overlaps ? random.between(group.failover / 4, group.failover * 2)
+                                  : random.between(group.failover * 5 / 4, group.failover * 2));
   const EpisodeTarget target{
       group, leader, other, at_grant ? "self" : random.pick(facts_.clients), outage, facts_.lease};
-  const Duration begin = std::max(end_, first_episode);
-  const Duration offset =
-      at_grant ? 0s : begin + whole_milliseconds(random.between(0s, Duration(1s)));
+  Duration begin = std::max(end_, first_episode);
+  Trigger when{.step = std::string(at_grant ? "granted" : ready_step)};
+  if (start == EpisodeStart::at_election) {
+    // The first election is part of the cluster's start.
+    when = {.step = std::string(elected_step), .occurrence = 1 + ++awaited_elections_};
+    when.after = whole_milliseconds(random.scale_between(100us, group.failover / 2));
+    begin = std::min(begin, last_begin_ + group.failover);
+  } else if (start == EpisodeStart::during_last) {
+    const Duration last_end = std::max(last_begin_, end_ - group.failover / 2);
+    begin = when.after = whole_milliseconds(random.between(last_begin_, last_end));
+  } else if (!at_grant) {
+    when.after = begin + whole_milliseconds(random.between(0s, Duration(1s)));
+  }
+  last_begin_ = std::max(begin, when.after);
   for (Fault& fault : recipe.make(target, random)) {
-    const bool has_own_step = !fault.when.step.empty();
-    if (!has_own_step) {
-      fault.when.step = at_grant ? "granted" : ready_step;
-      fault.when.after += offset;
+    Duration from = fault.when.after;
+    if (fault.when.step.empty()) {
+      const Duration delay = std::exchange(fault.when, when).after;
+      fault.when.after += delay;
+      from = std::max(begin + std::chrono::floor<std::chrono::seconds>(delay), fault.when.after);
     }
-    const Duration start = has_own_step ? fault.when.after : std::max(begin, fault.when.after);
-    end_ = std::max(end_, start + fault.lasts + group.failover);
+    end_ = std::max(end_, from + fault.lasts + group.failover);
     scenario_.faults.push_back(std::move(fault));
   }
 }

@@ -22,6 +22,7 @@ struct ClusterFacts {
   bool was_observed = false;
   std::vector<std::string> leaders{};  // at the end of the observed run
   bool has_holds = true;
+  bool uses_datagrams = false;
 
   /// False if every program is itself a cluster.
   bool has_separate_clients() const;
@@ -49,19 +50,33 @@ struct ClusterRecipe {
   std::vector<Fault> (*make)(const EpisodeTarget& target, Random& random);
   bool (*fits)(const ServerGroup& group) = nullptr;  // If it is null, every group fits.
   bool must_be_first = false;
+  /// `sweep` does not use it, so that its seeds keep their meaning.
+  bool needs_observation = false;
 };
+
+// The summaries of the recipes that replace a dead leader.
+constexpr std::string_view leader_crash_recipe = "a crash of the leader";
+constexpr std::string_view lagging_failover_recipe = "a failover to a lagging follower";
 
 /// The recipes that fit at least one group, with the most productive first.
 std::vector<const ClusterRecipe*> cluster_recipes_for(const ClusterFacts& facts);
 /// The kinds of all recipes.
 std::vector<std::string> cluster_fault_kinds();
 
-/// Appends episodes to a scenario, one after the other.
+/// When an episode begins.
+enum class EpisodeStart : std::uint8_t {
+  after_recovery,  // from all earlier ones
+  during_last,     // or during the recovery from it
+  at_election      // the next one, which an earlier episode may cause
+};
+
+/// Appends episodes to a scenario.
 class Episodes {
  public:
   Episodes(Scenario& scenario, const ClusterFacts& facts) : scenario_(scenario), facts_(facts) {}
 
-  void add(const ClusterRecipe& recipe, Random& random);
+  void add(const ClusterRecipe& recipe, Random& random,
+           EpisodeStart start = EpisodeStart::after_recovery);
   /// When the cluster will have recovered from the last one, counted from when it was ready.
   Duration end() const { return end_; }
 
@@ -69,6 +84,8 @@ class Episodes {
   Scenario& scenario_;
   const ClusterFacts& facts_;
   Duration end_{};
+  Duration last_begin_{};
+  std::uint32_t awaited_elections_ = 0;
 };
 
 /// Fills the scenario's duration with episodes of these kinds of faults. Returns the kinds that no

@@ -21,6 +21,7 @@ constexpr std::size_t longest_quoted_error = 300;
 
 void DeploymentCluster::handle_server_line(const programs::Line& line, const NodeGroup& service) {
   sim::Node& server = world().node(line.env.id());
+  parts_->log_patterns.add(server.id(), line.text);
   const std::optional<ServerMessage> message = parse_server_message(line.text);
   if (!message) {
     if (service.cluster) parts_->leaders.on_log_line(server, *service.cluster, line.text);
@@ -79,6 +80,7 @@ bool DeploymentCluster::is_cluster_starting() {
 
 void DeploymentCluster::note_exit(const Env& server, const programs::ExitStatus& ending,
                                   bool is_restarted) {
+  if (parts_->membership.is_outside(server.name())) return;
   parts_->servers.on_exit(
       world().node(server.id()),
       {ending, last_output_of(server.id()), ends_in_stack_trace(server.id()), is_restarted});
@@ -87,6 +89,7 @@ void DeploymentCluster::note_exit(const Env& server, const programs::ExitStatus&
 
 bool DeploymentCluster::on_server_exit(Env& server, const programs::ExitStatus& ending) {
   parts_->leaders.on_exit(world().node(server.id()));
+  if (parts_->membership.is_outside(server.name())) return true;
   const RestartPolicy policy = parts_->nodes.find(server.id())->group->restart;
   const bool has_failed = ending.status != 0 || ending.signal != 0;
   const bool restarts =
@@ -116,6 +119,13 @@ void DeploymentCluster::note_failure_of_member(const Env& env, const programs::E
   }
   note_exit(env, ending, true);
   WorkerCluster::note_failure(env, ending);
+}
+
+bool DeploymentCluster::finish_membership_changes() {
+  const MembershipChanges& changes = parts_->membership;
+  if (!run_while([&] { return !changes.is_finished(); }, longest_cluster_start)) return false;
+  if (!changes.is_finished()) give_up("a membership change never succeeded: " + changes.obstacle());
+  return changes.is_finished();
 }
 
 /// If there are clients, a run in which they do nothing is inconclusive whatever the cluster does.

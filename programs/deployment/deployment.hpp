@@ -44,6 +44,8 @@ struct ClusterTraits {
   LogRegex notable{};      // other lines that may explain a failure
   std::string protocol{};  // as in ServiceKind
   bool is_unprivileged = false;
+  std::string remove_member{};  // commands, which are both set or both empty
+  std::string add_member{};
 };
 
 /// What the clients of a service need to know. Empty values are taken from the application's URLs,

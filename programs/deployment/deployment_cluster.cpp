@@ -45,7 +45,8 @@ DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, progra
       load(loaded, nodes, run, tools),
       checker(loaded, tools, load, events, stubs),
       leaders(record),
-      servers(record) {}
+      servers(record),
+      membership(nodes, tools, record) {}
 
 void DeploymentCluster::introduce_services() {
   Launcher::introduce_services();
@@ -62,6 +63,9 @@ void DeploymentCluster::introduce_services() {
   programs().on_message = [this](NodeId from, NodeId to) {
     parts_->servers.on_message(world().node(from), world().node(to));
     if (parts_->servers.is_hopeless()) world().stop();
+  };
+  programs().on_datagram = [this](NodeId from, NodeId to) {
+    uses_datagrams_ |= from != to && !role_of(from).cluster.empty() && !role_of(to).cluster.empty();
   };
 }
 
@@ -145,6 +149,11 @@ Task<void> DeploymentCluster::wait_for_turn(Env& env) {
 
 void DeploymentCluster::start_own_nodes() {
   parts_->load.start(world(), start_date().value_or(0s), traffic_pattern());
+  if (std::ranges::count(host().scenario.faults, "membership", &Fault::kind) > 0) {
+    world().add(
+        "operator", [this](Env& env) { return parts_->membership.run(env); },
+        start_date().value_or(0s));
+  }
   for (std::size_t i = 0; i < invariants_.size(); ++i) {
     if (parts_->deployment.invariants[i].every == 0s) continue;
     world().add(
@@ -224,8 +233,9 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
       return parts_->nodes.has_started(world().node(member.first));
     });
   };
+  if (!parts_ || !finish_membership_changes()) return true;
   const WorldTime healed = now();
-  if (!parts_ || !run_while(is_starting, longest_start - (healed - WorldTime{}))) return true;
+  if (!run_while(is_starting, longest_start - (healed - WorldTime{}))) return true;
   give_up_if_not_started();
   LoadGenerator& load = parts_->load;
   // Later requests could repair what a fault at the end has left behind.
@@ -321,6 +331,8 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   if (!has_reported_holds) inferred_ = std::move(inferred);
   parts_->leaders.complete(record);
   parts_->servers.complete(record.cluster);
+  record.cluster.uses_datagrams = uses_datagrams_;
+  record.cluster.log_patterns = parts_->log_patterns.all();
   grant_warning_ = parts_->grants.complete(record);
 }
 

@@ -10,6 +10,8 @@
 #include "programs/deployment/leader_watch.hpp"
 #include "programs/deployment/load_generator.hpp"
 #include "programs/deployment/lock_watch.hpp"
+#include "programs/deployment/log_patterns.hpp"
+#include "programs/deployment/membership_changes.hpp"
 #include "programs/deployment/reported_grants.hpp"
 #include "programs/deployment/server_watch.hpp"
 #include "programs/events/grants.hpp"
@@ -39,6 +41,8 @@ class DeploymentCluster final : public Launcher {
     LeaderWatch leaders;
     ServerWatch servers;
     ReportedGrants grants;
+    MembershipChanges membership;
+    LogPatterns log_patterns;
   };
 
   void introduce_services() override;
@@ -65,6 +69,8 @@ class DeploymentCluster final : public Launcher {
   void note_failure_of_member(const Env& env, const programs::ExitStatus& ending);
   std::string why_not_ready(const ServerGroup& group);
   void give_up_on_cluster(const ServerGroup& group, const std::string& why);
+  /// Returns false if the run has become inconclusive.
+  bool finish_membership_changes();
   bool awaits_cluster_progress(WorldTime healed) const;
   bool run_while(const std::function<bool()>& condition, Duration longest);
   Task<void> check_during_run(Env& env, std::size_t number);
@@ -81,6 +87,7 @@ class DeploymentCluster final : public Launcher {
   bool has_own_nodes_ = false;
   bool is_checking_ = false;
   bool is_cluster_ready_ = false;
+  bool uses_datagrams_ = false;
   std::string grant_warning_;
   std::string useless_redirect_;
 };

@@ -43,6 +43,16 @@ void read_leader(const toml::node& node, ClusterTraits& traits) {
   }
 }
 
+void read_membership(const toml::node& node, ClusterTraits& traits) {
+  const Fields fields(node, "membership", {"remove", "add"});
+  traits.remove_member = fields.text(fields.one_of({"remove"}));
+  traits.add_member = fields.text(fields.one_of({"add"}));
+  for (const char* key : {"remove", "add"}) {
+    if (stripped(fields.text(key)).empty()) refuse(fields.place(key), "the command is empty");
+  }
+  traits.group.can_change_members = true;
+}
+
 bool has_cluster_key(const Fields& fields) {
   return std::ranges::any_of(cluster_keys, [&](const std::string& key) { return fields.has(key); });
 }
@@ -50,6 +60,8 @@ bool has_cluster_key(const Fields& fields) {
 ClusterTraits read_cluster_traits(const Fields& fields) {
   ClusterTraits traits;
   if (const toml::node* leader = fields.find("leader")) read_leader(*leader, traits);
+  if (const toml::node* membership = fields.find("membership"))
+    read_membership(*membership, traits);
   if (fields.has("notable")) traits.notable = read_regex(fields, "notable", fields.text("notable"));
   read_choice(fields, "protocol", {"redis", "postgres", "mysql"}, 0);
   traits.protocol = fields.text("protocol");

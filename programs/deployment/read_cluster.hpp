@@ -13,9 +13,9 @@
 namespace lockstep::deployment {
 
 /// The keys that make a group a cluster, whatever its number of replicas.
-inline const std::vector<std::string> cluster_keys{"leader",       "notable",     "failover",
-                                                   "keeps_grants", "auxiliary",   "process",
-                                                   "protocol",     "unprivileged"};
+inline const std::vector<std::string> cluster_keys{"leader",       "notable",      "failover",
+                                                   "keeps_grants", "auxiliary",    "process",
+                                                   "protocol",     "unprivileged", "membership"};
 
 LogRegex read_regex(const Fields& fields, std::string_view key, const std::string& pattern);
 /// Several replicas and `prepare` also make a service a cluster. Sets the restart policy too.

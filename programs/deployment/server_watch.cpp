@@ -38,6 +38,14 @@ bool was_restarted(const Record& record, const std::string& server) {
   });
 }
 
+/// A server that stops after a disk error does the right thing.
+bool had_disk_error(const Record& record, const std::string& server, WorldTime since) {
+  return std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
+    return fault.kind == "disk-error" && fault.to >= since &&
+           std::ranges::count(fault.targets, server) > 0;
+  });
+}
+
 }  // namespace
 
 void ServerWatch::on_exit(sim::Node& server, const Exit& exit) {
@@ -46,6 +54,7 @@ void ServerWatch::on_exit(sim::Node& server, const Exit& exit) {
   if (!has_failed || record_.faults.empty() || is_hopeless()) return;
   const WorldTime now = server.world().now();
   const std::string& name = server.name();
+  if (had_disk_error(record_, name, now - time_to_start)) return;
   const WorldTime previous = std::exchange(last_failures_[name], now);
   const bool is_in_a_row = now - previous <= time_to_start && !has_fault_since(record_, previous);
   failed_starts_[name] = is_in_a_row ? failed_starts_[name] + 1 : 1;

@@ -8,6 +8,7 @@ namespace lockstep::programs {
 namespace {
 
 constexpr std::uint64_t saved_page_size = 4096;
+constexpr std::uint64_t sector_size = 512;
 
 /// Works even if the program has taken the owner's permissions away from the file.
 Descriptor open_as_owner(const Descriptor& pin, int flags) {
@@ -75,15 +76,55 @@ void DirtyPages::flush_all(SteadyTime now) {
 
 void DirtyPages::lose_power(SteadyTime when) {
   flush_expired(when);
+  for (const auto& [id, dirty] : files_) restore(dirty);
+  files_.clear();
+}
+
+void DirtyPages::tear(SteadyTime when, const Random& luck) {
+  flush_expired(when);
   for (const auto& [id, dirty] : files_) {
-    const Descriptor file = open_as_owner(dirty.pin, O_WRONLY);
-    if (dirty.is_complete) (void)!::ftruncate(file.number(), 0);
-    for (const auto& [offset, bytes] : dirty.flushed_pages) {
-      (void)!::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    // The files are ordered by the host's inode numbers, which must not decide anything.
+    const auto since = static_cast<std::uint64_t>(dirty.since.time_since_epoch().count());
+    Random own = luck.fork(since).fork(dirty.flushed_size);
+    // A truncation gives the file other blocks, so its old and new content never mix.
+    if (!dirty.is_complete || dirty.is_mapped) {
+      restore_some_sectors(dirty, own);
+    } else if (own.below(2) == 0) {
+      restore(dirty);
     }
-    (void)!::ftruncate(file.number(), static_cast<off_t>(dirty.flushed_size));
   }
   files_.clear();
+}
+
+void DirtyPages::restore(const DirtyFile& dirty) {
+  const Descriptor file = open_as_owner(dirty.pin, O_WRONLY);
+  if (dirty.is_complete) (void)!::ftruncate(file.number(), 0);
+  for (const auto& [offset, bytes] : dirty.flushed_pages) {
+    (void)!::pwrite(file.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
+  }
+  (void)!::ftruncate(file.number(), static_cast<off_t>(dirty.flushed_size));
+}
+
+/// A disk writes each sector atomically, in any order. With data=ordered, ext4 writes appended data
+/// before the file's size, so only a prefix of that can survive:
+/// https://docs.kernel.org/admin-guide/ext4.html#data-mode
+void DirtyPages::restore_some_sectors(const DirtyFile& dirty, Random luck) {
+  const Descriptor file = open_as_owner(dirty.pin, O_WRONLY);
+  struct stat status{};
+  if (::fstat(file.number(), &status) != 0) return;
+  const auto size = static_cast<std::uint64_t>(status.st_size);
+  const std::uint64_t kept = std::min(size, dirty.flushed_size);
+  for (const auto& [page, bytes] : dirty.flushed_pages) {
+    for (std::uint64_t at = 0; at < bytes.size() && page + at < kept; at += sector_size) {
+      if (luck.below(2) == 0) continue;
+      (void)!::pwrite(file.number(), bytes.data() + at, std::min(sector_size, kept - page - at),
+                      static_cast<off_t>(page + at));
+    }
+  }
+  const std::uint64_t first = kept / sector_size;
+  const std::uint64_t last = (size + sector_size - 1) / sector_size;
+  const std::uint64_t end = (first + luck.below(last - first + 1)) * sector_size;
+  (void)!::ftruncate(file.number(), static_cast<off_t>(std::clamp(end, kept, size)));
 }
 
 DirtyPages::DirtyFile& DirtyPages::dirty_file(const Location& file, SteadyTime now) {

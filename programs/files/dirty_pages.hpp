@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "core/random.hpp"
 #include "core/time.hpp"
 #include "programs/files/location.hpp"
 
@@ -28,6 +29,8 @@ class DirtyPages {
   void forget(FileId file) { files_.erase(file); }
   /// Restores the flushed content of every file. The power was lost at `when`.
   void lose_power(SteadyTime when);
+  /// Likewise, but `luck` decides which of the other sectors had reached the disk.
+  void tear(SteadyTime when, const Random& luck);
 
  private:
   struct DirtyFile {
@@ -41,6 +44,8 @@ class DirtyPages {
   DirtyFile& dirty_file(const Location& file, SteadyTime now);
   void flush_expired(SteadyTime now);
   static void save_all_pages(DirtyFile& file);
+  static void restore(const DirtyFile& dirty);
+  static void restore_some_sectors(const DirtyFile& dirty, Random luck);
 
   std::map<FileId, DirtyFile> files_;
   SteadyTime next_expiry_ = SteadyTime::max();

@@ -133,9 +133,14 @@ void NodeFiles::sync_all(SteadyTime now) {
   pages_.flush_all(now);
 }
 
-void NodeFiles::lose_power(SteadyTime when) {
-  journal_.commit_if_due(when);
-  pages_.lose_power(when);
+void NodeFiles::lose_power(SteadyTime when, const std::optional<Random>& tearing) {
+  if (tearing) {
+    journal_.commit(when);
+    pages_.tear(when, *tearing);
+  } else {
+    journal_.commit_if_due(when);
+    pages_.lose_power(when);
+  }
   journal_.revert();
   for (const std::string& path : std::exchange(created_in_memory_, {})) {
     const Location name = paths_.locate(path, false);

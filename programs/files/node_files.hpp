@@ -55,8 +55,8 @@ class NodeFiles {
   void sync(const Location& file, SteadyTime now);
   void sync_all(SteadyTime now);
   /// Undoes what was not durable at `when`. The shared directory is on another machine, and keeps
-  /// everything.
-  void lose_power(SteadyTime when);
+  /// everything. With `tearing`, the directories keep their changes, and the files some of theirs.
+  void lose_power(SteadyTime when, const std::optional<Random>& tearing = std::nullopt);
 
  private:
   FileTimes& times_for(const Location& file) const;

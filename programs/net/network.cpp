@@ -362,6 +362,8 @@ void Network::post(Socket& socket, Address to, std::string bytes) {
     const bool is_meant = to_itself ? host.node == kernel_.env().id() : ip_of(host.node) == to.ip;
     if (!is_meant) continue;
     report_message(host.node);
+    if (const auto& listener = kernel_.shared_run().on_datagram)
+      listener(kernel_.env().id(), host.node);
     return kernel_.env().post(host.node, make_frame(Packet{ports, to, std::move(bytes)}));
   }
 }

@@ -60,9 +60,10 @@ void SharedDirectory::clear() const {
   ::chmod(path_.c_str(), 01777);
 }
 
-void Machine::recover_from(std::optional<SteadyTime> power_loss) {
+void Machine::recover_from(std::optional<SteadyTime> power_loss,
+                           const std::optional<Random>& tearing) {
   if (std::exchange(handled_power_loss, power_loss) == power_loss || !power_loss || is_new) return;
-  files->lose_power(*power_loss);
+  files->lose_power(*power_loss, tearing);
   supervisor->reboot();
 }
 

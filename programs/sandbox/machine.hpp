@@ -43,7 +43,7 @@ struct Machine {
   std::optional<Container> container;
 
   /// If the node has lost power since the last call, drops what did not survive that.
-  void recover_from(std::optional<SteadyTime> power_loss);
+  void recover_from(std::optional<SteadyTime> power_loss, const std::optional<Random>& tearing);
 };
 
 /// What a thread reuses in its next run: machines without leftovers, each with a snapshot of its

@@ -3,6 +3,8 @@
 
 #include <sys/mman.h>
 
+#include <cerrno>
+
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/memory_map.hpp"
 
@@ -12,6 +14,10 @@ Task<void> await_disk(Kernel& kernel) {
   (void)co_await kernel.env().disk().sync("real-programs");
 }
 
+bool sync_fails(Kernel& kernel, const Location& file) {
+  return kernel.node().program_trouble().failing_syncs > 0 && file.storage == Storage::disk;
+}
+
 namespace calls {
 namespace {
 
@@ -19,6 +25,7 @@ Task<Reply> sync_file(Kernel& kernel, Thread& thread) {
   const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
   if (!file.is(S_IFREG) && !file.is(S_IFDIR)) co_return by_kernel;  // which reports the error
   co_await await_disk(kernel);
+  if (sync_fails(kernel, file)) co_return failed(EIO);
   kernel.files().sync(file, kernel.now().steady);
   co_return Reply();
 }
@@ -52,7 +59,9 @@ Task<Reply> msync(Kernel& kernel, Thread& thread) {
     if (mapping.end <= begin || mapping.begin >= begin + thread.argument(1)) continue;
     PathResolver& paths = kernel.files().paths();
     const Location file = paths.locate(paths.in_node(mapping.path), false);
-    if (file.exists()) kernel.files().sync(file, kernel.now().steady);
+    if (!file.exists()) continue;
+    if (sync_fails(kernel, file)) co_return failed(EIO);
+    kernel.files().sync(file, kernel.now().steady);
   }
   co_return by_kernel;
 }

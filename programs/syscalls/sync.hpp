@@ -1,10 +1,13 @@
 #pragma once
 
+#include "programs/files/location.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
 
 /// Waits as long as the node's disk takes to flush.
 Task<void> await_disk(Kernel& kernel);
+/// Whether a fault makes a sync of the file fail with EIO. Its data then stays unsynced.
+bool sync_fails(Kernel& kernel, const Location& file);
 
 }  // namespace lockstep::programs

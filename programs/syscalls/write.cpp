@@ -92,12 +92,16 @@ Reply write_file(Kernel& kernel, const WriteRequest& request, const Location& fi
     offset = request.offset ? *request.offset
                             : static_cast<std::uint64_t>(::lseek(file.base.number(), 0, SEEK_CUR));
   }
+  const bool is_full =
+      kernel.node().program_trouble().full_disks > 0 && file.storage == Storage::disk;
+  if (is_full && offset + request.size() > file.status.stx_size) return failed(ENOSPC);
   kernel.files().before_write(file, offset, request.size(), kernel.now());
   return by_kernel;
 }
 
 Task<Reply> write_file_and_sync(Kernel& kernel, WriteRequest request, Location file) {
   co_await await_disk(kernel);
+  if (sync_fails(kernel, file)) co_return failed(EIO);
   const Reply reply = write_file(kernel, request, file);
   const auto synced = std::make_shared<Location>(std::move(file));
   kernel.after_call([&kernel, synced] { kernel.files().sync(*synced, kernel.now().steady); });

@@ -53,7 +53,9 @@ std::string describe_fault(const Outcome& outcome, const FaultSpan& fault) {
   const std::string length = end > fault.from ? " for " + format_rounded(end - fault.from) : "";
   const std::string amount = format_rounded(std::chrono::abs(Duration(planned.amount)));
   if (kind == "gc-pause") return fmt::format("{} {} paused{}", nodes, was, length);
-  if (kind == "power-loss") return nodes + " lost power";
+  if (kind == "power-loss") {
+    return nodes + (planned.detail.empty() ? " lost power" : " lost power, with torn writes");
+  }
   if (kind == "state-loss") return nodes + " restarted with an empty disk";
   if (kind == "crash") {
     const bool is_client = std::ranges::count(outcome.record.processes, fault.targets[0]) > 0;

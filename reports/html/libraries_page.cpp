@@ -13,72 +13,24 @@
 namespace lockstep::reports {
 namespace {
 
-/// A result's symbols in HTML and in Markdown, and its label.
 struct ResultStyle {
   LibraryResult result;
   Severity severity;
-  std::string_view in_page;
-  std::string_view in_markdown;
+  std::string_view symbol;
   std::string_view words;
 };
 constexpr ResultStyle result_styles[] = {
-    {LibraryResult::absent, Severity::fine, "", "n/a", "not run"},
-    {LibraryResult::undecided, Severity::fine, "?", "?", "inconclusive"},
-    {LibraryResult::excludes, Severity::fine, "✓", "✓", "passed"},
-    {LibraryResult::deadlock, Severity::stuck, "∞", "∞", "the lock was stuck"},
-    {LibraryResult::two_held, Severity::warning, "", "2", "two holders"},
-    {LibraryResult::update_lost, Severity::harm, "×", "×", "an update was lost"}};
+    {LibraryResult::absent, Severity::fine, "", "not run"},
+    {LibraryResult::undecided, Severity::fine, "?", "inconclusive"},
+    {LibraryResult::excludes, Severity::fine, "✓", "passed"},
+    {LibraryResult::other_failure, Severity::warning, "", "another failure"},
+    {LibraryResult::deadlock, Severity::stuck, "∞", "the lock was stuck"},
+    {LibraryResult::two_held, Severity::warning, "", "two holders"},
+    {LibraryResult::update_lost, Severity::harm, "×", "an update was lost"}};
 
 const ResultStyle& style_of(const LibraryCell& cell) {
   return *std::ranges::find(result_styles, cell.result, &ResultStyle::result);
 }
-
-bool failed(const LibraryCell& cell) {
-  return cell.result > LibraryResult::excludes;
-}
-
-/// A group of libraries that are safe for the same uses, according to all their results.
-struct Tier {
-  std::string_view title;
-  std::string_view text;
-  std::string_view count;
-  bool (*has)(const LibraryRow& row);
-};
-
-bool was_run(const LibraryRow& row) {
-  return std::ranges::any_of(
-      row.cells, [](const LibraryCell& cell) { return cell.result >= LibraryResult::excludes; });
-}
-
-bool has_failure(const LibraryRow& row, ResponsibleParty answerable) {
-  return std::ranges::any_of(row.cells, [answerable](const LibraryCell& cell) {
-    return failed(cell) && cell.answerable == answerable;
-  });
-}
-
-bool has_library_bug(const LibraryRow& row) {
-  return was_run(row) && has_failure(row, ResponsibleParty::library);
-}
-
-bool needs_care(const LibraryRow& row) {
-  return was_run(row) && !has_library_bug(row) &&
-         (has_failure(row, ResponsibleParty::service) || has_failure(row, ResponsibleParty::user));
-}
-
-constexpr Tier tiers[] = {
-    {"Tolerates the server and network faults",
-     "A paused client can still lose a lock that expires. No library can prevent that.",
-     "tolerated the server and network faults",
-     [](const LibraryRow& row) {
-       return was_run(row) && !has_library_bug(row) && !needs_care(row);
-     }},
-    {"Needs a reliable server clock and disk, and work shorter than the lease",
-     "The library could not have prevented these failures. A paused client can also lose the lock.",
-     "failed only for reasons outside the library", needs_care},
-    {"Use only if duplicate work is acceptable",
-     "These libraries allowed two holders or got stuck in a test that others pass.",
-     "had a preventable failure", has_library_bug},
-    {"Not run", "", "could not be run", [](const LibraryRow& row) { return !was_run(row); }}};
 
 std::string loss_notification(const LibraryCell& cell) {
   if (cell.notified == LossNotice::not_applicable) return {};
@@ -90,56 +42,51 @@ TemplateData cell_of(const LibraryColumn& column, const LibraryCell& cell) {
   const ResultStyle& style = style_of(cell);
   return {{"tested", cell.result != LibraryResult::absent},
           {"hint", fmt::format("{}: {}{}", column.heading, style.words, loss_notification(cell))},
-          {"failed", failed(cell)},
-          {"library_bug", failed(cell) && cell.answerable == ResponsibleParty::library},
+          {"failed", is_failure(cell)},
+          {"library_bug", is_library_bug(cell)},
           {"severity", name_of(style.severity)},
-          {"symbol", style.in_page},
+          {"symbol", style.symbol},
           {"label", style.words}};
 }
 
-std::string title_of(const LibraryRow& row) {
-  return row.version.empty() ? row.title : row.title + " " + row.version;
-}
-
-std::vector<TemplateData> rows_of(const LibraryTable& table, const Tier& tier) {
+std::vector<TemplateData> stores_of(const LibraryTable& table) {
+  std::vector<TemplateData> stores;
   std::vector<TemplateData> rows;
-  for (const LibraryRow& row : table.rows) {
-    if (!tier.has(row)) continue;
+  const std::vector<const LibraryRow*> ranked = ranked_rows(table);
+  for (std::size_t at = 0; at < ranked.size(); ++at) {
+    const LibraryRow& row = *ranked[at];
     std::vector<TemplateData> cells;
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       cells.push_back(cell_of(table.columns[i], row.cells[i]));
     }
-    rows.push_back({{"name", row.name}, {"title", title_of(row)}, {"cells", cells}});
+    rows.push_back({{"name", row.name},
+                    {"title", title_of(row)},
+                    {"language", row.language},
+                    {"status", status_label_of(row)},
+                    {"advice", advice_for(table, row)},
+                    {"cells", cells}});
+    if (at + 1 < ranked.size() && store_of(*ranked[at + 1]) == store_of(row)) continue;
+    stores.push_back({{"store", store_of(row)}, {"rows", rows}});
+    rows.clear();
   }
-  return rows;
-}
-
-std::vector<TemplateData> tiers_of(const LibraryTable& table) {
-  std::vector<TemplateData> shown;
-  for (const Tier& tier : tiers) {
-    const std::vector<TemplateData> rows = rows_of(table, tier);
-    if (rows.empty()) continue;
-    const bool provisional = !table.all_tried && &tier == &tiers[0];
-    shown.push_back(
-        {{"title", provisional ? "No preventable failure under the selected faults" : tier.title},
-         {"text", tier.text},
-         {"rows", rows}});
-  }
-  return shown;
+  return stores;
 }
 
 std::string lead_of(const LibraryTable& table) {
+  constexpr std::pair<TestStatus, std::string_view> groups[] = {
+      {TestStatus::pass, "passed"},
+      {TestStatus::risk, "had only risks that you must handle"},
+      {TestStatus::bug, "had a bug"},
+      {TestStatus::unknown, "had no result"}};
   std::vector<std::string> parts;
-  for (const Tier& tier : tiers) {
-    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(table.rows, tier.has));
-    const bool best = !table.all_tried && &tier == &tiers[0];
-    const std::string_view claim =
-        best ? "had no preventable failure under the selected faults" : tier.count;
-    if (count > 0) parts.push_back(fmt::format("{} {}", grouped(count), claim));
+  for (const auto& group : groups) {
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(
+        table.rows, [&](const LibraryRow& row) { return status_of(row) == group.first; }));
+    if (count > 0) parts.push_back(fmt::format("{} {}", grouped(count), group.second));
   }
-  std::string library = table.rows.size() == 1 ? "1 library" : grouped(table.rows.size());
-  if (table.rows.size() != 1) library += " libraries";
-  return fmt::format("Of {}, {}.", library, listed(parts));
+  return fmt::format("Of {} {}, {}.{}", grouped(table.rows.size()),
+                     table.rows.size() == 1 ? "library" : "libraries", listed(parts),
+                     table.all_tried ? "" : " Only the selected faults were tested.");
 }
 
 std::string_view responsibility(ResponsibleParty party) {
@@ -171,17 +118,23 @@ TemplateData details_of(const LibraryTable& table, const LibraryRow& row) {
   std::vector<TemplateData> findings;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const LibraryCell& cell = row.cells[i];
-    if (failed(cell)) findings.push_back(failure_finding(table.columns[i], cell));
+    if (is_failure(cell)) findings.push_back(failure_finding(table.columns[i], cell));
     if (cell.result != LibraryResult::undecided) continue;
     findings.push_back({{"failed", false},
                         {"heading", table.columns[i].heading},
                         {"badge_html", inconclusive_badge("inconclusive")},
                         {"explanation", brief_text(cell.sentence)}});
   }
+  std::vector<TemplateData> tests;
+  for (const LibraryTest& test : row.tests) {
+    if (test.page.empty()) continue;
+    tests.push_back({{"page", test.page}, {"label", test.is_failover ? "Failover test" : "Test"}});
+  }
   return {{"name", row.name},
           {"title", title_of(row)},
+          {"tests", tests},
           {"language", row.language},
-          {"service", row.service == "none" ? "files" : row.service},
+          {"service", store_of(row)},
           {"lifetime", lifetime_sentence(row)},
           {"source", row.source},
           {"missing", listed(row.missing)},
@@ -191,50 +144,29 @@ TemplateData details_of(const LibraryTable& table, const LibraryRow& row) {
 
 std::string summary_of(const LibraryTable& table) {
   std::uint64_t runs = 0;
-  for (const LibraryRow& row : table.rows) {
-    for (const LibraryCell& cell : row.cells) runs += cell.runs;
-  }
+  for (const LibraryRow& row : table.rows) runs += row.runs;
   return fmt::format(
       "{} of unmodified published libraries.{}", counted(runs, "run"),
       table.interrupted ? " Testing stopped early, so some cells were not run." : "");
 }
 
-std::string markdown_of(const LibraryCell& cell) {
-  std::string text(style_of(cell).in_markdown);
-  if (!failed(cell)) return text;
-  if (cell.notified != LossNotice::not_applicable) text.append(" ").append(name_of(cell.notified));
-  return cell.answerable == ResponsibleParty::library ? "**" + text + "**" : text;
+/// The latest that a stale holder learned of its loss.
+LossNotice worst_notice(const LibraryRow& row) {
+  LossNotice worst = LossNotice::not_applicable;
+  for (const LibraryCell& cell : row.cells) worst = std::max(worst, cell.notified);
+  return worst;
 }
 
 }  // namespace
-
-std::string_view name_of(LibraryResult result) {
-  constexpr std::string_view names[] = {"not run",      "undecided", "excludes",
-                                        "stands still", "two held",  "update lost"};
-  return names[static_cast<std::size_t>(result)];
-}
-
-std::string_view name_of(LossNotice notice) {
-  switch (notice) {
-    case LossNotice::in_time: return "in time";
-    case LossNotice::late: return "late";
-    case LossNotice::never: return "never";
-    case LossNotice::not_applicable: break;
-  }
-  return "";
-}
-
-std::string_view name_of(ResponsibleParty answerable) {
-  constexpr std::string_view names[] = {"No lock can help it", "In the hands of the server",
-                                        "In the hands of its user", "In the hands of the library"};
-  return names[static_cast<std::size_t>(answerable)];
-}
 
 std::string libraries_page(const LibraryTable& table) {
   std::vector<std::string> column_headings;
   for (const LibraryColumn& column : table.columns) column_headings.push_back(column.heading);
   std::vector<TemplateData> libraries;
   for (const LibraryRow& row : table.rows) libraries.push_back(details_of(table, row));
+  std::vector<TemplateData> remedies;
+  for (const RiskRemedy& one : remedies_of(table))
+    remedies.push_back({{"faults", one.faults}, {"remedy", one.remedy}});
   return render_page(embedded::libraries_html, "Lock libraries under faults", PagePolicy::nothing,
                      {{"style", embedded::matrix_css},
                       {"summary", summary_of(table)},
@@ -242,22 +174,20 @@ std::string libraries_page(const LibraryTable& table) {
                       {"command", table.command},
                       {"headings", column_headings},
                       {"width", table.columns.size() + 1},
-                      {"tiers", tiers_of(table)},
+                      {"stores", stores_of(table)},
+                      {"has_remedies", !remedies.empty()},
+                      {"remedies", remedies},
                       {"libraries", libraries}});
 }
 
 std::string libraries_markdown(const LibraryTable& table) {
-  std::string text = "| library |";
-  std::string line = "|---|";
-  for (const LibraryColumn& column : table.columns) {
-    text += " " + in_markdown(column.name.empty() ? column.heading : column.name) + " |";
-    line += "---|";
-  }
-  text += "\n" + line + "\n";
-  for (const LibraryRow& row : table.rows) {
-    text += fmt::format("| [{}]({}) |", in_markdown(title_of(row)), row.source);
-    for (const LibraryCell& cell : row.cells) text += " " + markdown_of(cell) + " |";
-    text += "\n";
+  std::string text =
+      "| Store | Library | Language | Result | Details | Notice |\n|---|---|---|---|---|---|\n";
+  for (const LibraryRow* row : ranked_rows(table)) {
+    text +=
+        fmt::format("| {} | [{}]({}) | {} | {} | {} | {} |\n", in_markdown(store_of(*row)),
+                    in_markdown(title_of(*row)), row->source, row->language, status_label_of(*row),
+                    in_markdown(advice_for(table, *row)), name_of(worst_notice(*row)));
   }
   return text;
 }

@@ -9,7 +9,8 @@
 namespace lockstep::reports {
 namespace {
 
-std::string_view title_of(LibraryResult result) {
+std::string_view title_of_failure(LibraryResult result) {
+  if (result == LibraryResult::other_failure) return "the program fails";
   return result == LibraryResult::deadlock ? "the lock gets stuck"
                                            : "two clients hold the lock at once";
 }
@@ -71,12 +72,11 @@ versions installed, the seed reproduces the run.
 std::string library_report(const LibraryRow& row, const LibraryColumn& column,
                            const LibraryCell& cell, const ReportedProgram& program,
                            const Outcome& outcome) {
-  const std::string name = row.version.empty() ? row.title : row.title + " " + row.version;
   const std::string service =
       row.service == "none" ? "a shared directory" : "a real " + row.service;
   return fmt::format(
-      fmt::runtime(report_format), fmt::arg("name", in_markdown(name)),
-      fmt::arg("title", title_of(cell.result)), fmt::arg("when", column.heading),
+      fmt::runtime(report_format), fmt::arg("name", in_markdown(title_of(row))),
+      fmt::arg("title", title_of_failure(cell.result)), fmt::arg("when", column.heading),
       fmt::arg("consequence", consequence_of(cell)), fmt::arg("remedy", capitalised(cell.remedy)),
       fmt::arg("known", links_of(program.known)), fmt::arg("faults", faults_of(outcome.record)),
       fmt::arg("story", tell_story(outcome)), fmt::arg("service", service),

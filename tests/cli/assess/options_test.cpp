@@ -2,7 +2,7 @@
 // lockstep.toml with options and accepted risks.
 #include "cli/input/fault_names.hpp"
 #include "cli/input/saved_scenarios.hpp"
-#include "cli/libraries/trial.hpp"
+#include "cli/libraries/columns.hpp"
 #include "core/finding.hpp"
 #include "harness/matrix/columns.hpp"
 #include "tests/cli/driver.hpp"
@@ -104,7 +104,7 @@ TEST(NamesOfFaults, CoverEveryRiskColumnAndLibraryTrial) {
   for (const MatrixColumn& column : matrix_columns()) {
     if (!column.faults.empty()) names.insert(names.end(), {column.name, column.code});
   }
-  for (const LibraryTrial& trial : library_trials())
+  for (const FaultColumn& trial : fault_columns())
     names.insert(names.end(), {std::string(trial.name), std::string(trial.code)});
   for (const std::string& name : names) {
     EXPECT_FALSE(faults_named(name).empty()) << name;
@@ -118,7 +118,7 @@ TEST(NamesOfFaults, TranslateOnlyIntoNamesThatExist) {
     for (const std::string& column : translate_fault(name, &FaultNames::columns))
       EXPECT_FALSE(select_columns(column).empty()) << column;
     for (const std::string& trial : translate_fault(name, &FaultNames::trial))
-      EXPECT_NE(find_library_trial(trial), nullptr) << trial;
+      EXPECT_NE(find_fault_column(trial), nullptr) << trial;
   }
   EXPECT_EQ(lockstep_with({"matrix", "-l", "redlock", "-f", "packet-loss", "-n", "2"}).code,
             ExitCode::met);

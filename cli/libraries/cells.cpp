@@ -1,0 +1,116 @@
+#include "cli/libraries/cells.hpp"
+
+#include <algorithm>
+
+#include "core/violation.hpp"
+
+namespace lockstep {
+namespace {
+
+using reports::LibraryResult;
+
+/// Whether another client acquired the same lock during this hold.
+bool was_displaced(const Record& record, const Belief& hold) {
+  return std::ranges::any_of(record.beliefs, [&](const Belief& other) {
+    return other.process != hold.process && other.lock == hold.lock && hold.from < other.from &&
+           other.from < hold.to;
+  });
+}
+
+bool wrote_between(const Record& record, std::int64_t process, WorldTime from, WorldTime to) {
+  return std::ranges::any_of(record.resource, [&](const ResourceEvent& event) {
+    return event.process == process && event.access.write && event.access.accepted &&
+           event.at > from && event.at < to;
+  });
+}
+
+/// When the client learned that it had lost the lock: before it wrote, afterwards, or never.
+reports::LossNotice loss_notification(const Record& record, const Belief& displaced) {
+  using reports::LossNotice;
+  if (displaced.end == BeliefEnd::crashed)
+    return LossNotice::in_time;  // the loss ended its program
+  if (displaced.end == BeliefEnd::told) {
+    return wrote_between(record, displaced.process, displaced.from, displaced.to)
+               ? LossNotice::late
+               : LossNotice::in_time;
+  }
+  const auto answer = std::ranges::find_if(record.history, [&displaced](const Op& op) {
+    return op.process == displaced.process && op.f == "release" && op.time >= displaced.to &&
+           op.type != OpType::invoke;
+  });
+  return answer != record.history.end() && answer->type == OpType::fail ? LossNotice::late
+                                                                        : LossNotice::never;
+}
+
+TestedCell failed_cell(const FaultColumn& column, const FinishedTest& test,
+                       const std::string& fault) {
+  const reports::FaultResult& failure = test.report.failures.at(fault);
+  const Outcome& whole = test.search.failed_runs.at(fault)->outcome;
+  TestedCell tested{cell_for_outcome(whole), &whole};
+  reports::LibraryCell& cell = tested.cell;
+  cell.result = std::max(cell.result, LibraryResult::other_failure);
+  const bool is_bug = failure.kind == FindingKind::bug;
+  cell.answerable = is_bug ? reports::ResponsibleParty::library : column.party;
+  cell.remedy = is_bug ? "a correct lock of this type tolerates this" : column.remedy;
+  for (std::size_t i = 0; i < test.report.findings.size(); ++i) {
+    const reports::TestFinding& finding = test.report.findings[i];
+    if (finding.id != failure.id || finding.kind == FindingKind::note) continue;
+    if (cell.sentence.empty()) cell.sentence = finding.diagnosis.result;
+    // A test shrinks only one run of each finding, which may be that of another column.
+    if (std::ranges::count(test.conditions[i], fault, &assess::Condition::summary) > 0)
+      tested.run = &test.runs[i];
+  }
+  return tested;
+}
+
+}  // namespace
+
+TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
+  TestedCell worst;
+  bool is_open = false;
+  for (const assess::Condition& condition : test.search.planned) {
+    if (std::ranges::count(column.risks, condition.id) == 0) continue;
+    const std::string fault(condition.summary);
+    is_open |= !test.search.has_tested(condition);
+    TestedCell one{{.fault = {}, .result = LibraryResult::excludes}};
+    if (test.report.failures.contains(fault)) one = failed_cell(column, test, fault);
+    if (reports::is_worse(one.cell, worst.cell)) worst = std::move(one);
+  }
+  // Without a run that worked, or in a test that was cut short, the plan is not known.
+  const bool is_unplanned = test.search.tested.empty() || !test.search.has_all_rounds;
+  const bool is_incomplete =
+      worst.cell.result == LibraryResult::absent
+          ? is_unplanned
+          : is_open || test.search.was_stopped || !test.search.divergence.empty();
+  if (worst.cell.result <= LibraryResult::excludes && is_incomplete) {
+    const reports::TestReport& report = test.report;
+    worst.cell.result = LibraryResult::undecided;
+    worst.cell.sentence = report.unknown.empty() ? "no run with this fault could be checked"
+                                                 : report.unknown + ". " + report.remedy;
+  }
+  worst.cell.fault = column.code;
+  worst.cell.seed = test.report.seed;
+  worst.cell.runs = worst.cell.result == LibraryResult::absent ? 0 : 1;
+  return worst;
+}
+
+reports::LibraryCell cell_for_outcome(const Outcome& outcome) {
+  reports::LibraryCell cell;
+  const Verdict* const two = violation_of(outcome, "belief-exclusion");
+  const Verdict* const lost = violation_of(outcome, "no-lost-update");
+  const Verdict* const stuck = violation_of(outcome, "deadlock-freedom");
+  cell.result = lost    ? LibraryResult::update_lost
+                : two   ? LibraryResult::two_held
+                : stuck ? LibraryResult::deadlock
+                        : LibraryResult::excludes;
+  const Verdict* const worst = two ? two : lost ? lost : stuck;
+  if (worst) cell.sentence = worst->explanation;
+  const Record& record = outcome.record;
+  for (const Belief& hold : record.beliefs) {
+    if (hold.end != BeliefEnd::run_ended && was_displaced(record, hold))
+      cell.notified = std::max(cell.notified, loss_notification(record, hold));
+  }
+  return cell;
+}
+
+}  // namespace lockstep

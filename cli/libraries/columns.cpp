@@ -1,0 +1,62 @@
+#include "cli/libraries/columns.hpp"
+
+#include <utility>
+
+namespace lockstep {
+
+const std::vector<FaultColumn>& fault_columns() {
+  using enum reports::ResponsibleParty;
+  constexpr std::string_view fence = "make the resource check fencing tokens";
+  constexpr std::string_view write_through_lock =
+      "write through the connection that holds the lock, or check fencing tokens";
+  constexpr std::string_view slew = "let NTP slew the clock, and never step it";
+  // clang-format off
+  static const std::vector<FaultColumn> columns{
+      {"none", "no-fault", "no fault occurs", {"contention"},
+       user, "keep the wait and the work shorter than the lease"},
+      {"pause", "client-pause", "a client is paused", {"pause"}, nobody, fence},
+      {"work", "long-work", "the work takes longer than the lease", {"long-work"},
+       user, "request a lease that is longer than the work, or renew it during the work"},
+      {"clock", "server-clock-forward", "the server's clock jumps ahead", {"server-clock-jump"},
+       service, slew},
+      {"restart", "server-restart", "the server crashes and restarts", {"server-restart"},
+       user, write_through_lock},
+      {"disk", "server-state-loss", "the server restarts with an empty disk", {"state-loss"},
+       service, "use a replicated service"},
+      {"cut", "client-partition", "the holder cannot reach the server", {"partition"}, user, fence},
+      {"network", "loss-and-delay", "messages are lost or delayed",
+       {"packet-loss", "message-delay"}, user, fence},
+      {"crash", "client-crash", "a client crashes and restarts", {"client-crash"}, user, fence},
+      {"failover", "failover", "a server fails and another takes over", {"failover"},
+       service, fence},
+      {"reset", "connection-reset", "a connection is reset", {"connection-reset"},
+       user, write_through_lock},
+      {"sigterm", "sigterm", "a client gets SIGTERM", {"sigterm"},
+       user, "finish the work before the program releases the lock"},
+      {"race", "release-race", "a release races with a renewal", {"release-race"}, user, fence},
+      {"errors", "failed-calls", "an SQL statement or an HTTP call fails",
+       {"sql-error", "sql-timeout", "http-error"}, user, "retry the call, or end the program"},
+      {"commits", "slow-disk", "the server's disk is slow", {"slow-disk"}, service, fence},
+      {"client-clock", "client-clock-jump", "the clients' clocks jump ahead", {"client-clock-jump"},
+       user, slew}};
+  // clang-format on
+  return columns;
+}
+
+const FaultColumn* find_fault_column(std::string_view word) {
+  // The names in `lockstep list faults`, and the matrix's columns that one column combines.
+  constexpr std::pair<std::string_view, std::string_view> aliases[] = {
+      {"gc-pause", "pause"},         {"process-pause", "pause"}, {"clock-jump", "clock"},
+      {"state-loss", "disk"},        {"partition", "cut"},       {"loss", "network"},
+      {"delay", "network"},          {"power-loss", "failover"}, {"slow-network", "network"},
+      {"loss-with-retry", "network"}};
+  for (const auto& [alias, code] : aliases) {
+    if (word == alias) word = code;
+  }
+  for (const FaultColumn& column : fault_columns()) {
+    if (word == column.code || word == column.name) return &column;
+  }
+  return nullptr;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,27 @@
+#pragma once
+// The columns of the table of libraries. Each shows some of the conditions of `lockstep test`.
+
+#include <string_view>
+#include <vector>
+
+#include "reports/html/libraries_page.hpp"
+
+namespace lockstep {
+
+struct FaultColumn {
+  std::string_view code;                // the identifier in JSON and file names: "pause"
+  std::string_view name;                // the name in text: "client-pause"
+  std::string_view heading;             // completes "what happens when"
+  std::vector<std::string_view> risks;  // values of assess::Condition::id
+  reports::ResponsibleParty party{};    // who must handle a risk
+  std::string_view remedy{};
+
+  /// It needs a test of its own, against a cluster.
+  bool is_failover() const { return code == "failover"; }
+};
+
+const std::vector<FaultColumn>& fault_columns();
+/// Accepts a column's code, its name, or the name of a fault that it shows. Otherwise returns null.
+const FaultColumn* find_fault_column(std::string_view word);
+
+}  // namespace lockstep

@@ -1,0 +1,120 @@
+#include "cli/libraries/library_jobs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "harness/run.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/read_cluster.hpp"
+#include "programs/deployment/worker_lock.hpp"
+
+namespace lockstep {
+namespace {
+
+using deployment::Library;
+using deployment::Lifetime;
+
+constexpr Duration library_lease = 10s;  // used by all programs in data/libraries/
+// The seconds of work in each hold.
+constexpr int short_work = 2;
+constexpr int work_beyond_lease = 12;
+constexpr int failover_work = 8;  // longer than a failover, and shorter than the lease
+
+/// A library that claims to keep its lock for as long as the work takes must show that.
+int work_of(const Library& library) {
+  const bool keeps_lock = library.lifetime == Lifetime::renewed ||
+                          library.lifetime == Lifetime::session ||
+                          library.lifetime == Lifetime::connection;
+  return keeps_lock ? work_beyond_lease : short_work;
+}
+
+Scenario worker_scenario(const Library& library) {
+  const std::string command = library.command(work_of(library));
+  if (deployment::parse_cluster_choice(library.service)) {
+    return deployment::scenario_of({.text = {},
+                                    .directory = std::filesystem::current_path(),
+                                    .services = library.service,
+                                    .command = command},
+                                   command);
+  }
+  Scenario scenario;
+  scenario.lock = scenario.workload = worker_lock;
+  scenario.lock_settings.put("command", command);
+  scenario.lock_settings.put("service", library.service);
+  return scenario;
+}
+
+/// Redlock's servers are independent, and replicas of one service would count as a cluster.
+Scenario scenario_with_independent_servers(const Library& library) {
+  deployment::DeploymentSource source{.text = {},
+                                      .directory = std::filesystem::current_path(),
+                                      .command = library.command(work_of(library))};
+  for (std::int64_t number = 1; number <= library.servers; ++number) {
+    // A string in JSON is also one in TOML.
+    source.text += fmt::format("[services.{}-{}]\ncommand = {}\n", library.service_name, number,
+                               nlohmann::json(library.service).dump());
+  }
+  return deployment::scenario_of(source, source.command);
+}
+
+Scenario cluster_scenario(Library library) {
+  const std::string name = library.command(failover_work);
+  deployment::DeploymentSource source{.text = {},
+                                      .directory = std::filesystem::current_path(),
+                                      .services = library.failover,
+                                      .command = name};
+  if (library.servers > 1) {
+    source.services = fmt::format("{}x {}", library.servers, library.service);
+  } else if (!library.own_cluster.empty()) {
+    // The paths in that text are relative to the library's directory.
+    library.file = std::filesystem::absolute(library.file);
+    source.text = library.own_cluster;
+    source.directory = std::filesystem::path(library.file).parent_path();
+    source.command = library.command(failover_work);
+  }
+  return deployment::scenario_of(source, name);
+}
+
+TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
+  scenario.lock_settings.put("lease", library_lease);
+  scenario.clients = 2;
+  scenario.seed = seed;
+  fill_defaults(scenario);
+  TestJob job = test_job_of(std::move(scenario), library.name);
+  job.selection.is_all = false;
+  job.selection.risks.emplace(assess::conditions::contention.id);
+  return job;
+}
+
+}  // namespace
+
+std::optional<TestJob> server_job(const Library& library, const FaultColumns& columns,
+                                  std::uint64_t seed) {
+  if (std::ranges::all_of(columns, &FaultColumn::is_failover)) return std::nullopt;
+  TestJob job = job_for(
+      library,
+      library.servers > 1 ? scenario_with_independent_servers(library) : worker_scenario(library),
+      seed);
+  for (const FaultColumn* column : columns) {
+    if (column->is_failover()) continue;
+    for (const std::string_view risk : column->risks) job.selection.risks.emplace(risk);
+  }
+  job.selection.is_all = columns.size() == fault_columns().size();
+  return job;
+}
+
+std::optional<TestJob> failover_job(const Library& library, const FaultColumns& columns,
+                                    std::uint64_t seed) {
+  const bool has_cluster =
+      library.servers > 1 || !library.failover.empty() || !library.own_cluster.empty();
+  if (!has_cluster || std::ranges::none_of(columns, &FaultColumn::is_failover)) return std::nullopt;
+  TestJob job = job_for(library, cluster_scenario(library), seed);
+  // The other faults of a cluster test the service, and not the library.
+  job.selection.recipes = {std::string(leader_crash_recipe), std::string(lagging_failover_recipe)};
+  return job;
+}
+
+}  // namespace lockstep

@@ -1,0 +1,102 @@
+#include "cli/libraries/library_row.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cli/assess/test_files.hpp"
+#include "cli/libraries/cells.hpp"
+#include "cli/libraries/files.hpp"
+#include "cli/output/explained_run.hpp"
+#include "formats/text/shell_word.hpp"
+
+namespace lockstep {
+
+using deployment::Library;
+
+reports::LibraryColumn column_of_table(const FaultColumn& column) {
+  return {std::string(column.code), std::string(column.heading), std::string(column.name),
+          std::string(column.remedy)};
+}
+
+std::string LibraryTester::command_for(const Library& library, const FaultColumns& columns,
+                                       std::uint64_t seed) const {
+  std::string command = "lockstep libraries " + shell_word(library.name);
+  if (!request_.folder.empty() || request_.against)
+    command += " --in " + shell_word(library.file.substr(0, library.file.rfind('/')));
+  for (const FaultColumn* column : columns) {
+    if (columns.size() == fault_columns().size()) break;
+    command += fmt::format("{}{}", column == columns.front() ? " --faults " : ",", column->name);
+  }
+  return fmt::format("{} --seed {} --runs 1", command, seed);
+}
+
+FinishedTest LibraryTester::run(TestJob job, const Library& library, const FaultColumns& columns) {
+  job.request.workers = request_.workers;
+  job.command = command_for(library, columns, job.options.base.seed);
+  if (end_ != Clock::time_point::max()) job.budget = end_ - Clock::now();
+  FinishedTest finished = run_test(job, context_.terminal);
+  // A test with findings stops its search before the end of its budget.
+  was_interrupted_ |= finished.code == ExitCode::interrupted || finished.search.was_stopped;
+  return finished;
+}
+
+void LibraryTester::add_cells(const Library& library, const FinishedTest& test, bool is_failover,
+                              reports::LibraryRow& row) {
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const FaultColumn& column = *columns_[i];
+    if (column.is_failover() != is_failover) continue;
+    TestedCell tested = cell_of(column, test);
+    reports::LibraryCell& cell = row.cells[i];
+    tested.cell.runs = cell.runs += tested.cell.runs;
+    if (!is_worse(tested.cell, cell)) continue;
+    cell = std::move(tested.cell);
+    cell.again = command_for(library, {&column}, cell.seed);
+    if (tested.run == nullptr || request_.output.empty()) continue;
+    for (OutputFile& file : cell_files(library, row, column_of_table(column), cell, *tested.run)) {
+      std::erase_if(files_, [&](const OutputFile& old) { return old.name == file.name; });
+      files_.push_back(std::move(file));
+    }
+  }
+}
+
+Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& row) {
+  for (const bool is_failover : {false, true}) {
+    std::optional<FinishedTest> worst;
+    for (std::uint64_t i = 0; i < request_.runs && !is_over(); ++i) {
+      std::optional<TestJob> job =
+          (is_failover ? failover_job : server_job)(library, columns_, request_.seed + i);
+      if (!job) break;
+      FinishedTest finished = run(std::move(*job), library, columns_);
+      add_cells(library, finished, is_failover, row);
+      row.runs += finished.report.runs;
+      if (!worst || status_of(finished.report) < status_of(worst->report))
+        worst = std::move(finished);
+    }
+    if (!worst) continue;
+    reports::LibraryTest& test = row.tests.emplace_back(
+        reports::LibraryTest{is_failover, status_of(worst->report), summary_of(worst->report)});
+    if (request_.output.empty()) continue;
+    const std::string name = library.name + (is_failover ? ".failover" : "");
+    const std::string directory = path_in(request_.output, name);
+    point_to_saved_runs(worst->report, directory, context_);
+    Checked<void> ok = check_output(directory);
+    if (ok) ok = write_output(directory, test_files(*worst, directory), context_.terminal);
+    if (!ok) return ok;
+    test.page = name + "/index.html";
+  }
+  return {};
+}
+
+std::optional<ExitCode> LibraryTester::print_test(const Library& library) {
+  std::optional<TestJob> job = server_job(library, columns_, request_.seed);
+  if (!job) job = failover_job(library, columns_, request_.seed);
+  if (!job) return std::nullopt;
+  const FinishedTest finished = run(std::move(*job), library, columns_);
+  // A PASS would be about the runs without faults alone.
+  if (cell_of(*columns_.front(), finished).cell.runs == 0) return std::nullopt;
+  context_.terminal.out << test_output(finished, "", context_);
+  return finished.code;
+}
+
+}  // namespace lockstep

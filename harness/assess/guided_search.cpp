@@ -1,0 +1,75 @@
+#include "harness/assess/guided_search.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "core/digest.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// The size is fixed, so that the result does not depend on the number of threads.
+constexpr int guided_runs_per_round = 8;
+/// These explore other starts of the cluster.
+constexpr int fresh_runs_per_round = 3;
+constexpr std::size_t most_episodes = 5;
+
+}  // namespace
+
+GuidedSearch::GuidedSearch(ClusterTrials trials, const Outcome& observed)
+    : trials_(std::move(trials)), random_(observed.scenario.seed, "guided search") {
+  add_new_behavior(observed);
+}
+
+std::vector<Trial> GuidedSearch::next_round() {
+  running_.clear();
+  std::vector<Trial> round;
+  for (int i = 0; i < guided_runs_per_round; ++i) {
+    if (kept_.empty() || i < fresh_runs_per_round) {
+      running_.push_back(trials_.draw_schedule(random_));
+    } else {
+      // One new line of a log brings many new pairs, so only the magnitude of the novelty counts.
+      Kept& best = *std::ranges::max_element(kept_, {}, [](const Kept& one) {
+        return static_cast<double>(std::bit_width(one.novelty)) / static_cast<double>(one.uses + 1);
+      });
+      ++best.uses;
+      running_.push_back(vary(best.schedule));
+    }
+    round.push_back(trials_.trial_of(running_.back()));
+    round.back().is_probe = true;
+  }
+  return round;
+}
+
+void GuidedSearch::learn(const Outcome& outcome) {
+  const std::size_t novelty = outcome.gave_up.empty() ? add_new_behavior(outcome) : 0;
+  if (novelty > 0) kept_.push_back({std::move(running_.front()), novelty});
+  running_.pop_front();
+}
+
+std::size_t GuidedSearch::add_new_behavior(const Outcome& outcome) {
+  const std::size_t before = seen_.size();
+  const std::vector<std::uint64_t>& patterns = outcome.record.cluster.log_patterns;
+  seen_.insert(patterns.begin(), patterns.end());
+  for (const Point& point : points_of(outcome.record)) {
+    Digest name;
+    name.fold(point.name);
+    seen_.insert(name.value());
+  }
+  return seen_.size() - before;
+}
+
+/// The seed stays, so the run gets to the same state before the changed episode.
+Schedule GuidedSearch::vary(Schedule schedule) {
+  std::vector<Schedule::Episode>& episodes = schedule.episodes;
+  Schedule::Episode& some = episodes[1 + random_.below(episodes.size() - 1)];
+  switch (random_.below(episodes.size() < most_episodes ? 4 : 2)) {
+    case 0: some.seed = random_.next(); break;
+    case 1: some = trials_.draw_episode(random_); break;
+    default: episodes.push_back(trials_.draw_episode(random_));
+  }
+  return schedule;
+}
+
+}  // namespace lockstep::assess
