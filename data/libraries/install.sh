@@ -30,6 +30,14 @@ install_from_debian() {
   if [[ -n $(field 'Install: *npm' "${files[@]}") ]] && ! command -v npm >/dev/null; then
     wanted+=(npm ca-certificates)
   fi
+  [[ -z $(field 'Install: *pypi' "${files[@]}") ]] || wanted+=(python3-pip python3-venv ca-certificates)
+  if [[ -n $(field 'Install: *maven' "${files[@]}") ]]; then
+    command -v mvn >/dev/null || wanted+=(maven)
+    command -v javac >/dev/null || wanted+=(default-jdk-headless)
+  fi
+  if [[ -n $(field 'Install: *cargo' "${files[@]}") ]] && ! command -v cc >/dev/null; then
+    wanted+=(gcc libc6-dev)  # Rust's linker
+  fi
   if [[ ${files[*]} == *.sh* || ${services[*]} == *redis* ]]; then
     wanted+=(python3)  # for once.py and redis_endpoint.py
   fi
@@ -78,9 +86,97 @@ install_from_conda_forge() {
 compile_java() {
   local file jars
   for file in "${files[@]}"; do
-    [[ $file == *.java ]] || continue
+    [[ $file == *.java && -z $(field 'Install: *maven' "$file") ]] || continue
     jars=$(field Jars: "$file" | sed 's|.*|/usr/share/java/&.jar|' | paste -sd:)
     logged javac javac -nowarn -cp "$jars" -sourcepath "$directory" -d "$build/java" "$file"
+  done
+}
+
+# is_recent COMMAND VERSION: whether this version of go or cargo, or a later one, is in PATH.
+is_recent() {
+  local found
+  found=$("$1" version 2>/dev/null | grep -oE '[0-9]+\.[0-9]+' | sed -n 1p) || return
+  printf '%s\n' "$2" "$found" | sort -CV
+}
+
+# find_toolchain COMMAND PACKAGE VERSION: Debian 12's Go and Rust are too old for current libraries,
+# so a toolchain from conda-forge is added to PATH if necessary. Fails if there is none.
+find_toolchain() {
+  local prefix=$build/toolchains/$2
+  is_recent "$1" "$3" && return
+  PATH=$prefix/bin:$PATH
+  is_recent "$1" "$3" && return
+  command -v micromamba >/dev/null || return
+  echo "Installing with micromamba: $2"
+  logged micromamba micromamba create -y -p "$prefix" --override-channels -c conda-forge "$2>=$3"
+}
+
+# Each build_with_REGISTRY FILE NAME PACKAGE... runs in the program's own, empty directory.
+build_with_pypi() {
+  logged venv /usr/bin/python3 -m venv --without-pip .
+  logged pip /usr/bin/python3 -m pip --python bin/python install -- "${@:3}"
+}
+
+build_with_maven() {
+  local dependency='<dependency><groupId>\1</groupId><artifactId>\2</artifactId><version>\3</version></dependency>'
+  cat >pom.xml <<END
+<project>
+<modelVersion>4.0.0</modelVersion>
+<groupId>lockstep</groupId><artifactId>program</artifactId><version>1</version>
+<dependencies>
+$(printf '%s\n' "${@:3}" | sed -E "s|(.*):(.*):(.*)|$dependency|")
+</dependencies>
+</project>
+END
+  logged maven mvn --batch-mode -DoutputDirectory=jars -DincludeScope=runtime \
+    org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
+  logged javac javac -nowarn -proc:none -cp 'jars/*' -sourcepath "$directory" -d classes "$1"
+}
+
+build_with_go() {
+  cp -- "$1" main.go
+  [[ ! -f $directory/worker.go ]] || cp -- "$directory/worker.go" .
+  export CGO_ENABLED=0 GOWORK=off
+  logged go go mod init program
+  logged go go get "${@:3}"
+  logged go go build -mod=mod -buildvcs=false -o "$2" .
+}
+
+build_with_cargo() {
+  local features
+  features=$(field Features: "$1" | paste -sd,)
+  mkdir src
+  cp -- "$1" src/main.rs
+  [[ ! -f $directory/worker.rs ]] || cp -- "$directory/worker.rs" src/
+  # Without "=", Cargo would choose any later compatible version.
+  local crates=("${@:3}")
+  printf '[package]\nname = "program"\nedition = "2024"\n\n[workspace]\n' >Cargo.toml
+  logged cargo cargo add --features "$features" -- "${crates[@]/@/@=}"
+  logged cargo cargo build --config profile.dev.debug=false --target-dir target
+  mv target/debug/program "$2"
+  rm -rf target
+}
+
+# The file `installed` is a copy of the program, by which Lockstep detects an outdated build.
+build_programs() {
+  local registry=$1 file name own packages
+  for file in "${files[@]}"; do
+    # The order matters, because Maven prefers the dependencies of earlier packages.
+    read -ra packages <<<"$(sed -n "s/^[#/* ]*Install: *$registry  *//p" -- "$file")"
+    [[ ${#packages[@]} -gt 0 ]] || continue
+    file=$(realpath --no-symlinks -- "$file")
+    name=$(basename -- "${file%.*}")
+    own=$build/$registry/$name
+    ! cmp -s -- "$file" "$own/installed" || continue
+    if [[ $# -gt 1 ]] && ! find_toolchain "${@:2}"; then
+      echo "warning: skipping $name, because it needs $2 $4 or later, or micromamba to install it"
+      continue
+    fi
+    echo "Installing with $registry: ${packages[*]}"
+    rm -rf -- "$own"
+    mkdir -p -- "$own"
+    (cd -- "$own" && "build_with_$registry" "$file" "$name" "${packages[@]}")
+    cp -- "$file" "$own/installed"
   done
 }
 
@@ -114,4 +210,8 @@ install_from_debian
 install_from_npm
 install_from_conda_forge
 compile_java
+build_programs pypi
+build_programs maven
+build_programs go go go-nocgo 1.26
+build_programs cargo cargo rust 1.90
 create_databases

@@ -39,7 +39,39 @@ constexpr Language languages[] = {{".mjs", "JavaScript", "node "},
                                   {".py", "Python", "/usr/bin/python3 "},
                                   {".php", "PHP", "php "},
                                   {".sh", "shell", ""},
-                                  {".java", "Java", ""}};
+                                  {".java", "Java", ""},
+                                  {".go", "Go", ""},
+                                  {".rs", "Rust", ""}};
+
+/// A registry whose packages install.sh puts into a directory for each program.
+struct Registry {
+  std::string_view name;
+  std::string_view extension;
+  std::string_view before_version;
+  std::string_view form;  // of a package, for error messages
+};
+constexpr Registry registries[] = {{"maven", ".java", ":", "GROUP:ARTIFACT:VERSION"},
+                                   {"go", ".go", "@", "MODULE@VERSION"},
+                                   {"pypi", ".py", "==", "NAME==VERSION"},
+                                   {"cargo", ".rs", "@", "CRATE@VERSION"}};
+
+const Registry* find_registry(std::string_view name) {
+  const auto* const at = std::ranges::find(registries, name, &Registry::name);
+  return at == std::end(registries) ? nullptr : at;
+}
+
+/// Empty if the package has no version. Go's prefix is removed: "v4.18.1" becomes "4.18.1".
+std::string pinned_version(const Registry& registry, const std::string& package) {
+  const std::size_t at = package.rfind(registry.before_version);
+  if (at == std::string::npos || at == 0) return {};
+  if (registry.name == "maven" && package.find(':') == at) return {};
+  const std::string version = package.substr(at + registry.before_version.size());
+  return version.starts_with('v') ? version.substr(1) : version;
+}
+
+std::string own_directory(const Library& library) {
+  return fmt::format("{}/{}/{}", library.build_directory(), library.registry, library.name);
+}
 
 const Language* language_of(const std::string& file) {
   const auto at = std::ranges::find_if(
@@ -86,6 +118,28 @@ bool add_packages(Library& library, const std::string& line) {
   if (packages == nullptr) return false;
   packages->insert(packages->end(), words.begin() + 1, words.end());
   return true;
+}
+
+/// Parses the Install line of a library's own file. Returns what is wrong with it, if anything.
+std::optional<std::string> read_install_line(Library& library, const std::string& line) {
+  const std::vector<std::string> words = words_of_line(line);
+  const Registry* const registry = words.size() < 2 ? nullptr : find_registry(words[0]);
+  if (registry == nullptr) {
+    if (library.file.ends_with(".go")) return "the header needs a line \"Install: go ...\"";
+    if (library.file.ends_with(".rs")) return "the header needs a line \"Install: cargo ...\"";
+    if (add_packages(library, line)) return std::nullopt;
+    return "the header needs a line \"Install: SOURCE PACKAGE...\", where SOURCE is debian, npm, "
+           "pypi, maven, go, cargo or conda-forge";
+  }
+  if (!library.file.ends_with(registry->extension))
+    return fmt::format("\"Install: {}\" needs a {} file", registry->name, registry->extension);
+  library.registry = words[0];
+  library.packages.assign(words.begin() + 1, words.end());
+  for (const std::string& package : library.packages) {
+    if (pinned_version(*registry, package).empty())
+      return fmt::format("the package \"{}\" must have the form {}", package, registry->form);
+  }
+  return std::nullopt;
 }
 
 /// Adds the library's server: a product in data/services/, unless the library has its own script in
@@ -155,6 +209,16 @@ std::string upstream_version(const std::string& version) {
   return version.substr(begin, version.find_first_of("+-", begin) - begin);
 }
 
+/// The last step of install.sh saves a copy of the program. A compiled program is outdated after
+/// any edit, and a Python program only if its packages change.
+bool is_built(const Library& library) {
+  const std::string built = read_text_file(own_directory(library) + "/installed");
+  const std::string current = read_text_file(library.file);
+  if (built.empty()) return false;
+  if (library.registry != "pypi") return built == current;
+  return header_field(built, "Install") == header_field(current, "Install");
+}
+
 }  // namespace
 
 std::string_view lifetime_name(Lifetime lifetime) {
@@ -172,14 +236,20 @@ std::string Library::build_directory() const {
 }
 
 std::string Library::command(int seconds) const {
+  const std::string own = own_directory(*this);
+  if (registry == "go" || registry == "cargo")
+    return fmt::format("{} {}", shell_word(own + "/" + name), seconds);
+  if (registry == "pypi")
+    return fmt::format("{} {} {}", shell_word(own + "/bin/python"), shell_word(file), seconds);
   if (!file.ends_with(".java"))
-    return fmt::format("{}{} {}", language_of(file)->runner, file, seconds);
+    return fmt::format("{}{} {}", language_of(file)->runner, shell_word(file), seconds);
   // Compiled by `./dev libraries`. A small virtual machine starts in half the time.
-  std::string path = build_directory() + "/java";
+  std::string path =
+      registry.empty() ? build_directory() + "/java" : fmt::format("{0}/classes:{0}/jars/*", own);
   for (const std::string& jar : jars) path += ":/usr/share/java/" + jar + ".jar";
   return fmt::format(
-      "java -Xmx128m -XX:-UsePerfData -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {} {} {}", path,
-      name, seconds);
+      "java -Xmx128m -XX:-UsePerfData -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {} {} {}",
+      shell_word(path), shell_word(name), seconds);
 }
 
 Result<Library> parse_library(const std::string& text, const std::string& file) {
@@ -192,10 +262,9 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
   library.title = header_field(text, "Library").value_or("");
   if (library.title.empty()) return invalid("the header needs a line \"Library: NAME\"");
   if (language_of(file) == nullptr)
-    return invalid("the file extension must be .mjs, .py, .php, .sh or .java");
+    return invalid("the file extension must be .mjs, .py, .php, .sh, .java, .go or .rs");
   const std::string install = header_field(text, "Install").value_or("");
-  if (!add_packages(library, install))
-    return invalid("the header needs a line \"Install: npm ...\" or \"Install: debian ...\"");
+  if (const auto problem = read_install_line(library, install)) return invalid(*problem);
   const std::string service = header_field(text, "Service").value_or("");
   if (!add_service(library, service)) return invalid("there is no service \"" + service + "\"");
   library.source = header_field(text, "Source").value_or("");
@@ -254,6 +323,12 @@ Installed installed(const Library& library) {
     if (version.empty()) found.missing.push_back(package);
     // An npm library reports its own version, not that of a Debian package such as its server.
     if (library.npm.empty() && found.version.empty()) found.version = upstream_version(version);
+  }
+  if (const Registry* const registry = find_registry(library.registry)) {
+    const bool is_ready = is_built(library);
+    found.version = is_ready ? pinned_version(*registry, library.packages.front()) : "";
+    if (!is_ready)
+      found.missing.insert(found.missing.begin(), library.packages.begin(), library.packages.end());
   }
   return found;
 }

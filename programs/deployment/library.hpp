@@ -39,12 +39,16 @@ struct Library {
   std::string failover{};           // the value of --service for a cluster; empty if there is none
   /// Instead of `failover`: the text of services/NAME.toml beside the library's file.
   std::string own_cluster{};
+  /// "maven", "go", "pypi" or "cargo". Each program gets its own copy of these registries'
+  /// packages, so two programs can use different versions of one dependency.
+  std::string registry{};
+  std::vector<std::string> packages{};  // from `registry`, with their versions: "pottery==3.0.1"
 
   std::string language() const;
   /// Where `./dev libraries` has put what it built: build/libraries beside data/, or else beside
   /// the library's own directory.
   std::string build_directory() const;
-  /// The command that runs the program, with `seconds` of work in each critical section.
+  /// The shell command that runs the program, with `seconds` of work in each critical section.
   std::string command(int seconds) const;
 };
 

@@ -1,0 +1,39 @@
+// Library: etcd's concurrency package
+// Install: go go.etcd.io/etcd/client/v3@v3.7.4
+// Service: etcd
+// Source:  https://github.com/etcd-io/etcd/tree/v3.7.4/client/v3/concurrency
+// Claims:  session
+package main
+
+import (
+	"context"
+	"errors"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
+)
+
+func main() {
+	ctx := context.Background()
+	client := must(clientv3.New(clientv3.Config{Endpoints: []string{"etcd:2379"}}))
+	repeat(func() error {
+		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(lease.Seconds())))
+		if err != nil {
+			return err
+		}
+		defer session.Close()
+		mutex := concurrency.NewMutex(session, "/job")
+		if err := mutex.Lock(ctx); err != nil {
+			return err
+		}
+		check := func() error {
+			select {
+			case <-session.Done():
+				return concurrency.ErrSessionExpired
+			default:
+				return nil
+			}
+		}
+		return errors.Join(change(check), mutex.Unlock(ctx))
+	})
+}
