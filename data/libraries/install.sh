@@ -143,15 +143,16 @@ build_with_go() {
 }
 
 build_with_cargo() {
-  local features
-  features=$(field Features: "$1" | paste -sd,)
+  local crate features
   mkdir src
   cp -- "$1" src/main.rs
   [[ ! -f $directory/worker.rs ]] || cp -- "$directory/worker.rs" src/
-  # Without "=", Cargo would choose any later compatible version.
-  local crates=("${@:3}")
   printf '[package]\nname = "program"\nedition = "2024"\n\n[workspace]\n' >Cargo.toml
-  logged cargo cargo add --features "$features" -- "${crates[@]/@/@=}"
+  for crate in "${@:3}"; do
+    features=$(field Features: "$1" | sed -n "s|^${crate%@*}/||p" | paste -sd,)
+    # Without "=", Cargo would choose any later compatible version.
+    logged cargo cargo add --features "$features" -- "${crate/@/@=}"
+  done
   logged cargo cargo build --config profile.dev.debug=false --target-dir target
   mv target/debug/program "$2"
   rm -rf target

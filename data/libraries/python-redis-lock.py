@@ -1,0 +1,19 @@
+# Library: python-redis-lock
+# Install: pypi python-redis-lock==4.0.1 redis==8.2.1
+# Service: redis
+# Source:  https://github.com/ionelmc/python-redis-lock
+# Claims:  renewed lease
+import redis_lock
+from redis import Redis
+
+from worker import change, repeat
+
+client = Redis("redis")
+
+
+def once() -> None:
+    with redis_lock.Lock(client, "job", expire=10, auto_renewal=True):
+        change()
+
+
+repeat(once)
