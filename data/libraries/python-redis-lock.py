@@ -8,7 +8,8 @@ from redis import Redis
 
 from worker import change, repeat
 
-client = Redis("redis")
+# A waiter blocks in BLPOP for one lease, which is longer than redis-py 8's default timeout.
+client = Redis("redis", socket_timeout=15)
 
 
 def once() -> None:
