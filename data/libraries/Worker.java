@@ -46,6 +46,7 @@ class Worker {
     try {
       change(() -> {});
     } catch (Exception error) {
+      say("lost");  // The library frees the lock when the work throws.
       throw new IllegalStateException(error);
     }
   }

@@ -243,12 +243,14 @@ std::string Library::command(int seconds) const {
     return fmt::format("{} {} {}", shell_word(own + "/bin/python"), shell_word(file), seconds);
   if (!file.ends_with(".java"))
     return fmt::format("{}{} {}", language_of(file)->runner, shell_word(file), seconds);
-  // Compiled by `./dev libraries`. A small virtual machine starts in half the time.
+  // Compiled by `./dev libraries`. A small virtual machine starts in half the time. -Xbatch
+  // waits for the JIT compiler, because simulated threads switch only at system calls.
   std::string path =
       registry.empty() ? build_directory() + "/java" : fmt::format("{0}/classes:{0}/jars/*", own);
   for (const std::string& jar : jars) path += ":/usr/share/java/" + jar + ".jar";
   return fmt::format(
-      "java -Xmx128m -XX:-UsePerfData -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {} {} {}",
+      "java -Xmx128m -XX:-UsePerfData -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xbatch "
+      "-cp {} {} {}",
       shell_word(path), shell_word(name), seconds);
 }
 
