@@ -7,8 +7,9 @@
 namespace lockstep::programs {
 
 std::string ExitStatus::describe() const {
-  if (signal != 0) return "was killed by signal " + std::to_string(signal);
-  return "exited with code " + std::to_string(status);
+  const std::string ending = signal != 0 ? fmt::format("was killed by signal {}", signal)
+                                         : fmt::format("exited with code {}", status);
+  return refused_call.empty() ? ending : ending + " after Lockstep refused " + refused_call;
 }
 
 Result<void> check_host_support() {

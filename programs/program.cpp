@@ -111,6 +111,7 @@ Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program) {
     co_return fail(ErrorCode::unsupported, run.undecided());
   }
   Kernel kernel(env, run, *launched->machine, std::move(launched->page_file));
+  if (!program.has_linux_aio) kernel.async_io().disable();
   Result<ExitStatus> ended = co_await kernel.run();
   co_return ended;
 }

@@ -41,6 +41,7 @@ struct Program {
   bool is_unprivileged = false;  // Run it as `unprivileged_id` if Lockstep runs as root.
   /// If it is set, all paths are in the container. A node gets a new disk when this changes.
   std::optional<Container> container{};
+  bool has_linux_aio = true;  // Without it, io_setup fails with ENOSYS.
 };
 
 constexpr const char* data_dir = "/var/tmp/lockstep-data";
@@ -50,6 +51,8 @@ constexpr unsigned unprivileged_id = 65534;  // the user and group nobody
 struct ExitStatus {
   int status = 0;
   int signal = 0;  // 0 if it was not killed
+  /// A call that Lockstep refused just before a failure, such as "bpf with EPERM"; else empty.
+  std::string refused_call{};
   std::string describe() const;
 };
 

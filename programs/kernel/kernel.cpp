@@ -19,7 +19,7 @@ Kernel::Kernel(Env& env, Run& run, Machine& machine, Descriptor page_file)
       machine_(machine),
       supervisor_(*machine.supervisor),
       clocks_(env, std::move(page_file)),
-      output_(env, run, supervisor_),
+      output_(env, run, supervisor_, refusals_),
       seed_(env.random().next()),
       is_starting_(std::exchange(machine.is_new, false)),
       network_(*this),
@@ -58,7 +58,11 @@ Task<Result<ExitStatus>> Kernel::run() {
   co_await env_.sleep_for(1us);
   output_.finish();
   if (!failure_.empty()) co_return fail(ErrorCode::unsupported, failure_);
-  co_return supervisor_.exit_status();
+  ExitStatus ending = supervisor_.exit_status();
+  if (ending.status != 0 || ending.signal != 0) {
+    ending.refused_call = refusals_.before_failure(env_.steady_now());
+  }
+  co_return ending;
 }
 
 bool Kernel::start_from_snapshot(const Startup& snapshot) {
@@ -66,6 +70,7 @@ bool Kernel::start_from_snapshot(const Startup& snapshot) {
   started_ = is_ahead_ = true;
   clocks_.set(snapshot.clocks);
   calls_ = snapshot.calls;
+  refusals_ = snapshot.refusals;
   startup_.turns = {env_.steady_now()};  // the time at which the program started
   startup_.turns.insert(startup_.turns.end(), snapshot.turns.begin(), snapshot.turns.end());
   if (supervisor_.start_from_snapshot(env_.random())) return true;
@@ -85,6 +90,7 @@ void Kernel::finish_startup(Thread* thread) {
   snapshot.page_file = clocks_.page_file().duplicate();
   snapshot.calls = calls_ - 1;
   snapshot.random_reads = std::move(startup_.random_reads);
+  snapshot.refusals = refusals_;
   snapshot.is_repeatable = startup_.is_repeatable;
   supervisor_.save_snapshot(thread->call, std::move(snapshot));
 }
@@ -224,6 +230,12 @@ void Kernel::step(Thread& thread, Reply reply) {
     }
   }
   wake_ready_threads();
+}
+
+Reply Kernel::refuse(const Thread& thread, int error) {
+  refusals_.add(std::string(find_syscall(thread.number())->name), error, thread.serial,
+                clocks_.reached());
+  return failed(error);
 }
 
 void Kernel::give_up(const Thread& thread, const std::string& what) {

@@ -15,8 +15,10 @@
 #include <string>
 #include <vector>
 
+#include "programs/kernel/async_io.hpp"
 #include "programs/kernel/clocks.hpp"
 #include "programs/kernel/output.hpp"
+#include "programs/kernel/refusal_log.hpp"
 #include "programs/kernel/shared_file_calls.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
@@ -59,6 +61,7 @@ class Kernel final : private sim::KernelHooks {
   /// Why the node has no private file system; empty if it has one.
   const std::string& why_no_disk() const { return supervisor_.why_no_disk(); }
   Timers& timers() { return timers_; }
+  AsyncIo& async_io() { return async_io_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
   /// The process with that PID in the node, if it runs or is a zombie; else null.
@@ -102,6 +105,8 @@ class Kernel final : private sim::KernelHooks {
   void announce_request(Thread& thread);
   /// The descriptor from which the syscalls of the node's threads are received.
   int listener() const { return supervisor_.listener(); }
+  /// The reply to a call that Linux could execute, but Lockstep does not.
+  Reply refuse(const Thread& thread, int error);
   /// Ends the run as UNKNOWN. `what` describes the thread's unsupported call or exceeded limit.
   void give_up(const Thread& thread, const std::string& what);
 
@@ -133,6 +138,7 @@ class Kernel final : private sim::KernelHooks {
   void respond(Thread& thread, const Reply& reply);
   bool exec(Thread& thread);
   Thread* wait_for_syscall(const Process* running, const PendingClone& pending_clone);
+  bool answer_if_refused(const seccomp_notif& call, std::size_t earlier);
   Thread* thread_for(const seccomp_notif& call, const PendingClone& pending_clone);
   Process* add_process(int pid, Process* parent);
   void end_thread(Thread& thread);
@@ -146,6 +152,7 @@ class Kernel final : private sim::KernelHooks {
   Machine& machine_;
   Supervisor& supervisor_;
   Clocks clocks_;
+  RefusalLog refusals_;
   Output output_;
   std::uint64_t seed_;
   std::uint64_t waits_ = 0;
@@ -169,6 +176,7 @@ class Kernel final : private sim::KernelHooks {
   Network network_;
   std::vector<std::unique_ptr<Thread>> threads_;
   Timers timers_;
+  AsyncIo async_io_{*this};
   SharedFileCalls shared_file_calls_{*this};
   Task<void> sigterm_{nullptr};
   std::vector<Task<void>> continuations_;

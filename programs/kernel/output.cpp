@@ -16,9 +16,10 @@ struct stat status_of_pipe(int file) {
 
 }  // namespace
 
-Output::Output(Env& env, Run& run, const Supervisor& supervisor)
+Output::Output(Env& env, Run& run, const Supervisor& supervisor, RefusalLog& refusals)
     : env_(env),
       run_(run),
+      refusals_(refusals),
       pipes_{supervisor.output(), supervisor.errors()},
       device_(status_of_pipe(pipes_[0]).st_dev),
       inodes_{status_of_pipe(pipes_[0]).st_ino, status_of_pipe(pipes_[1]).st_ino} {}
@@ -43,6 +44,7 @@ std::size_t Output::take(Stream stream, std::string_view text, int pid) {
 
 void Output::report_line(Stream stream, int pid) {
   const Line line{env_, stream == error, std::exchange(lines_[stream], {}), pid};
+  refusals_.on_line(line.text, env_.steady_now());
   if (run_.on_line) run_.on_line(line);
 }
 

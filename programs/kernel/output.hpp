@@ -5,6 +5,7 @@
 #include <string>
 
 #include "programs/files/location.hpp"
+#include "programs/kernel/refusal_log.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/program.hpp"
 #include "programs/sandbox/supervisor.hpp"
@@ -13,7 +14,7 @@ namespace lockstep::programs {
 
 class Output {
  public:
-  Output(Env& env, Run& run, const Supervisor& supervisor);
+  Output(Env& env, Run& run, const Supervisor& supervisor, RefusalLog& refusals);
 
   enum Stream : std::int8_t { none = -1, standard = 0, error = 1 };
   /// The stream that a program's open file refers to, if any.
@@ -31,6 +32,7 @@ class Output {
 
   Env& env_;
   Run& run_;
+  RefusalLog& refusals_;
   int pipes_[2];
   std::uint64_t device_;
   std::uint64_t inodes_[2];

@@ -19,6 +19,7 @@
 #include "programs/kernel/signals.hpp"
 #include "programs/kernel/stall_detector.hpp"
 #include "programs/sandbox/exec.hpp"
+#include "programs/sandbox/refusals.hpp"
 #include "programs/syscalls/futex.hpp"
 
 namespace lockstep::programs {
@@ -95,6 +96,7 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   const int number = thread.number();
   const bool ends_process = number == SYS_exit_group;
   if (run_.on_call) run_.on_call(env_, describe(thread, reply));
+  refusals_.on_call(thread);
   if (thread.progress.shared_file == CallProgress::SharedFile::latency_passed) {
     shared_file_calls_.before_reply(thread, reply);
   }
@@ -180,6 +182,7 @@ bool Kernel::exec(Thread& thread) {
   thread.tid = process.pid;
   thread.clear_at_exit = 0;
   process.reads_signals = false;
+  async_io_.close_all_of(process);
   return true;
 }
 
@@ -187,14 +190,16 @@ bool Kernel::exec(Thread& thread) {
 Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pending_clone) {
   constexpr int one_second_ms = 1000;
   std::vector<StallDetector> detectors;
-  for (;;) {
+  for (std::size_t refused = 0;;) {
     pollfd either[2] = {{supervisor_.listener(), POLLIN, 0},
                         {running ? running->pidfd.number() : -1, POLLIN, 0}};
     const int count = ::poll(either, 2, one_second_ms);
     seccomp_notif call{};
     if ((either[0].revents & POLLIN) != 0) {
       if (::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
-      return thread_for(call, pending_clone);
+      if (!answer_if_refused(call, refused++)) return thread_for(call, pending_clone);
+      if (finished_) return nullptr;
+      continue;
     }
     if (either[0].revents != 0 || either[1].revents != 0) return nullptr;
     if (count != 0) continue;
@@ -218,6 +223,34 @@ Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pen
       return nullptr;
     }
   }
+}
+
+/// The thread runs on at once, as if Linux had answered. `earlier` counts the refused calls that
+/// came directly before this one.
+bool Kernel::answer_if_refused(const seccomp_notif& call, std::size_t earlier) {
+  constexpr std::size_t most_in_a_row = 100'000;
+  std::optional<Refusal> refusal = find_refusal(call.data.nr);
+  if (call.data.nr == SYS_io_setup && async_io_.is_disabled()) {
+    refusal = {SYS_io_setup, "io_setup", ENOSYS};
+  }
+  if (!refusal || call.data.arch != arch::audit_architecture()) return false;
+  const std::string name = refusal->name.empty() ? fmt::format("syscall {}", refusal->number)
+                                                 : std::string(refusal->name);
+  const auto caller = std::ranges::find_if(threads_, [&](const auto& thread) {
+    return !thread->exited && thread->tid == static_cast<int>(call.pid);
+  });
+  const bool is_new = caller == threads_.end();
+  refusals_.add(name, refusal->error, is_new ? threads_started_ + 1 : (*caller)->serial,
+                clocks_.reached());
+  if (earlier >= most_in_a_row) {
+    give_up(is_new ? *threads_.front() : **caller, "repeats " + name + ", which Lockstep refuses");
+    return true;
+  }
+  seccomp_notif_resp response{};
+  response.id = call.id;
+  response.error = -refusal->error;
+  send_reply(supervisor_.listener(), response);
+  return true;
 }
 
 Thread* Kernel::thread_for(const seccomp_notif& call, const PendingClone& pending_clone) {
@@ -290,6 +323,7 @@ void Kernel::end_process(Process& process, const Thread* caller) {
   ::waitid(P_ALL, 0, &nobody, WEXITED | WNOHANG | WNOWAIT);
   process.exited = true;
   process.pidfd.close();
+  async_io_.close_all_of(process);
   --running_processes_;
   signals_ = true;  // The parent has received SIGCHLD.
   for (auto& thread : threads_) {

@@ -14,49 +14,21 @@
 #include "programs/arch/arch.hpp"
 #include "programs/arch/syscalls.hpp"
 #include "programs/sandbox/launch.hpp"
+#include "programs/sandbox/refusals.hpp"
 #include "programs/syscalls/table.hpp"
 
 namespace lockstep::programs {
 namespace {
 
-struct Refused {
+struct FixedAnswer {
   int number;
   int error;
 };
-constexpr Refused refused[] = {
-    // Programs fall back to syscalls that Lockstep supports.
-    {SYS_io_uring_setup, ENOSYS},
-    {SYS_recvmmsg, ENOSYS},
-    {SYS_io_setup, ENOSYS},
-    {SYS_openat2, ENOSYS},
-    {SYS_execveat, ENOSYS},
-    {SYS_pidfd_send_signal, ENOSYS},
-    {SYS_copy_file_range, ENOSYS},
-    {SYS_splice, EINVAL},  // Go falls back after this error only.
-    {SYS_tee, EINVAL},
-    {SYS_vmsplice, EINVAL},
-    {SYS_rseq, ENOSYS},  // It reveals which CPU a thread runs on.
-    // Programs must not change the host, even if Lockstep runs as root.
-    {SYS_clock_settime, EPERM},
-    {SYS_settimeofday, EPERM},
-    {SYS_adjtimex, EPERM},
-    {SYS_clock_adjtime, EPERM},
-    {SYS_sethostname, EPERM},
-    {SYS_reboot, EPERM},
-    {SYS_kexec_load, EPERM},
-    {SYS_init_module, EPERM},
-    {SYS_finit_module, EPERM},
-    {SYS_bpf, EPERM},
-    {SYS_ptrace, EPERM},
-    {SYS_perf_event_open, EPERM},
-    {SYS_add_key, EPERM},  // Keyrings belong to the user, not to a namespace.
-    {SYS_keyctl, EPERM},
-    {SYS_request_key, EPERM},
+/// No program fails because of these, so Lockstep need not see them.
+constexpr FixedAnswer fixed_answers[] = {
+    {SYS_rseq, ENOSYS},          // It reveals a thread's CPU. glibc tries it for every thread.
     {SYS_sched_setaffinity, 0},  // Succeeds without effect: a node has one CPU.
 };
-
-/// The last syscall of Linux 6.1. Later ones, and those of the x32 ABI, are unknown here.
-constexpr std::uint32_t last_known_call = 450;
 
 /// Some calls are intercepted only if the bits `mask` of one argument have one of `values`.
 struct Condition {
@@ -119,7 +91,7 @@ std::vector<sock_filter> make_seccomp_filter(bool is_container) {
       SECCOMP_RET_USER_NOTIF);  // The Kernel reports a 32-bit program as unsupported.
   code.load(offsetof(seccomp_data, nr));
   code.when_above(last_known_call);
-  code.return_action(SECCOMP_RET_ERRNO | ENOSYS);
+  code.return_action(SECCOMP_RET_USER_NOTIF);
   for (const Syscall& call : all_syscalls()) {
     if (!arch::has_syscall(call.number) || (call.only_in_containers && !is_container)) continue;
     const Condition* const only = condition_of(call.number);
@@ -138,7 +110,11 @@ std::vector<sock_filter> make_seccomp_filter(bool is_container) {
     }
     code.return_action(SECCOMP_RET_ALLOW);
   }
-  for (const Refused& call : refused) {
+  for (const Refusal& call : all_refusals()) {
+    code.when(static_cast<std::uint32_t>(call.number));
+    code.return_action(SECCOMP_RET_USER_NOTIF);
+  }
+  for (const FixedAnswer& call : fixed_answers) {
     code.when(static_cast<std::uint32_t>(call.number));
     code.return_action(SECCOMP_RET_ERRNO | static_cast<std::uint32_t>(call.error));
   }

@@ -7,8 +7,8 @@
 
 namespace lockstep::programs {
 
-/// The filter reports every call in syscalls/table.hpp, refuses calls that would bypass the
-/// simulation or change the host, and lets Linux execute the rest.
+/// The filter reports every call in syscalls/table.hpp and in refusals.hpp, gives fixed answers to
+/// two more, and lets Linux execute the rest.
 std::vector<sock_filter> make_seccomp_filter(bool is_container = false);
 
 }  // namespace lockstep::programs

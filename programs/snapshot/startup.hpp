@@ -8,6 +8,7 @@
 
 #include "core/env.hpp"
 #include "programs/descriptor.hpp"
+#include "programs/kernel/refusal_log.hpp"
 #include "programs/kernel/time_page.hpp"
 #include "programs/snapshot/prng_state_patch.hpp"
 
@@ -19,6 +20,7 @@ struct Startup {
   Descriptor page_file;           // the file that holds the time page
   std::size_t calls = 0;          // the number of intercepted syscalls
   std::vector<RandomRead> random_reads;
+  RefusalLog refusals;
   bool is_repeatable = true;  // False if the state depends on the seed in an unknown way.
 
   /// Called before the process runs another program, as env and sh do. The startup is then

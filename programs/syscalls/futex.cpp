@@ -89,7 +89,8 @@ std::optional<Reply> futex_now(Kernel& kernel, Thread& thread) {
     case FUTEX_REQUEUE:
       return report_woken(kernel, requeue(kernel.threads(), thread, word, count, thread.integer(3),
                                           thread.argument(4)));
-    default: return failed(ENOSYS);  // libc then reports priority inheritance as unsupported.
+    // libc then reports priority inheritance as unsupported.
+    default: return kernel.refuse(thread, ENOSYS);
   }
 }
 

@@ -69,8 +69,9 @@ Reply ioctl(Kernel& kernel, Thread& thread) {
   });
   if (one == all.end()) return failed(ENODEV);
   const int error = describe_interface(request, *one, entry);
-  if (error == 0) thread.poke(thread.argument(2), entry);
-  return failed(error);
+  if (error != 0) return kernel.refuse(thread, error);
+  thread.poke(thread.argument(2), entry);
+  return {};
 }
 
 }  // namespace lockstep::programs::calls

@@ -110,9 +110,11 @@ Reply socket(Kernel& kernel, Thread& thread) {
   const int protocol = thread.integer(2);
   const bool netlink =
       family == AF_NETLINK && (protocol == NETLINK_ROUTE || protocol == NETLINK_SOCK_DIAG);
-  if (family != AF_INET && family != AF_INET6 && !netlink) return failed(EAFNOSUPPORT);
+  if (family != AF_INET && family != AF_INET6 && !netlink) {
+    return kernel.refuse(thread, EAFNOSUPPORT);
+  }
   const bool datagrams = netlink || (type & 0xf) == SOCK_DGRAM;
-  if ((type & 0xf) != SOCK_STREAM && !datagrams) return failed(EAFNOSUPPORT);
+  if ((type & 0xf) != SOCK_STREAM && !datagrams) return kernel.refuse(thread, EAFNOSUPPORT);
   Descriptor theirs;
   Socket& socket = kernel.network().make(theirs, datagrams);
   socket.family = family;

@@ -1,6 +1,6 @@
 #pragma once
 // The table of all syscalls that Lockstep intercepts. The other files in this directory define
-// their handlers. sandbox/seccomp_filter.cpp gives fixed answers to a few more. Linux executes the
+// their handlers. sandbox/refusals.cpp lists the calls that always fail. Linux executes the
 // rest directly: they never block, use no clock or randomness, and no other node can observe them.
 
 #include <optional>
@@ -67,7 +67,9 @@ struct Syscall {
   X(timer_create)                 \
   X(timer_settime)                \
   X(timer_gettime)                \
-  X(timer_delete)
+  X(timer_delete)                 \
+  X(io_setup)                     \
+  X(io_submit)
 
 // Syscalls that never wait, and that Linux executes directly outside a container.
 #define LOCKSTEP_CALLS_IN_CONTAINERS(X) \
@@ -187,7 +189,9 @@ struct Syscall {
   X(fdatasync)                      \
   X(sync)                           \
   X(syncfs)                         \
-  X(msync)
+  X(msync)                          \
+  X(io_getevents)                   \
+  X(io_destroy)
 
 namespace calls {
 #define LOCKSTEP_DECLARE(name) Reply name(Kernel& kernel, Thread& thread);

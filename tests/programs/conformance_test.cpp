@@ -19,7 +19,7 @@ struct Probe {
 std::vector<Probe> all_probes() {
   const std::string prefix = "def probe_";
   std::vector<Probe> probes;
-  for (const char* module : {"files", "locks", "pipes", "processes", "tcp"}) {
+  for (const char* module : {"aio", "files", "locks", "pipes", "processes", "tcp"}) {
     std::ifstream source(probe_directory + module + ".py");
     for (std::string line; std::getline(source, line);) {
       if (!line.starts_with(prefix)) continue;
