@@ -24,6 +24,21 @@ constexpr std::int64_t crowd = 6;
 constexpr int most_starts_of_cluster = 3;
 constexpr std::uint64_t seeds_per_pass = 100;
 
+/// A lock that knows its holder by host name lets a crashed holder in again as soon as it restarts.
+/// That says nothing about the lease.
+bool returned_to_crashed_holder(const Outcome& probe) {
+  constexpr Duration time_to_restart = 2s;
+  const Record& record = probe.record;
+  if (record.beliefs.size() < 2 || probe.scenario.clients == 1) return false;
+  const auto node_of = [&](const Belief& hold) {
+    return record.processes.at(static_cast<std::size_t>(hold.process));
+  };
+  const Belief& first = record.beliefs[0];
+  const Belief& next = record.beliefs[1];
+  return next.lock == first.lock && node_of(next) == node_of(first) &&
+         next.from <= record.healed_at + time_to_restart;
+}
+
 /// Long enough for another client to do its work, and too short for a lease to expire.
 Duration tolerated_delay_of(const Profile& profile) {
   const LockType& type = profile.type;
@@ -197,10 +212,15 @@ class ProgramPlan final : public Plan {
     const Record& record = observed_->record;
     probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
         (record.beliefs.empty() ? 0s : record.beliefs.front().from - record.cluster.ready_at) + 1s);
+    if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
     return probe;
   }
 
   void learn_lease(const Outcome& outcome) {
+    if (returned_to_crashed_holder(outcome) && !std::exchange(keeps_holder_down_, true)) {
+      has_measured_lease_ = false;
+      return;
+    }
     LockType& type = profile_.type;
     const std::optional<Duration> lease = measured_lease(outcome, profile_.retry_interval);
     if (!lease) return;
@@ -271,6 +291,7 @@ class ProgramPlan final : public Plan {
   int starts_ = 0;
   bool is_cluster_ = false;
   bool has_measured_lease_ = false;
+  bool keeps_holder_down_ = false;  // in the lease probe
   bool is_complete_ = false;
 };
 
