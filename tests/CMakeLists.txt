@@ -105,6 +105,12 @@ foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_wo
   lockstep_script_test(Clusters.GivesOneDigest/${name} real 900 programs/deployment/clusters.sh
     $<TARGET_FILE:lockstep> ${words})
 endforeach()
+lockstep_script_test(Kubernetes.AnElectionGivesOneDigestInTenProcesses real 900
+  programs/deployment/kubernetes.sh $<TARGET_FILE:lockstep> digest)
+lockstep_script_test(Kubernetes.APausedLeaderIsFoundWithNoHints real 1800
+  programs/deployment/kubernetes.sh $<TARGET_FILE:lockstep> test)
+lockstep_script_test(Clusters.DqliteKeepsAWriteThroughAPowerLoss real 300
+  programs/deployment/dqlite.sh $<TARGET_FILE:lockstep>)
 lockstep_script_test(Clusters.ACampaignMergesAndItsFailureReplays real 900
   programs/deployment/cluster_campaign.sh $<TARGET_FILE:lockstep>)
 foreach(driver postgres-jdbc psycopg pgx node-postgres pgbouncer mysql2 mariadb-jdbc)

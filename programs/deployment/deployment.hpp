@@ -117,6 +117,7 @@ struct NodeGroup {
   Variables init_environment{};  // what the image of a database would give to its init scripts
   bool is_in_file = true;        // lockstep.toml has a table for it, and not only the Compose file
   bool runs_once = false;
+  std::string client_data{};  // a directory with the files that clusters give to a program
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };
@@ -184,7 +185,9 @@ struct Deployment {
   std::vector<NodeGroup> jobs{};  // They run once, in this order, when the data is prepared.
   Words compose_files{};          // with those that they name
   Words omissions{};              // what is not taken from them, as sentences
-  Variables secrets{};            // the values that no report may contain
+  Variables client_files{};       // what clusters give to the programs: each name with its text
+  Variables client_environment{};
+  Variables secrets{};  // the values that no report may contain
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;

@@ -153,6 +153,7 @@ programs::Program program_in(const NodeGroup& group, const std::string& command)
     return group.image && is_any_of(one.first, {"PATH", "HOME"});
   });
   set_environment(program, variables);
+  program.data = group.client_data;
   return program;
 }
 
@@ -171,6 +172,7 @@ programs::Program own_program(const NodeGroup& group, const std::string& command
                                       : workers::split_command(command));
   programs::Program program = image_program(image, std::move(argv), image.mounts);
   set_environment(program, group.environment);
+  program.data = group.client_data;
   return program;
 }
 
@@ -184,6 +186,7 @@ programs::Program main_program(const NodeGroup& group, const std::string& node,
     program.data = data;
     set_environment(program, {{"HOSTNAME", node}});
     if (group.kind != nullptr) append(program.argv, group.arguments);
+    program.has_linux_aio = group.kind == nullptr || group.kind->linux_aio;
   }
   if (!group.ready.command.empty()) add_health_check(program, group.ready.command);
   return program;
@@ -235,6 +238,7 @@ programs::Program service_program(const NodeGroup& service, const std::string& n
   program.working_directory = programs::data_dir;
   program.data = data;
   program.is_unprivileged = true;  // PostgreSQL and MariaDB refuse to run as root.
+  program.has_linux_aio = service.kind->linux_aio;
   set_environment(program, service.environment);
   return program;
 }

@@ -85,7 +85,8 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
 
 programs::Program Launcher::program_for(const Env& client) const {
   const NodeGroup& group = deployment().group_of(client.name());
-  return main_program(group, client.name(), group.cluster ? program_data_ : "");
+  const bool needs_empty_data = group.cluster && group.client_data.empty();
+  return main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data);
 }
 
 void Launcher::handle_line(const programs::Line& line) {

@@ -37,6 +37,10 @@ std::vector<PreparationStep> steps_of(const Deployment& deployment) {
       steps.push_back({command, own_program(program, command)});
     }
   }
+  // All steps run on one node, whose first program decides its data.
+  if (!steps.empty() && !deployment.programs.empty()) {
+    steps.front().program.data = deployment.programs.front().client_data;
+  }
   return steps;
 }
 

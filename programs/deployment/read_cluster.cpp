@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "programs/deployment/text.hpp"
+#include "programs/workers/command.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -91,11 +92,13 @@ void read_program_cluster(const Fields& fields, NodeGroup& program) {
 }
 
 std::optional<ClusterChoice> parse_cluster_choice(std::string_view text) {
-  const std::size_t colon = text.find(':');
-  const ClusterKind* const kind = find_cluster_kind(text.substr(0, colon));
+  const auto [cluster, directory] = split_once(std::string(text), '@');
+  const auto [name, size] = split_once(cluster, ':');
+  const ClusterKind* const kind = find_cluster_kind(name);
   if (kind == nullptr || find_service_kind(text) != nullptr) return std::nullopt;
-  return ClusterChoice{kind,
-                       std::string(colon == std::string_view::npos ? "" : text.substr(colon + 1))};
+  // The directory of a library's server is quoted for a shell.
+  const Words words = workers::split_command(directory);
+  return ClusterChoice{kind, size, words.size() == 1 ? words.front() : directory};
 }
 
 bool resembles_cluster(std::string_view text) {

@@ -23,10 +23,11 @@ void read_service_cluster(const Fields& fields, NodeGroup& service);
 /// The replicas of a program are independent, unless it has a cluster key or `cluster = true`.
 void read_program_cluster(const Fields& fields, NodeGroup& program);
 
-/// "etcd:3", or "consul" with its usual size.
+/// "etcd:3", "consul" with its usual size, or "etcd:3@/opt/etcd/bin".
 struct ClusterChoice {
   const ClusterKind* kind = nullptr;
-  std::string size{};  // as it was typed; empty if it was not
+  std::string size{};       // as it was typed; empty if it was not
+  std::string directory{};  // where its programs are looked for before PATH; empty if none is given
 };
 /// Without a size, a name that is also that of a single server means the single server.
 std::optional<ClusterChoice> parse_cluster_choice(std::string_view text);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <span>
 #include <sstream>
@@ -10,6 +11,7 @@
 #include "core/suggest.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
+#include "programs/deployment/client_files.hpp"
 #include "programs/deployment/compose/compose_groups.hpp"
 #include "programs/deployment/env_file.hpp"
 #include "programs/deployment/group_images.hpp"
@@ -242,8 +244,15 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
   check_name({.name = name, .place = place}, {});
   const std::int64_t size =
       choice.size.empty() ? 0 : cluster_size(choice.size, kind.fewest_replicas, place);
+  const fs::path directory = (fs::path(deployment.directory) / choice.directory).lexically_normal();
+  std::error_code absent;
+  if (!choice.directory.empty() && !fs::is_directory(directory, absent)) {
+    refuse(place, fmt::format("the directory \"{}\" does not exist", choice.directory));
+  }
   for (const std::string& program : kind.programs) {
-    if (is_installed(program)) continue;
+    const bool is_in_directory =
+        !choice.directory.empty() && fs::exists(directory / program, absent);
+    if (is_in_directory || is_installed(program)) continue;
     refuse(place,
            fmt::format("the cluster {} needs {}, which is not installed", kind.name, program),
            "install it: " + kind.install);
@@ -255,7 +264,13 @@ NodeGroup& add_cluster(const ClusterChoice& choice, const std::string& name, con
     add_service_entry(group, *node, deployment);
   }
   const std::span added(deployment.services.begin() + earlier, deployment.services.end());
-  for (NodeGroup& group : added) group.place = place;
+  for (NodeGroup& group : added) {
+    group.place = place;
+    if (choice.directory.empty()) continue;
+    const char* const path = std::getenv("PATH");
+    group.environment.emplace_back("PATH", directory.string() + ":" + (path ? path : "/usr/bin"));
+  }
+  read_client_files(*file["cluster"].as_table(), deployment);
   NodeGroup& main = *std::ranges::find(added, name, &NodeGroup::name);
   if (size > 0) main.replicas = size;
   return main;
@@ -400,6 +415,7 @@ void read_groups(const Fields& file, const DeploymentSource& source, Deployment&
     refuse(whole_file, "the file names no program to test", "add [app] with a command");
   }
   announce_servers(deployment, !source.command.empty());
+  give_client_files(deployment);
   for (NodeGroup& program : deployment.programs) {
     set_variables(program.environment, overriding_variables(source.environment));
   }

@@ -34,6 +34,7 @@ ServiceKind parse_service_kind(const toml::table& table) {
                        "with_user",
                        "with_tls",
                        "ready",
+                       "linux_aio",
                        "create_database",
                        "client",
                        "client_with_password",
@@ -66,6 +67,7 @@ ServiceKind parse_service_kind(const toml::table& table) {
           .with_user = fields.texts("with_user"),
           .with_tls = fields.texts("with_tls"),
           .ready = fields.text("ready"),
+          .linux_aio = fields.flag("linux_aio", true),
           .create_database = fields.texts("create_database"),
           .client = fields.texts("client"),
           .client_with_password = fields.texts("client_with_password"),
@@ -83,15 +85,18 @@ ServiceKind parse_service_kind(const toml::table& table) {
 
 ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& product,
                                std::string_view text) {
-  const Fields fields(section, "[cluster]", {"name", "summary", "main", "fewest", "services"});
+  const Fields fields(
+      section, "[cluster]",
+      {"name", "summary", "main", "fewest", "install", "services", "client_files", "client_env"});
   const std::string name = fields.text("name", product.names.front());
   return {.name = name,
           .summary = fields.text("summary"),
           .main_group = fields.text("main", name),
           .fewest_replicas = fields.number("fewest", 1, 99, 1),
           .programs = product.programs,
-          .install = product.packages.empty() ? "micromamba install -c conda-forge " + name
-                                              : "apt-get install " + product.packages,
+          .install = fields.text("install", product.packages.empty()
+                                                ? "micromamba install -c conda-forge " + name
+                                                : "apt-get install " + product.packages),
           .text = text};
 }
 

@@ -28,7 +28,8 @@ struct ServiceKind {
   Words with_password;  // These three are appended to `command` if they apply.
   Words with_user;
   Words with_tls;
-  std::string ready;  // what the server prints when it is ready; if empty, its port decides
+  std::string ready;      // what the server prints when it is ready; if empty, its port decides
+  bool linux_aio = true;  // If false, io_setup fails, also in an image.
 
   Words create_database;  // runs if the application uses another than `database`
   Words client;
@@ -46,7 +47,9 @@ struct ServiceKind {
   Words image_clients;  // commands that can replace the first word of `client` in an image
 };
 
-/// The [cluster] section of a product's file. Its groups have the keys of [services].
+/// The [cluster] section of a product's file. Its groups have the keys of [services]. The tables
+/// `client_files` and `client_env` give files and variables to every program of the deployment. In
+/// the variables, {data} is the directory of those files.
 struct ClusterKind {
   std::string name;  // by default, the product's
   std::string summary;

@@ -62,6 +62,7 @@ etcd-server          | real    | the real etcd that the simulated one is compare
 patroni              | real    | the named cluster patroni
 python3-etcd         | real    | its etcd client
 nats-server          | real    | the named cluster nats
+go-dqlite            | real    | a cluster that writes with Linux AIO
 python3-kazoo        | real    | the example worker for ZooKeeper
 libcurl4-openssl-dev | tests   | talks to the real etcd's gateway
 zookeeper            | real    | the real ZooKeeper that the simulated one is compared with
