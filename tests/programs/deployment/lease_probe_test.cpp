@@ -28,6 +28,7 @@ def ask(text):
         server.send(text.encode())
         return server.recv(1) == b"y"
 while True:
+    print('{"wants": "job"}')
     while not ask(socket.gethostname()): time.sleep(0.2)
     print('{"holds": "job"}'); time.sleep(0.5); print('{"releases": "job"}')
     ask("-"); time.sleep(0.3)
