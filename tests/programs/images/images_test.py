@@ -65,6 +65,18 @@ class Images(unittest.TestCase):
                          ["one 1 3 server /var/lib/server /srv/app", "alone"])
         self.assertEqual(self.output_of('[app]\nimage = "a.tar"\ncommand = "two"')[0][:4], "two ")
 
+    def test_a_node_gets_the_files_that_a_cluster_gives_to_its_clients(self):
+        (self.top / "bin").mkdir()
+        serve = "echo all system priority classes are created; python3 -m http.server 6443"
+        for name, text in (("etcd", "echo serving client traffic; sleep 99"),
+                           ("kube-apiserver", serve)):
+            (self.top / "bin" / name).write_text("#!/bin/sh\n" + text)
+            (self.top / "bin" / name).chmod(0o755)
+        save_image(self.top / "a.tar", [busybox()], User="server",
+                   Cmd=["sh", "-c", "grep kind $KUBECONFIG"])
+        self.assertEqual(self.output_of('services.api = "kubernetes"\napp.image = "a.tar"'),
+                         ["kind: Config"])
+
     def test_a_later_layer_replaces_and_deletes_files(self):
         base = busybox().text("x/a", "").text("x/b", "").text("y/c", "")
         later = Layer(is_base=False).text("x/.wh.a", "").text("y/.wh..wh..opq", "").text("y/d", "")
