@@ -167,6 +167,7 @@ foreach(tool costs shrinking strokes)
 endforeach()
 
 lockstep_script_test(Manual.LinksWorkAndEachPageIsInTheNavigation docs 300 docs/manual_test.py)
+lockstep_script_test(Findings.ABugIsReproducedOnlyIfItsFixPasses docs 60 docs/findings_test.py)
 
 # The README and the manual, followed with an installed Lockstep.
 lockstep_test(docs DEPENDS nlohmann_json::nlohmann_json PROPERTIES FIXTURES_REQUIRED installed)

@@ -1,108 +1,165 @@
 #!/usr/bin/env python3
-"""Reproduces the findings of data/findings.toml, and writes docs/findings.md.
+"""Tests the published failures of data/findings.toml, and writes docs/findings.md.
 
-Usage: findings.py LOCKSTEP OUTPUT-DIRECTORY. Each finding's timeline is saved in that directory.
+Usage: findings.py LOCKSTEP OUTPUT-DIRECTORY [NAME]...
+
+With names, the page keeps its other rows. Each row's reports are saved in the output directory.
 """
 
-import concurrent.futures
 import json
 import os
 import re
 import subprocess
 import sys
-import textwrap
 import tomllib
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-INTRODUCTION = """# Reproduced findings
+PAGE = ROOT / "docs/findings.md"
+REPRODUCED = "reproduced"
+SEEN = "seen"
+TEMPLATE = """# Findings on real clusters
 
-`lockstep test` reproduces these published failures on real clusters, and chooses the faults itself.
-Run the commands below in `examples/clusters`. `./dev findings` generates this page, and saves each
-shrunk scenario and its HTML timeline in `out/findings/`.
+`lockstep test` runs these [clusters](clusters.md) with the programs in `examples/clusters`, and
+chooses the faults itself. `./dev findings [NAME]...` generates this page from `data/findings.toml`,
+and saves each scenario and its timeline in `out/findings/NAME`.
 
-Each test runs on one thread, so "time to the finding" is CPU time, and includes the first
-preparation of the cluster's data. The whole command also tries every other fault, and shrinks and
-explains each finding. The figures come from a virtual machine with two cores, and vary by about a
-third. [Clusters](clusters.md) explains the setup.
+The time is the CPU time until the finding, with the preset that gave it, on a virtual machine with
+two cores. [A benchmark](../bench/clusters.md) has more published bugs, including the missed ones.
+
+## Published bugs
+
+A bug is reproduced only if one saved scenario fails on the affected version, and passes on the
+fixed version.
+
+| Name | Bug | Affected | Fixed | Result | Time |
+|---|---|---|---|---|---|
+{bugs}
+
+## Documented behavior
+
+These failures are not bugs in the servers, so no version fixes them. Lockstep reports each as the
+risk `failover`, with two holders.
+
+| Name | Behavior | Version | Result | Time |
+|---|---|---|---|---|
+{documented}
+
+{notes}
 """
 
 
-def paragraph(text: str) -> str:
-    words = " ".join(text.split())
-    return textwrap.fill(words, 100, break_long_words=False, break_on_hyphens=False)
+def finding_in(report: Any, finding_id: str) -> Any:
+    return next((one for one in report["findings"] if one["id"] == finding_id), None)
 
 
-def installed_version(command: str) -> str:
-    output = subprocess.run(command.split(), capture_output=True, text=True, check=True).stdout
-    return str(re.findall(r"\d+\.\d+\.\d+", output)[0])
+def result_of(finding_id: str, affected: Any, fixed: Any) -> str:
+    """Decides a bug's result from the reports of one scenario on both versions."""
+    finding = finding_in(affected, finding_id)
+    if finding is None or finding["kind"] != "bug":
+        return "the scenario does not fail again"
+    # Another failure may hide this one, and an inconclusive run shows nothing.
+    if fixed["status"] != "pass" or finding_in(fixed, finding_id) is not None:
+        return "the fixed version does not pass"
+    return REPRODUCED
 
 
-def run_test(command: list[str], directory: Path) -> tuple[Any, float]:
-    """Returns the test's report, and the CPU seconds of all its processes."""
-    process = subprocess.Popen(
-        [*command, "-j1", "-q", "-o", str(directory)],
-        cwd=ROOT / "examples/clusters",
-        stdout=subprocess.DEVNULL,
+def environment_with(entry: Any, version: str) -> dict[str, str]:
+    """Installs a release from PyPI, and returns an environment in which programs use it."""
+    target = ROOT / "build/findings" / f"{entry['package']}-{version}"
+    if not target.exists():
+        pip = [sys.executable, "-m", "pip", "install", "--quiet", "--target", str(target)]
+        subprocess.run([*pip, f"{entry['package']}=={version}", *entry.get("with", [])], check=True)
+    return {**os.environ, "PATH": f"{target}/bin:{os.environ['PATH']}", "PYTHONPATH": str(target)}
+
+
+@dataclass
+class Tester:
+    lockstep: Path
+    output: Path
+
+    def test(self, words: list[str], directory: str, environment: dict[str, str]) -> Any:
+        report = self.output / directory / "test.json"
+        report.unlink(missing_ok=True)  # An earlier result must not count if Lockstep fails.
+        options = ["-j1", "-q", "--findings", "none", "-o", str(report.parent)]
+        subprocess.run(
+            [str(self.lockstep), "test", *words, *options],
+            cwd=ROOT / "examples/clusters",
+            env=environment,
+            stdout=subprocess.DEVNULL,
+            check=False,
+        )
+        return json.loads(report.read_text())
+
+    def search(self, name: str, entry: Any, environment: dict[str, str]) -> Any:
+        words = [*entry["test"], "--runs", str(entry.get("runs", 1)), "--budget", "20m"]
+        report = self.test(words, f"{name}/search", environment)
+        if report["status"] == "unknown":  # A broken setup must not appear on the page as a miss.
+            sys.exit(f"error: the test of {name} is inconclusive: {report['unknown']}")
+        return finding_in(report, entry["id"])
+
+    def time_of(self, finding: Any) -> str:
+        if finding is None:
+            return ""
+        return f"{finding['found_after_cpu_ms'] / 1000:.0f} s (`{self.lockstep.parent.name}`)"
+
+    def bug_cells(self, name: str, entry: Any) -> list[str]:
+        affected = environment_with(entry, entry["affected"])
+        finding = self.search(name, entry, affected)
+        result = "not found"
+        if finding is not None:
+            scenario = self.output / name / "search" / f"finding.{entry['id']}.toml"
+            replay = [str(scenario), "--faults", "saved"]
+            if "accept" in entry:
+                replay += ["--accept", entry["accept"]]
+            fixed = environment_with(entry, entry["fixed"])
+            result = result_of(
+                entry["id"],
+                self.test(replay, f"{name}/affected", affected),
+                self.test(replay, f"{name}/fixed", fixed),
+            )
+        return [entry["affected"], entry["fixed"], result, self.time_of(finding)]
+
+    def behavior_cells(self, name: str, entry: Any) -> list[str]:
+        printed = subprocess.check_output([entry["program"], "--version"], text=True)
+        finding = self.search(name, entry, dict(os.environ))
+        result = "not found" if finding is None else SEEN
+        return [re.findall(r"\d+\.\d+\.\d+", printed)[0], result, self.time_of(finding)]
+
+    def row(self, name: str, entry: Any) -> str:
+        cells = (self.bug_cells if "fixed" in entry else self.behavior_cells)(name, entry)
+        return f"| `{name}` | [{entry['title']}]({entry['source']}) | {' | '.join(cells)} |"
+
+
+def rows_of(page: str) -> dict[str, str]:
+    return {row[1]: row[0] for row in re.finditer(r"^\| `([\w-]+)` \|.*$", page, re.MULTILINE)}
+
+
+def page_of(entries: Any, rows: dict[str, str]) -> str:
+    names = [name for name in entries if name in rows]
+    return TEMPLATE.format(
+        bugs="\n".join(rows[name] for name in names if "fixed" in entries[name]),
+        documented="\n".join(rows[name] for name in names if "fixed" not in entries[name]),
+        notes="\n\n".join(entries[name]["note"] for name in names if "note" in entries[name]),
     )
-    usage = os.wait4(process.pid, 0)[2]
-    return json.loads((directory / "test.json").read_text()), usage.ru_utime + usage.ru_stime
-
-
-def timeline_of(finding: Any) -> str:
-    width = max(len(step["node"]) for step in finding["evidence"])
-    lines = [
-        f"{step['at_ns'] / 1e9:7.3f} s  {step['node']:<{width}}  {step['text']}"
-        + (f"  <- {step['mark']}" if step["mark"] else "")
-        for step in finding["evidence"]
-    ]
-    return "\n".join(["```text", *lines, "```"])
-
-
-def section(lockstep: str, output: Path, name: str, entry: Any) -> tuple[str, bool]:
-    """Returns the finding's part of the page, and whether it was reproduced."""
-    words = ["test", "./" + entry["worker"], "--service", entry["service"]]
-    words += ["--runs", str(entry.get("runs", 1)), "--budget", "20m"]
-    report, cpu = run_test([lockstep, *words], output / name)
-    finding = next((one for one in report["findings"] if one["id"] == entry["id"]), None)
-    rows = {
-        "Source": ", ".join(f"<{url}>" for url in entry["sources"]),
-        "Affected": entry["affected"],
-        "Tested": installed_version(entry["version"]),
-        "Command": f"`lockstep {' '.join(words)}`",
-        "Result": "not reproduced",
-    }
-    parts = []
-    if finding is not None:
-        rows["Result"] = f"{finding['kind']} `{finding['id']}`: {finding['result']}"
-        rows["Time to the finding"] = f"{finding['found_after_ms'] / 1000:.0f} s"
-        rows["Whole command"] = f"{cpu:.0f} s of CPU time, {report['runs']} runs"
-        rows["Timeline"] = f"`out/findings/{name}/finding.{finding['id']}.html`"
-        parts = [paragraph(finding["cause"]), timeline_of(finding), paragraph(entry["cause"])]
-    facts = "\n".join(f"- **{key}:** {value}" for key, value in rows.items())
-    print(f"{name}: {rows['Result']}", file=sys.stderr)
-    return "\n\n".join([f"## {entry['title']}", facts, *parts]) + "\n", finding is not None
-
-
-def summary(entries: Any, reproduced: list[bool]) -> str:
-    lines = ["| Finding | Cluster | Result |", "|---|---|---|"]
-    for entry, is_reproduced in zip(entries.values(), reproduced):
-        result = f"reproduced as `{entry['id']}`" if is_reproduced else "not reproduced"
-        lines.append(f"| {entry['title']} | `{entry['service']}` | {result} |")
-    return "\n".join(lines) + "\n"
 
 
 def main() -> int:
-    lockstep, output = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
-    output.mkdir(parents=True, exist_ok=True)
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
     entries = tomllib.loads((ROOT / "data/findings.toml").read_text())
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(lambda item: section(lockstep, output, *item), entries.items()))
-    reproduced = [is_reproduced for _, is_reproduced in results]
-    page = "\n".join([INTRODUCTION, summary(entries, reproduced), *(text for text, _ in results)])
-    (ROOT / "docs/findings.md").write_text(page)
-    return 0 if all(reproduced) else 1
+    names = sys.argv[3:] or list(entries)
+    if unknown := [name for name in names if name not in entries]:
+        sys.exit(f"error: no finding is named {unknown[0]}\nhelp: use {', '.join(entries)}")
+    tester = Tester(Path(sys.argv[1]).absolute(), Path(sys.argv[2]).resolve())
+    rows = rows_of(PAGE.read_text())
+    for name in names:
+        rows[name] = tester.row(name, entries[name])
+        print(rows[name], file=sys.stderr)
+        PAGE.write_text(page_of(entries, rows))
+    return 0 if all(re.search(rf"\| ({REPRODUCED}|{SEEN}) \|", rows[n]) for n in names) else 1
 
 
 if __name__ == "__main__":
