@@ -9,7 +9,7 @@ namespace lockstep::deployment {
 namespace {
 
 /// The rest of a long line is usually data.
-constexpr std::size_t longest_pattern = 200;
+constexpr std::size_t most_pattern_letters = 200;
 constexpr std::size_t most_patterns = 20'000;
 
 bool is_decimal_digit(char c) {
@@ -25,7 +25,7 @@ bool is_in_word(char c) {
 std::uint64_t pattern_of_line(std::string_view line) {
   Digest pattern;
   std::size_t length = 0;
-  for (const auto* at = line.begin(); at != line.end() && length < longest_pattern;) {
+  for (const auto* at = line.begin(); at != line.end() && length < most_pattern_letters;) {
     const auto* const begin = std::find_if(at, line.end(), is_in_word);
     at = std::find_if_not(begin, line.end(), is_in_word);
     const std::string_view word(begin, at);

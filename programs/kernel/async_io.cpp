@@ -69,9 +69,13 @@ void AsyncIo::start(AioContext& context, AioOperation operation) {
 
 Task<void> AsyncIo::complete_later(AioContext& context, AioOperation operation) {
   // The frame outlives the operation, and a parameter would keep the program's files open.
-  const AioOperation own = std::move(operation);
+  AioOperation own = std::move(operation);
   co_await await_disk(kernel_);
-  if (own.syncs) kernel_.files().sync(own.file, kernel_.env().steady_now());
+  if (own.syncs && sync_fails(kernel_, own.file)) {
+    own.event.res = -EIO;
+  } else if (own.syncs) {
+    kernel_.files().sync(own.file, kernel_.env().steady_now());
+  }
   complete(context, own);
   --context.in_flight;
   kernel_.wake_ready_threads();

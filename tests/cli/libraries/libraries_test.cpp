@@ -2,7 +2,7 @@
 // installed its library.
 #include <nlohmann/json.hpp>
 
-#include "cli/libraries/trial.hpp"
+#include "cli/libraries/library_jobs.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/library.hpp"
@@ -29,8 +29,8 @@ class Libraries : public ScratchFolder {
   /// The cells of one library, by fault.
   static std::map<std::string, Json> cells_of(const std::string& name, const std::string& faults,
                                               const std::string& in = folder) {
-    const Ran ran = lockstep_with({"libraries", name, "--in", in, "--faults", faults, "--runs", "2",
-                                   "--workers", "1", "--json"});
+    const Ran ran = lockstep_with(
+        {"libraries", name, "--in", in, "--faults", faults, "--workers", "1", "--json"});
     const Json output = Json::parse(ran.out, nullptr, false);
     if (!output.is_object()) {
       ADD_FAILURE() << ran.err;
@@ -50,7 +50,7 @@ class Libraries : public ScratchFolder {
     return {};
   }
 
-  /// The commands under "Findings" in docs/libraries.md. Each of them is one run.
+  /// The commands under "Findings" in docs/libraries.md. Each of them is one test.
   static std::vector<std::vector<std::string>> commands_of_findings() {
     std::vector<std::vector<std::string>> commands;
     std::istringstream page(content(std::string(LOCKSTEP_SOURCE_DIR) + "/docs/libraries.md"));
@@ -108,21 +108,6 @@ TEST_F(Libraries, OldCodesAndFaultNamesSelectTheSameColumns) {
   EXPECT_THAT(ran.err, HasSubstr("no-fault, client-pause"));
 }
 
-TEST_F(Libraries, TheNameOfEachInjectedFaultSelectsATrialThatInjectsIt) {
-  deployment::add_deployment_lock();
-  const auto all = deployment::load_libraries(folder);
-  const deployment::Library& library =
-      *std::ranges::find(*all, "redis-py", &deployment::Library::name);
-  for (const LibraryTrial& trial : library_trials()) {
-    for (const Fault& fault : trial_scenario(library, trial, 1).faults) {
-      const LibraryTrial* const selected = find_library_trial(fault.kind);
-      ASSERT_NE(selected, nullptr) << fault.kind;
-      EXPECT_THAT(trial_scenario(library, *selected, 1).faults,
-                  testing::Contains(testing::Field(&Fault::kind, fault.kind)));
-    }
-  }
-}
-
 TEST_F(Libraries, NoneIsTestedWithoutPrivateDisks) {
   NEEDS("redis-py");
   const std::string output = programs::result_in_container([] {
@@ -142,6 +127,13 @@ TEST_F(Libraries, RedisPyIsSafeUntilItsHolderIsPaused) {
   EXPECT_EQ(cells["pause"]["told"], "late");
 }
 
+TEST_F(Libraries, ALockOnOneServerIsLostWithItsDisk) {
+  NEEDS("redis-py");
+  auto cells = cells_of("redis-py", "restart,disk");
+  EXPECT_EQ(cells["restart"]["result"], "excludes") << cells["restart"];
+  EXPECT_EQ(cells["disk"]["result"], "update lost") << cells["disk"];
+}
+
 TEST_F(Libraries, ALeaseThatIsRenewedOutlastsItsWork) {
   NEEDS("redlock4");
   EXPECT_EQ(cells_of("redlock-sesamecare", "work")["work"]["result"], "excludes");
@@ -153,6 +145,7 @@ TEST_F(Libraries, ALockThatSurvivesItsHoldersCrashIsStuck) {
   auto cells = cells_of("lockfile-py", "none,crash");
   EXPECT_EQ(cells["none"]["result"], "excludes") << cells["none"];
   EXPECT_EQ(cells["crash"]["result"], "stands still") << cells["crash"];
+  EXPECT_EQ(cells["crash"]["answerable"], "In the hands of the library");
 }
 
 TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
@@ -194,9 +187,10 @@ TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
   const std::string header =
       "# Library: mine\n# Install: debian python3\n# Service: redis\n"
       "# Source: https://example.org\n# Claims: lease\n";
-  const auto servers_in = [&](std::string_view trial) {
+  const auto servers_in = [&](std::string_view fault) {
     const deployment::Library library = deployment::parse_library(header, path("mine.py")).value();
-    return node_names(trial_scenario(library, *find_library_trial(trial), 1)).servers;
+    const std::optional<TestJob> job = failover_job(library, {find_fault_column(fault)}, 1);
+    return job ? node_names(job->options.base).servers : std::vector<std::string>();
   };
   EXPECT_THAT(servers_in("failover"), testing::IsSupersetOf({"store-3", "sentinel-3", "redis-1"}));
   std::filesystem::create_directory(path("services"));
@@ -228,8 +222,11 @@ TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
   EXPECT_EQ(ran.code, ExitCode::violation) << ran.err;
   const std::string page = content(path("out/index.html"));
   EXPECT_THAT(page, HasSubstr("Lock libraries under faults"));
+  EXPECT_THAT(page, HasSubstr("href=\"redis-py/index.html\""));
+  EXPECT_THAT(content(path("out/redis-py/test.json")), HasSubstr("long-work"));
   EXPECT_THAT(page, HasSubstr("href=\"cell.redis-py.work.html\""));
-  EXPECT_THAT(content(path("out") + "/" + "libraries.md"), HasSubstr("× late"));
+  EXPECT_THAT(content(path("out") + "/" + "libraries.md"),
+              HasSubstr("| RISK | handle long-work | late |"));
 }
 
 }  // namespace

@@ -5,9 +5,10 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
-#include "cli/libraries/trial.hpp"
+#include "cli/libraries/cells.hpp"
 #include "harness/injection/fault_class.hpp"
 #include "harness/run.hpp"
+#include "programs/deployment/library.hpp"
 #include "programs/deployment/worker_lock.hpp"
 #include "tests/programs/host_support.hpp"
 #include "tests/support/sample.hpp"
@@ -21,25 +22,6 @@ const std::uint64_t seeds = tests::sample_of(1, 2);
 deployment::Library redis_py() {
   const auto all = deployment::load_libraries(LOCKSTEP_SOURCE_DIR "/data/libraries");
   return *std::ranges::find(*all, "redis-py", &deployment::Library::name);
-}
-
-/// The model, with the same work as the programs in data/libraries/.
-Scenario model_scenario(Duration work) {
-  Scenario scenario;
-  scenario.lock = "redis-setpx";
-  scenario.workload = "counter";
-  scenario.clients = 2;
-  scenario.duration = 50s;
-  fill_defaults(scenario);
-  scenario.lock_settings.put("lease", lease);
-  scenario.lock_settings.put("persistence", std::string("aof"));
-  scenario.lock_settings.put("appendfsync", std::string("always"));
-  for (const char* name : {"work_min", "work_max"}) scenario.workload_settings.put(name, work);
-  for (const char* name : {"think_min", "think_max"}) {
-    scenario.workload_settings.put(name, Duration(300ms));
-  }
-  scenario.workload_settings.put("check", false);
-  return scenario;
 }
 
 reports::LibraryResult result_of(const Scenario& scenario) {
@@ -58,21 +40,6 @@ class RedisPyModel : public testing::Test {
   }
   deployment::Library library;
 };
-
-TEST_F(RedisPyModel, EachTrialHasTheSameResultAsWithTheRealLibrary) {
-  LOCKSTEP_NEEDS_A_DISK();
-  for (const LibraryTrial& trial : library_trials()) {
-    if (trial.needs_cluster) continue;  // This model has no replicas.
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-      Scenario model = model_scenario(trial.code == "work" ? 15s : 2s);
-      model.seed = seed;
-      Random random(seed, "library");
-      trial.add_faults(model, random);
-      EXPECT_EQ(result_of(model), result_of(trial_scenario(library, trial, seed)))
-          << trial.code << ", seed " << seed;
-    }
-  }
-}
 
 /// The command for a real server with the same persistence as the model.
 std::string service_like(const Settings& model, const deployment::Library& library) {
