@@ -23,6 +23,8 @@ constexpr int short_work = 2;
 constexpr int work_beyond_lease = 12;
 constexpr int failover_work = 8;  // longer than a failover, and shorter than the lease
 
+constexpr int observed_holds = 4;
+
 /// A library that claims to keep its lock for as long as the work takes must show that.
 int work_of(const Library& library) {
   const bool keeps_lock = library.lifetime == Lifetime::renewed ||
@@ -52,12 +54,16 @@ Scenario scenario_with_independent_servers(const Library& library) {
   deployment::DeploymentSource source{.text = {},
                                       .directory = std::filesystem::current_path(),
                                       .command = library.command(work_of(library))};
+  std::vector<std::string> hosts;
   for (std::int64_t number = 1; number <= library.servers; ++number) {
+    hosts.push_back(fmt::format("{}-{}", library.service_name, number));
     // A string in JSON is also one in TOML.
-    source.text += fmt::format("[services.{}-{}]\ncommand = {}\n", library.service_name, number,
+    source.text += fmt::format("[services.{}]\ncommand = {}\n", hosts.back(),
                                nlohmann::json(library.service).dump());
   }
-  return deployment::scenario_of(source, source.command);
+  Scenario scenario = deployment::scenario_of(source, source.command);
+  scenario.lock_settings.put("env", fmt::format("LOCKSTEP_SERVERS={}", fmt::join(hosts, ",")));
+  return scenario;
 }
 
 Scenario cluster_scenario(Library library) {
@@ -98,6 +104,11 @@ std::optional<TestJob> server_job(const Library& library, const FaultColumns& co
       library,
       library.servers > 1 ? scenario_with_independent_servers(library) : worker_scenario(library),
       seed);
+  // The planner's own observation would end during the first hold, before any point has recurred.
+  if (work_of(library) == work_beyond_lease) {
+    job.options.base.duration = observed_holds * work_beyond_lease * 1s + 2s;
+    job.options.given.emplace_back("duration");
+  }
   for (const FaultColumn* column : columns) {
     if (column->is_failover()) continue;
     for (const std::string_view risk : column->risks) job.selection.risks.emplace(risk);

@@ -24,6 +24,10 @@ bool is_undecided(const LibraryCell& cell) {
   return cell.result == LibraryResult::undecided;
 }
 
+bool has_passed(const LibraryCell& cell) {
+  return cell.result == LibraryResult::excludes;
+}
+
 std::string bug_advice(const LibraryTable& table, const LibraryRow& row) {
   const auto test = std::ranges::find(row.tests, TestStatus::bug, &LibraryTest::status);
   const std::string what = test == row.tests.end() ? "it fails" : test->summary;
@@ -83,9 +87,7 @@ TestStatus status_of(const LibraryRow& row) {
     return TestStatus::bug;
   if (has_test(TestStatus::risk) || std::ranges::any_of(row.cells, is_failure))
     return TestStatus::risk;
-  const bool has_passed =
-      std::ranges::count(row.cells, LibraryResult::excludes, &LibraryCell::result) > 0;
-  return has_passed && !has_test(TestStatus::unknown) &&
+  return std::ranges::any_of(row.cells, has_passed) && !has_test(TestStatus::unknown) &&
                  std::ranges::none_of(row.cells, is_undecided)
              ? TestStatus::pass
              : TestStatus::unknown;
@@ -110,7 +112,7 @@ std::string advice_for(const LibraryTable& table, const LibraryRow& row) {
   const std::string open = faults_where(table, row, is_undecided);
   switch (status_of(row)) {
     case TestStatus::bug: return bug_advice(table, row);
-    case TestStatus::pass: return "no failure was found";
+    case TestStatus::pass: return "passed " + faults_where(table, row, has_passed);
     case TestStatus::unknown:
       if (unknown != row.tests.end()) return unknown->summary;
       return table.interrupted ? "not run: testing stopped early"

@@ -159,7 +159,7 @@ TEST_F(Libraries, EachFindingOfTheManualIsShownByItsCommand) {
     const Ran ran = lockstep_with(words);
     EXPECT_EQ(ran.code, ExitCode::violation) << name << "\n" << ran.out << ran.err;
     EXPECT_THAT(ran.out, AnyOf(HasSubstr("two clients thought they held the lock"),
-                               HasSubstr("the lock was stuck")))
+                               HasSubstr("<- two holders"), HasSubstr("the lock was stuck")))
         << name;
   }
 }
@@ -204,15 +204,15 @@ TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
 
 TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {
   NEEDS("redis-lock");
-  lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "cut,pause", "--runs", "1",
-                 "-q", "-o", path("out")});
-  const std::string report = content(path("out") + "/report.redis-lock.cut" + ".md");
+  lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "pause,clock", "-q", "-o",
+                 path("out")});
+  const std::string report = content(path("out") + "/report.redis-lock.pause" + ".md");
   EXPECT_THAT(report, StartsWith("# redis-lock 1.0.0: two clients hold the lock at once\n"));
   EXPECT_THAT(report, HasSubstr("https://github.com/errorception/redis-lock/issues/29"));
   EXPECT_THAT(report, HasSubstr("import locks from \"redis-lock\";"));
-  EXPECT_THAT(report, HasSubstr("could not reach each other for 15 s, from"));
-  // No library can prevent a failure that a paused client causes.
-  EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.pause" + ".md"));
+  EXPECT_THAT(report, HasSubstr("was paused for"));
+  // No library can prevent a failure that the server's clock causes.
+  EXPECT_FALSE(std::filesystem::exists(path("out") + "/report.redis-lock.clock" + ".md"));
 }
 
 TEST_F(Libraries, ThePageAnswersWhichMayBeUsed) {
