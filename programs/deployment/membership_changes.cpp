@@ -26,19 +26,19 @@ Task<void> MembershipChanges::run(Env& env) {
     sim::Node& server = *static_cast<sim::Node&>(env).world().find(server_);
     const NodeGroup& group = *nodes_.find(server.id())->group;
     const ClusterTraits traits = group.cluster.value_or(ClusterTraits());
-    co_await repeat(env, group, "remove", traits.remove_member);
+    co_await repeat(env, &group, "remove", traits.remove_member);
     while (server.program_trouble().removals > 0) co_await env.sleep_for(membership_poll_interval);
-    co_await repeat(env, group, "add", traits.add_member);
+    co_await repeat(env, &group, "add", traits.add_member);
     server_.clear();
     ++done_;
   }
 }
 
-Task<void> MembershipChanges::repeat(Env& env, const NodeGroup& group, const char* key,
+Task<void> MembershipChanges::repeat(Env& env, const NodeGroup* group, const char* key,
                                      std::string command) {
   const std::string name = fmt::format("membership.{} for {}", key, server_);
   obstacle_ = name + " did not end";
-  programs::Program program = cluster_program(group, server_, command, "");
+  programs::Program program = cluster_program(*group, server_, command, "");
   if (program.is_unprivileged) program.working_directory = "/";  // It has no data directory.
   while (true) {
     const Result<ToolResult> result = co_await tools_.run(env, program);

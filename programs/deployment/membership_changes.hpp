@@ -25,7 +25,7 @@ class MembershipChanges {
 
  private:
   std::size_t next_change() const;
-  Task<void> repeat(Env& env, const NodeGroup& group, const char* key, std::string command);
+  Task<void> repeat(Env& env, const NodeGroup* group, const char* key, std::string command);
 
   const Nodes& nodes_;
   ToolRunner& tools_;

@@ -88,7 +88,8 @@ TEST_F(DeeperClusterFaults, ATornWriteMixesWholeSectorsAndRepeatsExactly) {
   const std::string app = cluster(R"(
 if os.path.exists(path):
     data = open(path, "rb").read()
-    print("kinds", sorted({"".join(set(data[at:at + 512].decode())) for at in range(0, 16384, 512)}))
+    sectors = [data[at:at + 512].decode() for at in range(0, 16384, 512)]
+    print("kinds", sorted({"".join(set(sector)) for sector in sectors}))
     print("sectors", data[::512].decode(), flush=True)
 else:
     fd = os.open(path, os.O_WRONLY | os.O_CREAT)
