@@ -29,7 +29,7 @@ code=0
 "$lockstep" libraries redis-py --faults no-fault,gc-pause --runs 1 >table.txt || code=$?
 cat table.txt
 test $code = 1
-grep -E '^redis-py +ok +lost$' table.txt
+grep -E '^  RISK +redis-py +handle client-pause$' table.txt
 # The run above needed all of its packages, so this downloads nothing.
 "$lockstep" libraries --install redis-py | grep 'Installed 1 of 1'
 test "$(find "$prefix/share/lockstep")" = "$before"
