@@ -36,6 +36,7 @@ FinishedTest LibraryTester::run(TestJob job, const Library& library, const Fault
   job.command = command_for(library, columns, job.options.base.seed);
   if (end_ != Clock::time_point::max()) job.budget = end_ - Clock::now();
   FinishedTest finished = run_test(job, context_.terminal);
+  finished.report.can_accept_risks = false;
   // A test with findings stops its search before the end of its budget.
   was_interrupted_ |= finished.code == ExitCode::interrupted || finished.search.was_stopped;
   return finished;

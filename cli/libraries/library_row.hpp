@@ -27,7 +27,7 @@ class LibraryTester {
 
   /// Whether an interrupt or the budget has ended the tests.
   bool is_over() const { return was_interrupted_ || Clock::now() >= end_; }
-  /// The files of the failing cells, for the top of the output directory.
+  /// The files of the failing cells, which go directly into the output directory.
   std::vector<OutputFile>& files() { return files_; }
 
  private:

@@ -78,6 +78,7 @@ struct TestReport {
   std::vector<SavedFindingResult> saved{};
   bool has_only_saved_runs = false;
   std::string new_findings_in{};  // the directory, if this test has added to it
+  bool can_accept_risks = true;   // Its command has --accept.
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes

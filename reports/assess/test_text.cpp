@@ -157,8 +157,7 @@ class TestText {
       text += help_line(fmt::format("commit {}, and later tests try these findings first",
                                     report_.new_findings_in));
     }
-    // That command has no option to accept a risk.
-    if (status_ == TestStatus::risk && !report_.command.starts_with("lockstep libraries")) {
+    if (status_ == TestStatus::risk && report_.can_accept_risks) {
       const std::string& risk = report_.findings.front().id;
       text += help_line(
           report_.file.ends_with("lockstep.toml")
