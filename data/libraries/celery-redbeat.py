@@ -11,7 +11,7 @@ app = Celery(broker="memory://")
 app.conf.update(
     redbeat_redis_url="redis://redis:6379/1",
     redbeat_lock_timeout=10,
-    beat_max_loop_interval=2,
+    beat_max_loop_interval=1,  # The lease must cover the work and this wait.
     beat_schedule={"job": {"task": "job", "schedule": 3}},
     # The leading beat process runs the task itself, instead of sending it to a worker.
     task_always_eager=True,

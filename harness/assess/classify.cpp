@@ -178,6 +178,9 @@ class Classifier {
                              record_.cluster.group_of(fault.targets.front()) != nullptr;
         allowance = has_expired || is_long ? Allowance::lease_expires : Allowance::nothing;
       }
+      // A real server's clients may wait for data that is gone, such as a revision or a table.
+      if (is_about_progress && fault.kind == "state-loss" && !type_.has_simulated_service)
+        allowance = Allowance::anything;
       if (has_waited) allowance = std::max(allowance, Allowance::lease_expires);
       consider(condition, allowance);
     }

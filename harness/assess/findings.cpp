@@ -43,6 +43,24 @@ std::string obstacle_of(const Outcome& outcome, const LockType& type) {
   return is_idle ? why_idle(outcome) : "";
 }
 
+/// Of the conditions of one run, a risk belongs to the one that it is named after.
+const Condition& condition_behind(const Symptom& symptom, const Trial& trial) {
+  const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
+  if (named != trial.conditions.end()) return *named;
+  for (const Attempt& attempt : trial.attempts) {
+    if (attempt.condition.id == symptom.id) return attempt.condition;
+  }
+  return trial.conditions.front();
+}
+
+/// A fault that aims at a role is not injected while no server has that role.
+bool has_overlapping_faults(const Record& record) {
+  const auto overlap = [](const FaultSpan& one, const FaultSpan& next) {
+    return next.from < one.to;
+  };
+  return std::ranges::adjacent_find(record.faults, overlap) != record.faults.end();
+}
+
 void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) {
   const Outcome& outcome = run.outcome;
   for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
@@ -58,9 +76,10 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
   // A plugin's run has no record, but its statistics count the faults.
   const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
                             outcome.stats.faults_in_hold > 0;
-  if (trial.attempts.empty() && trial.episode_faults.empty() && was_injected) {
-    result.tested.push_back(trial.conditions.front());
-  }
+  if (!trial.attempts.empty() || !trial.episode_faults.empty() || !was_injected) return;
+  const Condition& main = trial.conditions.front();
+  if (!main.covers(conditions::overlapping_faults) || has_overlapping_faults(outcome.record))
+    result.tested.push_back(main);
 }
 
 }  // namespace
@@ -116,10 +135,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   for (const std::string& point : result.points) ++points[point].made;
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
-  // Of the conditions of one run, a risk belongs to the one that it is named after.
-  const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
-  const Condition& condition = named == trial.conditions.end() ? trial.conditions.front() : *named;
-  const std::string fault(trial.saved ? "saved runs" : condition.summary);
+  const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
   const auto [worst, is_first] = failures.try_emplace(fault, symptom);
   if (is_first || shows_more_damage(symptom, worst->second)) failed_runs[fault] = result.run;
   if (symptom.kind < worst->second.kind) worst->second = symptom;

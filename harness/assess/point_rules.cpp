@@ -45,10 +45,13 @@ bool starts_a_phase(const Point& point, const Profile& profile) {
 }
 
 /// A stale client does most harm while another one holds the lock, and other harm after that.
+PointFaults with_both_endings(const PointFault& fault, const Profile& profile) {
+  if (!profile.has_holds) return {fault};
+  return {fault, {fault.fault, true}};
+}
+
 PointFaults pauses(Duration length, const Profile& profile) {
-  PointFaults faults{on_self("gc-pause", length)};
-  if (profile.has_holds) faults.push_back({faults.front().fault, true});
-  return faults;
+  return with_both_endings(on_self("gc-pause", length), profile);
 }
 
 /// Whether a rival comes along during a pause is partly luck, so a write gets a second one.
@@ -146,7 +149,7 @@ PointFaults partitions(const Point& point, const Profile& profile, const Scenari
   constexpr std::size_t most_servers = 15;
   std::copy_n(profile.servers.begin(), std::min(profile.servers.size(), most_servers),
               std::back_inserter(cut.fault.targets));
-  return {cut};
+  return with_both_endings(cut, profile);
 }
 
 /// Servers with one name and different numbers fail together.
@@ -223,15 +226,15 @@ const PointRule all_point_rules[] = {
     {conditions::connection_reset, Rank::main, resets, true},
     {conditions::sql_error, Rank::not_for_clusters, sql_errors, true},
     {conditions::http_error, Rank::not_for_clusters, http_errors, true},
-    {conditions::sigterm, Rank::not_for_clusters, deploys},
+    {conditions::sigterm, Rank::on_request_for_clusters, deploys},
     {conditions::redis_error, Rank::not_for_clusters, redis_errors},
     {conditions::release_race, Rank::not_for_clusters, release_races},
     {conditions::server_restart.assumed_away(), Rank::not_for_clusters, restarts},
-    {conditions::long_work, Rank::not_for_clusters, long_work, true},
+    {conditions::long_work, Rank::on_request_for_clusters, long_work, true},
     {conditions::sql_timeout, Rank::not_for_clusters, sql_timeouts},
-    {conditions::partition, Rank::not_for_clusters, partitions},
+    {conditions::partition, Rank::on_request_for_clusters, partitions},
     {conditions::server_clock.assumed_away(), Rank::not_for_clusters, server_jumps},
-    {conditions::client_clock.assumed_away(), Rank::not_for_clusters, client_jumps},
+    {conditions::client_clock.assumed_away(), Rank::on_request_for_clusters, client_jumps},
     {conditions::lost_state.assumed_away(), Rank::on_request, lost_disks},
     {conditions::lost_packets, Rank::on_request, lossy_links},
 };

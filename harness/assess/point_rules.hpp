@@ -15,8 +15,15 @@ constexpr Duration longest_tested_lease = 10min;
 struct PointRule {
   /// A point that does not recur needs a run for each fault, so only the main faults go there. The
   /// others do if the program has no recurring point for them. Hardly any application survives a
-  /// fault `on_request`, or it is slow to test, so only --faults adds it.
-  enum class Rank : std::uint8_t { main, usual, not_for_clusters, on_request };
+  /// fault `on_request`, or it is slow to test, so only --faults adds it. Runs of a cluster are
+  /// slow, and its recipes have the faults of its servers.
+  enum class Rank : std::uint8_t {
+    main,
+    usual,
+    on_request_for_clusters,
+    not_for_clusters,
+    on_request
+  };
 
   Condition condition;
   Rank rank;

@@ -136,6 +136,16 @@ std::vector<Trial> packed(Attempts attempts, const Trial& empty) {
   return trials;
 }
 
+bool is_planned(const PointRule& rule, bool is_cluster, const FaultSelection& selection) {
+  const bool is_requested = selection.risks.contains(rule.condition.id);
+  switch (rule.rank) {
+    case PointRule::Rank::on_request_for_clusters: return !is_cluster || is_requested;
+    case PointRule::Rank::not_for_clusters: return !is_cluster;
+    case PointRule::Rank::on_request: return !is_cluster && is_requested;
+    default: return true;
+  }
+}
+
 Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
   Trial retry = trial;
   retry.attempts = std::move(attempts);
@@ -151,9 +161,7 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
   const bool is_cluster = !server_groups_of(seen.scenario).empty();
   std::vector<std::vector<Trial>> lists;
   for (const PointRule& rule : point_rules()) {
-    if (is_cluster && rule.rank == PointRule::Rank::not_for_clusters) continue;
-    const bool is_requested = !is_cluster && selection.risks.contains(rule.condition.id);
-    if (rule.rank == PointRule::Rank::on_request && !is_requested) continue;
+    if (!is_planned(rule, is_cluster, selection)) continue;
     const bool loses_state =
         profile.type.has_simulated_service && rule.condition.covers(conditions::server_restart);
     Trial empty{

@@ -61,7 +61,8 @@ void DeploymentCluster::introduce_services() {
   watch_wire();
   if (host().record.cluster.groups.empty()) return;
   programs().on_message = [this](NodeId from, NodeId to) {
-    parts_->servers.on_message(world().node(from), world().node(to));
+    const auto flood = parts_->servers.on_message(world().node(from), world().node(to));
+    if (flood) give_up(*flood);
     if (parts_->servers.is_hopeless()) world().stop();
   };
   programs().on_datagram = [this](NodeId from, NodeId to) {

@@ -1,5 +1,7 @@
 #include "programs/deployment/server_watch.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <csignal>
 
@@ -18,6 +20,8 @@ constexpr std::uint64_t stormy_messages_per_second = 1000;
 constexpr std::int64_t seconds_of_a_storm = 5;
 /// A cluster needs several messages for each request of a client.
 constexpr std::uint64_t most_messages_per_request = 20;
+/// A storm that grows, or that faults excuse, could take hours to simulate before it counts.
+constexpr std::uint64_t most_messages_of_a_flood = 60'000;
 
 /// A shell reports the signal of its child as 128 plus its number.
 bool is_fatal_signal(const programs::ExitStatus& ending) {
@@ -69,15 +73,22 @@ void ServerWatch::on_exit(sim::Node& server, const Exit& exit) {
   }
 }
 
-void ServerWatch::on_message(sim::Node& from, const sim::Node& to) {
+std::optional<std::string> ServerWatch::on_message(sim::Node& from, const sim::Node& to) {
   const WorldTime now = from.world().now();
   if (now - second_began_ >= 1s) end_second(now);
-  if (record_.cluster.group_of(to.name()) == nullptr || &from == &to) return;
+  if (record_.cluster.group_of(to.name()) == nullptr || &from == &to) return std::nullopt;
   if (record_.cluster.group_of(from.name()) == nullptr) {
     ++client_messages_;
-  } else {
-    ++exchanges_[std::minmax(from.name(), to.name())].in_this_second;
+    return std::nullopt;
   }
+  const auto servers = std::minmax(from.name(), to.name());
+  Exchange& exchange = exchanges_[servers];
+  const std::uint64_t in_flood = exchange.in_flood + ++exchange.in_this_second;
+  if (in_flood < most_messages_of_a_flood || is_hopeless() ||
+      exchange.in_this_second < most_messages_per_request * client_messages_)
+    return std::nullopt;
+  return fmt::format("{} and {} exchanged {} messages without a break, which is the limit",
+                     servers.first, servers.second, in_flood);
 }
 
 void ServerWatch::end_second(WorldTime now) {
@@ -86,6 +97,7 @@ void ServerWatch::end_second(WorldTime now) {
   const bool is_calm = !has_fault_since(record_, second_began_);
   for (auto& [servers, exchange] : exchanges_) {
     const std::uint64_t count = std::exchange(exchange.in_this_second, 0);
+    exchange.in_flood = count >= least ? exchange.in_flood + count : 0;
     const bool is_stormy = is_calm && count >= least;
     exchange.stormy_seconds = is_stormy ? exchange.stormy_seconds + 1 : 0;
     exchange.in_storm = is_stormy ? exchange.in_storm + count : 0;

@@ -25,7 +25,8 @@ class ServerWatch {
   };
   /// A server has ended by itself.
   void on_exit(sim::Node& server, const Exit& exit);
-  void on_message(sim::Node& from, const sim::Node& to);
+  /// Returns why the run cannot be finished, if the messages have become too many.
+  std::optional<std::string> on_message(sim::Node& from, const sim::Node& to);
 
   /// Whether a server has just failed or a storm is under way, so that the run must go on.
   bool is_undecided(WorldTime now) const;
@@ -38,6 +39,7 @@ class ServerWatch {
     std::uint64_t in_this_second = 0;
     std::uint64_t in_storm = 0;
     std::int64_t stormy_seconds = 0;
+    std::uint64_t in_flood = 0;  // like `in_storm`, but also during faults
   };
 
   void end_second(WorldTime now);

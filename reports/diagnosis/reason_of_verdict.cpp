@@ -98,6 +98,17 @@ std::optional<Reason> race_in_one_process(const Outcome& outcome, const Verdict&
                 "Make each thread or task hold the lock from its read to its write."};
 }
 
+/// Whether each access in the evidence took place during a hold of its client.
+bool stays_within_holds(const Record& record, const Verdict& verdict) {
+  return std::ranges::all_of(verdict.witness, [&](const Evidence& evidence) {
+    if (evidence.source.of != Source::Of::resource) return true;
+    const ResourceEvent& event = record.resource[evidence.source.index];
+    return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+      return hold.process == event.process && hold.from <= event.at && event.at <= hold.to;
+    });
+  });
+}
+
 /// Two clients that used different locks for the same resource.
 std::optional<Reason> lock_mismatch(const Record& record) {
   const auto late = std::ranges::find_if(record.resource, loses_update);
@@ -237,7 +248,12 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
   }
   Reason reason = general_reason(verdict);
   // A property's name says nothing about how a real program came to violate it.
-  if (uses_real_programs(outcome.scenario)) reason.fix_kind = FixKind::none;
+  if (!uses_real_programs(outcome.scenario)) return reason;
+  reason.fix_kind = FixKind::none;
+  if (property == "no-lost-update" && stays_within_holds(record, verdict)) {
+    reason.title = "Lost update";
+    reason.fix.clear();
+  }
   return reason;
 }
 

@@ -27,8 +27,23 @@ const Unit* unit_of_hold(const Investigation& run, const Belief& hold) {
   return found;
 }
 
+/// Whether the hold followed from the write. It did not if the client held the lock in between, or
+/// had to wait for another lock.
+bool leads_to_hold(const Investigation& run, const Event& write, const Belief& hold) {
+  const auto is_earlier_hold = [&](const Belief& one) {
+    return one.process == hold.process && one.from >= write.sent && one.to < hold.from;
+  };
+  const auto is_refusal = [&](const Event& event) {
+    const LockOperation* const attempt = operation_of(event, LockOperation::Kind::acquire);
+    return attempt != nullptr && !attempt->succeeded && event.client == write.client &&
+           event.index > write.index && event.answered <= hold.from;
+  };
+  return std::ranges::none_of(run.record().beliefs, is_earlier_hold) &&
+         std::ranges::none_of(run.log().events, is_refusal);
+}
+
 /// Both read the lock before either wrote it.
-bool explain_race_for_lock(const Incident& incident, Cause& cause) {
+bool explain_race_for_lock(const Investigation& run, const Incident& incident, Cause& cause) {
   const WorldTime end = incident.second->from;
   for (const Conflict& conflict : conflicts_between(*cause.units[0], *cause.units[1], true)) {
     const bool is_on_lock = conflict.end() <= end && is_lock_traffic(*conflict.a_first->event) &&
@@ -38,8 +53,13 @@ bool explain_race_for_lock(const Incident& incident, Cause& cause) {
         (conflict.anomaly == Anomaly::double_insert && is_sql(conflict.a_last->event->protocol));
     // A script acts on what it has read at once, so its read is no check before a later write.
     if (!conflict.a_first->event->script.empty()) continue;
-    const Touch& first_write = conflict.a == cause.units[0] ? *conflict.a_last : *conflict.b_write;
-    if (!is_on_lock || !is_blind || first_write.event->sent > incident.first->from) continue;
+    const bool a_is_first = conflict.a == cause.units[0];
+    const Event& first_write = *(a_is_first ? conflict.a_last : conflict.b_write)->event;
+    const Event& second_write = *(a_is_first ? conflict.b_write : conflict.a_last)->event;
+    if (!is_on_lock || !is_blind || first_write.sent > incident.first->from) continue;
+    if (!leads_to_hold(run, first_write, *incident.first) ||
+        !leads_to_hold(run, second_write, *incident.second))
+      continue;
     cause = cause_of(conflict);
     cause.anomaly = Anomaly::two_holders;
     cause.mechanism = Mechanism::not_atomic;
@@ -180,7 +200,7 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
     if (cause.mechanism == Mechanism::forgotten && assumed == Assumption::survives_failover)
       return {};
     const bool is_explained = cause.mechanism != Mechanism::none ||
-                              explain_race_for_lock(incident, cause) ||
+                              explain_race_for_lock(run, incident, cause) ||
                               explain_foreign_write(run, first, second.from, *a, cause) ||
                               explain_foreign_write(run, second, second.from, *b, cause);
     if (is_explained && cause.mechanism != Mechanism::expired) return cause;

@@ -16,6 +16,15 @@ TEST(TestCoverage, DependsOnTheConditionAndNotOnItsSummary) {
   EXPECT_FALSE(findings.has_tested({"server-clock-jump", "clock jumps"}));
 }
 
+TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {
+  const Trial pair{.scenario = {},
+                   .conditions = {conditions::client_crash},
+                   .attempts = {{.main = {}, .condition = conditions::short_pause}}};
+  Findings findings;
+  findings.add(pair, {.symptom = Symptom{FindingKind::risk, "pause", "no-lost-update"}});
+  EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pauses between commands")));
+}
+
 TEST(TestCoverage, EachConditionHasOneSummaryOfItsOwn) {
   for (const Backend& backend : all_backends()) {
     std::vector<Condition> all{conditions::contention, conditions::simultaneous_starts};

@@ -173,6 +173,13 @@ TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
   }
 }
 
+TEST(Classifier, ALockThatIsStuckAfterARealServerLostItsDiskIsARisk) {
+  EXPECT_EQ(FailedRun("deadlock-freedom")
+                .after(fault("state-loss", "db-1", 1s))
+                .result(program_with(Lifetime::session)),
+            "risk state-loss");
+}
+
 TEST(Classifier, AModelAndAProgramGetOneResult) {
   struct Pair {
     Condition condition;

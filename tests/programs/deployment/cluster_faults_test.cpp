@@ -150,6 +150,34 @@ TEST_F(DeeperClusterFaults, ATestDuplicatesTheDatagramsOfServersThatSendAny) {
               AllOf(StartsWith("BUG"), HasSubstr("db-1 aborted"), HasSubstr("duplicated")));
 }
 
+TEST_F(DeeperClusterFaults, AFloodOfMessagesEndsTheRunWithoutAVerdict) {
+  const std::string app = cluster(R"(
+wire = socket.socket(type=socket.SOCK_DGRAM)
+wire.bind(("", 7000))
+time.sleep(1)
+while name == "db-2":
+    for _ in range(1000): wire.sendto(b"again", ("db-1", 7000))
+    time.sleep(0.01))");
+  EXPECT_THAT(said_by({"run", app}),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("db-1 and db-2 exchanged 60000 messages")));
+}
+
+TEST_F(DeeperClusterFaults, ClientsArePartitionedFromAClusterOnRequest) {
+  const std::string app = cluster(R"(
+listener = socket.create_server(("", 7000))
+while True: listener.accept()[0].recv(9))");
+  file("app/client.py", R"(import socket, time
+while True:
+    socket.create_connection(("db-1", 7000)).send(b"acquire")
+    print('{"holds": "job"}\n{"releases": "job"}', flush=True)
+    time.sleep(1))");
+  const std::string text = content(app);
+  file("app/lockstep.toml",
+       text.substr(0, text.rfind("command")) + "command = '/usr/bin/python3 -S client.py'\n");
+  EXPECT_THAT(said_by({"test", app, "--faults", "partition", "--findings", "none", "--json"}),
+              HasSubstr("\"partitions\""));
+}
+
 TEST_F(DeeperClusterFaults, ALongerSearchHasTheSameResultWithAnyNumberOfThreads) {
   const std::string app = cluster("");
   const auto result_with = [&](const std::string& threads) {

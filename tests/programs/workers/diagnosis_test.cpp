@@ -67,6 +67,36 @@ if redis("GET", "job") == "$-1":
               testing::IsSupersetOf({"client-1 GET job -> (nil)", "client-2 GET job -> (nil)"}));
 }
 
+TEST_F(ProgramDiagnosis, DoesNotBlameARaceAtTheStartForALeaseThatExpired) {
+  add_fault("gc-pause", "client-1", 1500ms, 5s);
+  diagnose("no-lost-update", R"(
+if redis("GET", "settings") == "$-1":
+    time.sleep(0.5)
+    redis("SET", "settings", me)
+time.sleep(0.5 if me == "client-1" else 0.7)
+acquire("job", "PX", 2000)
+work()
+)");
+  EXPECT_NE(diagnosis.mechanism, "not-atomic");
+  EXPECT_THAT(diagnosis.cause, testing::Not(HasSubstr("settings")));
+}
+
+TEST_F(ProgramDiagnosis, DoesNotTellAClientToHoldALockThatItHeld) {
+  scenario.clients = 1;
+  add_fault("gc-pause", "client-1", 500ms, 100ms);
+  diagnose("no-lost-update", R"(
+def add_one(seconds):
+    value = get()
+    time.sleep(seconds)
+    put(value + 1)
+acquire("job", "PX", 9000)
+say("holds")
+in_threads(add_one, 1, 2)
+say("releases")
+)");
+  EXPECT_THAT(diagnosis.fix.text, testing::Not(HasSubstr("Hold the lock")));
+}
+
 TEST_F(ProgramDiagnosis, ShowsTheRefusalThatAClientIgnored) {
   diagnose("no-lost-update", R"(
 time.sleep(0 if me == "client-1" else 0.5)
