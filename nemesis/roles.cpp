@@ -45,11 +45,18 @@ std::vector<sim::Node*> nodes_in_role(sim::World& world, const std::vector<LedSp
   }
   shuffle(nodes, world.random("roles").fork(leaders.size()));
   if (target.role == Role::follower) {
-    std::erase_if(nodes, [&](const sim::Node* node) {
-      return !node->alive() || std::ranges::any_of(leaders, [&](const LedSpan& span) {
-        return leads(span) && span.server == node->name();
+    const auto without_leaders_from = [&](std::uint64_t term) {
+      std::vector<sim::Node*> rest = nodes;
+      std::erase_if(rest, [&](const sim::Node* node) {
+        return !node->alive() || std::ranges::any_of(leaders, [&](const LedSpan& span) {
+          return leads(span) && span.server == node->name() && span.term >= term;
+        });
       });
-    });
+      return rest;
+    };
+    const std::vector<sim::Node*> followers = without_leaders_from(0);
+    // A server need not report that it has stepped down.
+    nodes = followers.empty() && leader != nullptr ? without_leaders_from(latest->term) : followers;
   } else if (leader != nullptr) {
     nodes.insert(nodes.begin(), leader);
   }

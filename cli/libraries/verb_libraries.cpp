@@ -120,16 +120,16 @@ std::string command_of(const LibrariesRequest& request) {
 
 ExitCode code_of(const LibraryTable& table) {
   if (table.interrupted) return ExitCode::interrupted;
-  reports::TestStatus worst = reports::TestStatus::pass;
+  std::optional<reports::TestStatus> worst;
   for (const LibraryRow& row : table.rows) {
     const reports::TestStatus status = status_of(row);
     if (status < reports::TestStatus::pass) return exit_code_of(status);
     // A library to which no selected fault applies has nothing to decide.
     const auto is_absent = [](const LibraryCell& cell) { return cell.runs == 0; };
     if (!row.missing.empty() || !std::ranges::all_of(row.cells, is_absent))
-      worst = std::max(worst, status);
+      worst = std::max(worst.value_or(status), status);
   }
-  return exit_code_of(worst);
+  return exit_code_of(worst.value_or(reports::TestStatus::unknown));
 }
 
 Checked<ExitCode> test_all(const Libraries& libraries, LibraryTable table, LibraryTester& tester,
@@ -180,9 +180,9 @@ Checked<std::vector<Library>> load_requested(const LibrariesRequest& request) {
       request.folder.empty() ? default_library_directory() : request.folder;
   if (!folder) return complain(folder.error());
   auto all = deployment::load_libraries(*folder);
-  if (all) return std::move(*all);
+  if (all && !all->empty()) return std::move(*all);
   return complain({ExitCode::bad_file,
-                   all.error().text,
+                   all ? "no file has a header with a line \"Library: NAME\"" : all.error().text,
                    *folder,
                    {},
                    std::filesystem::exists(*folder)

@@ -53,6 +53,15 @@ const Condition& condition_behind(const Symptom& symptom, const Trial& trial) {
   return trial.conditions.front();
 }
 
+std::string faults_of(const Trial& trial) {
+  std::string names(trial.conditions.front().summary);
+  for (std::size_t i = 1; i < trial.episode_faults.size(); ++i) {
+    if (!trial.conditions[i].covers(trial.conditions[i - 1]))
+      names.append(" or ").append(trial.conditions[i].summary);
+  }
+  return names;
+}
+
 /// A fault that aims at a role is not injected while no server has that role.
 bool has_overlapping_faults(const Record& record) {
   const auto overlap = [](const FaultSpan& one, const FaultSpan& next) {
@@ -125,10 +134,8 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
   if (trial.is_silent) return;
-  if (!result.program_error.empty()) {
-    keep_first(excused_error,
-               std::string(trial.conditions.front().summary) + ": " + result.program_error);
-  }
+  if (!result.program_error.empty())
+    keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
   for (const Condition& condition : result.tested) {
     if (!trial.saved) add_once(tested, condition);
   }

@@ -142,12 +142,15 @@ Faults tear_writes(const EpisodeTarget& target, Random& random) {
   return faults;
 }
 
-/// The reboot is what an operator would do, and it shows whether the errors were ignored.
-Faults break_disk(const EpisodeTarget& target, std::string detail) {
+/// The leader's disk fails first, and then all others, because healthy copies would hide an ignored
+/// error. The reboot is what an operator would do, and it shows what was not stored.
+Faults break_disk(const EpisodeTarget& target, const std::string& detail) {
   Faults faults{fault_of("disk-error", {target.leader}, target.outage),
+                fault_of("disk-error", {all_of(target)}, target.outage),
                 fault_of("power-loss", {all_of(target)}, 100ms)};
-  faults.front().detail = std::move(detail);
-  faults.back().when.after = target.outage;
+  faults[0].detail = faults[1].detail = detail;
+  faults[1].when.after = target.outage;
+  faults[2].when.after = 2 * target.outage;
   return faults;
 }
 

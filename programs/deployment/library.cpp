@@ -268,6 +268,7 @@ Result<Library> parse_library(const std::string& text, const std::string& file) 
   const std::string install = header_field(text, "Install").value_or("");
   if (const auto problem = read_install_line(library, install)) return invalid(*problem);
   const std::string service = header_field(text, "Service").value_or("");
+  if (service.empty()) return invalid("the header needs a line \"Service: NAME\"");
   if (!add_service(library, service)) return invalid("there is no service \"" + service + "\"");
   library.source = header_field(text, "Source").value_or("");
   if (!library.source.starts_with("https://"))

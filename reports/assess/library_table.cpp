@@ -114,6 +114,8 @@ std::string advice_for(const LibraryTable& table, const LibraryRow& row) {
     case TestStatus::bug: return bug_advice(table, row);
     case TestStatus::pass: return "passed " + faults_where(table, row, has_passed);
     case TestStatus::unknown:
+      if (const auto cell = std::ranges::find_if(row.cells, is_undecided); cell != row.cells.end())
+        return cell->sentence;
       if (unknown != row.tests.end()) return unknown->summary;
       return table.interrupted ? "not run: testing stopped early"
                                : "not run: no selected fault applies to it";

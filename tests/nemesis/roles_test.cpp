@@ -66,6 +66,11 @@ class FiveServers : public testing::Test {
   sim::World world_{{}};
 };
 
+TEST_F(FiveServers, ALeaderOfAnOlderTermIsAFollowerIfThereIsNoOther) {
+  leaders_ = {{"db-1", 1}, {"db-2", 2}, {"db-3", 2}, {"db-4", 2}, {"db-5", 2}};
+  EXPECT_THAT(in_role(Role::follower), ElementsAre("db-1"));
+}
+
 TEST_F(FiveServers, TheLeaderIsTheLastElectedServerThatHasNotSteppedDown) {
   leaders_ = {{"db-2", 1}, {"db-4", 2}, {"db-5", 3, {}, WorldTime{} + 1s}, {"db-proxy-1", 9}};
   EXPECT_THAT(in_role(Role::leader), ElementsAre("db-4"));

@@ -86,6 +86,16 @@ TEST_F(Libraries, AFileWithAnIncompleteHeaderIsRejected) {
   EXPECT_THAT(ran.err, HasSubstr("mine.py: the header needs a line \"Source: https://...\""));
 }
 
+TEST_F(Libraries, ADirectoryWithoutLibrariesIsRejected) {
+  file("mine/lock.py", "import fcntl\n");
+  EXPECT_EQ(lockstep_with({"libraries", "--in", path("mine")}).code, ExitCode::bad_file);
+}
+
+TEST_F(Libraries, TestingNothingIsNoPass) {
+  EXPECT_EQ(lockstep_with({"libraries", "flock", "--in", folder, "--faults", "failover"}).code,
+            ExitCode::undecided);
+}
+
 TEST_F(Libraries, AMissingLibraryIsUndecided) {
   file("absent.py",
        "# Library: absent\n# Install: debian no-such-package\n# Service: none\n"

@@ -68,6 +68,34 @@ TEST_F(DeeperClusterFaults, ADiskErrorFailsOnlySyncs) {
               AllOf(HasSubstr("sync EIO"), Not(HasSubstr("append")), Not(HasSubstr("overwrite"))));
 }
 
+TEST_F(DeeperClusterFaults, ATestFindsAnIgnoredErrorThatOneHealthyDiskWouldHide) {
+  // A server leads a term once the other has voted for it. Both ignore a failed sync.
+  const std::string app = cluster(R"(
+import random
+term = int(open(path).read()) if os.path.exists(path) else 0
+other = ("db-2" if name == "db-1" else "db-1", 7000)
+wire = socket.socket(type=socket.SOCK_DGRAM)
+wire.bind(("", 7000))
+def store(new):
+    global term
+    term = new
+    try:
+        with open(path + ".new", "w") as file:
+            file.write(str(term)); file.flush(); os.fsync(file.fileno())
+        os.rename(path + ".new", path)
+        os.fsync(os.open(os.path.dirname(path), os.O_RDONLY))
+    except OSError: pass
+while True:
+    wire.settimeout(random.uniform(0.05, 0.2))
+    try: kind, number = wire.recv(99).split()
+    except OSError:
+        store(term + 1); wire.sendto(b"ask %d" % term, other); continue
+    if kind == b"yes": print('{"leads": "main", "term": %d}' % int(number), flush=True)
+    elif int(number) > term: store(int(number)); wire.sendto(b"yes " + number, other))");
+  EXPECT_THAT(said_by({"test", app, "--faults", "disk-error", "--findings", "none"}),
+              AllOf(StartsWith("BUG"), HasSubstr("two servers led")));
+}
+
 TEST_F(DeeperClusterFaults, AFullDiskFailsOnlyWritesThatGrowAFile) {
   EXPECT_THAT(
       log_of(with_fault(cluster(appending_server), "disk-error", "detail = \"full\"\n")),
