@@ -1,5 +1,7 @@
 #include "cli/libraries/cells.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 #include "core/violation.hpp"
@@ -42,9 +44,18 @@ reports::LossNotice loss_notification(const Record& record, const Belief& displa
                                                                         : LossNotice::never;
 }
 
+bool is_bug_of_server(std::string_view id) {
+  return id == "server-failure" || id == "message-storm" || id == "split-brain";
+}
+
 TestedCell failed_cell(const FaultColumn& column, const FinishedTest& test,
                        const std::string& fault) {
   const reports::FaultResult& failure = test.report.failures.at(fault);
+  if (is_bug_of_server(failure.id)) {
+    return {{.fault = {},
+             .result = LibraryResult::undecided,
+             .sentence = fmt::format("the server itself failed ({})", failure.id)}};
+  }
   const Outcome& whole = test.search.failed_runs.at(fault)->outcome;
   TestedCell tested{cell_for_outcome(whole), &whole};
   reports::LibraryCell& cell = tested.cell;
@@ -92,6 +103,14 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   worst.cell.seed = test.report.seed;
   worst.cell.runs = worst.cell.result == LibraryResult::absent ? 0 : 1;
   return worst;
+}
+
+reports::TestReport without_bugs_of_servers(reports::TestReport report) {
+  const auto is_of_server = [](const reports::TestFinding& one) {
+    return is_bug_of_server(one.id);
+  };
+  if (std::erase_if(report.findings, is_of_server) > 0) report.unknown = "the server itself failed";
+  return report;
 }
 
 reports::LibraryCell cell_for_outcome(const Outcome& outcome) {

@@ -15,6 +15,9 @@ struct TestedCell {
 /// The cell is `absent` if the test planned nothing for the column.
 TestedCell cell_of(const FaultColumn& column, const FinishedTest& test);
 
+/// What the test says about the library.
+reports::TestReport without_bugs_of_servers(reports::TestReport report);
+
 /// The worst damage in a run, its explanation, and when stale holders learned of their loss.
 reports::LibraryCell cell_for_outcome(const Outcome& outcome);
 

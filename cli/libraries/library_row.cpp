@@ -62,7 +62,8 @@ void LibraryTester::add_cells(const Library& library, const FinishedTest& test, 
 }
 
 Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& row) {
-  for (const bool is_failover : {false, true}) {
+  // The failover is the shorter test, so a budget that ends early has covered more faults.
+  for (const bool is_failover : {true, false}) {
     std::optional<FinishedTest> worst;
     for (std::uint64_t i = 0; i < request_.runs && !is_over(); ++i) {
       std::optional<TestJob> job =
@@ -75,8 +76,9 @@ Checked<void> LibraryTester::test(const Library& library, reports::LibraryRow& r
         worst = std::move(finished);
     }
     if (!worst) continue;
-    reports::LibraryTest& test = row.tests.emplace_back(
-        reports::LibraryTest{is_failover, status_of(worst->report), summary_of(worst->report)});
+    const reports::TestReport of_library = without_bugs_of_servers(worst->report);
+    reports::LibraryTest& test = *row.tests.insert(
+        row.tests.begin(), {is_failover, status_of(of_library), summary_of(of_library)});
     if (request_.output.empty()) continue;
     const std::string name = library.name + (is_failover ? ".failover" : "");
     const std::string directory = path_in(request_.output, name);

@@ -33,7 +33,6 @@ class GapFinder {
   GapFinder(const Investigation& run, Cause& cause) : run_(run), log_(run.log()), cause_(cause) {}
 
   void find(const GuardedSpan& first, const GuardedSpan& second) {
-    if (first.first == nullptr) both_hold_from_ = std::max(first.from, second.from);
     const Side a = side_of(first);
     const Side b = side_of(second);
     for (const Side* side : {&a, &b}) {
@@ -218,8 +217,6 @@ class GapFinder {
     if (lock.grant == nullptr) return false;
     const InferredHold& hold = lock.grant->hold;
     if (hold.loss == GrantLoss::none || hold.lost_at > side.span.to) return false;
-    // Such a deletion is an effect of the two holds, and not their cause.
-    if (hold.loss == GrantLoss::deleted && hold.lost_at > both_hold_from_) return false;
     const std::string& server = cause_.facts["server"] = log_.events[hold.acquire].server;
     cause_.facts["lease"] = format_rounded(hold.lease);
     if (hold.loss == GrantLoss::deleted) {
@@ -251,7 +248,6 @@ class GapFinder {
   const Investigation& run_;
   const EventLog& log_;
   Cause& cause_;
-  WorldTime both_hold_from_ = never;  // if the spans are holds
 };
 
 }  // namespace

@@ -212,6 +212,26 @@ TEST_F(Libraries, AScriptBesideALibraryReplacesTheBuiltInService) {
   EXPECT_THAT(servers_in("failover"), testing::ElementsAre("own-1", "own-2"));
 }
 
+TEST_F(Libraries, AServerThatCannotRestartIsNoBugOfTheLibrary) {
+  NEEDS("flock");
+  std::filesystem::create_directory(path("services"));
+  file("services/store.sh", "# Install: debian coreutils\n");
+  file("services/store.toml", R"([services.store]
+replicas = 2
+command = "mkdir $LOCKSTEP_DATA/started && sync && echo up && exec sleep 999"
+ready.says = "up"
+failover = "1s"
+)");
+  for (const char* name : {"once.py", "worker.py"})
+    std::filesystem::copy(folder + "/" + name, path(name));
+  std::string program = content(folder + "/flock.sh");
+  program.replace(program.find("none"), 4, "store");
+  std::filesystem::permissions(file("mine.sh", program), std::filesystem::perms::owner_all);
+  const Json cell = cells_of("mine", "failover", path(""))["failover"];
+  EXPECT_EQ(cell["result"], "undecided");
+  EXPECT_THAT(cell.value("sentence", ""), HasSubstr("the server itself failed"));
+}
+
 TEST_F(Libraries, ALibraryBugGetsAReportForItsMaintainers) {
   NEEDS("redis-lock");
   lockstep_with({"libraries", "redis-lock", "--in", folder, "--faults", "pause,clock", "-q", "-o",
