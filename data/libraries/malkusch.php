@@ -7,7 +7,9 @@
 require 'Malkusch/Lock/autoload.php';
 require 'worker.php';
 
-$redis = new Redis();
-$redis->connect('redis');
-
-repeat(fn() => (new malkusch\lock\mutex\PHPRedisMutex([$redis], 'job', 10))->synchronized('change'));
+repeat(function () {
+    // Each request of a PHP application connects anew. A connection that broke stays broken.
+    $redis = new Redis();
+    $redis->connect('redis');
+    (new malkusch\lock\mutex\PHPRedisMutex([$redis], 'job', 10))->synchronized('change');
+});

@@ -7,12 +7,12 @@
 require 'Symfony/Component/Lock/autoload.php';
 require 'worker.php';
 
-$redis = new Redis();
-$redis->connect('redis');
-$factory = new Symfony\Component\Lock\LockFactory(new Symfony\Component\Lock\Store\RedisStore($redis));
-
-repeat(function () use ($factory) {
-    $lock = $factory->createLock('job', 10);
+repeat(function () {
+    // Each request of a PHP application connects anew. A connection that broke stays broken.
+    $redis = new Redis();
+    $redis->connect('redis');
+    $store = new Symfony\Component\Lock\Store\RedisStore($redis);
+    $lock = (new Symfony\Component\Lock\LockFactory($store))->createLock('job', 10);
     $lock->acquire(true);
     change();
     $lock->release();

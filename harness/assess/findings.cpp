@@ -87,8 +87,10 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
                             outcome.stats.faults_in_hold > 0;
   if (!trial.attempts.empty() || !trial.episode_faults.empty() || !was_injected) return;
   const Condition& main = trial.conditions.front();
-  if (!main.covers(conditions::overlapping_faults) || has_overlapping_faults(outcome.record))
-    result.tested.push_back(main);
+  // A model's failover is the same condition, but it has no recipes.
+  const bool should_overlap =
+      main.covers(conditions::overlapping_faults) && trial.conditions.back().recipe != nullptr;
+  if (!should_overlap || has_overlapping_faults(outcome.record)) result.tested.push_back(main);
 }
 
 }  // namespace
