@@ -8,7 +8,7 @@ require 'Symfony/Component/Lock/autoload.php';
 require 'worker.php';
 
 repeat(function () {
-    // Each request of a PHP application connects anew. A connection that broke stays broken.
+    // Each request of a PHP application opens its own connection. A broken one stays broken.
     $redis = new Redis();
     $redis->connect('redis');
     $store = new Symfony\Component\Lock\Store\RedisStore($redis);
