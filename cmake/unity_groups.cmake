@@ -136,11 +136,12 @@ lockstep_unity_group(programs sandbox/overlay_mounts sandbox/seccomp_filter snap
   syscalls/open syscalls/paths syscalls/poll syscalls/processes syscalls/read syscalls/signals
   syscalls/sockets syscalls/stat syscalls/sync syscalls/timers syscalls/unix_sockets syscalls/write)
 lockstep_unity_group(programs sandbox/supervisor syscalls/table)
-lockstep_unity_group(programs/deployment compose/compose_groups compose/compose_merge
-  compose/compose_project compose/compose_service compose/compose_yaml compose/dockerfile
-  group_images http_selector)
-lockstep_unity_group(programs/deployment connection_settings database_setup deployment env_file
-  read_groups read_traffic secrets service_access)
+lockstep_unity_group(programs/deployment config/compose/compose_groups config/compose/compose_merge
+  config/compose/compose_project config/compose/compose_service config/compose/compose_yaml
+  config/compose/dockerfile load/http_selector services/group_images)
+lockstep_unity_group(programs/deployment config/connection_settings config/deployment
+  config/env_file config/read_groups config/read_traffic config/secrets services/database_setup
+  services/service_access)
 lockstep_unity_group(cli cli browse/browser browse/lesson_pages browse/lesson_site
   browse/playground_location browse/verb_lesson browse/verb_open browse/verb_playground
   check/in_parts check/incident check/input check/output check/page ci/ci_file ci/evidence

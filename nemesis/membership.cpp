@@ -1,4 +1,4 @@
-// A server leaves its cluster, and joins it again. programs/deployment/membership_changes.cpp runs
+// A server leaves its cluster, and joins it again. programs/deployment/cluster/membership_changes.cpp runs
 // the commands for that.
 
 #include "nemesis/node_trouble.hpp"

@@ -11,7 +11,7 @@
 #include "cli/build.hpp"
 #include "cli/output/file.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/images/host_tool.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/diagnosis/requested_lease.hpp"

@@ -8,7 +8,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
 #include "harness/run.hpp"
-#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/config/secrets.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {

@@ -16,7 +16,7 @@
 #include "harness/matrix/columns.hpp"
 #include "harness/search/strategies/strategy.hpp"
 #include "nemesis/fault_kind.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "reports/report.hpp"
 #include "workloads/workload.hpp"
 

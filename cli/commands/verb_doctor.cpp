@@ -16,7 +16,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/run.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep {

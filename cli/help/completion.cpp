@@ -15,7 +15,7 @@
 #include "formats/scenario/lesson.hpp"
 #include "harness/analysis/envelope.hpp"
 #include "harness/matrix/columns.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "reports/wording/plain.hpp"
 #include "workloads/workload.hpp"
 

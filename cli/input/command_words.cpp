@@ -5,7 +5,7 @@
 #include "core/resource_alias.hpp"
 #include "formats/text/shell_word.hpp"
 #include "harness/search/default_faults.hpp"
-#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/config/secrets.hpp"
 
 namespace lockstep {
 

@@ -7,9 +7,9 @@
 
 #include "formats/history/detect.hpp"
 #include "formats/text/decoding.hpp"
+#include "programs/deployment/config/read_cluster.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/read_cluster.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 
 namespace lockstep {

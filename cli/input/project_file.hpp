@@ -6,7 +6,7 @@
 
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
-#include "programs/deployment/test_settings.hpp"
+#include "programs/deployment/config/test_settings.hpp"
 
 namespace lockstep {
 

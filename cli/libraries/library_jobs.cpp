@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/run.hpp"
+#include "programs/deployment/config/read_cluster.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/read_cluster.hpp"
 #include "programs/deployment/worker_lock.hpp"
 
 namespace lockstep {

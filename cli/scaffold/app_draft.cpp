@@ -10,10 +10,10 @@
 #include "formats/history/detect.hpp"
 #include "formats/syntax/placed_json.hpp"
 #include "formats/text/decoding.hpp"
-#include "programs/deployment/compose/compose_project.hpp"
-#include "programs/deployment/connection_settings.hpp"
-#include "programs/deployment/env_file.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/config/compose/compose_project.hpp"
+#include "programs/deployment/config/connection_settings.hpp"
+#include "programs/deployment/config/env_file.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/support/complaint.hpp"
-#include "programs/deployment/deployment.hpp"
+#include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep {
 

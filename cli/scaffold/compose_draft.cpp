@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "cli/scaffold/app_draft.hpp"
-#include "programs/deployment/compose/compose_groups.hpp"
-#include "programs/deployment/compose/dockerfile.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/config/compose/compose_groups.hpp"
+#include "programs/deployment/config/compose/dockerfile.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep {

@@ -14,7 +14,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/images/host_tool.hpp"
 #include "reports/wording/plain.hpp"
 

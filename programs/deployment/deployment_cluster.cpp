@@ -8,9 +8,9 @@
 #include "core/checked_objects.hpp"
 #include "core/program_settings.hpp"
 #include "formats/protocols/output_line.hpp"
-#include "programs/deployment/group_images.hpp"
 #include "programs/deployment/inferred_holds.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/group_images.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
 #include "programs/deployment/text.hpp"
 

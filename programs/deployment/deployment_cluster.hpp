@@ -5,15 +5,15 @@
 #include <memory>
 #include <optional>
 
-#include "programs/deployment/invariant_checker.hpp"
-#include "programs/deployment/launcher.hpp"
-#include "programs/deployment/leader_watch.hpp"
-#include "programs/deployment/load_generator.hpp"
+#include "programs/deployment/cluster/leader_watch.hpp"
+#include "programs/deployment/cluster/log_patterns.hpp"
+#include "programs/deployment/cluster/membership_changes.hpp"
+#include "programs/deployment/cluster/reported_grants.hpp"
+#include "programs/deployment/cluster/server_watch.hpp"
+#include "programs/deployment/invariants/invariant_checker.hpp"
+#include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/lock_watch.hpp"
-#include "programs/deployment/log_patterns.hpp"
-#include "programs/deployment/membership_changes.hpp"
-#include "programs/deployment/reported_grants.hpp"
-#include "programs/deployment/server_watch.hpp"
+#include "programs/deployment/services/launcher.hpp"
 #include "programs/events/grants.hpp"
 
 namespace lockstep::deployment {

@@ -8,9 +8,9 @@
 
 #include "backends/additions.hpp"
 #include "core/program_settings.hpp"
+#include "programs/deployment/config/secrets.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
-#include "programs/deployment/group_images.hpp"
-#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/services/group_images.hpp"
 #include "programs/deployment/worker_lock.hpp"
 #include "programs/workers/start_date.hpp"
 #include "workloads/additions.hpp"

@@ -6,7 +6,7 @@
 
 #include "core/program_settings.hpp"
 #include "core/scenario.hpp"
-#include "programs/deployment/deployment.hpp"
+#include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep::deployment {
 

@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "formats/text/shell_word.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "programs/deployment/deployment.hpp"
+#include "programs/deployment/config/deployment.hpp"
 #include "programs/program.hpp"
 #include "sim/world.hpp"
 

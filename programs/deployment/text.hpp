@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "programs/deployment/deployment.hpp"
+#include "programs/deployment/config/deployment.hpp"
 
 namespace lockstep::deployment {
 

@@ -8,7 +8,7 @@
 #include "backends/redis/locks/entry.hpp"
 #include "core/program_settings.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/launcher.hpp"
+#include "programs/deployment/services/launcher.hpp"
 #include "programs/workers/start_date.hpp"
 #include "workloads/additions.hpp"
 

@@ -1,8 +1,8 @@
 // Compose files: the YAML, its variables, and the services that are made from it.
-#include "programs/deployment/compose/compose_merge.hpp"
-#include "programs/deployment/compose/compose_service.hpp"
-#include "programs/deployment/compose/compose_yaml.hpp"
-#include "programs/deployment/toml_fields.hpp"
+#include "programs/deployment/config/compose/compose_merge.hpp"
+#include "programs/deployment/config/compose/compose_service.hpp"
+#include "programs/deployment/config/compose/compose_yaml.hpp"
+#include "programs/deployment/config/toml_fields.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

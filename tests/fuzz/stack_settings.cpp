@@ -1,9 +1,9 @@
 // The small readers of a team's stack: .env files, connection strings, Dockerfiles, image
 // configurations, HTTP messages, and the search for secrets.
-#include "programs/deployment/compose/dockerfile.hpp"
-#include "programs/deployment/connection_settings.hpp"
-#include "programs/deployment/env_file.hpp"
-#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/config/compose/dockerfile.hpp"
+#include "programs/deployment/config/connection_settings.hpp"
+#include "programs/deployment/config/env_file.hpp"
+#include "programs/deployment/config/secrets.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace lockstep::fuzz {

@@ -1,5 +1,5 @@
 // Disk errors, torn writes, membership changes and datagrams, with real servers.
-#include "programs/deployment/log_patterns.hpp"
+#include "programs/deployment/cluster/log_patterns.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {

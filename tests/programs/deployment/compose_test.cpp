@@ -1,8 +1,8 @@
 // Reading Compose files, and turning their services into groups.
 #include <fmt/core.h>
 
-#include "programs/deployment/compose/compose_project.hpp"
-#include "programs/deployment/compose/dockerfile.hpp"
+#include "programs/deployment/config/compose/compose_project.hpp"
+#include "programs/deployment/config/compose/dockerfile.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/text.hpp"
 #include "tests/programs/deployment/deployments.hpp"

@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
 #include "tests/programs/host_support.hpp"

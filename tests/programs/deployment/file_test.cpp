@@ -6,11 +6,11 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "programs/deployment/connection_settings.hpp"
+#include "programs/deployment/config/connection_settings.hpp"
+#include "programs/deployment/config/env_file.hpp"
 #include "programs/deployment/deployment_lock.hpp"
-#include "programs/deployment/env_file.hpp"
 #include "programs/deployment/nodes.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 
 namespace lockstep::deployment {
 namespace {

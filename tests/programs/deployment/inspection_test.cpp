@@ -2,7 +2,7 @@
 #include <fmt/core.h>
 
 #include "programs/debug/stack_formats.hpp"
-#include "programs/deployment/service_kinds.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {

@@ -1,7 +1,7 @@
 // Loads with steps, IDs and retries, the stubs of third parties, the dry run, and secrets.
 #include <fmt/core.h>
 
-#include "programs/deployment/secrets.hpp"
+#include "programs/deployment/config/secrets.hpp"
 #include "tests/programs/deployment/deployments.hpp"
 
 namespace lockstep {

@@ -1,0 +1,16 @@
+#pragma once
+// Reads the parts of lockstep.toml that describe HTTP traffic: [[load]], and the stubs in
+// [services]. The functions throw BadValue.
+
+#include "programs/deployment/config/toml_fields.hpp"
+
+namespace lockstep::deployment {
+
+Load read_load(const toml::node& node, const Deployment& deployment);
+
+/// `node` is "http", or a table with that kind.
+void read_stub(const toml::node& node, NodeGroup& service);
+
+HttpSelector read_selector(const std::string& text, const Place& place);
+
+}  // namespace lockstep::deployment

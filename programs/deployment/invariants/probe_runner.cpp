@@ -1,0 +1,183 @@
+#include "programs/deployment/invariants/probe_runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "formats/protocols/redis_commands.hpp"
+#include "formats/protocols/values.hpp"
+#include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/text.hpp"
+#include "programs/workers/command.hpp"
+#include "programs/workers/secret_mask.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// A constant may be a sum, such as "{succeeded} + {unknown}".
+Datum constant_value(const std::string& text) {
+  double sum = 0;
+  for (std::string_view rest = text; has_part(text, "+");) {
+    const std::size_t plus = rest.find('+');
+    const std::optional<double> term = number_in<double>(stripped(rest.substr(0, plus)));
+    if (!term) break;
+    sum += *term;
+    if (plus == std::string_view::npos) return protocols::number_value(fmt::format("{}", sum));
+    rest.remove_prefix(plus + 1);
+  }
+  return protocols::string_value(text);
+}
+
+/// The databases in which the application has used one of the query's keys.
+std::set<std::string> databases_with_keys(const EventLog& log, const Event& query,
+                                          const std::string& server, bool must_be_written) {
+  std::set<std::string> databases;
+  for (const Event& event : log.events) {
+    if (event.protocol != Protocol::redis || event.server != server) continue;
+    if (!log.is_from_application(event)) continue;
+    for (const DataAccess& access : event.accesses) {
+      const bool counts = !must_be_written || (access.writes() && access.has_effect);
+      if (counts && std::ranges::count(query.accesses, access.object, &DataAccess::object) > 0) {
+        databases.insert(event.database.empty() ? "0" : event.database);
+      }
+    }
+  }
+  return databases;
+}
+
+/// Whether the reply is what the query gives for a missing key. EXISTS asks about just that.
+bool finds_no_key(const Event& query, const Datum& reply) {
+  const bool is_empty = reply.type == Datum::Type::list
+                            ? std::ranges::all_of(reply.items, &Datum::is_null)
+                            : reply == protocols::number_value("0");
+  const bool names_key = !query.accesses.empty() && !query.accesses.front().object.empty();
+  return reply.is_null() || (is_empty && names_key && query.name != "EXISTS");
+}
+
+/// Whether the application may have written keys that its events do not show.
+bool has_hidden_writes(const EventLog& log, const std::string& server) {
+  return std::ranges::any_of(log.events, [&](const Event& event) {
+    return event.server == server && log.is_from_application(event) &&
+           (!event.is_observed || !log.connections[event.connection.value_or(0)].is_readable);
+  });
+}
+
+}  // namespace
+
+Protocol ProbeRunner::protocol_of(const Probe& probe) const {
+  if (probe.kind == Probe::Kind::redis) return Protocol::redis;
+  if (probe.kind != Probe::Kind::sql) return Protocol::unknown;
+  return deployment_.find(probe.service)->kind->protocol == "mysql" ? Protocol::mysql
+                                                                    : Protocol::postgres;
+}
+
+/// An application may have URLs for several Redis databases, so its own commands decide.
+std::vector<std::string> ProbeRunner::databases_of(const Probe& probe) const {
+  if (probe.kind != Probe::Kind::redis || !probe.database.empty()) return {probe.database};
+  const NodeGroup& service = *deployment_.find(probe.service);
+  const std::vector<std::string> words = workers::split_command(probe.text);
+  if (service.names_database || words.empty()) return {service.access.database};
+  const std::set<std::string> used =
+      databases_with_keys(log_, protocols::redis_event(words, {}), service.node_name(1), false);
+  if (used.empty()) return {service.access.database};
+  return {used.begin(), used.end()};
+}
+
+std::string ProbeRunner::ask_for_database(const Probe& probe) const {
+  return fmt::format("its key is in the databases {}; choose one with `database` in the service {}",
+                     fmt::join(databases_of(probe), " and "), probe.service);
+}
+
+Task<Result<ToolResult>> ProbeRunner::run_command(Env& env, Probe probe, Variables counts) {
+  programs::Program program = program_in(deployment_.programs.front(), fill_in(probe.text, counts));
+  for (const auto& [name, count] : counts) {
+    program.environment.push_back(fmt::format("LOCKSTEP_{}={}", in_upper_case(name), count));
+  }
+  Result<ToolResult> result = co_await tools_.run(env, std::move(program));
+  co_return result;
+}
+
+Result<Rows> ProbeRunner::rows_in(const Event& query) const {
+  if (query.result.is_error()) {
+    return fail(ErrorCode::refused, "its query failed: " + query.result.text);
+  }
+  if (query.protocol != Protocol::redis) return query.result.rows;
+  const Datum& reply = query.result.rows.at(0).at(0);
+  // A key that the application has written and that is gone has lost its value. Any other missing
+  // key may be misspelled, or the application may have done nothing.
+  const std::string database = query.database.empty() ? "0" : query.database;
+  if (finds_no_key(query, reply) &&
+      !databases_with_keys(log_, query, query.server, true).contains(database) &&
+      (reply.is_null() || !has_hidden_writes(log_, query.server))) {
+    return fail(ErrorCode::refused,
+                "its key does not exist, and the application never wrote it. To require that, use "
+                "EXISTS with equals = 0");
+  }
+  if (reply.is_null()) return Rows{{protocols::number_value("0")}};
+  if (reply.type != Datum::Type::list) return Rows{{reply}};
+  Rows rows;
+  for (const Datum& item : reply.items) rows.push_back({item});
+  return rows;
+}
+
+Result<Rows> ProbeRunner::calls_in(const Probe& probe) const {
+  const auto [method, path] = split_once(probe.text, ' ');
+  const workers::SecretMask mask(deployment_.secrets);
+  Rows rows;
+  for (const protocols::WholeHttpMessage& call : stubs_.calls_of(probe.service)) {
+    if (!is_call_of(call, method, path)) continue;
+    const std::optional<std::string> item =
+        probe.item ? probe.item->find_in(call)
+                   : std::string(stripped(call.target + " " + call.body));
+    if (!item)
+      return fail(ErrorCode::refused,
+                  fmt::format("a call of {} has no {}", probe.text, probe.item->text()));
+    rows.push_back({protocols::string_value(mask.in_text(*item))});
+  }
+  return rows;
+}
+
+Task<Result<Rows>> ProbeRunner::value_of(Env& env, Probe probe, Variables counts) {
+  Result<Rows> rows = co_await rows_of(env, probe, std::move(counts));
+  if (!rows || probe.kind != Probe::Kind::calls) co_return rows;
+  co_return Rows(1, Row(1, protocols::number_value(std::to_string(rows->size()))));
+}
+
+Task<Result<Rows>> ProbeRunner::rows_of(Env& env, Probe probe, Variables counts) {
+  const std::string text = fill_in(probe.text, counts);
+  if (probe.kind == Probe::Kind::constant) co_return Rows(1, Row(1, constant_value(text)));
+  if (probe.kind == Probe::Kind::calls) co_return calls_in(probe);
+  if (probe.kind == Probe::Kind::command) {
+    const Result<ToolResult> result = co_await run_command(env, probe, counts);
+    if (!result) co_return fail(result.error());
+    if (!result->succeeded()) co_return fail(ErrorCode::refused, "its query " + result->describe());
+    Rows lines;
+    for (const std::string& line : result->lines) {
+      if (!line.empty()) lines.emplace_back(1, protocols::string_value(line));
+    }
+    co_return lines;
+  }
+  NodeGroup service = *deployment_.find(probe.service);
+  if (probe.kind == Probe::Kind::redis) {
+    const std::vector<std::string> databases = databases_of(probe);
+    if (databases.size() > 1) co_return fail(ErrorCode::invalid, ask_for_database(probe));
+    service.access.database = databases.front();
+  }
+  const Variables query{{"query", text}};
+  programs::Program client =
+      client_program(service, service.node_name(1), service.kind->query, query);
+  const std::size_t first = log_.events.size();
+  const Result<ToolResult> result = co_await tools_.run(env, std::move(client));
+  if (!result) co_return fail(result.error());
+  for (std::size_t i = log_.events.size(); i-- > first;) {
+    const Event& event = log_.events[i];
+    const bool has_result = event.result.is_error() || !event.result.columns.empty() ||
+                            (event.protocol == Protocol::redis && event.result.is_ok());
+    if (event.client == env.name() && has_result) co_return rows_in(event);
+  }
+  if (result->succeeded()) co_return Rows();
+  co_return fail(ErrorCode::refused, "its query " + result->describe());
+}
+
+}  // namespace lockstep::deployment

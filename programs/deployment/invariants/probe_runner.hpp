@@ -1,0 +1,47 @@
+#pragma once
+// Gets the values of an invariant's probe. A query is sent by the service's real client, and its
+// result is taken from the event log, where it has its types.
+
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+#include "programs/deployment/config/deployment.hpp"
+#include "programs/deployment/load/http_stub.hpp"
+#include "programs/deployment/services/tool_runner.hpp"
+
+namespace lockstep::deployment {
+
+using Row = std::vector<Datum>;
+using Rows = std::vector<Row>;
+
+class ProbeRunner {
+ public:
+  ProbeRunner(const Deployment& deployment, ToolRunner& tools, const EventLog& log,
+              const HttpStubs& stubs)
+      : deployment_(deployment), tools_(tools), log_(log), stubs_(stubs) {}
+
+  /// A Redis list has a row for each item, and a command's output has one for each line. An error
+  /// says why there are no values. `counts` fill the probe's placeholders.
+  Task<Result<Rows>> rows_of(Env& env, Probe probe, Variables counts);
+  /// The same, except that the calls of a stub give their number.
+  Task<Result<Rows>> value_of(Env& env, Probe probe, Variables counts);
+  /// Runs a probe that is a command.
+  Task<Result<ToolResult>> run_command(Env& env, Probe probe, Variables counts);
+  Protocol protocol_of(const Probe& probe) const;
+  /// The values that `Probe::database` can have. There is at least one.
+  std::vector<std::string> databases_of(const Probe& probe) const;
+  /// Why a probe with several databases cannot be checked.
+  std::string ask_for_database(const Probe& probe) const;
+
+ private:
+  Result<Rows> rows_in(const Event& query) const;
+  Result<Rows> calls_in(const Probe& probe) const;
+
+  const Deployment& deployment_;
+  ToolRunner& tools_;
+  const EventLog& log_;
+  const HttpStubs& stubs_;
+};
+
+}  // namespace lockstep::deployment

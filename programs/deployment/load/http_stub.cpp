@@ -1,0 +1,98 @@
+#include "programs/deployment/load/http_stub.hpp"
+
+#include <fmt/core.h>
+#include <fnmatch.h>
+
+#include "formats/protocols/conversation.hpp"
+#include "programs/deployment/text.hpp"
+#include "sim/world.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+std::string response_bytes(const StubRoute& route, std::size_t number) {
+  const Variables values{{"n", std::to_string(number)}};
+  const std::string body = route.status == 204 ? "" : fill_in(route.body, values);
+  std::string bytes = fmt::format("HTTP/1.1 {} {}\r\nContent-Length: {}\r\n", route.status,
+                                  route.status < 400 ? "OK" : "Error", body.size());
+  bool has_type = false;
+  for (const auto& [name, value] : route.headers) {
+    bytes += fmt::format("{}: {}\r\n", name, fill_in(value, values));
+    has_type = has_type || in_upper_case(name) == "CONTENT-TYPE";
+  }
+  const bool is_json = body.starts_with('{') || body.starts_with('[');
+  if (!has_type)
+    bytes += fmt::format("Content-Type: {}\r\n", is_json ? "application/json" : "text/plain");
+  return bytes + "Connection: close\r\n\r\n" + body;
+}
+
+}  // namespace
+
+bool is_call_of(const protocols::WholeHttpMessage& call, const std::string& method,
+                const std::string& path) {
+  return call.method == method &&
+         ::fnmatch(path.c_str(), split_once(call.target, '?').first.c_str(), 0) == 0;
+}
+
+std::string HttpStubs::respond(const protocols::WholeHttpMessage& call,
+                               const StubSettings& settings, State& state) {
+  const std::string* const key = value_in(call.headers, settings.idempotency_header);
+  const bool has_key = key != nullptr && !key->empty() && call.method != "GET";
+  if (has_key && state.responses.contains(*key)) return state.responses.at(*key);
+  const auto found = std::ranges::find_if(settings.routes, [&](const StubRoute& one) {
+    return is_call_of(call, one.method, one.path);
+  });
+  StubRoute route{call.method, call.target, settings.routes.empty() ? 200 : 404};
+  if (found != settings.routes.end()) route = *found;
+  if (call.method == "HEAD") route.body.clear();
+  std::string response = response_bytes(route, state.calls.size() + 1);
+  if (route.status >= 400) return response;
+  state.calls.push_back(call);
+  if (has_key) state.responses[*key] = response;
+  return response;
+}
+
+/// It uses a tap as a real server does, so faults and the diagnosis treat both alike.
+Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, StubSettings settings,
+                                       std::string name, ConnectionPtr connection) {
+  const std::unique_ptr<programs::Tap> tap =
+      run.tap ? run.tap(env, {connection->peer(), connection->ports(), true}) : nullptr;
+  std::string received;
+  std::optional<protocols::WholeHttpMessage> call;
+  while (!call && received.size() < protocols::largest_message) {
+    const Result<Frame> frame = co_await connection->receive();
+    const std::string* const bytes = frame ? programs::bytes_in(*frame) : nullptr;
+    if (bytes == nullptr || bytes->empty()) co_return;
+    if (tap) tap->received(*bytes);
+    received += *bytes;
+    constexpr char tls_handshake = 22;  // RFC 8446, section 5.1
+    if (received.front() == tls_handshake) {
+      run.give_up(
+          fmt::format("a program calls {} with TLS, which a stub does not support. Give it a URL "
+                      "that starts with http://",
+                      name));
+      co_return static_cast<sim::Node&>(env).world().stop();
+    }
+    call = protocols::take_http_request(received);
+  }
+  if (!call || call->method.empty()) co_return;
+  if (tap) tap->read_by({});
+  std::string response = respond(*call, settings, states_[name]);
+  co_await env.sleep_for(settings.delay);
+  std::string text = tap ? tap->sent(response, {}) : "";
+  (void)connection->send(programs::frame_of_bytes(std::move(response), std::move(text)));
+}
+
+Task<void> HttpStubs::serve(Env& env, programs::Run& run, StubSettings settings, std::string name) {
+  for (;;) {
+    ConnectionPtr connection = co_await env.accept();
+    env.spawn(serve_connection(env, run, settings, name, std::move(connection)));
+  }
+}
+
+std::vector<protocols::WholeHttpMessage> HttpStubs::calls_of(const std::string& name) const {
+  const auto state = states_.find(name);
+  return state == states_.end() ? std::vector<protocols::WholeHttpMessage>() : state->second.calls;
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,249 @@
+#include "programs/deployment/load/load_generator.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "core/program_settings.hpp"
+#include "formats/text/shell_word.hpp"
+#include "programs/deployment/config/env_file.hpp"
+#include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/text.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// Fewer failures may be requests that waited too long for a busy lock.
+constexpr std::int64_t failures_of_a_broken_replica = 3;
+/// The exit code with which a command says that it certainly had no effect (EX_TEMPFAIL).
+constexpr int exit_code_of_failure = 75;
+constexpr Duration longest_backoff = 700ms;
+
+constexpr Duration first_retry_delay = 200ms;
+constexpr Duration longest_retry_delay = 2s;
+constexpr int unauthorized = 401;
+
+}  // namespace
+
+Duration longest_request(const Load& load) {
+  const std::int64_t steps = std::max<std::int64_t>(std::ssize(load.steps), 1);
+  return (load.timeout * (load.retries + 1) + longest_retry_delay * load.retries) * steps;
+}
+
+void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern) {
+  world_ = &world;
+  avoids_paused_ = pattern != traffic::plain;
+  sends_bursts_ = pattern == traffic::bursts;
+  const auto add_node = [&](const std::string& name, sim::Node::Main main) {
+    own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
+    run_.proxies.push_back(own_nodes_.back());
+    return own_nodes_.back();
+  };
+  NodeId http_node = no_node;
+  for (std::size_t number = 0; number < deployment_.loads.size(); ++number) {
+    const Load& load = deployment_.loads[number];
+    for (std::int64_t sender = 0; sender < load.concurrency; ++sender) {
+      ++senders_;
+      // A node runs one real program at a time, but any number of simulated requests.
+      if (load.command.empty() && http_node != no_node) {
+        world.node(http_node).spawn(run_sender(world.node(http_node), number, sender + 1));
+        continue;
+      }
+      const std::string name = load.command.empty() ? "load" : fmt::format("load-{}", senders_);
+      const NodeId id = add_node(
+          name, [this, number, sender](Env& env) { return run_sender(env, number, sender + 1); });
+      if (load.command.empty()) http_node = id;
+      if (!load.command.empty()) run_.add_host({name, id});
+    }
+  }
+}
+
+bool LoadGenerator::have_programs_started() {
+  return std::ranges::all_of(nodes_.all(), [this](const auto& member) {
+    return nodes_.has_started(world_->node(member.first));
+  });
+}
+
+Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t sender_number) {
+  const Load& load = deployment_.loads[number];
+  Sender sender{env, load};
+  sender.values.emplace_back("sender", std::to_string(sender_number));
+  do {
+    co_await env.sleep_for(20ms);
+  } while (!is_stopped_ && !have_programs_started());
+  has_begun_ = true;
+  for (;;) {
+    if (!sender.is_set_up) co_await set_up(sender);
+    co_await env.sleep_for(time_to_next_request(env, load));
+    if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
+    ++counts_[number];
+    const std::size_t index = requests_.size();
+    requests_.push_back({.sent = world_->now()});
+    origins_.push_back({number, load.ids.empty() ? "" : env.random().pick(load.ids)});
+    Variables values;
+    values.emplace_back("n", std::to_string(index + 1));
+    values.emplace_back("uuid", fmt::format("00000000-0000-4000-8000-{:012}", index + 1));
+    if (!load.ids.empty()) values.emplace_back("id", origins_.back().id);
+    set_variables(sender.values, values);
+    Task<void> request =
+        load.command.empty() ? send_request(sender, index) : run_command(sender, index);
+    co_await std::move(request);
+  }
+  if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+/// A step that fails is repeated, because the sender can do nothing without it.
+Task<void> LoadGenerator::set_up(Sender& sender) {
+  for (const HttpStep& step : sender.load.setup) {
+    for (std::int64_t retries = 0; !is_stopped_; ++retries) {
+      const HttpAnswer answer = co_await send_step(sender, step, next_replica(sender.load));
+      if (answer.result == RequestResult::succeeded) break;
+      setup_error_ =
+          fmt::format("{} {} got \"{}\"", step.method, mask_.in_text(step.path), answer.text);
+      co_await wait_before_retry(sender.env, retries);
+    }
+  }
+  sender.is_set_up = true;
+}
+
+Task<void> LoadGenerator::wait_before_retry(Env& env, std::int64_t retries) {
+  co_await env.sleep_for(
+      std::min(first_retry_delay * (1 << std::min<std::int64_t>(retries, 8)), longest_retry_delay));
+}
+
+/// The first requests during a pause show most of its races, so later ones come less often.
+Duration LoadGenerator::time_to_next_request(Env& env, const Load& load) {
+  const WorldTime now = world_->now();
+  if (sends_bursts_) {
+    const Duration period = std::max<Duration>(load.interval, 1ms);
+    return period - now.time_since_epoch() % period;
+  }
+  const bool has_paused_replica = std::ranges::any_of(nodes_.all(), [this](const auto& member) {
+    return world_->node(member.first).state() == sim::NodeState::paused;
+  });
+  if (!has_paused_replica || !avoids_paused_) all_ran_at_ = now;
+  return env.random().between(Duration(), 2 * load.interval) +
+         std::min<Duration>((now - all_ran_at_) / 2, longest_backoff);
+}
+
+/// As a load balancer does, it skips replicas that are down. Only one with health checks knows
+/// which are paused. Without those, all senders soon wait for the paused replica.
+NodeId LoadGenerator::next_replica(const Load& load) {
+  const std::vector<NodeId> replicas = nodes_.of_group(load.group);
+  const std::uint16_t port = deployment_.find(load.group)->ready.port;
+  for (std::size_t tries = 1;; ++tries) {
+    const NodeId replica = replicas[turn_++ % replicas.size()];
+    const sim::Node& node = world_->node(replica);
+    const bool is_avoided = avoids_paused_ && node.state() == sim::NodeState::paused;
+    const bool is_up = node.listens_on(port) || (avoids_paused_ && !load.command.empty());
+    if ((is_up && !is_avoided) || tries == replicas.size()) return replica;
+  }
+}
+
+/// A response that lacks a value to capture leaves the result unknown.
+Task<HttpAnswer> LoadGenerator::send_step(Sender& sender, HttpStep step, NodeId replica) {
+  HttpCall call =
+      http_call_of(step, sender.values, replica, deployment_.find(sender.load.group)->ready.port);
+  call.timeout = sender.load.timeout;
+  call.cookies = sender.load.keeps_cookies ? &sender.cookies : nullptr;
+  call.mask = &mask_;
+  const std::string text = mask_.in_text(call.method + " " + call.target);
+  const WorldTime sent = world_->now();
+  HttpAnswer answer = co_await send_http(sender.env, std::move(call));
+  if (const auto waiting = unrecovered_.find(replica);
+      waiting != unrecovered_.end() && sent >= healed_) {
+    ++waiting->second.failures;
+    waiting->second.symptom = fmt::format("its last reply to {} was \"{}\"", text, answer.text);
+    if (answer.was_served) unrecovered_.erase(waiting);
+  }
+  for (const auto& [name, selector] : step.captures) {
+    if (answer.result != RequestResult::succeeded) break;
+    std::optional<std::string> value;
+    for (const protocols::WholeHttpMessage& response : answer.responses) {
+      if (std::optional<std::string> found = selector.find_in(response)) value = std::move(found);
+    }
+    if (value) set_variables(sender.values, Variables(1, std::pair(name, *value)));
+    if (value) continue;
+    answer.result = RequestResult::unknown;
+    answer.text += ", without " + selector.text();
+  }
+  co_return answer;
+}
+
+/// The request has failed only if no step before the refused one can have had an effect.
+Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
+  const Load& load = sender.load;
+  bool may_have_effect = false;
+  HttpAnswer answer;
+  for (const HttpStep& step : load.steps) {
+    for (std::int64_t retries = 0;; ++retries) {
+      const NodeId replica = next_replica(load);
+      requests_[index].replica = world_->node(replica).name();
+      requests_[index].text =
+          mask_.in_text(step.method + " " + http_call_of(step, sender.values, replica, 0).target);
+      answer = co_await send_step(sender, step, replica);
+      requests_[index].reply = answer.text;
+      may_have_effect |= step.method != "GET" && answer.result != RequestResult::failed;
+      const bool is_final = answer.was_served && answer.responses.back().status < 500;
+      if (is_final || answer.result == RequestResult::succeeded || retries == load.retries) break;
+      co_await wait_before_retry(sender.env, retries);
+    }
+    if (answer.result != RequestResult::succeeded) break;
+  }
+  if (!answer.responses.empty() && answer.responses.back().status == unauthorized)
+    sender.is_set_up = false;
+  if (answer.result != RequestResult::failed || !may_have_effect)
+    requests_[index].result = answer.result;
+  if (answer.result == RequestResult::succeeded) {
+    has_direct_success_ |= answer.page.empty();
+    page_ = mask_.in_text(answer.page);
+  }
+}
+
+Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
+  const NodeGroup& group = *deployment_.find(sender.load.group);
+  for (std::int64_t retries = 0; retries <= sender.load.retries; ++retries) {
+    if (retries > 0) co_await wait_before_retry(sender.env, retries - 1);
+    Variables values = sender.values;
+    for (auto& [name, value] : values) value = shell_word(value);
+    values.emplace_back("host", world_->node(next_replica(sender.load)).name());
+    values.emplace_back("port", std::to_string(group.ready.port));
+    const std::string command = fill_in(sender.load.command, values);
+    requests_[index].text = mask_.in_text(command);
+    requests_[index].reply = "it did not end";
+    programs::Program program = program_in(group, command);
+    const Result<ToolResult> result = co_await tools_.run(sender.env, std::move(program));
+    if (!result) break;
+    requests_[index].reply = result->describe();
+    const bool has_failed = result->ending.status == exit_code_of_failure;
+    if (result->succeeded()) requests_[index].result = RequestResult::succeeded;
+    if (has_failed && retries == 0) requests_[index].result = RequestResult::failed;
+    if (result->succeeded() || has_failed) break;
+  }
+}
+
+void LoadGenerator::expect_recovery() {
+  if (is_finished()) return;
+  healed_ = world_->now();
+  for (const Load& load : deployment_.loads) {
+    if (!load.command.empty()) continue;
+    for (const NodeId replica : nodes_.of_group(load.group)) unrecovered_[replica] = {};
+  }
+  expects_recovery_ = !unrecovered_.empty();
+}
+
+void LoadGenerator::abandon() {
+  for (const NodeId node : own_nodes_) world_->node(node).kill();
+}
+
+ReplicaRecovery LoadGenerator::recovery() const {
+  if (!expects_recovery_) return {};
+  for (const auto& [replica, state] : unrecovered_) {
+    const bool is_down = !world_->node(replica).listens_on(nodes_.find(replica)->group->ready.port);
+    if (is_finished() || (!is_down && state.failures < failures_of_a_broken_replica)) continue;
+    return {true, world_->node(replica).name(), state.symptom};
+  }
+  return {.tested = unrecovered_.empty()};
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,107 @@
+#pragma once
+// Sends the load of a deployment from nodes of its own, which no fault targets.
+
+#include <map>
+#include <vector>
+
+#include "core/application_log.hpp"
+#include "programs/deployment/load/http_client.hpp"
+#include "programs/deployment/nodes.hpp"
+#include "programs/deployment/services/tool_runner.hpp"
+
+namespace lockstep::deployment {
+
+/// How long one request of the load can take, with all its steps and retries.
+Duration longest_request(const Load& load);
+
+class LoadGenerator {
+ public:
+  struct Origin {
+    std::size_t load = 0;  // its index
+    std::string id{};
+  };
+
+  LoadGenerator(const Deployment& deployment, Nodes& nodes, programs::Run& run, ToolRunner& tools)
+      : deployment_(deployment),
+        nodes_(nodes),
+        run_(run),
+        tools_(tools),
+        counts_(deployment.loads.size()),
+        mask_(deployment.secrets) {}
+
+  /// Adds the senders. They begin when all programs have started. `pattern` is a value of
+  /// traffic_setting.
+  void start(sim::World& world, Duration start_date, std::string_view pattern);
+  /// From now on, no request goes to a paused replica.
+  void avoid_paused_replicas() { avoids_paused_ = true; }
+  /// From now on, each replica that gets HTTP requests must serve one.
+  void expect_recovery();
+  bool awaits_recovery() const { return !is_finished() && !unrecovered_.empty(); }
+  /// Lets the open requests finish, and begins no new ones.
+  void stop() { is_stopped_ = true; }
+  /// Ends the commands that are still running. Their results stay unknown.
+  void abandon();
+
+  /// Whether there was a load, and it has made all its requests.
+  bool is_finished() const { return has_begun_ && senders_ == 0; }
+  bool has_begun() const { return has_begun_; }
+  const std::vector<LoadRequest>& requests() const { return requests_; }
+  /// One for each request.
+  const std::vector<Origin>& origins() const { return origins_; }
+  /// Why a sender's setup last failed; empty if none did.
+  const std::string& setup_error() const { return setup_error_; }
+  /// Set if every request that succeeded was redirected to another page, such as a login form.
+  std::string redirected_page() const { return has_direct_success_ ? "" : page_; }
+  /// Call it when the time for the recovery is over.
+  ReplicaRecovery recovery() const;
+
+ private:
+  struct Unrecovered {
+    std::int64_t failures = 0;
+    std::string symptom = "it no longer accepts connections";
+  };
+
+  struct Sender {
+    Env& env;
+    const Load& load;
+    Variables values{};  // of the placeholders
+    Variables cookies{};
+    bool is_set_up = false;
+  };
+
+  Task<void> run_sender(Env& env, std::size_t number, std::int64_t sender_number);
+  Task<void> set_up(Sender& sender);
+  Task<void> send_request(Sender& sender, std::size_t index);
+  Task<HttpAnswer> send_step(Sender& sender, HttpStep step, NodeId replica);
+  Task<void> run_command(Sender& sender, std::size_t index);
+  Task<void> wait_before_retry(Env& env, std::int64_t retries);
+  Duration time_to_next_request(Env& env, const Load& load);
+  NodeId next_replica(const Load& load);
+  bool have_programs_started();
+
+  const Deployment& deployment_;
+  Nodes& nodes_;
+  programs::Run& run_;
+  ToolRunner& tools_;
+  sim::World* world_ = nullptr;
+  std::vector<NodeId> own_nodes_;
+  std::vector<std::int64_t> counts_;  // of each load's requests
+  workers::SecretMask mask_;
+  std::vector<LoadRequest> requests_;
+  std::vector<Origin> origins_;
+  std::string setup_error_;
+  std::map<NodeId, Unrecovered> unrecovered_;
+  WorldTime healed_ = WorldTime::max();
+  std::size_t turn_ = 0;
+  std::int64_t senders_ = 0;
+  std::string page_;
+  WorldTime all_ran_at_{};  // when a sender last saw no paused replica
+  bool avoids_paused_ = false;
+  bool sends_bursts_ = false;
+  bool has_direct_success_ = false;
+  bool has_begun_ = false;
+  bool expects_recovery_ = false;
+  bool is_stopped_ = false;
+};
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,102 @@
+#include "programs/deployment/services/launcher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/services/preparation.hpp"
+#include "programs/deployment/services/prepared_data.hpp"
+#include "programs/workers/simulated_redis.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+/// The data of a server that has nothing to prepare. Each node writes to a private copy of it.
+Result<std::string> empty_data_directory() {
+  static const Deployment nothing{.directory = "/",
+                                  .services = {{.name = "empty", .command = "true"}}};
+  Result<std::string> data = prepared_data(nothing, 0s);
+  if (!data) return data;
+  return *data + "/" + nothing.services.front().node_name(1);
+}
+
+}  // namespace
+
+void Launcher::introduce_services() {
+  const auto loaded = deployment_of(host().scenario.lock_settings);
+  if (!loaded) return programs().give_up(loaded.error().text);
+  deployment_ = *loaded;
+  hide_in_reports(workers::SecretMask(deployment().secrets));
+  if (needs_preparation(deployment()) || std::ranges::any_of(deployment().services, has_data)) {
+    const Result<std::string> data = prepared_data(deployment(), start_date().value_or(0s));
+    if (!data) return programs().give_up(secret_mask().in_text(data.error().text));
+    data_ = *data;
+  }
+  if (std::ranges::any_of(deployment().programs, has_data)) {
+    const Result<std::string> data = empty_data_directory();
+    if (!data) return programs().give_up(data.error().text);
+    program_data_ = *data;
+  }
+  nodes_ = std::make_unique<Nodes>(deployment());
+  for (const Place& place : host().servers) {
+    const bool is_simulated = deployment().group_of(place.name).is_simulated;
+    nodes_->add(place.name, place.node, programs(), server_codec(is_simulated));
+  }
+}
+
+/// Only a server that Lockstep has set up has a known sign of readiness.
+Task<void> Launcher::wait_for_turn(Env& env) {
+  if (nodes_->find(env.id()) != nullptr) co_return;
+  for (const auto& [id, member] : nodes_->all()) {
+    while (member.group->kind != nullptr && !nodes_->has_started(world().node(id))) {
+      co_await env.sleep_for(10ms);
+    }
+  }
+}
+
+Task<void> Launcher::serve(Env& server, std::size_t) {
+  attach(server);
+  if (!is_loaded()) co_return world().stop();
+  co_await wait_for_turn(server);
+  const NodeGroup& service = deployment().group_of(server.name());
+  if (service.is_simulated) {
+    co_await workers::serve_simulated_redis(server);
+    co_return;
+  }
+  if (service.stub) {
+    co_await stubs_.serve(server, programs(), *service.stub, service.name);
+    co_return;
+  }
+  programs::Program program = server_program(service, server.name(), data_ + "/" + server.name());
+  co_await run_server(server, std::move(program));
+}
+
+Task<bool> Launcher::play(Env& client, std::int64_t process) {
+  attach(client);
+  if (!is_loaded()) {
+    world().stop();
+    co_return false;
+  }
+  co_await wait_for_turn(client);
+  const bool restarts = co_await WorkerCluster::play(client, process);
+  co_return restarts;
+}
+
+programs::Program Launcher::program_for(const Env& client) const {
+  const NodeGroup& group = deployment().group_of(client.name());
+  const bool needs_empty_data = group.cluster && group.client_data.empty();
+  return main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data);
+}
+
+void Launcher::handle_line(const programs::Line& line) {
+  nodes_->on_line(line);
+  WorkerCluster::handle_line(line);
+}
+
+void Launcher::on_send(NodeId from, NodeId to) {
+  if (!is_loaded() || host().servers.empty() || deployment().services.front().is_simulated) return;
+  note_message(host().servers.front().node, from, to);
+}
+
+}  // namespace lockstep::deployment

@@ -1,0 +1,26 @@
+#pragma once
+// Initializes the services' data in a simulation of its own: it creates each database, and runs the
+// schema and the migrations. So the result is the same on every machine.
+
+#include <set>
+#include <string>
+
+#include "core/result.hpp"
+#include "programs/deployment/config/deployment.hpp"
+
+namespace lockstep::deployment {
+
+/// The data of node N starts from the directory `from`/N, and is written to `to`/N. Returns the
+/// host's files that the programs read.
+Result<std::set<std::string>> prepare_services(const Deployment& deployment, Duration start_date,
+                                               const std::string& from, const std::string& to);
+
+/// Whether the group's nodes have a data directory.
+bool has_data(const NodeGroup& group);
+/// False if the services can start from empty directories.
+bool needs_preparation(const Deployment& deployment);
+
+/// Copies a directory for a server, which may run as another user.
+void copy_for_server(const std::string& from, const std::string& to);
+
+}  // namespace lockstep::deployment

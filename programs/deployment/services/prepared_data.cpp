@@ -1,0 +1,237 @@
+#include "programs/deployment/services/prepared_data.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <mutex>
+#include <sstream>
+
+#include "core/cancellation.hpp"
+#include "core/digest.hpp"
+#include "programs/cache_directory.hpp"
+#include "programs/deployment/nodes.hpp"
+#include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/services/preparation.hpp"
+#include "programs/deployment/text.hpp"
+#include "programs/descriptor.hpp"
+#include "sim/world.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Change it when the same inputs lead to other data.
+constexpr std::uint64_t cache_version = 3;
+
+/// A directory counts by its names, so that a new migration is noticed.
+void fold_content(Digest& digest, const fs::path& path) {
+  std::error_code absent;
+  if (fs::is_directory(path, absent)) {
+    std::set<std::string> names;
+    for (const auto& entry : fs::directory_iterator(path, absent))
+      names.insert(entry.path().filename());
+    names.erase("__pycache__");
+    for (const std::string& name : names) digest.fold(name);
+    return;
+  }
+  std::ostringstream content;
+  content << std::ifstream(path, std::ios::binary).rdbuf();
+  digest.fold(content.view());
+}
+
+void fold_program(Digest& digest, const programs::Program& program) {
+  for (const std::string& word : program.argv) digest.fold(word);
+  for (const std::string& variable : program.environment) digest.fold(variable);
+  if (program.container) {
+    digest.fold(fmt::format("{} {}", program.container->root, program.container->user));
+    for (const programs::Mount& mount : program.container->mounts) {
+      digest.fold(mount.source + ":" + mount.target);
+      if (mount.kind == programs::Mount::Kind::bind) fold_content(digest, mount.source);
+    }
+    return;
+  }
+  struct stat status{};
+  if (program.argv.empty() || !program.argv.front().starts_with('/') ||
+      ::stat(program.argv.front().c_str(), &status) != 0)
+    return;
+  digest.fold(static_cast<std::uint64_t>(status.st_size));
+  digest.fold(static_cast<std::uint64_t>(status.st_mtime));
+}
+
+std::string key_of(const Deployment& deployment, Duration start_date) {
+  Digest digest;
+  digest.fold(cache_version);
+  digest.fold(std::uint64_t{::getuid()});
+  if (needs_preparation(deployment)) digest.fold(static_cast<std::uint64_t>(start_date.count()));
+  for (const NodeGroup& service : deployment.services) {
+    digest.fold(service.node_name(service.replicas));
+    if (service.stub) {
+      for (const StubRoute& route : service.stub->routes)
+        digest.fold(fmt::format("{} {} {} {}", route.method, route.path, route.status, route.body));
+      continue;
+    }
+    digest.fold(fmt::format("{} {}", fmt::join(service.access.other_users, "/"),
+                            fmt::join(service.access.other_databases, "/")));
+    for (const auto& [name, value] : service.init_environment)
+      digest.fold(fmt::format("{}={}", name, value));
+    digest.fold(service.access.user + "/" + service.access.database);
+    const std::string node = service.cluster ? service.node_name(1) : service.name;
+    fold_program(digest, server_program(service, node, ""));
+    for (const std::string& command : service.prepare) {
+      fold_program(digest, cluster_program(service, node, command, ""));
+    }
+    if (service.kind == nullptr) continue;
+    for (const Words& words : service.image ? std::vector<Words>() : service.kind->prepare) {
+      fold_program(digest, service_program(service, service.name, words, ""));
+    }
+    for (const std::string& file : service.init_files) fold_content(digest, file);
+    fold_content(digest, service.access.certificate);
+    fold_content(digest, service.access.key);
+  }
+  for (const NodeGroup& job : deployment.jobs) {
+    fold_program(digest, own_program(job, job.command));
+    if (job.directory != deployment.directory) digest.fold(job.directory);
+  }
+  for (const NodeGroup& program : deployment.programs) {
+    for (const std::string& command : program.prepare) {
+      fold_program(digest, own_program(program, command));
+      // Files outside the application's directory are listed by their absolute paths.
+      if (program.directory != deployment.directory) digest.fold(program.directory);
+    }
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+/// Reading every library of every server would take longer than the preparation. A package manager
+/// changes the time of a file that it replaces.
+void fold_installed_file(Digest& digest, const fs::path& path) {
+  struct stat status{};
+  if (::stat(path.c_str(), &status) != 0) return;
+  digest.fold(static_cast<std::uint64_t>(status.st_size));
+  digest.fold(static_cast<std::uint64_t>(status.st_mtime));
+}
+
+bool is_installed_file(const fs::path& path) {
+  return path.is_absolute() && std::distance(path.begin(), path.end()) > 1 &&
+         is_any_of(std::next(path.begin())->native(), {"usr", "lib", "lib64", "bin", "sbin"});
+}
+
+/// `inputs` has a path on each line. Those in the application's directory are relative to it.
+std::string hash_of_inputs(const std::string& inputs, const fs::path& directory) {
+  Digest digest;
+  std::istringstream lines(inputs);
+  for (std::string path; std::getline(lines, path);) {
+    digest.fold(path);
+    is_installed_file(path) ? fold_installed_file(digest, path)
+                            : fold_content(digest, directory / path);
+  }
+  return fmt::format("{:016x}", digest.value());
+}
+
+/// Every file of the host that the preparation has read. A directory that it has listed is among
+/// them, so a new migration is noticed.
+std::string inputs_among(const std::set<std::string>& opened, const fs::path& directory) {
+  const std::string images = programs::cache_directory("images");  // They never change.
+  std::set<std::string> inputs;
+  for (const std::string& name : opened) {
+    const fs::path file = fs::path(name).lexically_normal();
+    const fs::path relative = file.lexically_relative(directory);
+    const bool is_inside = !relative.empty() && *relative.begin() != "..";
+    std::error_code absent;
+    const bool is_of_kernel = name.starts_with("/proc") || name.starts_with("/sys") ||
+                              (name.starts_with("/dev") && !is_inside);
+    const bool is_above = fs::is_directory(file, absent) && !is_inside &&
+                          *directory.lexically_relative(file).begin() != "..";
+    if (is_of_kernel || is_above || name.starts_with(programs::data_dir) ||
+        name.starts_with(images))
+      continue;
+    inputs.insert(is_inside ? relative : file);
+    if (is_inside && relative.has_parent_path()) inputs.insert(relative.parent_path());
+  }
+  return fmt::format("{}", fmt::join(inputs, "\n"));
+}
+
+void make_initial_data(const Deployment& deployment, const fs::path& scratch, const fs::path& to) {
+  fs::create_directories(to);
+  for (const NodeGroup& service : deployment.services) {
+    const fs::path files = scratch / ("files-" + service.name);
+    fs::create_directory(files);
+    if (!service.access.certificate.empty()) {
+      fs::copy_file(service.access.certificate, files / "cert.pem");
+      fs::copy_file(service.access.key, files / "key.pem");
+      fs::permissions(files / "key.pem", fs::perms::owner_read);
+    }
+    const GroupImage image = service.image.value_or(GroupImage());
+    for (const programs::Mount& mount : image.mounts) {
+      if (mount.kind != programs::Mount::Kind::volume) continue;
+      const std::string content = image.loaded.find(mount.target);
+      if (fs::is_directory(content)) copy_for_server(content, files / mount.source);
+      fs::create_directory(files / mount.source);
+    }
+    for (const std::string& node : node_names_of({service})) copy_for_server(files, to / node);
+  }
+}
+
+/// The directory of a key has the list of inputs, and the data under the hash of their content.
+/// Older data stays, because a running Lockstep may have mounted it.
+Result<std::string> find_or_prepare(const Deployment& deployment, Duration start_date) {
+  const fs::path entry = programs::cache_directory("prepared") / key_of(deployment, start_date);
+  fs::create_directories(entry);
+  const programs::Descriptor lock(::open(entry.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  ::flock(lock.number(), LOCK_EX);
+  std::ostringstream known;
+  known << std::ifstream(entry / "inputs").rdbuf();
+  fs::path data = entry / hash_of_inputs(known.str(), deployment.directory);
+  if (fs::exists(entry / "inputs") && fs::exists(data)) return data.string();
+
+  const fs::path scratch = entry / "scratch";
+  fs::remove_all(scratch);
+  fs::path result = scratch / "initial";
+  make_initial_data(deployment, scratch, result);
+  std::string inputs;
+  if (needs_preparation(deployment)) {
+    fs::create_directory(scratch / "prepared");
+    const auto opened = prepare_services(deployment, start_date, result, scratch / "prepared");
+    if (!opened) return fail(opened.error());
+    inputs = inputs_among(*opened, deployment.directory);
+    result = scratch / "prepared";
+  }
+  data = entry / hash_of_inputs(inputs, deployment.directory);
+  ::syncfs(lock.number());
+  if (!fs::exists(data)) fs::rename(result, data);
+  std::ofstream(scratch / "inputs") << inputs;
+  fs::rename(scratch / "inputs", entry / "inputs");
+  fs::remove_all(scratch);
+  return data.string();
+}
+
+}  // namespace
+
+Result<std::string> prepared_data(const Deployment& deployment, Duration start_date) {
+  static std::mutex mutex;
+  static std::map<std::pair<const Deployment*, Duration>, Result<std::string>> results;
+  const std::lock_guard lock(mutex);
+  const std::pair key(&deployment, start_date);
+  if (const auto known = results.find(key); known != results.end()) return known->second;
+  Result<std::string> data;
+  try {
+    data = find_or_prepare(deployment, start_date);
+  } catch (const fs::filesystem_error& error) {
+    data = fail(ErrorCode::invalid,
+                fmt::format("the services' data cannot be cached: {}", error.what()));
+  } catch (const sim::GaveUp& error) {
+    data = fail(ErrorCode::invalid, fmt::format("the services' preparation {}", error.what()));
+  }
+  if (!CancellationScope::is_cancelled()) results.emplace(key, data);
+  return data;
+}
+
+}  // namespace lockstep::deployment

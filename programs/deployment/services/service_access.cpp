@@ -1,0 +1,166 @@
+#include "programs/deployment/services/service_access.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "formats/history/detect.hpp"
+#include "programs/deployment/config/connection_settings.hpp"
+#include "programs/deployment/config/toml_fields.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
+#include "programs/deployment/text.hpp"
+#include "programs/workers/command.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+bool is_sql_kind(const ServiceKind* kind) {
+  return kind != nullptr && !kind->create_database.empty();
+}
+
+void fill_gaps(Access& access, const Access& from) {
+  if (access.port == 0) access.port = from.port;
+  if (access.user.empty()) access.user = from.user;
+  if (access.password.empty()) access.password = from.password;
+  if (access.database.empty()) access.database = from.database;
+}
+
+bool is_called(const NodeGroup& group, const std::string& host) {
+  const std::string prefix = group.name + "-";
+  return host == group.name || std::ranges::count(group.access.aliases, host) > 0 ||
+         (host.starts_with(prefix) && number_in<int>(host.substr(prefix.size())));
+}
+
+/// A host that is no service's name stands for the first service of that kind that can have the
+/// port.
+NodeGroup* service_for(Deployment& deployment, const ConnectionSettings& settings) {
+  const std::uint16_t port = settings.access.port;
+  const auto has_kind = [&](const NodeGroup& service) {
+    if (settings.kind != nullptr) return service.kind == settings.kind;
+    return settings.is_about_database ? is_sql_kind(service.kind) : service.kind != nullptr;
+  };
+  for (NodeGroup& service : deployment.services) {
+    if (is_called(service, settings.host)) return has_kind(service) ? &service : nullptr;
+  }
+  if (deployment.find(settings.host) != nullptr) return nullptr;
+  const auto fitting = std::ranges::find_if(deployment.services, [&](const NodeGroup& service) {
+    const bool is_meant = settings.kind != nullptr || settings.is_about_database ||
+                          (service.kind != nullptr && service.kind->port == port) ||
+                          (!settings.access.sockets.empty() && service.kind != nullptr &&
+                           has_part(settings.access.sockets.front(), service.kind->protocol));
+    return is_meant && has_kind(service) &&
+           (port == 0 || service.access.port == 0 || service.access.port == port);
+  });
+  return fitting == deployment.services.end() ? nullptr : &*fitting;
+}
+
+void apply_settings(NodeGroup& service, ConnectionSettings settings) {
+  Access& access = service.access;
+  if (settings.needs_tls && access.certificate.empty() && !service.image) {
+    refuse(service.place,
+           fmt::format("the application connects to {} with TLS, but it has no certificate",
+                       service.name),
+           R"(add tls = { cert = "cert.pem", key = "key.pem" } to the service)");
+  }
+  if (!is_sql_kind(service.kind) && !number_in<int>(settings.access.database))
+    settings.access.database.clear();
+  fill_gaps(access, settings.access);
+  if (settings.access.user != access.user && !settings.access.user.empty())
+    add_once(access.other_users, settings.access.user);
+  if (settings.access.database != access.database && !settings.access.database.empty())
+    add_once(access.other_databases, settings.access.database);
+  for (const std::string& socket : settings.access.sockets) add_once(access.sockets, socket);
+  const bool is_this_machine = is_any_of(settings.host, {"", "localhost", "127.0.0.1", "0.0.0.0"});
+  if (!is_this_machine && !is_called(service, settings.host))
+    access.aliases.push_back(settings.host);
+}
+
+/// The settings that the official container images made common.
+Access own_access_of(const NodeGroup& service) {
+  Variables variables = service.environment;
+  variables.insert(variables.end(), service.init_environment.begin(),
+                   service.init_environment.end());
+  const auto value_of = [&](const Words& suffixes) {
+    for (const std::string& suffix : suffixes) {
+      for (const std::string& prefix : service.kind->names) {
+        const std::string name = in_upper_case(prefix) + suffix;
+        if (const std::string* value = value_in(variables, name)) return *value;
+        const std::string* const file = value_in(variables, name + "_FILE");
+        if (file == nullptr || !service.image) continue;
+        const programs::Container container{service.image->loaded.root, service.image->mounts};
+        return std::string(stripped(read_file(container.host_path(*file)).value_or("")));
+      }
+    }
+    return std::string();
+  };
+  Access access{.port = number_in<std::uint16_t>(value_of({"_PORT"})).value_or(0),
+                .user = value_of({"_USER"}),
+                .password = value_of({"_PASSWORD", "_ROOT_PASSWORD"}),
+                .database = value_of({"_DB", "_DATABASE"})};
+  Words words = service.arguments;
+  // A Compose file may start the server through a shell.
+  for (const std::string& word : service.words)
+    std::ranges::copy(workers::split_command(word), std::back_inserter(words));
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i].starts_with('$')) {
+      const std::string* const value = value_in(variables, stripped(words[i], "${}"));
+      words[i] = value != nullptr ? *value : "";
+    }
+    if (words[i - 1] == "--requirepass") access.password = words[i];
+    if (words[i - 1] == "--port") access.port = number_in<std::uint16_t>(words[i]).value_or(0);
+  }
+  return access;
+}
+
+void apply_defaults(NodeGroup& service) {
+  const ServiceKind& kind = *service.kind;
+  Access& access = service.access;
+  fill_gaps(access, own_access_of(service));
+  if (kind.protocol == "postgres" && access.database.empty()) access.database = access.user;
+  fill_gaps(access, {.port = kind.port, .user = kind.user, .database = kind.database});
+  std::erase(access.other_users, access.user);
+  std::erase(access.other_databases, access.database);
+  if (has_part(access.database, "`")) refuse(service.place, "a database name cannot contain `");
+  std::erase_if(access.other_databases,
+                [](const std::string& name) { return has_part(name, "`"); });
+  for (const std::string& socket : kind.sockets)
+    add_once(access.sockets, fill_in(socket, {{"port", std::to_string(access.port)}}));
+  service.ready = {access.port, kind.ready};
+}
+
+std::vector<ConnectionSettings> connections_of(const Deployment& deployment) {
+  std::vector<ConnectionSettings> all;
+  for (const auto* groups : {&deployment.programs, &deployment.jobs}) {
+    for (const NodeGroup& program : *groups) {
+      std::ranges::move(connections_in(program.environment), std::back_inserter(all));
+      for (const std::string& word : workers::split_command(program.command)) {
+        const auto settings = has_part(word, "$") ? std::nullopt : parse_connection_string(word);
+        if (settings) all.push_back(*settings);
+      }
+    }
+  }
+  std::ranges::stable_partition(all, &ConnectionSettings::is_main);
+  return all;
+}
+
+}  // namespace
+
+void complete_access(Deployment& deployment) {
+  for (NodeGroup& service : deployment.services) {
+    service.names_database = !service.access.database.empty();
+    if (service.kind == nullptr || !service.image) continue;
+    // An image has only the user that its own variables create.
+    Access own = own_access_of(service);
+    if (!own.password.empty() && own.user.empty()) own.user = service.kind->user;
+    own.database.clear();
+    fill_gaps(service.access, own);
+  }
+  for (const ConnectionSettings& settings : connections_of(deployment)) {
+    if (NodeGroup* service = service_for(deployment, settings)) apply_settings(*service, settings);
+  }
+  for (NodeGroup& service : deployment.services) {
+    if (service.kind != nullptr) apply_defaults(service);
+  }
+}
+
+}  // namespace lockstep::deployment

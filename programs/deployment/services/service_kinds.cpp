@@ -1,0 +1,229 @@
+#include "programs/deployment/services/service_kinds.hpp"
+
+#include <glob.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include "programs/deployment/config/toml_fields.hpp"
+#include "programs/deployment/text.hpp"
+#include "service_files.hpp"
+
+namespace lockstep::deployment {
+namespace {
+
+ServiceKind parse_service_kind(const toml::table& table) {
+  const Fields fields(table, "a service file",
+                      {"names",
+                       "cluster",
+                       "library",
+                       "packages",
+                       "programs",
+                       "directories",
+                       "protocol",
+                       "port",
+                       "user",
+                       "database",
+                       "prepare",
+                       "command",
+                       "with_password",
+                       "with_user",
+                       "with_tls",
+                       "ready",
+                       "linux_aio",
+                       "create_database",
+                       "client",
+                       "client_with_password",
+                       "client_with_tls",
+                       "query",
+                       "init",
+                       "create_user",
+                       "restore",
+                       "archive_magic",
+                       "client_variables",
+                       "sockets",
+                       "images",
+                       "image_clients"});
+  std::vector<Words> prepare;
+  for (const toml::node* command : fields.tables("prepare")) {
+    Words& words = prepare.emplace_back();
+    for (const toml::node& word : *command->as_array()) words.push_back(word.as_string()->get());
+  }
+  return {.names = fields.texts("names"),
+          .packages = fields.text("packages"),
+          .programs = fields.texts("programs"),
+          .directories = fields.texts("directories"),
+          .protocol = fields.text("protocol"),
+          .port = fields.port("port"),
+          .user = fields.text("user"),
+          .database = fields.text("database"),
+          .prepare = std::move(prepare),
+          .command = fields.texts("command"),
+          .with_password = fields.texts("with_password"),
+          .with_user = fields.texts("with_user"),
+          .with_tls = fields.texts("with_tls"),
+          .ready = fields.text("ready"),
+          .linux_aio = fields.flag("linux_aio", true),
+          .create_database = fields.texts("create_database"),
+          .client = fields.texts("client"),
+          .client_with_password = fields.texts("client_with_password"),
+          .client_with_tls = fields.texts("client_with_tls"),
+          .query = fields.texts("query"),
+          .init = fields.texts("init"),
+          .create_user = fields.texts("create_user"),
+          .restore = fields.texts("restore"),
+          .archive_magic = fields.text("archive_magic"),
+          .client_variables = fields.texts("client_variables"),
+          .sockets = fields.texts("sockets"),
+          .images = fields.texts("images"),
+          .image_clients = fields.texts("image_clients")};
+}
+
+ClusterKind parse_cluster_kind(const toml::node& section, const ServiceKind& product,
+                               std::string_view text) {
+  const Fields fields(
+      section, "[cluster]",
+      {"name", "summary", "main", "fewest", "install", "services", "client_files", "client_env"});
+  const std::string name = fields.text("name", product.names.front());
+  return {.name = name,
+          .summary = fields.text("summary"),
+          .main_group = fields.text("main", name),
+          .fewest_replicas = fields.number("fewest", 1, 99, 1),
+          .programs = product.programs,
+          .install = fields.text("install", product.packages.empty()
+                                                ? "micromamba install -c conda-forge " + name
+                                                : "apt-get install " + product.packages),
+          .text = text};
+}
+
+LibraryServer parse_library_server(const toml::node* section, const ServiceKind& product) {
+  const toml::table defaults;
+  const Fields fields(section != nullptr ? *section : defaults, "[library]",
+                      {"conda_packages", "service", "failover"});
+  return {.name = product.names.front(),
+          .packages = product.packages,
+          .conda_packages = fields.text("conda_packages"),
+          .service = fields.text("service", product.command.empty() ? "" : product.names.front()),
+          .failover = fields.text("failover")};
+}
+
+struct Products {
+  std::vector<ServiceKind> servers;
+  std::vector<ClusterKind> clusters;
+  std::vector<LibraryServer> library_servers;
+};
+
+const Products& products() {
+  static const Products parsed = [] {
+    Products all;
+    for (const auto& file : service_files::files) {
+      if (!file.name.ends_with(".toml")) continue;
+      const toml::table table = toml::parse(file.text).table();
+      ServiceKind product = parse_service_kind(table);
+      if (const toml::node* section = table.get("cluster")) {
+        all.clusters.push_back(parse_cluster_kind(*section, product, file.text));
+      }
+      LibraryServer server = parse_library_server(table.get("library"), product);
+      if (!server.service.empty()) all.library_servers.push_back(std::move(server));
+      if (!product.command.empty()) all.servers.push_back(std::move(product));
+    }
+    return all;
+  }();
+  return parsed;
+}
+
+/// The newest version, if several are installed side by side.
+std::string last_match(const std::string& pattern) {
+  glob_t matches{};
+  std::string last;
+  if (::glob(pattern.c_str(), 0, nullptr, &matches) == 0) {
+    for (std::size_t i = 0; i < matches.gl_pathc; ++i) {
+      if (::strverscmp(matches.gl_pathv[i], last.c_str()) > 0) last = matches.gl_pathv[i];
+    }
+  }
+  ::globfree(&matches);
+  return last;
+}
+
+}  // namespace
+
+const std::vector<ClusterKind>& cluster_kinds() {
+  return products().clusters;
+}
+
+const ClusterKind* find_cluster_kind(std::string_view name) {
+  const auto found = std::ranges::find(cluster_kinds(), name, &ClusterKind::name);
+  return found == cluster_kinds().end() ? nullptr : &*found;
+}
+
+std::string cluster_text(const ClusterKind& kind, const std::string& main) {
+  Variables values{{"main", main}};
+  for (const auto& file : service_files::files) {
+    if (file.name.ends_with(".py")) values.emplace_back(file.name, file.text);
+  }
+  return fill_in(kind.text, values);
+}
+
+const LibraryServer* find_library_server(std::string_view name) {
+  const std::vector<LibraryServer>& servers = products().library_servers;
+  const auto found = std::ranges::find(servers, name, &LibraryServer::name);
+  return found == servers.end() ? nullptr : &*found;
+}
+
+const std::vector<ServiceKind>& service_kinds() {
+  return products().servers;
+}
+
+const ServiceKind* find_service_kind(std::string_view name) {
+  for (const ServiceKind& kind : service_kinds()) {
+    if (std::ranges::count(kind.names, name) > 0) return &kind;
+  }
+  return nullptr;
+}
+
+const ServiceKind* kind_of_image(std::string_view reference) {
+  std::string name(reference.substr(reference.rfind('/') + 1));
+  name = name.substr(0, name.find_first_of(":@."));
+  for (const ServiceKind& kind : service_kinds()) {
+    const bool is_named =
+        std::ranges::count(kind.names, name) + std::ranges::count(kind.images, name) > 0;
+    if (is_named && !kind.query.empty()) return &kind;
+  }
+  return nullptr;
+}
+
+std::string find_service_program(const ServiceKind& kind, const std::string& program) {
+  if (program.starts_with('/')) return ::access(program.c_str(), R_OK) == 0 ? program : "";
+  for (const std::string& directory : kind.directories) {
+    std::string path = last_match(std::filesystem::path(directory) / program);
+    if (!path.empty()) return path;
+  }
+  const char* const search_path = std::getenv("PATH");
+  std::istringstream directories(std::string(search_path != nullptr ? search_path : "") +
+                                 ":/usr/bin");
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    std::string path = std::filesystem::path(directory) / program;
+    if (directory.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
+  }
+  return {};
+}
+
+bool is_installed(const std::string& program) {
+  if (program.starts_with('/')) return !last_match(program).empty();
+  ServiceKind anywhere;
+  anywhere.directories = {"/usr/sbin"};
+  return !find_service_program(anywhere, program).empty();
+}
+
+std::string missing_program(const ServiceKind& kind) {
+  for (const std::string& program : kind.programs) {
+    if (find_service_program(kind, program).empty()) return program;
+  }
+  return {};
+}
+
+}  // namespace lockstep::deployment
