@@ -2,8 +2,8 @@
 // What a test has covered, and whether that is enough for a pass.
 
 #include "cli/assess/test_job.hpp"
-#include "harness/assess/findings.hpp"
-#include "harness/assess/plan.hpp"
+#include "harness/assess/plan/plan.hpp"
+#include "harness/assess/status/findings.hpp"
 #include "reports/assess/test_report.hpp"
 
 namespace lockstep {

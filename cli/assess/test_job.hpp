@@ -9,7 +9,7 @@
 #include "cli/input/finding_files.hpp"
 #include "cli/requests.hpp"
 #include "cli/support/complaint.hpp"
-#include "harness/assess/narrowed_plan.hpp"
+#include "harness/assess/plan/narrowed_plan.hpp"
 #include "harness/campaign/shard.hpp"
 #include "harness/contained.hpp"
 #include "harness/draw.hpp"

@@ -6,7 +6,7 @@
 #include "cli/assess/test_job.hpp"
 #include "cli/support/terminal.hpp"
 #include "core/outcome.hpp"
-#include "harness/assess/findings.hpp"
+#include "harness/assess/status/findings.hpp"
 #include "reports/assess/test_report.hpp"
 
 namespace lockstep {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
-#include "harness/assess/director.hpp"
+#include "harness/assess/experiments/director.hpp"
 
 namespace lockstep::assess {
 namespace {

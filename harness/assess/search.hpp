@@ -4,8 +4,8 @@
 #include <functional>
 #include <optional>
 
-#include "harness/assess/findings.hpp"
-#include "harness/assess/plan.hpp"
+#include "harness/assess/plan/plan.hpp"
+#include "harness/assess/status/findings.hpp"
 #include "harness/assess/worker_pool.hpp"
 #include "harness/contained.hpp"
 

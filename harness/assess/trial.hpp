@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/assess/contract.hpp"
+#include "harness/assess/status/contract.hpp"
 
 namespace lockstep::assess {
 

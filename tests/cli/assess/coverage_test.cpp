@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "backends/backend.hpp"
-#include "harness/assess/findings.hpp"
-#include "harness/assess/model_injections.hpp"
+#include "harness/assess/plan/model_injections.hpp"
+#include "harness/assess/status/findings.hpp"
 
 namespace lockstep::assess {
 namespace {

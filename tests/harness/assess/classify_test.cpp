@@ -1,5 +1,5 @@
 // The classifier on outcomes that are written by hand.
-#include "harness/assess/classify.hpp"
+#include "harness/assess/status/classify.hpp"
 
 #include <gmock/gmock.h>
 

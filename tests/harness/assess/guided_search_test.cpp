@@ -1,9 +1,9 @@
 // The search of a cluster after the first pass, on outcomes that are written by hand.
-#include "harness/assess/guided_search.hpp"
+#include "harness/assess/plan/guided_search.hpp"
 
 #include <gmock/gmock.h>
 
-#include "harness/assess/findings.hpp"
+#include "harness/assess/status/findings.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {

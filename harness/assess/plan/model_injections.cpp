@@ -1,4 +1,4 @@
-#include "harness/assess/model_injections.hpp"
+#include "harness/assess/plan/model_injections.hpp"
 
 #include <algorithm>
 

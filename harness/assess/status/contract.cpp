@@ -1,4 +1,4 @@
-#include "harness/assess/contract.hpp"
+#include "harness/assess/status/contract.hpp"
 
 #include <algorithm>
 #include <array>

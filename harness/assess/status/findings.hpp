@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/finding.hpp"
-#include "harness/assess/classify.hpp"
+#include "harness/assess/status/classify.hpp"
 
 namespace lockstep::assess {
 

@@ -1,4 +1,4 @@
-#include "harness/assess/point_trials.hpp"
+#include "harness/assess/plan/point_trials.hpp"
 
 #include <algorithm>
 

@@ -3,8 +3,8 @@
 #include <map>
 
 #include "backends/backend.hpp"
-#include "harness/assess/model_injections.hpp"
-#include "harness/assess/plan.hpp"
+#include "harness/assess/plan/model_injections.hpp"
+#include "harness/assess/plan/plan.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"

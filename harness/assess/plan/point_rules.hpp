@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/assess/profile.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {

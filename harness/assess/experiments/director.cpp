@@ -1,4 +1,4 @@
-#include "harness/assess/director.hpp"
+#include "harness/assess/experiments/director.hpp"
 
 #include <algorithm>
 

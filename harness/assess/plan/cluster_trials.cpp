@@ -1,4 +1,4 @@
-#include "harness/assess/cluster_trials.hpp"
+#include "harness/assess/plan/cluster_trials.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "harness/assess/findings.hpp"
+#include "harness/assess/status/findings.hpp"
 #include "harness/contained.hpp"
 
 namespace lockstep::assess {

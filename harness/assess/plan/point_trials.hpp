@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/assess/fault_selection.hpp"
-#include "harness/assess/point_rules.hpp"
+#include "harness/assess/plan/fault_selection.hpp"
+#include "harness/assess/plan/point_rules.hpp"
 
 namespace lockstep::assess {
 

@@ -1,4 +1,4 @@
-#include "harness/assess/point_rules.hpp"
+#include "harness/assess/plan/point_rules.hpp"
 
 #include <algorithm>
 #include <map>

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/events.hpp"
-#include "harness/assess/contract.hpp"
+#include "harness/assess/status/contract.hpp"
 
 namespace lockstep::assess {
 

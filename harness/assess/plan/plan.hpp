@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/assess/fault_selection.hpp"
+#include "harness/assess/plan/fault_selection.hpp"
 #include "harness/assess/trial.hpp"
 #include "harness/draw.hpp"
 

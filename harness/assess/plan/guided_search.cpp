@@ -1,4 +1,4 @@
-#include "harness/assess/guided_search.hpp"
+#include "harness/assess/plan/guided_search.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "harness/assess/cluster_trials.hpp"
+#include "harness/assess/plan/cluster_trials.hpp"
 
 namespace lockstep::assess {
 

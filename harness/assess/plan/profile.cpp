@@ -1,11 +1,11 @@
-#include "harness/assess/profile.hpp"
+#include "harness/assess/plan/profile.hpp"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "core/point.hpp"
-#include "harness/assess/grant_evidence.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {

@@ -1,10 +1,10 @@
-#include "harness/assess/classify.hpp"
+#include "harness/assess/status/classify.hpp"
 
 #include <algorithm>
 
 #include "core/foreign_release.hpp"
 #include "core/violation.hpp"
-#include "harness/assess/grant_evidence.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
 #include "harness/plug_in.hpp"
 
 namespace lockstep::assess {

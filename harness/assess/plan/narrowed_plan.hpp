@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
-#include "harness/assess/classify.hpp"
-#include "harness/assess/fault_selection.hpp"
-#include "harness/assess/plan.hpp"
+#include "harness/assess/plan/fault_selection.hpp"
+#include "harness/assess/plan/plan.hpp"
+#include "harness/assess/status/classify.hpp"
 
 namespace lockstep::assess {
 

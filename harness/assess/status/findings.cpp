@@ -1,9 +1,9 @@
-#include "harness/assess/findings.hpp"
+#include "harness/assess/status/findings.hpp"
 
 #include <algorithm>
 
 #include "checker/check_result.hpp"
-#include "harness/assess/profile.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/injection/cluster_faults.hpp"
 
 namespace lockstep::assess {

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "harness/assess/fault_selection.hpp"
-#include "harness/assess/profile.hpp"
+#include "harness/assess/plan/fault_selection.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {

@@ -1,4 +1,4 @@
-#include "harness/assess/reduction.hpp"
+#include "harness/assess/experiments/reduction.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "checker/check_result.hpp"
 #include "core/cancellation.hpp"
 #include "core/violation.hpp"
-#include "harness/assess/director.hpp"
+#include "harness/assess/experiments/director.hpp"
 #include "harness/shrink.hpp"
 
 namespace lockstep::assess {

@@ -1,4 +1,4 @@
-#include "harness/assess/narrowed_plan.hpp"
+#include "harness/assess/plan/narrowed_plan.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/assess/grant_evidence.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
 
 #include <algorithm>
 

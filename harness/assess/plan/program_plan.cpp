@@ -7,9 +7,9 @@
 
 #include "backends/backend.hpp"
 #include "core/program_settings.hpp"
-#include "harness/assess/guided_search.hpp"
-#include "harness/assess/plan.hpp"
-#include "harness/assess/point_trials.hpp"
+#include "harness/assess/plan/guided_search.hpp"
+#include "harness/assess/plan/plan.hpp"
+#include "harness/assess/plan/point_trials.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
