@@ -93,7 +93,8 @@ lockstep_uses_headers(lockstep_harness Boost::headers cereal::cereal tomlplusplu
 lockstep_embed(lockstep_harness harness_embedded lockstep::verdicts data/verdicts/*.toml)
 lockstep_library(harness/campaign DEPENDS lockstep::core SQLite::SQLite3)
 
-lockstep_library(programs EXCEPT arch deployment events workers DEPENDS lockstep::core lockstep::sim)
+lockstep_library(programs EXCEPT arch deployment events locks workers
+  DEPENDS lockstep::core lockstep::sim)
 if(EXISTS ${PROJECT_SOURCE_DIR}/programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   target_sources(lockstep_programs PRIVATE programs/arch/${CMAKE_SYSTEM_PROCESSOR}.cpp)
   include(LockstepVdso)
@@ -102,7 +103,8 @@ else()
 endif()
 lockstep_uses_headers(lockstep_programs nlohmann_json::nlohmann_json)
 lockstep_library(programs/events DEPENDS lockstep::programs lockstep::backends lockstep::formats)
-lockstep_library(programs/workers DEPENDS lockstep::events lockstep::workloads)
+lockstep_library(programs/locks DEPENDS lockstep::programs lockstep::formats)
+lockstep_library(programs/workers DEPENDS lockstep::events lockstep::locks lockstep::workloads)
 lockstep_uses_headers(lockstep_workers Boost::headers nlohmann_json::nlohmann_json)
 lockstep_library(programs/deployment DEPENDS lockstep::workers lockstep::formats)
 lockstep_uses_headers(lockstep_deployment Boost::headers tomlplusplus::tomlplusplus

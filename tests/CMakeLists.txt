@@ -81,7 +81,7 @@ lockstep_script_test(Images.RunAsNodes programs 600 programs/images/images_test.
   $<TARGET_FILE:lockstep>)
 lockstep_script_test(Images.TheShopRunsFromAComposeFileAndARegistry programs 900
   programs/images/shop_test.py $<TARGET_FILE:lockstep>)
-lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::reports)
+lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::locks lockstep::reports)
 lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep::harness
   RUNS lockstep_witness)
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)

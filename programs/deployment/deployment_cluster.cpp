@@ -321,8 +321,8 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   }
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
-  events::InferredLocks inferred;
-  if (tracks) inferred = events::track_grants(event_log, record, now());
+  locks::InferredLocks inferred;
+  if (tracks) inferred = locks::track_grants(event_log, record, now());
   event_log.grants = inferred.grants;
   add_statements(inferred, event_log, log);
   if (tracks) {

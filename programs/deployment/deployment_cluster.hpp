@@ -12,9 +12,9 @@
 #include "programs/deployment/cluster/server_watch.hpp"
 #include "programs/deployment/invariants/invariant_checker.hpp"
 #include "programs/deployment/load/load_generator.hpp"
-#include "programs/deployment/lock_watch.hpp"
 #include "programs/deployment/services/launcher.hpp"
-#include "programs/events/grants.hpp"
+#include "programs/locks/grants.hpp"
+#include "programs/locks/lock_watch.hpp"
 
 namespace lockstep::deployment {
 
@@ -77,8 +77,8 @@ class DeploymentCluster final : public Launcher {
   Task<void> check_at_end(Env& env);
 
   std::unique_ptr<Parts> parts_;
-  LockWatch locks_;
-  events::InferredLocks inferred_;
+  locks::LockWatch locks_;
+  locks::InferredLocks inferred_;
   std::set<NodeId> launched_;
   std::set<NodeId> active_;  // have had a reply from a service, or printed a hold
   std::map<NodeId, int> failed_starts_;

@@ -14,7 +14,7 @@
 namespace lockstep::deployment {
 namespace {
 
-using events::Grant;
+using locks::Grant;
 
 constexpr std::size_t most_described_locks = 5;
 
@@ -142,7 +142,7 @@ std::vector<InferredHold> grants_of_beliefs(const Record& record, const EventLog
 
 }  // namespace
 
-void add_holds(const std::vector<Grant>& grants, const std::vector<LockAttempt>& stuck,
+void add_holds(const std::vector<Grant>& grants, const std::vector<locks::LockAttempt>& stuck,
                const EventLog& log, Record& record) {
   if (!record.beliefs.empty()) {
     record.application.holds = grants_of_beliefs(record, log, grants);
@@ -151,7 +151,7 @@ void add_holds(const std::vector<Grant>& grants, const std::vector<LockAttempt>&
   HoldWriter writer(log, record);
   for (const Grant& grant : grants) writer.add_hold(grant);
   writer.add_first_refusals();
-  for (const LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
+  for (const locks::LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
   writer.finish();
 }
 

@@ -59,10 +59,9 @@ WireStatement statement_of(const Event& event, const EventLog& log,
 
 }  // namespace
 
-void add_statements(const events::InferredLocks& locks, EventLog& log,
-                    ApplicationLog& application) {
+void add_statements(const locks::InferredLocks& locks, EventLog& log, ApplicationLog& application) {
   std::set<std::string> keys;
-  for (const events::Grant& grant : locks.grants) keys.insert(grant.key);
+  for (const locks::Grant& grant : locks.grants) keys.insert(grant.key);
   for (const Event& event : log.events) {
     if (!is_data_store(event.protocol) || !log.is_from_application(event)) continue;
     log.statements.push_back(event.index);

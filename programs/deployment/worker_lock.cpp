@@ -50,7 +50,7 @@ void add_worker_lock() {
                       "after the faults, check each waiting client for starvation, and not only "
                       "those that have waited for half of the run"}};
   lock.server_names = service_nodes;
-  lock.interpret = redis::interpret_any_key;  // workers::LockKeys finds out which keys are locks.
+  lock.interpret = redis::interpret_any_key;  // locks::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;
   lock.guests = []() -> std::unique_ptr<Guests> {
     return std::make_unique<deployment::Launcher>();

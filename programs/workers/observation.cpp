@@ -7,7 +7,7 @@
 #include "core/cut.hpp"
 #include "core/program_settings.hpp"
 #include "formats/protocols/values.hpp"
-#include "programs/events/grants.hpp"
+#include "programs/locks/grants.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::workers {
@@ -103,7 +103,7 @@ void WorkerCluster::watch_shared_files() {
 }
 
 void WorkerCluster::complete_record(Record& record, EventLog& log) {
-  log.grants = events::track_grants(log, record, now()).grants;
+  log.grants = locks::track_grants(log, record, now()).grants;
 }
 
 /// A program prints `releases` before it releases, so only its next `wants` shows that it is idle.
@@ -134,10 +134,10 @@ void WorkerCluster::check_for_starvation(Duration liveness_bound) {
   // If nobody has got a lock since the faults, the run has already waited for the whole bound.
   if (world_ == nullptr || now() - healed >= liveness_bound) return;
   const WorldTime long_ago = healed - scenario.duration / 2;
-  const std::vector<UnfinishedClient> clients = unfinished_clients();
-  const auto overtaken = std::ranges::find_if(clients, [&](const UnfinishedClient& client) {
+  const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
+  const auto overtaken = std::ranges::find_if(clients, [&](const locks::UnfinishedClient& client) {
     return !client.wanted_lock.empty() && client.wanted_since <= long_ago &&
-           acquired_after_faults(host_->record, client.wanted_lock);
+           locks::acquired_after_faults(host_->record, client.wanted_lock);
   });
   starved_ = starvation_.check(*world_, checks_all ? healed : long_ago, settings.duration("lease"),
                                liveness_bound, [this] { return undecided().empty(); });

@@ -9,8 +9,8 @@
 #include "core/signal.hpp"
 #include "core/sorting.hpp"
 #include "formats/protocols/output_line.hpp"
+#include "programs/locks/lock_keys.hpp"
 #include "programs/workers/http_resource.hpp"
-#include "programs/workers/lock_keys.hpp"
 #include "programs/workers/simulated_redis.hpp"
 #include "programs/workers/start_date.hpp"
 #include "programs/workers/unwound_holds.hpp"
@@ -245,7 +245,7 @@ void WorkerCluster::note_message(NodeId server, NodeId from, NodeId to) {
   if (from != server && to != server) return;
   const auto client = clients_.find(from == server ? to : from);
   if (client == clients_.end()) return;
-  UnfinishedClient& seen = client->second.seen;
+  locks::UnfinishedClient& seen = client->second.seen;
   (from == server ? seen.last_reply : seen.last_request) = now();
 }
 
@@ -261,8 +261,8 @@ WorldTime WorkerCluster::now() const {
   return world_ == nullptr ? WorldTime{} : world_->now();
 }
 
-std::vector<UnfinishedClient> WorkerCluster::unfinished_clients() const {
-  std::vector<UnfinishedClient> unfinished;
+std::vector<locks::UnfinishedClient> WorkerCluster::unfinished_clients() const {
+  std::vector<locks::UnfinishedClient> unfinished;
   for (const auto& [node, client] : clients_) {
     if (client.finished || world_ == nullptr) continue;
     if (!world_->node(node).alive()) continue;
@@ -277,15 +277,16 @@ std::vector<UnfinishedClient> WorkerCluster::unfinished_clients() const {
   return unfinished;
 }
 
-LockKeys WorkerCluster::lock_keys() const {
+locks::LockKeys WorkerCluster::lock_keys() const {
   return {host_->record, [this](const std::string& key) { return redis_.is_conditional(key); }};
 }
 
-std::vector<SuspectedWait> WorkerCluster::suspected_waits(const LockKeys& keys,
+std::vector<SuspectedWait> WorkerCluster::suspected_waits(const locks::LockKeys& keys,
                                                           WorldTime recently) const {
   const bool prints_wants = kinds_seen_.contains(ProtocolMessage::Kind::wants);
-  return find_waiters({host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
-                      unfinished_clients());
+  return locks::find_waiters(
+      {host_->record, redis_, keys, recently, last_holds_line_, prints_wants},
+      unfinished_clients());
 }
 
 bool WorkerCluster::has_unserved_waiter() const {
@@ -299,7 +300,7 @@ bool WorkerCluster::has_unserved_waiter() const {
 
 void WorkerCluster::leave(Record& record) {
   resource_.settle(record);
-  const LockKeys keys = lock_keys();
+  const locks::LockKeys keys = lock_keys();
   const WorldTime healed = record.healed_at;
   if (healed != WorldTime{} && now() > healed) {
     record.suspected_waits = suspected_waits(keys, healed + (now() - healed) / 2);
@@ -379,9 +380,9 @@ void WorkerCluster::collect_problems(const Record& record) {
 /// These clients may be starved or deadlocked, but the run cannot show it.
 void WorkerCluster::warn_about_waiting(const Record& record) {
   if (!record.suspected_waits.empty() || record.beliefs.empty()) return;
-  const std::vector<UnfinishedClient> clients = unfinished_clients();
+  const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
   const Belief& last = record.beliefs.back();
-  if (!acquired_after_faults(record)) {
+  if (!locks::acquired_after_faults(record)) {
     const bool is_held = std::ranges::count(record.beliefs, BeliefEnd::run_ended, &Belief::end) > 0;
     if (clients.empty() || is_held || kinds_seen_.contains(ProtocolMessage::Kind::wants)) return;
     problems_.warnings.push_back(fmt::format(

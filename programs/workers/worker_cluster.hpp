@@ -11,14 +11,14 @@
 #include "formats/protocols/worker_protocol.hpp"
 #include "programs/events/point_watch.hpp"
 #include "programs/events/recorder.hpp"
+#include "programs/locks/redis_watch.hpp"
+#include "programs/locks/starvation_watch.hpp"
+#include "programs/locks/waiters.hpp"
 #include "programs/program.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
 #include "programs/workers/failure_log.hpp"
-#include "programs/workers/redis_watch.hpp"
 #include "programs/workers/resource_log.hpp"
 #include "programs/workers/secret_mask.hpp"
-#include "programs/workers/starvation_watch.hpp"
-#include "programs/workers/waiters.hpp"
 #include "programs/workers/worker_session.hpp"
 #include "sim/world.hpp"
 
@@ -75,12 +75,12 @@ class WorkerCluster : public Guests {
   events::EventRecorder& recorder() { return events_; }
   void hide_in_reports(SecretMask mask) { mask_ = std::move(mask); }
   const SecretMask& secret_mask() const { return mask_; }
-  StarvationWatch& starvation() { return starvation_; }
+  locks::StarvationWatch& starvation() { return starvation_; }
   bool ends_in_stack_trace(NodeId node) { return tails_[node].ends_in_stack_trace(); }
 
  private:
   struct Client {
-    UnfinishedClient seen;
+    locks::UnfinishedClient seen;
     std::unique_ptr<WorkerSession> session{};  // null between two processes
     protocols::ProtocolReader reader{};
     Duration restart_delay{};
@@ -98,9 +98,9 @@ class WorkerCluster : public Guests {
                                               std::unique_ptr<programs::Tap> tap);
   void watch_shared_files();
   WorkerSession* session_of(NodeId client) const;
-  std::vector<UnfinishedClient> unfinished_clients() const;
-  LockKeys lock_keys() const;
-  std::vector<SuspectedWait> suspected_waits(const LockKeys& keys, WorldTime recently) const;
+  std::vector<locks::UnfinishedClient> unfinished_clients() const;
+  locks::LockKeys lock_keys() const;
+  std::vector<SuspectedWait> suspected_waits(const locks::LockKeys& keys, WorldTime recently) const;
   void collect_problems(const Record& record);
   void warn_about_waiting(const Record& record);
   void warn_about_output();
@@ -113,11 +113,11 @@ class WorkerCluster : public Guests {
   sim::World* world_ = nullptr;  // known once the first node has started
   std::map<NodeId, Client> clients_;
   std::map<NodeId, Client> holding_servers_;
-  StarvationWatch starvation_;
+  locks::StarvationWatch starvation_;
   std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
   std::map<std::string, std::string> logs_;  // by node
-  RedisWatch redis_{events_.log()};
+  locks::RedisWatch redis_{events_.log()};
   ResourceLog resource_;
   FailureLog failures_;
   CpuTimeWatch cpu_times_;

@@ -10,7 +10,7 @@ namespace lockstep::events {
 inline reports::Diagnosis diagnosis_of(TestNetwork& network, const std::string& property,
                                        Outcome outcome = {}) {
   Record& record = outcome.record;
-  const InferredLocks locks = network.finish(record);
+  const locks::InferredLocks locks = network.finish(record);
   const auto log = std::make_shared<EventLog>(network.log());
   log->grants = locks.grants;
   record.events = log;

@@ -24,7 +24,7 @@ class Grants : public testing::Test, public TestNetwork {
            char status = 'I') {
     exchange(connection, pg::query(query), result + pg::ready(status));
   }
-  static bool overlap(const InferredLocks& locks) {
+  static bool overlap(const locks::InferredLocks& locks) {
     return locks.grants.at(0).lock == locks.grants.at(1).lock &&
            locks.grants[0].to > locks.grants[1].from;
   }
@@ -47,7 +47,7 @@ TEST_F(Grants, AScriptIsKnownByWhatItDoesAndNotByItsText) {
   call(two, {"EVAL", take, "1", "k", "3000", "b"});
   call(one, {"EVAL", give, "1", "k", "a", "del"});
   call(two, {"EVAL", give, "1", "k", "b", "del"});
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   ASSERT_THAT(locks.grants, SizeIs(2));
   const InferredHold& first = locks.grants[0].hold;
   EXPECT_EQ(std::tie(first.lease, first.loss, first.release),
@@ -83,14 +83,14 @@ TEST_F(Grants, AKeyThatIsNeverReleasedIsHeldOnlyUntilItExpires) {
 TEST_F(Grants, EachDatabaseHasItsOwnLocks) {
   call(two, {"SELECT", "1"});
   for (Connection* client : {&one, &two}) call(*client, {"SETNX", "k", "1"});
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   EXPECT_EQ(locks.grants.at(0).lock, "k");
   EXPECT_EQ(locks.grants.at(1).lock, "k in database 1");
 }
 
 class SecondGrant : public Grants {
  protected:
-  InferredLocks granted_twice() {
+  locks::InferredLocks granted_twice() {
     for (Connection* client : {&one, &two}) {
       exchange(*client, wire::resp({"SET", "k", "1", "NX", "EX", "60"}), "+OK\r\n");
     }
@@ -100,7 +100,7 @@ class SecondGrant : public Grants {
 };
 
 TEST_F(SecondGrant, OfALiveKeyIsAViolationIfAllCommandsWereSeen) {
-  const InferredLocks locks = granted_twice();
+  const locks::InferredLocks locks = granted_twice();
   EXPECT_TRUE(overlap(locks));
   EXPECT_EQ(locks.undecided, "");
 }
@@ -115,7 +115,7 @@ TEST_F(SecondGrant, OfARowLockIsAMisreadingThatIsReported) {
     sql(postgres(client), "BEGIN; SELECT kind FROM jobs FOR UPDATE SKIP LOCKED",
         pg::done("BEGIN") + pg::value("mail", pg::text, "kind"), 'T');
   }
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   EXPECT_THAT(locks.grants, IsEmpty());
   EXPECT_THAT(locks.left_out, SizeIs(1));
 }
@@ -127,7 +127,7 @@ TEST_F(SecondGrant, OfASessionLockThroughAPoolIsAViolation) {
   for (Connection* client : {&first, &shared, &second, &shared}) {
     sql(*client, "SELECT pg_try_advisory_lock(1)", pg::value("t", pg::boolean));
   }
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   ASSERT_THAT(locks.grants, SizeIs(2));
   EXPECT_TRUE(overlap(locks));
 }
@@ -139,9 +139,9 @@ TEST_F(Grants, ASkipLockedClaimIsALockOnEachRowThatItReturns) {
           pg::done("SELECT 2"),
       'T');
   sql(worker, "COMMIT", pg::done("COMMIT"));
-  const InferredLocks locks = finish();
-  EXPECT_THAT(locks.grants, ElementsAre(testing::Field(&Grant::lock, "jobs WHERE id = 4"),
-                                        testing::Field(&Grant::lock, "jobs WHERE id = 5")));
+  const locks::InferredLocks locks = finish();
+  EXPECT_THAT(locks.grants, ElementsAre(testing::Field(&ObservedGrant::lock, "jobs WHERE id = 4"),
+                                        testing::Field(&ObservedGrant::lock, "jobs WHERE id = 5")));
   EXPECT_EQ(locks.grants.at(1).hold.release, 2u);
 }
 
@@ -163,7 +163,7 @@ TEST_F(Grants, ALeaseRowIsAcquiredRenewedAndReleased) {
   wait(3s);
   take(second, "b", 1);
   sql(first, "UPDATE l SET beat = NULL WHERE job = 'x' AND who = 'a'", pg::done("UPDATE 0"));
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   ASSERT_THAT(locks.grants, SizeIs(2));
   const InferredHold& hold = locks.grants[0].hold;
   EXPECT_EQ(locks.grants[0].lock, "l WHERE job = 'x'");
@@ -188,7 +188,7 @@ TEST_F(Grants, ATokenOfferedToSeveralServersNeedsAMajority) {
                wire::resp({"SET", "k", client, "NX"}), server < granted ? "+OK\r\n" : "$-1\r\n");
     }
   }
-  const InferredLocks locks = finish();
+  const locks::InferredLocks locks = finish();
   ASSERT_THAT(locks.grants, SizeIs(1));
   EXPECT_EQ(log().events[locks.grants[0].hold.acquire].client, "app-2");
 }

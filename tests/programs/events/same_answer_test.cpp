@@ -231,7 +231,7 @@ class RandomProgram : TestNetwork {
     return text;
   }
 
-  std::vector<std::string> summary(const InferredLocks& locks) const {
+  std::vector<std::string> summary(const locks::InferredLocks& locks) const {
     std::vector<std::string> lines{locks.undecided};
     lines.insert(lines.end(), locks.left_out.begin(), locks.left_out.end());
     std::map<std::size_t, std::size_t> numbers;  // of the events that are compared
@@ -252,7 +252,7 @@ class RandomProgram : TestNetwork {
       lines.push_back(line);
     }
     RC_PRE(locks.grants.size() >= 3u);
-    for (const Grant& grant : locks.grants) {
+    for (const ObservedGrant& grant : locks.grants) {
       if (grant.key == "unrelated") continue;
       const InferredHold& hold = grant.hold;
       lines.push_back(fmt::format("{} from {} to {}, lease {}, loss {}, end {}", plain(grant.lock),

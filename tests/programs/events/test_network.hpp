@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "backends/redis/database.hpp"
-#include "programs/events/grants.hpp"
 #include "programs/events/recorder.hpp"
+#include "programs/locks/grants.hpp"
 #include "sim/world.hpp"
 #include "tests/formats/protocols/messages.hpp"
 
@@ -71,9 +71,9 @@ class TestNetwork {
     return answer;
   }
 
-  InferredLocks finish(const Record& record = {}) {
+  locks::InferredLocks finish(const Record& record = {}) {
     wait(1ms);
-    return track_grants(*recorder_.finish(), record, world_.now());
+    return locks::track_grants(*recorder_.finish(), record, world_.now());
   }
   const EventLog& log() const { return recorder_.log(); }
 

@@ -10,7 +10,7 @@
 
 #include "core/record.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 
 class LockKeys {
  public:
@@ -30,4 +30,4 @@ class LockKeys {
   std::map<std::string, std::string> owners_;  // the service's owner values, by provisional ones
 };
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

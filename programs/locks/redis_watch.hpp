@@ -8,7 +8,7 @@
 
 #include "core/events.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 
 class RedisWatch {
  public:
@@ -38,4 +38,4 @@ class RedisWatch {
   std::map<std::string, Client> clients_;
 };
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

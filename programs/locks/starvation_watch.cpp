@@ -1,9 +1,9 @@
-#include "programs/workers/starvation_watch.hpp"
+#include "programs/locks/starvation_watch.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 namespace {
 
 /// Most waits end by themselves within this time, and nobody has to be stopped.
@@ -113,4 +113,4 @@ std::optional<Starvation> StarvationWatch::check(sim::World& world, WorldTime cu
   return starvation;
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

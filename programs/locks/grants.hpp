@@ -12,7 +12,7 @@
 
 #include "core/events.hpp"
 
-namespace lockstep::events {
+namespace lockstep::locks {
 
 using Grant = ObservedGrant;
 
@@ -28,4 +28,4 @@ struct InferredLocks {
 /// The events must have their locks. `record` has the run's faults and the states of its nodes.
 InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now);
 
-}  // namespace lockstep::events
+}  // namespace lockstep::locks

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "core/record.hpp"
+#include "programs/locks/lock_keys.hpp"
+#include "programs/locks/redis_watch.hpp"
 #include "programs/program.hpp"
-#include "programs/workers/lock_keys.hpp"
-#include "programs/workers/redis_watch.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 
 /// What is known about a client whose program has not finished.
 struct UnfinishedClient {
@@ -39,4 +39,4 @@ bool acquired_after_faults(const Record& record, const std::string& lock = {});
 std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
                                         const std::vector<UnfinishedClient>& clients);
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

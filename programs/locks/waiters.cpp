@@ -1,10 +1,10 @@
-#include "programs/workers/waiters.hpp"
+#include "programs/locks/waiters.hpp"
 
 #include <algorithm>
 #include <map>
 #include <ranges>
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 namespace {
 
 class WaiterSearch {
@@ -145,4 +145,4 @@ std::vector<SuspectedWait> find_waiters(const EndOfRun& end,
   return waits;
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

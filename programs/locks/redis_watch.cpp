@@ -1,9 +1,9 @@
-#include "programs/workers/redis_watch.hpp"
+#include "programs/locks/redis_watch.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 
 void RedisWatch::on_request(const Event& command) {
   if (command.protocol != Protocol::redis || !command.connection) return;
@@ -44,4 +44,4 @@ bool RedisWatch::is_blocked(const std::string& client) const {
   });
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

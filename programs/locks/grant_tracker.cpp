@@ -1,4 +1,4 @@
-#include "programs/events/grant_tracker.hpp"
+#include "programs/locks/grant_tracker.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -6,7 +6,7 @@
 
 #include "core/sorting.hpp"
 
-namespace lockstep::events {
+namespace lockstep::locks {
 namespace {
 
 using LockKind = LockOperation::Kind;
@@ -240,4 +240,4 @@ std::map<LockId, std::vector<TrackedGrant>> match_operations(const EventLog& log
   return GrantTracker(log, record).match();
 }
 
-}  // namespace lockstep::events
+}  // namespace lockstep::locks

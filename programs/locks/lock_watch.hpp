@@ -12,7 +12,7 @@
 #include "core/events.hpp"
 #include "sim/node.hpp"
 
-namespace lockstep::deployment {
+namespace lockstep::locks {
 
 struct LockAttempt {
   const Event* event;
@@ -53,4 +53,4 @@ class LockWatch {
   std::map<std::size_t, std::vector<LockName>> requested_;
 };
 
-}  // namespace lockstep::deployment
+}  // namespace lockstep::locks

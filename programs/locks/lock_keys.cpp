@@ -1,10 +1,10 @@
-#include "programs/workers/lock_keys.hpp"
+#include "programs/locks/lock_keys.hpp"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 namespace {
 
 using KeySet = std::set<std::string>;
@@ -122,4 +122,4 @@ void LockKeys::settle(Record& record) const {
   for (Op& op : record.history) op.owner = service_owner(op.owner);
 }
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

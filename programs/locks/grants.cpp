@@ -1,5 +1,5 @@
 // The second half of track_grants: it ends each hold, and decides what an overlap of two holds is.
-#include "programs/events/grants.hpp"
+#include "programs/locks/grants.hpp"
 
 #include <fmt/core.h>
 
@@ -9,9 +9,9 @@
 #include "core/cut.hpp"
 #include "core/sorting.hpp"
 #include "formats/protocols/values.hpp"
-#include "programs/events/grant_tracker.hpp"
+#include "programs/locks/grant_tracker.hpp"
 
-namespace lockstep::events {
+namespace lockstep::locks {
 namespace {
 
 using GrantScope = LockOperation::Scope;
@@ -232,4 +232,4 @@ InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime 
   return HoldFinisher(log, record, now).finish(match_operations(log, record));
 }
 
-}  // namespace lockstep::events
+}  // namespace lockstep::locks

@@ -12,7 +12,7 @@
 #include "core/record.hpp"
 #include "sim/world.hpp"
 
-namespace lockstep::workers {
+namespace lockstep::locks {
 
 class StarvationWatch {
  public:
@@ -53,4 +53,4 @@ class StarvationWatch {
   std::vector<sim::Node*> stopped_;
 };
 
-}  // namespace lockstep::workers
+}  // namespace lockstep::locks

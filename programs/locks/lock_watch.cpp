@@ -1,8 +1,8 @@
-#include "programs/deployment/lock_watch.hpp"
+#include "programs/locks/lock_watch.hpp"
 
 #include <algorithm>
 
-namespace lockstep::deployment {
+namespace lockstep::locks {
 namespace {
 
 /// Fewer refusals are an application that found its job done, not one that waits.
@@ -108,4 +108,4 @@ std::vector<LockAttempt> LockWatch::stuck_attempts(const EventLog& log, WorldTim
   return stuck;
 }
 
-}  // namespace lockstep::deployment
+}  // namespace lockstep::locks

@@ -8,9 +8,9 @@
 #include <tuple>
 #include <vector>
 
-#include "programs/events/grants.hpp"
+#include "programs/locks/grants.hpp"
 
-namespace lockstep::events {
+namespace lockstep::locks {
 
 struct LockId {
   std::string key;
@@ -43,4 +43,4 @@ WorldTime death_of(const Record& record, const std::string& node, WorldTime sinc
 std::map<LockId, std::vector<TrackedGrant>> match_operations(const EventLog& log,
                                                              const Record& record);
 
-}  // namespace lockstep::events
+}  // namespace lockstep::locks
