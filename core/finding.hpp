@@ -1,7 +1,6 @@
 #pragma once
-// The kinds and identifiers of the findings of `lockstep test`.
+// The kinds of the findings of `lockstep test`.
 
-#include <array>
 #include <cstdint>
 #include <string_view>
 
@@ -24,42 +23,5 @@ struct PointCoverage {
   std::uint64_t planned = 0;
   std::uint64_t made = 0;
 };
-
-struct RiskType {
-  std::string_view id;    // users store it in their CI configuration, so it never changes
-  std::string_view when;  // completes "data is unsafe if"
-};
-
-/// Reports list risks in this order, which starts with the most common ones in production.
-inline constexpr auto risk_types = std::to_array<RiskType>({
-    {"pause", "a client pauses beyond its lease"},
-    {"long-work", "work outlasts the lease"},
-    {"partition", "a holder is partitioned from the service"},
-    {"delayed-write", "a write arrives after the lease"},
-    {"late-reply", "a reply arrives late"},
-    {"late-release", "a release arrives after the lease"},
-    {"connection-reset", "a connection is reset"},
-    {"packet-loss", "packets are lost"},
-    {"redis-error", "Redis answers with errors"},
-    {"sql-error", "a SQL statement fails"},
-    {"sql-timeout", "a SQL statement times out"},
-    {"http-error", "an HTTP call fails after it took effect"},
-    {"release-race", "a release races with a renewal"},
-    {"failover", "the service fails over"},
-    {"server-restart", "a server restarts"},
-    {"server-pause", "a server pauses"},
-    {"server-partition", "servers cannot reach each other"},
-    {"slow-disk", "a server's disk is slow"},
-    {"disk-error", "a server's disk returns errors"},
-    {"membership", "a server is removed and added again"},
-    {"state-loss", "a server loses its state"},
-    {"server-clock-jump", "a server's clock jumps"},
-    {"client-clock-jump", "a client's clock jumps"},
-    {"clock-drift", "clocks drift"},
-    {"message-delay", "messages are delayed"},
-    {"client-crash", "a client crashes"},
-    {"sigterm", "a client gets SIGTERM"},
-    {"contention", "clients compete for the lock"},
-});
 
 }  // namespace lockstep

@@ -168,10 +168,11 @@ void add_saved_findings(TestJob& job) {
     const auto is_selected = [&](const Fault& fault) {
       return job.selection.kinds.contains(fault.kind);
     };
+    const FaultType* const risk = find_fault_type(saved.notes.id);
     saved.is_selected =
         job.selection.is_all ||
         (saved.notes.is_bug ? std::ranges::all_of(saved.trial.scenario.faults, is_selected)
-                            : job.selection.risks.contains(saved.notes.id));
+                            : risk != nullptr && job.selection.risks.contains(risk->id));
   }
 }
 

@@ -166,7 +166,7 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
     report.points[point.substr(point_prefix.size())] = coverage;
   }
   for (const assess::Condition& condition : findings.tested) {
-    if (condition.id != assess::conditions::contention.id) report.faults.emplace(condition.summary);
+    if (condition.id != FaultId::contention) report.faults.emplace(condition.summary);
   }
   if (type.lease_is_known) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;

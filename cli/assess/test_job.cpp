@@ -12,7 +12,7 @@
 #include "cli/input/project_file.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/input/unknown_name.hpp"
-#include "core/finding.hpp"
+#include "core/fault_table.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -32,12 +32,12 @@ constexpr std::string_view saved_faults = "saved";
 
 /// The names of --faults also work in --accept.
 bool names_risk(const std::string& word, const std::string& risk) {
-  return std::ranges::count(faults_named(word), risk, &FaultNames::risk) > 0;
+  return std::ranges::count(faults_named(word), risk, &FaultType::name) > 0;
 }
 
 Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   std::vector<std::string> known{std::string(all_risks)};
-  for (const RiskType& type : risk_types) known.emplace_back(type.id);
+  for (const FaultType& type : fault_table) known.emplace_back(type.name);
   for (const std::string& id : accepted) {
     const auto matches = [&](const std::string& risk) { return names_risk(id, risk); };
     if (id == all_risks || std::ranges::any_of(known, matches)) continue;
@@ -83,7 +83,7 @@ Checked<void> select_faults(TestJob& job) {
     assess::FaultSelection one = selection_of(fault);
     job.selection.risks.merge(one.risks);
     job.selection.kinds.merge(one.kinds);
-    job.selection.risks.emplace(assess::conditions::contention.id);
+    job.selection.risks.emplace(FaultId::contention);
   }
   return {};
 }
@@ -145,14 +145,14 @@ Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
 
 assess::FaultSelection selection_of(const std::string& fault) {
   assess::FaultSelection selection{.is_all = false, .kinds = {fault}};
-  for (const FaultNames* row : faults_named(fault)) {
+  for (const FaultType* row : faults_named(fault)) {
     // A late release is what a pause can lead to, and has no trial of its own.
-    selection.risks.emplace(row->risk == "late-release" ? "pause" : row->risk);
+    selection.risks.emplace(row->id == FaultId::late_release ? FaultId::pause : row->id);
   }
   if (find_fault_kind(fault) != nullptr) {
-    selection.risks.erase("failover");  // That would select all faults of a cluster.
+    selection.risks.erase(FaultId::failover);  // That would select all faults of a cluster.
   } else {
-    for (std::string& kind : translate_fault(fault, &FaultNames::kinds))
+    for (std::string& kind : translate_fault(fault, &FaultAliases::kinds))
       selection.kinds.insert(std::move(kind));
   }
   return selection;

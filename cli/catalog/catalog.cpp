@@ -10,7 +10,7 @@
 #include "checker/model.hpp"
 #include "checker/property.hpp"
 #include "cli/input/saved_scenarios.hpp"
-#include "core/finding.hpp"
+#include "core/fault_table.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/logs/known_programs.hpp"
 #include "harness/matrix/columns.hpp"
@@ -149,8 +149,8 @@ std::vector<Entry> property_entries() {
 
 std::vector<Entry> risk_entries() {
   std::vector<Entry> entries;
-  for (const RiskType& risk : risk_types)
-    entries.push_back({std::string(risk.id), std::string(risk.when)});
+  for (const FaultType& risk : fault_table)
+    entries.push_back({std::string(risk.name), std::string(risk.when)});
   return entries;
 }
 

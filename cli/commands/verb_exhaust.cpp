@@ -244,7 +244,7 @@ Checked<void> keep(const ExhaustRequest& request, const ExhaustOptions& options,
 
 Checked<ExitCode> place_faults(const ExhaustRequest& typed, VerbContext context) {
   ExhaustRequest request = typed;
-  request.kinds = translate_faults(typed.kinds, &FaultNames::kinds, is_exhaustive_kind);
+  request.kinds = translate_faults(typed.kinds, &FaultAliases::kinds, is_exhaustive_kind);
   // A name such as "failover" also stands for kinds that this search does not have.
   if (std::ranges::any_of(request.kinds, is_exhaustive_kind)) {
     std::erase_if(request.kinds, [&](const std::string& kind) {

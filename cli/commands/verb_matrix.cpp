@@ -206,7 +206,7 @@ ExitCode code_of(const std::vector<MatrixCell>& cells, bool interrupted) {
 Checked<ExitCode> measure_cells(const MatrixRequest& typed, VerbContext context) {
   MatrixRequest request = typed;
   request.faults =
-      translate_faults(typed.faults, &FaultNames::columns,
+      translate_faults(typed.faults, &FaultAliases::matrix_columns,
                        [](const std::string& name) { return !select_columns(name).empty(); });
   if (const Checked<void> known = check_names(request); !known) return complain(known.error());
   if (!request.output.empty()) {

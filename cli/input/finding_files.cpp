@@ -3,12 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "cli/input/deployment_source.hpp"
-#include "core/finding.hpp"
+#include "core/fault_table.hpp"
 #include "formats/history/detect.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -19,12 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view finding_prefix = "finding.";
-
-/// In the order of assess::Stress.
-constexpr auto stress_names =
-    std::to_array<std::string_view>({"none", "delay", "packet-loss", "failed-call", "reset",
-                                     "restart", "state-loss", "failover", "clock", "timeout"});
-static_assert(stress_names.size() == static_cast<std::size_t>(assess::Stress::timeout) + 1);
 
 /// Returns an empty path for a finding that -o wrote, and for anything else.
 fs::path notes_file_of(const fs::path& finding) {
@@ -37,13 +30,13 @@ fs::path notes_file_of(const fs::path& finding) {
 assess::Condition condition_in(const nlohmann::json& json) {
   const std::string id = json.at("risk");
   const std::string stress = json.at("stress");
-  const auto* const risk = std::ranges::find(risk_types, id, &RiskType::id);
-  const auto* const name = std::ranges::find(stress_names, stress);
-  if (risk == risk_types.end() || name == stress_names.end())
+  const FaultType* const fault = find_fault_type(id);
+  const auto* const tolerance = std::ranges::find(tolerances, stress, &Tolerance::name);
+  if (fault == nullptr || tolerance == tolerances.end())
     throw std::invalid_argument("it has an unknown condition");
-  return {.id = risk->id,
-          .summary = risk->id,
-          .stress = static_cast<assess::Stress>(name - stress_names.begin()),
+  return {.id = fault->id,
+          .summary = fault->name,
+          .stress = tolerance->stress,
           .breaks_assumption = json.at("assumed_away")};
 }
 
@@ -68,8 +61,8 @@ std::string finding_json(const FindingNotes& notes) {
   json.field("kind", notes.is_bug ? "bug" : "risk").field("summary", notes.summary);
   json.field("project", notes.project).field("target", notes.target).key("conditions").array();
   for (const assess::Condition& one : notes.conditions) {
-    json.object().field("risk", one.id);
-    json.field("stress", stress_names.at(static_cast<std::size_t>(one.stress)));
+    json.object().field("risk", name_of(one.id));
+    json.field("stress", tolerance_of(one.stress).name);
     json.field("assumed_away", one.breaks_assumption).end();
   }
   json.end().key("versions").object();
@@ -82,7 +75,7 @@ Checked<FindingNotes> read_finding_notes(const std::string& finding) {
   const fs::path file = notes_file_of(finding);
   if (file.empty()) {
     const std::string id = fs::path(finding).stem().string().substr(finding_prefix.size());
-    return FindingNotes{id, std::ranges::count(risk_types, id, &RiskType::id) == 0};
+    return FindingNotes{id, find_fault_type(id) == nullptr};
   }
   const FileResult<std::string> text = read_deployment_text(file);
   if (!text) return bad_file(file, {}, text.error());

@@ -370,7 +370,7 @@ Checked<DrawOptions> drawing(const ScenarioRequest& as_typed) {
   ScenarioRequest request = with_project(as_typed, *project);
   for (std::string& fault : request.faults) fault = resolve_fault_alias(fault);
   request.faults =
-      translate_faults(request.faults, &FaultNames::kinds,
+      translate_faults(request.faults, &FaultAliases::kinds,
                        [](const std::string& name) { return find_fault_kind(name) != nullptr; });
   Checked<Scenario> scenario = starting_point(request);
   if (!scenario) return complain(scenario.error());

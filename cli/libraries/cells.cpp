@@ -80,7 +80,7 @@ TestedCell cell_of(const FaultColumn& column, const FinishedTest& test) {
   TestedCell worst;
   bool is_open = false;
   for (const assess::Condition& condition : test.search.planned) {
-    if (std::ranges::count(column.risks, condition.id) == 0) continue;
+    if (!column.shows(condition.id)) continue;
     const std::string fault(condition.summary);
     is_open |= !test.search.has_tested(condition);
     TestedCell one{{.fault = {}, .result = LibraryResult::excludes}};

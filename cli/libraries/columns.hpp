@@ -4,18 +4,19 @@
 #include <string_view>
 #include <vector>
 
+#include "core/fault_table.hpp"
 #include "reports/html/libraries_page.hpp"
 
 namespace lockstep {
 
 struct FaultColumn {
-  std::string_view code;                // the identifier in JSON and file names: "pause"
-  std::string_view name;                // the name in text: "client-pause"
-  std::string_view heading;             // completes "what happens when"
-  std::vector<std::string_view> risks;  // values of assess::Condition::id
-  reports::ResponsibleParty party{};    // who must handle a risk
+  std::string_view code;              // the identifier in JSON and file names: "pause"
+  std::string_view name;              // the name in text: "client-pause"
+  std::string_view heading;           // completes "what happens when"
+  reports::ResponsibleParty party{};  // who must handle a risk
   std::string_view remedy{};
 
+  bool shows(FaultId fault) const { return fault_type(fault).aliases.library_column == code; }
   /// It needs a test of its own, against a cluster.
   bool is_failover() const { return code == "failover"; }
 };

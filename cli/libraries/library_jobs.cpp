@@ -91,7 +91,7 @@ TestJob job_for(const Library& library, Scenario scenario, std::uint64_t seed) {
   fill_defaults(scenario);
   TestJob job = test_job_of(std::move(scenario), library.name);
   job.selection.is_all = false;
-  job.selection.risks.emplace(assess::conditions::contention.id);
+  job.selection.risks.emplace(FaultId::contention);
   return job;
 }
 
@@ -111,7 +111,9 @@ std::optional<TestJob> server_job(const Library& library, const FaultColumns& co
   }
   for (const FaultColumn* column : columns) {
     if (column->is_failover()) continue;
-    for (const std::string_view risk : column->risks) job.selection.risks.emplace(risk);
+    for (const FaultType& fault : fault_table) {
+      if (column->shows(fault.id)) job.selection.risks.insert(fault.id);
+    }
   }
   job.selection.is_all = columns.size() == fault_columns().size();
   return job;

@@ -208,9 +208,9 @@ Checked<ExitCode> install_and_list(const Libraries& libraries, const LibrariesRe
 Checked<ExitCode> try_libraries(const LibrariesRequest& request, VerbContext context) {
   deployment::add_deployment_lock();  // Tests with several servers need it.
   const auto is_column = [](const std::string& name) { return find_fault_column(name) != nullptr; };
-  const auto columns =
-      select_by_name(fault_columns(), find_fault_column,
-                     translate_faults(request.faults, &FaultNames::trial, is_column), "fault");
+  const auto columns = select_by_name(
+      fault_columns(), find_fault_column,
+      translate_faults(request.faults, &FaultAliases::library_column, is_column), "fault");
   if (!columns) return complain(columns.error());
   const auto all = load_requested(request);
   if (!all) return complain(all.error());

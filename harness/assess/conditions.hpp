@@ -1,8 +1,10 @@
 #pragma once
-// The one table of what `lockstep test` puts a lock through, whether it is a model or a program.
+// The forms in which `lockstep test` tries each fault of core/fault_table.hpp.
 
 #include <cstdint>
 #include <string_view>
+
+#include "core/fault_table.hpp"
 
 namespace lockstep {
 struct ClusterRecipe;
@@ -10,21 +12,7 @@ struct ClusterRecipe;
 
 namespace lockstep::assess {
 
-/// What a condition does to a lock. contract.cpp says what each type of lock may then suffer.
-enum class Stress : std::uint8_t {
-  none,
-  delay,
-  packet_loss,
-  failed_call,
-  reset,
-  restart,
-  state_loss,
-  failover,
-  clock,
-  timeout
-};
-
-/// Distinguishes conditions that share an identifier and must be tested separately.
+/// Distinguishes conditions that share a fault and must be tested separately.
 enum class Variation : std::uint8_t {
   none,
   simultaneous_starts,
@@ -37,12 +25,10 @@ enum class Variation : std::uint8_t {
 
 /// Something that happens in production: a fault, or a kind of load.
 struct Condition {
-  /// The identifier of the risk that it may cause. Users store these in their CI configuration, so
-  /// they never change. Related conditions share one.
-  std::string_view id;
+  FaultId id{};
   std::string_view summary;  // a noun phrase: "client crashes"
-  Stress stress = Stress::none;
   Variation variation = Variation::none;
+  Stress stress = fault_type(id).stress;
   const ClusterRecipe* recipe = nullptr;  // set for a fault of a real cluster
   /// The lock assumes that this does not happen, as one on a single Redis assumes of a restart.
   bool breaks_assumption = false;
@@ -65,52 +51,50 @@ struct Condition {
 
 namespace conditions {
 
-constexpr Condition contention{"contention", "contention"};
-constexpr Condition simultaneous_starts{"contention", "simultaneous starts", Stress::none,
+constexpr Condition contention{FaultId::contention, "contention"};
+constexpr Condition simultaneous_starts{FaultId::contention, "simultaneous starts",
                                         Variation::simultaneous_starts};
-constexpr Condition acquire_timeouts{"contention", "acquire timeouts", Stress::none,
+constexpr Condition acquire_timeouts{FaultId::contention, "acquire timeouts",
                                      Variation::acquire_timeouts};
-constexpr Condition long_work{"long-work", "work longer than the lease", Stress::delay};
+constexpr Condition long_work{FaultId::long_work, "work longer than the lease"};
 
-constexpr Condition long_pause{"pause", "client pauses", Stress::delay};
-constexpr Condition short_pause{"pause", "pauses between commands", Stress::delay,
+constexpr Condition long_pause{FaultId::pause, "client pauses"};
+constexpr Condition short_pause{FaultId::pause, "pauses between commands",
                                 Variation::between_commands};
-constexpr Condition client_crash{"client-crash", "client crashes"};
-constexpr Condition sigterm{"sigterm", "SIGTERM"};
-constexpr Condition release_race{"release-race", "a release racing with a renewal", Stress::delay};
+constexpr Condition client_crash{FaultId::client_crash, "client crashes"};
+constexpr Condition sigterm{FaultId::sigterm, "SIGTERM"};
+constexpr Condition release_race{FaultId::release_race, "a release racing with a renewal"};
 
-constexpr Condition partition{"partition", "partitions", Stress::delay};
-constexpr Condition lost_replies{"partition", "lost replies", Stress::delay,
-                                 Variation::lost_replies};
-constexpr Condition message_delay{"message-delay", "message delay"};
-constexpr Condition lost_packets{"packet-loss", "packet loss", Stress::packet_loss};
-constexpr Condition late_reply{"late-reply", "late replies", Stress::delay};
-constexpr Condition delayed_write{"delayed-write", "delayed writes", Stress::delay};
-constexpr Condition connection_reset{"connection-reset", "connection resets", Stress::reset};
+constexpr Condition partition{FaultId::partition, "partitions"};
+constexpr Condition lost_replies{FaultId::partition, "lost replies", Variation::lost_replies};
+constexpr Condition message_delay{FaultId::message_delay, "message delay"};
+constexpr Condition lost_packets{FaultId::packet_loss, "packet loss"};
+constexpr Condition late_reply{FaultId::late_reply, "late replies"};
+constexpr Condition delayed_write{FaultId::delayed_write, "delayed writes"};
+constexpr Condition connection_reset{FaultId::connection_reset, "connection resets"};
 
-constexpr Condition redis_error{"redis-error", "Redis errors", Stress::failed_call};
-constexpr Condition sql_error{"sql-error", "failed SQL statements", Stress::failed_call};
-constexpr Condition sql_timeout{"sql-timeout", "SQL timeouts", Stress::timeout};
-constexpr Condition http_error{"http-error", "failed HTTP calls", Stress::failed_call};
+constexpr Condition redis_error{FaultId::redis_error, "Redis errors"};
+constexpr Condition sql_error{FaultId::sql_error, "failed SQL statements"};
+constexpr Condition sql_timeout{FaultId::sql_timeout, "SQL timeouts"};
+constexpr Condition http_error{FaultId::http_error, "failed HTTP calls"};
 
-constexpr Condition slow_commits{"slow-disk", "slow commits", Stress::delay};
-constexpr Condition server_pause{"server-pause", "server pauses", Stress::delay};
-constexpr Condition server_partition{"server-partition", "partitions between servers",
-                                     Stress::delay};
-constexpr Condition server_restart{"server-restart", "server restarts", Stress::restart};
-constexpr Condition disk_error{"disk-error", "disk errors", Stress::delay};
-constexpr Condition membership_change{"membership", "membership changes", Stress::delay};
-constexpr Condition lost_state{"state-loss", "server state loss", Stress::state_loss};
-constexpr Condition leader_change{"failover", "failover", Stress::failover};
-constexpr Condition overlapping_faults{"failover", "overlapping faults", Stress::failover};
-constexpr Condition election_outage{"failover", "power loss during an election", Stress::delay,
-                                    Variation::during_election};
+constexpr Condition slow_commits{FaultId::slow_disk, "slow commits"};
+constexpr Condition server_pause{FaultId::server_pause, "server pauses"};
+constexpr Condition server_partition{FaultId::server_partition, "partitions between servers"};
+constexpr Condition server_restart{FaultId::server_restart, "server restarts"};
+constexpr Condition disk_error{FaultId::disk_error, "disk errors"};
+constexpr Condition membership_change{FaultId::membership, "membership changes"};
+constexpr Condition lost_state{FaultId::state_loss, "server state loss"};
+constexpr Condition leader_change{FaultId::failover, "failover"};
+constexpr Condition overlapping_faults{FaultId::failover, "overlapping faults"};
+constexpr Condition election_outage{FaultId::failover, "power loss during an election",
+                                    Variation::during_election, Stress::delay};
 
-constexpr Condition client_clock{"client-clock-jump", "client clock jumps", Stress::clock};
-constexpr Condition server_clock{"server-clock-jump", "server clock jumps", Stress::clock};
-constexpr Condition clock_drift{"clock-drift", "clock drift", Stress::clock};
-constexpr Condition slow_leader{"clock-drift", "a leader with a slow clock", Stress::delay,
-                                Variation::slow_leader};
+constexpr Condition client_clock{FaultId::client_clock_jump, "client clock jumps"};
+constexpr Condition server_clock{FaultId::server_clock_jump, "server clock jumps"};
+constexpr Condition clock_drift{FaultId::clock_drift, "clock drift"};
+constexpr Condition slow_leader{FaultId::clock_drift, "a leader with a slow clock",
+                                Variation::slow_leader, Stress::delay};
 
 }  // namespace conditions
 }  // namespace lockstep::assess

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <tuple>
 
+#include "core/fault_table.hpp"
 #include "core/sorting.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -13,8 +14,8 @@ namespace lockstep::reports {
 namespace {
 
 std::string_view when_of(const TestFinding& finding) {
-  const auto type = std::ranges::find(risk_types, finding.id, &RiskType::id);
-  return type == risk_types.end() ? finding.id : type->when;
+  const FaultType* const type = find_fault_type(finding.id);
+  return type == nullptr ? finding.id : type->when;
 }
 
 }  // namespace
@@ -41,9 +42,10 @@ std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool
     const bool is_bug = one.kind == FindingKind::bug;
     // The first bug names the result, so it must be one that damages data if there is any. Whoever
     // tests a cluster asks about its failover first.
-    return std::tuple(
-        one.kind, one.accepted, is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
-        !is_cluster || one.id != "failover", std::ranges::find(risk_types, one.id, &RiskType::id));
+    return std::tuple(one.kind, one.accepted,
+                      is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
+                      !is_cluster || one.id != name_of(FaultId::failover),
+                      std::ranges::find(fault_table, one.id, &FaultType::name));
   });
   const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
   std::set<std::string> seen;

@@ -11,7 +11,7 @@ constexpr int overlapping_runs_per_pass = 2;
 using Recipes = std::vector<const ClusterRecipe*>;
 
 Condition condition_of_recipe(const ClusterRecipe* recipe) {
-  return {"failover", recipe->summary, Stress::failover, Variation::none, recipe};
+  return {.id = FaultId::failover, .summary = recipe->summary, .recipe = recipe};
 }
 
 }  // namespace
@@ -119,7 +119,7 @@ Trial ClusterTrials::trial_of(const Recipes& recipes, std::uint64_t seed) const 
     episodes.add(*recipe, random);
     trial.conditions.push_back(condition_of_recipe(recipe));
     // The last fault of a disk error is the reboot, which also comes if no server leads.
-    const bool is_first_decisive = recipe->kind == conditions::disk_error.id;
+    const bool is_first_decisive = recipe->kind == name_of(FaultId::disk_error);
     trial.episode_faults.push_back(is_first_decisive ? first : trial.scenario.faults.size() - 1);
   }
   finish(trial, episodes);

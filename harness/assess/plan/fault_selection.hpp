@@ -12,12 +12,12 @@ namespace lockstep::assess {
 
 struct FaultSelection {
   bool is_all = true;
-  std::set<std::string, std::less<>> risks{};    // values of Condition::id
+  std::set<FaultId> risks{};
   std::set<std::string, std::less<>> kinds{};    // of the faults of a cluster
   std::set<std::string, std::less<>> recipes{};  // values of ClusterRecipe::summary
 
   bool has(const ClusterRecipe& recipe) const {
-    return is_all || risks.contains(conditions::leader_change.id) || kinds.contains(recipe.kind) ||
+    return is_all || risks.contains(FaultId::failover) || kinds.contains(recipe.kind) ||
            recipes.contains(recipe.summary);
   }
   bool has(const Condition& condition) const {

@@ -120,7 +120,7 @@ std::vector<Injection> injections_for(const Backend& backend) {
   const bool renews = !aim::renewing_step(backend).empty();
   if (renews) all.push_back({conditions::late_reply, aim::late_renewal});
   const auto add_if_possible = [&](const Injection& injection) {
-    if (harmless_to(std::string(backend.name), injection.condition.id).empty())
+    if (harmless_to(std::string(backend.name), name_of(injection.condition.id)).empty())
       all.push_back(injection);
   };
   add_if_possible({conditions::connection_reset, reset_connection});

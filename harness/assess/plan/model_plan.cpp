@@ -50,9 +50,9 @@ class ModelPlan final : public Plan {
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
     const Claims& claims = backend_.claims;
-    type_.lifetime = claims.held_by_connection ? Lifetime::connection
-                     : claims.held_by_session  ? Lifetime::session
-                                               : Lifetime::lease;
+    type_.lifetime = claims.held_by_connection ? GrantLifetime::connection
+                     : claims.held_by_session  ? GrantLifetime::session
+                                               : GrantLifetime::lease;
     // The Redlock algorithm includes a validity time, after which the holder must have stopped.
     type_.has_deadline = backend_.quorum > 1 && !backend_.replicated;
     // Some locks of the catalog are meant for data in their own store, or for several locks.
@@ -99,12 +99,12 @@ class ModelPlan final : public Plan {
     std::vector<Condition> all = conditions_in(watched_run(scenario), type_);
     for (Condition& condition : all) {
       // A partition between the servers of this lock may be one that makes it fail over.
-      const bool may_fail_over = condition.id == conditions::server_partition.id ||
-                                 condition.id == conditions::partition.id;
+      const bool may_fail_over =
+          condition.id == FaultId::server_partition || condition.id == FaultId::partition;
       for (const Injection& injection : injections_) {
         const Condition& planned = injection.condition;
-        const bool is_alike = planned.id == condition.id ||
-                              (may_fail_over && planned.id == conditions::leader_change.id);
+        const bool is_alike =
+            planned.id == condition.id || (may_fail_over && planned.id == FaultId::failover);
         condition.breaks_assumption |= is_alike && planned.breaks_assumption;
       }
     }
@@ -174,17 +174,19 @@ class ModelPlan final : public Plan {
   }
 
   bool can_combine(const Injection& a, const Injection& b) const {
-    const auto count = [&](std::string_view id) {
+    const auto count = [&](FaultId id) {
       return std::ranges::count(std::array{a.condition, b.condition}, id, &Condition::id);
     };
     // Two drifts add up to more than a lock allows for. Some real clients allow for none, so any
     // fault that makes their lease expire would leave an overlap of a few milliseconds.
     const bool allows_drift = claims_of(backend_, options_.base.lock_settings).allows_for_drift;
-    if (count("clock-drift") > (allows_drift ? 1 : 0)) return false;
+    if (count(FaultId::clock_drift) > (allows_drift ? 1 : 0)) return false;
     // A late reply needs a client without timeouts, which would wait forever for a dead server.
-    if (count("late-reply") > 0 && count("server-restart") + count("failover") > 0) return false;
+    if (count(FaultId::late_reply) > 0 &&
+        count(FaultId::server_restart) + count(FaultId::failover) > 0)
+      return false;
     // Two faults that destroy state may exceed what a replicated service promises to survive.
-    return count("state-loss") == 0 &&
+    return count(FaultId::state_loss) == 0 &&
            std::max(allowance_of(a.condition, type_.lifetime),
                     allowance_of(b.condition, type_.lifetime)) < Allowance::grant_is_lost;
   }
@@ -213,7 +215,7 @@ class ModelPlan final : public Plan {
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
       trial.conditions.push_back(long_work_);
       // A lease that is never renewed expires during long work with or without the partition.
-      trial.reports_risks = renews(backend_) || trial.conditions.front().id != "partition";
+      trial.reports_risks = renews(backend_) || trial.conditions.front().id != FaultId::partition;
     }
     return trial;
   }

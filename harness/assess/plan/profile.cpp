@@ -128,7 +128,8 @@ bool reaches_beyond_store(const ObservedGrant& grant, const EventLog& log) {
 void learn_lock(const Record& record, Profile& profile) {
   constexpr Duration shortest_real_lease = 300ms;
   LockType& type = profile.type;
-  type.lifetime = profile.has_unreadable_protocol ? Lifetime::connection : Lifetime::transaction;
+  type.lifetime =
+      profile.has_unreadable_protocol ? GrantLifetime::connection : GrantLifetime::transaction;
   Duration longest{};
   bool shows_end = false;
   for (const ObservedGrant* grant : guarding_grants(record)) {
@@ -137,9 +138,9 @@ void learn_lock(const Record& record, Profile& profile) {
         grant->scope == Scope::session ||
         (grant->scope == Scope::transaction &&
          (profile.reports_holds || reaches_beyond_store(*grant, *record.events)));
-    if (ends_with_connection) type.lifetime = Lifetime::connection;
-    if (grant->scope != Scope::transaction && type.lifetime != Lifetime::connection) {
-      type.lifetime = Lifetime::lease;
+    if (ends_with_connection) type.lifetime = GrantLifetime::connection;
+    if (grant->scope != Scope::transaction && type.lifetime != GrantLifetime::connection) {
+      type.lifetime = GrantLifetime::lease;
     }
     shows_end |= ends_with_connection || lease > 0s;
     longest = std::max(longest, lease);
@@ -149,7 +150,7 @@ void learn_lock(const Record& record, Profile& profile) {
     }
   }
   type.hides_grants = profile.reports_holds && !shows_end;
-  if (type.hides_grants && !type.has_simulated_service) type.lifetime = Lifetime::connection;
+  if (type.hides_grants && !type.has_simulated_service) type.lifetime = GrantLifetime::connection;
   if (longest > 0s && !type.lease_is_known) type.lease = longest;
   type.lease_is_known |= longest > 0s;
 }

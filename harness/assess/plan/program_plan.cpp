@@ -232,7 +232,7 @@ class ProgramPlan final : public Plan {
     if (!lease) return;
     type.lease = *lease;
     type.lease_is_known = true;
-    type.lifetime = Lifetime::session;
+    type.lifetime = GrantLifetime::session;
     type.tolerated_delay = tolerated_delay_of(profile_);
   }
 

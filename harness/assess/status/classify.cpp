@@ -52,7 +52,7 @@ Symptom bug_named(std::string_view id, std::string_view property) {
 /// The most lenient condition behind a violation, and what a correct lock may suffer under it.
 struct Excuse {
   Allowance allowance = Allowance::nothing;
-  std::string_view risk = conditions::contention.id;
+  FaultId risk = FaultId::contention;
 };
 
 class Classifier {
@@ -294,13 +294,16 @@ class Classifier {
                }) != record_.leaders.end();
   }
 
+  FaultId fault_behind(const Verdict& violation) const {
+    if (!type_.is_program) return excuse_for(violation).risk;
+    if (record_.faults.empty()) return FaultId::long_work;
+    if (were_holders_unaffected(violation.breach)) return FaultId::late_release;
+    if (has_failed_over(violation.at.value_or(never))) return FaultId::failover;
+    return excuse_for(violation).risk;
+  }
+
   std::string risk_of(const Verdict& violation) const {
-    if (!type_.is_program) return std::string(excuse_for(violation).risk);
-    if (record_.faults.empty()) return std::string(conditions::long_work.id);
-    if (were_holders_unaffected(violation.breach)) return "late-release";
-    if (has_failed_over(violation.at.value_or(never)))
-      return std::string(conditions::leader_change.id);
-    return std::string(excuse_for(violation).risk);
+    return std::string(name_of(fault_behind(violation)));
   }
 
   const Outcome& outcome_;
@@ -322,7 +325,7 @@ std::optional<Symptom> classify(const Outcome& outcome, const Trial& trial, cons
   std::optional<Symptom> limit = trial.reports_risks ? classifier.limit_of_design() : std::nullopt;
   // No SQL server has a statement timeout by default.
   const std::shared_ptr<const EventLog>& log = outcome.record.events;
-  if (limit && limit->id == conditions::sql_timeout.id && log &&
+  if (limit && limit->id == name_of(FaultId::sql_timeout) && log &&
       std::ranges::none_of(log->events, &Event::has_timeout)) {
     limit->kind = FindingKind::note;
   }

@@ -1,37 +1,9 @@
 #include "harness/assess/status/contract.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace lockstep::assess {
 namespace {
-
-struct ContractRow {
-  Stress stress;
-  std::array<Allowance, 4> by_lifetime;  // lease, session, connection, transaction
-};
-
-constexpr Allowance safe = Allowance::nothing;
-constexpr Allowance expiry = Allowance::lease_expires;
-constexpr Allowance lost = Allowance::grant_is_lost;
-constexpr Allowance any = Allowance::anything;
-
-constexpr ContractRow contracts[] = {
-    {Stress::none, {safe, safe, safe, safe}},
-    {Stress::clock, {safe, safe, safe, safe}},
-    {Stress::delay, {expiry, expiry, expiry, expiry}},
-    {Stress::failed_call, {expiry, expiry, expiry, expiry}},
-    // TCP sends lost packets again, so they are no reason to give up a connection.
-    {Stress::packet_loss, {expiry, expiry, safe, safe}},
-    // A lock is gone with its connection, and the holder finds out only at its next command.
-    {Stress::reset, {expiry, expiry, lost, expiry}},
-    {Stress::failover, {safe, safe, lost, safe}},
-    // A session may expire while its client looks for a server that is up.
-    {Stress::restart, {safe, expiry, lost, safe}},
-    {Stress::state_loss, {safe, expiry, safe, safe}},
-    // PostgreSQL and MySQL cancel a statement outside a transaction only if somebody asks for that.
-    {Stress::timeout, {any, any, any, any}},
-};
 
 struct FaultRow {
   std::string_view kind;
@@ -67,10 +39,9 @@ constexpr FaultRow program_faults[] = {
 
 }  // namespace
 
-Allowance allowance_of(const Condition& condition, Lifetime lifetime) {
-  const ContractRow& row = *std::ranges::find(contracts, condition.stress, &ContractRow::stress);
-  return std::max(row.by_lifetime.at(static_cast<std::size_t>(lifetime)),
-                  condition.breaks_assumption ? lost : safe);
+Allowance allowance_of(const Condition& condition, GrantLifetime lifetime) {
+  return std::max(tolerance_of(condition.stress).by_lifetime.at(static_cast<std::size_t>(lifetime)),
+                  condition.breaks_assumption ? Allowance::grant_is_lost : Allowance::nothing);
 }
 
 Duration delay_of(const Outcome& outcome, const FaultSpan& fault) {

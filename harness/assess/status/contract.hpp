@@ -10,20 +10,9 @@
 
 namespace lockstep::assess {
 
-/// The worst that may happen to a correct lock of the tested type. Later values allow more.
-enum class Allowance : std::uint8_t {
-  nothing,
-  lease_expires,  // a holder's lease may expire while it works
-  grant_is_lost,  // the service may forget a grant, or end it early
-  anything        // the lock may even stay taken
-};
-
-/// What ends a grant besides a release. `transaction` also stands for a program without locks.
-enum class Lifetime : std::uint8_t { lease, session, connection, transaction };
-
 /// What is known about the lock, and decides what counts as a bug.
 struct LockType {
-  Lifetime lifetime = Lifetime::lease;
+  GrantLifetime lifetime = GrantLifetime::lease;
   Duration lease{};
   bool lease_is_known = false;  // it was given, seen or measured, and is not just the default
   bool has_deadline = false;    // a holder stops by its own clock before the lease can expire
@@ -36,7 +25,7 @@ struct LockType {
   std::vector<std::string> durable_servers{};  // They keep what they have committed.
 };
 
-Allowance allowance_of(const Condition& condition, Lifetime lifetime);
+Allowance allowance_of(const Condition& condition, GrantLifetime lifetime);
 
 /// The condition that a fault in a run of real programs stands for.
 Condition condition_of(const Outcome& outcome, const FaultSpan& fault, const LockType& type);

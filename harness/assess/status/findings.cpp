@@ -45,10 +45,11 @@ std::string obstacle_of(const Outcome& outcome, const LockType& type) {
 
 /// Of the conditions of one run, a risk belongs to the one that it is named after.
 const Condition& condition_behind(const Symptom& symptom, const Trial& trial) {
-  const auto named = std::ranges::find(trial.conditions, symptom.id, &Condition::id);
-  if (named != trial.conditions.end()) return *named;
+  for (const Condition& condition : trial.conditions) {
+    if (name_of(condition.id) == symptom.id) return condition;
+  }
   for (const Attempt& attempt : trial.attempts) {
-    if (attempt.condition.id == symptom.id) return attempt.condition;
+    if (name_of(attempt.condition.id) == symptom.id) return attempt.condition;
   }
   return trial.conditions.front();
 }

@@ -10,10 +10,10 @@ namespace {
 
 TEST(TestCoverage, DependsOnTheConditionAndNotOnItsSummary) {
   Findings findings;
-  const Condition jumps{"client-clock-jump", "clock jumps"};
+  const Condition jumps{FaultId::client_clock_jump, "clock jumps"};
   findings.add({.scenario = {}, .conditions = {jumps}}, {.is_conclusive = true, .tested = {jumps}});
-  EXPECT_TRUE(findings.has_tested({"client-clock-jump", "reworded"}));
-  EXPECT_FALSE(findings.has_tested({"server-clock-jump", "clock jumps"}));
+  EXPECT_TRUE(findings.has_tested({FaultId::client_clock_jump, "reworded"}));
+  EXPECT_FALSE(findings.has_tested({FaultId::server_clock_jump, "clock jumps"}));
 }
 
 TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {

@@ -3,7 +3,7 @@
 #include "cli/input/fault_names.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/libraries/columns.hpp"
-#include "core/finding.hpp"
+#include "core/fault_table.hpp"
 #include "harness/matrix/columns.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -100,7 +100,7 @@ TEST_F(TestOptions, JunitHasAnErrorForUnknownAndTheEventsOfAFailure) {
 
 TEST(NamesOfFaults, CoverEveryRiskColumnAndLibraryTrial) {
   std::vector<std::string> names;
-  for (const RiskType& risk : risk_types) names.emplace_back(risk.id);
+  for (const FaultType& risk : fault_table) names.emplace_back(risk.name);
   for (const MatrixColumn& column : matrix_columns()) {
     if (!column.faults.empty()) names.insert(names.end(), {column.name, column.code});
   }
@@ -115,9 +115,9 @@ TEST(NamesOfFaults, CoverEveryRiskColumnAndLibraryTrial) {
 
 TEST(NamesOfFaults, TranslateOnlyIntoNamesThatExist) {
   for (const std::string& name : all_fault_names()) {
-    for (const std::string& column : translate_fault(name, &FaultNames::columns))
+    for (const std::string& column : translate_fault(name, &FaultAliases::matrix_columns))
       EXPECT_FALSE(select_columns(column).empty()) << column;
-    for (const std::string& trial : translate_fault(name, &FaultNames::trial))
+    for (const std::string& trial : translate_fault(name, &FaultAliases::library_column))
       EXPECT_NE(find_fault_column(trial), nullptr) << trial;
   }
   EXPECT_EQ(lockstep_with({"matrix", "-l", "redlock", "-f", "packet-loss", "-n", "2"}).code,

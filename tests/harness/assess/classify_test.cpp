@@ -12,7 +12,7 @@ constexpr WorldTime at(Duration since_start) {
   return WorldTime{} + since_start;
 }
 
-LockType program_with(Lifetime lifetime) {
+LockType program_with(GrantLifetime lifetime) {
   return {.lifetime = lifetime,
           .lease = 6s,
           .lease_is_known = true,
@@ -92,30 +92,31 @@ Fault fault(std::string kind, std::string target, Duration lasts = {}, std::stri
 
 struct Row {
   Fault fault;
-  Lifetime lifetime;
+  GrantLifetime lifetime;
   std::string expected;
 };
 
 TEST(Classifier, DamageIsABugExactlyIfTheTypeOfLockToleratesTheFault) {
   const std::string bug = "bug data-damage";
   for (const Row& row : std::vector<Row>{
-           {fault("crash", "app-1", 1s), Lifetime::lease, bug},
-           {fault("sigterm", "app-1", 1s), Lifetime::connection, bug},
-           {fault("gc-pause", "app-1", 2s), Lifetime::lease, bug},
-           {fault("gc-pause", "app-1", 7s), Lifetime::lease, "risk pause"},
-           {fault("partition", "app-1", 7s), Lifetime::lease, "risk partition"},
-           {fault("connection-reset", "app-1"), Lifetime::lease, bug},
-           {fault("connection-reset", "app-1"), Lifetime::transaction, bug},
-           {fault("connection-reset", "app-1"), Lifetime::connection, "risk connection-reset"},
-           {fault("sql-error", "app-1"), Lifetime::connection, bug},
-           {fault("sql-error", "app-1", {}, "timeout"), Lifetime::connection, "note sql-timeout"},
-           {fault("http-error", "app-1"), Lifetime::transaction, bug},
-           {fault("slow-disk", "db-1", 5s), Lifetime::transaction, bug},
-           {fault("crash", "db-1", 200ms), Lifetime::transaction, bug},
-           {fault("crash", "db-1", 200ms), Lifetime::connection, "risk server-restart"},
-           {fault("crash", "cache-1", 200ms), Lifetime::lease, "risk server-restart"},
-           {fault("clock-jump", "app-1"), Lifetime::lease, "risk client-clock-jump"},
-           {fault("clock-jump", "cache-1"), Lifetime::lease, "risk server-clock-jump"}}) {
+           {fault("crash", "app-1", 1s), GrantLifetime::lease, bug},
+           {fault("sigterm", "app-1", 1s), GrantLifetime::connection, bug},
+           {fault("gc-pause", "app-1", 2s), GrantLifetime::lease, bug},
+           {fault("gc-pause", "app-1", 7s), GrantLifetime::lease, "risk pause"},
+           {fault("partition", "app-1", 7s), GrantLifetime::lease, "risk partition"},
+           {fault("connection-reset", "app-1"), GrantLifetime::lease, bug},
+           {fault("connection-reset", "app-1"), GrantLifetime::transaction, bug},
+           {fault("connection-reset", "app-1"), GrantLifetime::connection, "risk connection-reset"},
+           {fault("sql-error", "app-1"), GrantLifetime::connection, bug},
+           {fault("sql-error", "app-1", {}, "timeout"), GrantLifetime::connection,
+            "note sql-timeout"},
+           {fault("http-error", "app-1"), GrantLifetime::transaction, bug},
+           {fault("slow-disk", "db-1", 5s), GrantLifetime::transaction, bug},
+           {fault("crash", "db-1", 200ms), GrantLifetime::transaction, bug},
+           {fault("crash", "db-1", 200ms), GrantLifetime::connection, "risk server-restart"},
+           {fault("crash", "cache-1", 200ms), GrantLifetime::lease, "risk server-restart"},
+           {fault("clock-jump", "app-1"), GrantLifetime::lease, "risk client-clock-jump"},
+           {fault("clock-jump", "cache-1"), GrantLifetime::lease, "risk server-clock-jump"}}) {
     EXPECT_EQ(FailedRun("invariants").after(row.fault).result(program_with(row.lifetime)),
               row.expected)
         << row.fault.kind << " of " << row.fault.targets.front();
@@ -126,19 +127,19 @@ TEST(Classifier, AStatementTimeoutIsARiskIfTheProgramSetsOne) {
   EXPECT_EQ(FailedRun("invariants")
                 .after(fault("sql-error", "app-1", {}, "timeout"))
                 .with_statement_timeout()
-                .result(program_with(Lifetime::connection)),
+                .result(program_with(GrantLifetime::connection)),
             "risk sql-timeout");
 }
 
 TEST(Classifier, AFailureWithoutAFaultIsABugEvenIfALeaseRanOut) {
-  const LockType type = program_with(Lifetime::lease);
+  const LockType type = program_with(GrantLifetime::lease);
   EXPECT_EQ(FailedRun("invariants").with_expiry_of("job", true).result(type), "bug data-damage");
   EXPECT_EQ(FailedRun("belief-exclusion").with_expiry_of("job", true).result(type),
             "bug two-holders");
 }
 
 TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
-  const LockType type = program_with(Lifetime::lease);
+  const LockType type = program_with(GrantLifetime::lease);
   const Fault pause = fault("gc-pause", "app-1", 1s);
   EXPECT_EQ(FailedRun("invariants").after(pause).with_expiry_of("job", true).result(type),
             "risk pause");
@@ -149,16 +150,16 @@ TEST(Classifier, OnlyALeaseThatTakesPartExcusesAShortPause) {
 TEST(Classifier, AFaultAfterTheViolationExcusesNothing) {
   EXPECT_EQ(FailedRun("belief-exclusion")
                 .after(fault("gc-pause", "app-1", 7s), 12s)
-                .result(program_with(Lifetime::lease)),
+                .result(program_with(GrantLifetime::lease)),
             "bug two-holders");
 }
 
 TEST(Classifier, TwoHoldersAreOnlyANoteIfAnInvariantShowsThatTheDataIsIntact) {
   FailedRun run("belief-exclusion");
   run.after(fault("gc-pause", "app-1", 7s));
-  EXPECT_EQ(run.result(program_with(Lifetime::lease)), "risk pause");
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk pause");
   run.outcome().record.application.invariants = {{.name = "sum", .status = Status::holds}};
-  EXPECT_EQ(run.result(program_with(Lifetime::lease)), "note pause");
+  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "note pause");
 }
 
 TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
@@ -168,7 +169,7 @@ TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
                                      std::pair("no-message-storm", "bug message-storm")}) {
     EXPECT_EQ(FailedRun(property)
                   .after(fault("crash", "cache-1", 1s))
-                  .result(program_with(Lifetime::lease)),
+                  .result(program_with(GrantLifetime::lease)),
               id);
   }
 }
@@ -176,7 +177,7 @@ TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {
 TEST(Classifier, ALockThatIsStuckAfterARealServerLostItsDiskIsARisk) {
   EXPECT_EQ(FailedRun("deadlock-freedom")
                 .after(fault("state-loss", "db-1", 1s))
-                .result(program_with(Lifetime::session)),
+                .result(program_with(GrantLifetime::session)),
             "risk state-loss");
 }
 
@@ -185,7 +186,8 @@ TEST(Classifier, AModelAndAProgramGetOneResult) {
     Condition condition;
     Fault fault;
   };
-  for (const Lifetime lifetime : {Lifetime::lease, Lifetime::session, Lifetime::connection}) {
+  for (const GrantLifetime lifetime :
+       {GrantLifetime::lease, GrantLifetime::session, GrantLifetime::connection}) {
     for (const Pair& pair : std::vector<Pair>{
              {conditions::client_crash, fault("crash", "app-1", 1s)},
              {conditions::sigterm, fault("sigterm", "app-1", 1s)},
