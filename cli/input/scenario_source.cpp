@@ -318,40 +318,6 @@ std::vector<std::string> kinds_of(const ScenarioRequest& request, const Scenario
   return usual && (!trials || request.fault_every) ? fallback_fault_kinds() : request.faults;
 }
 
-/// A file's scenario with its settings resolved against the tables.
-FileResult<Scenario> resolved(const ScenarioFile& file) {
-  Scenario scenario = file.scenario;
-  const Backend* backend = find_backend(scenario.lock);
-  const Workload* workload = find_workload(scenario.workload);
-  for (Fault& fault : scenario.faults) {
-    const std::string kind = resolve_fault_alias(fault.kind);
-    if (find_fault_kind(kind) != nullptr) fault.kind = kind;
-  }
-  std::vector<RawSetting> lock_settings = file.lock_settings;
-  for (RawSetting& setting : lock_settings) {
-    const std::string name = resolve_setting_alias(setting.name, scenario);
-    if (name != setting.name && std::ranges::count(lock_settings, name, &RawSetting::name) > 0) {
-      return misread(setting.name_at,
-                     fmt::format("{} and {} are the same setting", setting.name, name),
-                     "remove one of them");
-    }
-    setting.name = name;
-  }
-  if (backend != nullptr) {
-    auto settings =
-        resolve_settings(lock_settings, backend->parameters, "the lock " + scenario.lock);
-    if (!settings) return misread(settings.error());
-    scenario.lock_settings = std::move(*settings);
-  }
-  if (workload != nullptr) {
-    auto settings = resolve_settings(file.workload_settings, workload->parameters,
-                                     "the workload " + scenario.workload);
-    if (!settings) return misread(settings.error());
-    scenario.workload_settings = std::move(*settings);
-  }
-  return scenario;
-}
-
 }  // namespace
 
 Checked<Duration> length_of_time(const std::string& flag, const std::string& text) {
@@ -442,9 +408,42 @@ Bounds bounds_of(const ScenarioRequest& request) {
   return bounds;
 }
 
+FileResult<Scenario> resolved_scenario(const ScenarioFile& file) {
+  Scenario scenario = file.scenario;
+  const Backend* backend = find_backend(scenario.lock);
+  const Workload* workload = find_workload(scenario.workload);
+  for (Fault& fault : scenario.faults) {
+    const std::string kind = resolve_fault_alias(fault.kind);
+    if (find_fault_kind(kind) != nullptr) fault.kind = kind;
+  }
+  std::vector<RawSetting> lock_settings = file.lock_settings;
+  for (RawSetting& setting : lock_settings) {
+    const std::string name = resolve_setting_alias(setting.name, scenario);
+    if (name != setting.name && std::ranges::count(lock_settings, name, &RawSetting::name) > 0) {
+      return misread(setting.name_at,
+                     fmt::format("{} and {} are the same setting", setting.name, name),
+                     "remove one of them");
+    }
+    setting.name = name;
+  }
+  if (backend != nullptr) {
+    auto settings =
+        resolve_settings(lock_settings, backend->parameters, "the lock " + scenario.lock);
+    if (!settings) return misread(settings.error());
+    scenario.lock_settings = std::move(*settings);
+  }
+  if (workload != nullptr) {
+    auto settings = resolve_settings(file.workload_settings, workload->parameters,
+                                     "the workload " + scenario.workload);
+    if (!settings) return misread(settings.error());
+    scenario.workload_settings = std::move(*settings);
+  }
+  return scenario;
+}
+
 Checked<Scenario> checked_scenario(const std::string& path, std::string_view content,
                                    const ScenarioFile& file) {
-  FileResult<Scenario> scenario = resolved(file);
+  FileResult<Scenario> scenario = resolved_scenario(file);
   if (!scenario) return bad_file(path, content, scenario.error());
   Checked<void> located = find_checkout(*scenario, path);
   if (located) located = check_deployment(*scenario, path);

@@ -35,6 +35,9 @@ std::string plug_in_flags(const std::vector<std::string>& plugins);
 /// What a run may use, as the flags have it.
 Bounds bounds_of(const ScenarioRequest& request);
 
+/// The file's scenario with its settings. The programs and files that it names need not exist.
+FileResult<Scenario> resolved_scenario(const ScenarioFile& file);
+
 /// What was read from a file, checked against the tables and with all defaults filled in; errors
 /// point into its content.
 Checked<Scenario> checked_scenario(const std::string& path, std::string_view content,

@@ -18,6 +18,7 @@
 #include "harness/search/default_faults.hpp"
 #include "harness/shrink.hpp"
 #include "reports/text/sweep_text.hpp"
+#include "reports/text/text.hpp"
 #include "reports/text/violation_words.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -55,10 +56,17 @@ Checked<Content> content_of(const std::string& path) {
   return Content{file->head(), std::move(*result), std::move(*failures), std::move(*shrunk)};
 }
 
+/// The scenario that all runs share. If this build rejects a setting, the results still open.
+std::optional<Scenario> base_scenario_of(const CampaignHead& head) {
+  const auto file = read_scenario(head.settings);
+  if (!file) return std::nullopt;
+  return resolved_scenario(*file).value_or(file->scenario);
+}
+
 /// As a sweep that has just ended.
 FinishedSweep sweep_of(const Content& content) {
   FinishedSweep sweep;
-  if (const auto file = read_scenario(content.head.settings)) sweep.options.base = file->scenario;
+  sweep.options.base = base_scenario_of(content.head).value_or(Scenario());
   sweep.options.base.seed = content.head.first_seed;
   sweep.result = content.result;
   sweep.failures = content.failures;
@@ -77,12 +85,12 @@ FinishedSweep sweep_of(const Content& content) {
 }
 
 std::string what_ran(const CampaignHead& head) {
-  const auto file = read_scenario(head.settings);
-  if (!file) return head.settings.substr(0, head.settings.find('\n'));
-  const Scenario& base = file->scenario;
-  std::string text = fmt::format("{}, {} workload, {}, {} resource", base.lock, base.workload,
-                                 counted(static_cast<std::uint64_t>(base.clients), "client"),
-                                 alias_of(base.resource));
+  const std::optional<Scenario> scenario = base_scenario_of(head);
+  if (!scenario) return head.settings.substr(0, head.settings.find('\n'));
+  const Scenario& base = *scenario;
+  std::string text = fmt::format(
+      "{}, {} workload, {}, {} resource", reports::subject_of(base), base.workload,
+      counted(static_cast<std::uint64_t>(base.clients), "client"), alias_of(base.resource));
   const std::optional<DrawSettings> draw = read_draw_settings(head);
   if (!draw) return text;
   text += fmt::format("; {} strategy", draw->strategy);

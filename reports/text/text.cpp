@@ -324,7 +324,7 @@ std::string tell_story(const Outcome& outcome) {
 
 std::string subject_of(const Scenario& scenario) {
   const Settings& settings = scenario.lock_settings;
-  if (runs_deployment(scenario)) return settings.text("name");
+  if (runs_deployment(scenario) && settings.contains("name")) return settings.text("name");
   return settings.contains("command") ? settings.text("command") : scenario.lock;
 }
 
