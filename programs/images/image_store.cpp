@@ -146,10 +146,25 @@ void remove_tree(const fs::path& path) {
   fs::remove(path, ignored);
 }
 
+/// Makes the file available as `link`, because skopeo takes a colon for the end of a file's name.
+/// Debian 12's skopeo cannot read a gzipped Docker archive either.
+Result<void> link_or_decompress(const fs::path& file, const fs::path& link) {
+  std::ifstream bytes(file, std::ios::binary);
+  const bool is_gzipped = bytes.get() == 0x1f && bytes.get() == 0x8b;
+  const std::string name = link.string() + (is_gzipped ? ".gz" : "");
+  fs::create_symlink(file, name);
+  if (!is_gzipped) return {};
+  // gzip follows a link only with -f, and then removes the link and not the user's file.
+  const Result<std::string> done = image_tool({"gzip", "-d", "-f", name});
+  if (!done) return fail(done.error());
+  return {};
+}
+
 Result<void> copy_to_layout(const ImageSource& source, const fs::path& scratch) {
-  // A colon in the file's name would end it.
   const fs::path link = source.file.empty() ? "" : scratch / "source";
-  if (!link.empty()) fs::create_symlink(source.file, link);
+  if (!link.empty()) {
+    if (Result<void> linked = link_or_decompress(source.file, link); !linked) return linked;
+  }
   Result<void> result;
   for (const std::string& transport : source.transports) {
     // umoci cannot read zstd, so such layers are compressed again.

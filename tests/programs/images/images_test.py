@@ -3,6 +3,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -47,6 +48,7 @@ class Images(unittest.TestCase):
 
     def run_file(self, text):
         (self.top / "lockstep.toml").write_text('duration = "3s"\nsettle = "0s"\n' + text)
+        shutil.rmtree(self.top / "out", ignore_errors=True)  # An old log would hide a failure.
         return self.lockstep("run", ".", "-o", "out")
 
     def output_of(self, text, node="app-1"):
@@ -105,6 +107,7 @@ class Images(unittest.TestCase):
         for source in "./layout", "oci:layout:v1", "odd: name.tgz":
             self.assertEqual(self.output_of(f'[app]\nimage = "{source}"'), ["hello"])
         self.assertEqual(len(list(self.top.glob(".cache/lockstep/images/*/root"))), 1)
+        self.assertTrue((self.top / "odd: name.tgz").exists())
 
     def test_an_image_comes_from_the_local_docker_store_and_is_copied_once(self):
         save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "hello"])
@@ -141,13 +144,14 @@ class Images(unittest.TestCase):
     def test_an_image_that_cannot_be_used_is_refused_with_the_reason(self):
         zeros = Layer().entry("zeros", tarfile.REGTYPE, content=bytes(200 << 20))
         save_image(self.top / "large.tar", [zeros], Cmd=["true"])
-        subprocess.run("skopeo copy -q docker-archive:large.tar oci:packed", shell=True,
-                       cwd=self.top, check=True)
+        subprocess.run("skopeo copy -q docker-archive:large.tar oci:packed && gzip -1k large.tar",
+                       shell=True, cwd=self.top, check=True)
         save_image(self.top / "foreign.tar", [Layer()], architecture="s390x")
         save_image(self.top / "empty.tar", [Layer()])
         (self.top / "broken.tar").write_text("no archive")
         self.variables["LOCKSTEP_MAX_IMAGE_MB"] = "10"
         for source, reason in {"large.tar": "larger than the limit of 10 MiB",
+                               "large.tar.gz": "larger than the limit of 10 MiB",
                                "./packed": "larger than the limit of 10 MiB",
                                "foreign.tar": "it is for linux/s390x",
                                "empty.tar": "needs a command",
