@@ -24,9 +24,9 @@ for (const file of pages) {
 everywhere("a lesson hides its answer until it is opened, and links to the details", async () => {
   const { page, seen } = await open("lesson/index.html", { still: true });
   const fixedLink = page.locator('a[href="fixed.html"]');
-  const answer = page.locator("details > p").first();
+  const answer = page.locator("details > p:not(.ask)").first();
   assert.ok(await answer.isHidden());
-  await page.getByText("The answer", { exact: true }).click();
+  await page.click("details > summary");
   assert.ok(await answer.isVisible());
   await fixedLink.click();
   await page.click("#everything > summary");
