@@ -126,6 +126,8 @@ endforeach()
 lockstep_test(libraries IN cli/libraries DEPENDS lockstep::cli RUNS lockstep)
 lockstep_test(fuzz DEPENDS lockstep::checker lockstep::deployment)  # It replays the fuzzers' corpus.
 lockstep_test(architecture)
+lockstep_script_test(ReleaseCheck.RunsEachPartAndReportsItsResult architecture 60
+  architecture/release_check_test.py)
 lockstep_script_test(lint architecture 600 architecture/lint/run.sh
   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/lint)
 

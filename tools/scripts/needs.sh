@@ -38,6 +38,7 @@ redis-server         | tests   | the real Redis, as a node and for comparison wi
 python3-redis        | tests   | an unmodified lock library
 python3-lockfile     | tests   | the library that a test adds with one file
 python3              | tests   | lists the skipped tests
+git                  | tests   | the test of ./dev release-check makes a repository
 python3-seccomp      | tests   | loads the container profile as a filter
 procps               | tests   | ps and pgrep, which must work in a simulated node
 iproute2             | tests   | ss, which must work there too
