@@ -1,5 +1,5 @@
-// A server leaves its cluster, and joins it again. programs/deployment/cluster/membership_changes.cpp runs
-// the commands for that.
+// A server leaves its cluster, and joins it again.
+// programs/deployment/cluster/membership_changes.cpp runs the commands for that.
 
 #include "nemesis/node_trouble.hpp"
 
