@@ -71,6 +71,8 @@ lockstep_test(backends DEPENDS lockstep::backends lockstep::sim)
 lockstep_test(checker DEPENDS lockstep::checker)
 lockstep_test(formats DEPENDS lockstep::formats ZLIB::ZLIB)
 lockstep_test(reports DEPENDS lockstep::reports)
+lockstep_script_test(Schemas.DescribeTheJsonOutput reports 300 reports/export/schemas_test.py
+  $<TARGET_FILE:lockstep>)
 lockstep_test(harness EXCEPT campaign DEPENDS lockstep::harness)
 lockstep_test(campaign IN harness/campaign DEPENDS lockstep::campaign)
 lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::programs lockstep::backends

@@ -265,6 +265,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
   if (context.json) {
     JsonWriter json;
     json.object()
+        .field("schema_version", 1)
         .field("verb", "test")
         .field("dry_run", true)
         .field("status", status)

@@ -134,7 +134,8 @@ OutputFile file_formats_page() {
       schema_files::outcome_schema_json);
   add("JSON output of other commands",
       "With `--json`, a command prints one object, whose field `verb` names the command. Its JSON "
-      "Schema is `verbs.schema.json`.",
+      "Schema is `verbs.schema.json`. Later versions may add fields to any output, so ignore the "
+      "fields that you do not know.",
       schema_files::verbs_schema_json);
   return {"file-formats.md", out};
 }

@@ -39,6 +39,7 @@ python3-redis        | tests   | an unmodified lock library
 python3-lockfile     | tests   | the library that a test adds with one file
 python3              | tests   | lists the skipped tests
 git                  | tests   | the test of ./dev release-check makes a repository
+python3-jsonschema   | tests   | checks the JSON output against the published schemas
 python3-seccomp      | tests   | loads the container profile as a filter
 procps               | tests   | ps and pgrep, which must work in a simulated node
 iproute2             | tests   | ss, which must work there too
@@ -46,6 +47,8 @@ postgresql           | tests   | the database of the example application, also c
 python3-flask        | tests   | the example application's framework
 python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
+ruby-webrick         | tests   | serves an application whose finding a release saved
+ruby-pg              | tests   | its database driver
 elfutils             | tests   | reads the stacks of native programs
 python3-pip          | tests   | installs py-spy, which reads those of Python
 skopeo               | tests   | fetches container images
@@ -148,7 +151,7 @@ cpio                 | arm64-vm | packs its initramfs
 e2fsprogs            | arm64-vm | creates its disk
 libstdc++-12-dev-arm64-cross | lint | lets clang-tidy check the arm64 port
 clang-format-19      | format  | formats C++
-clang-tidy-19        | lint    | static checks of C++
+clang-tidy-22        | lint    | static checks of C++
 libpq-dev            | lint    | lets clang-tidy check the accuracy case that uses it
 python3              | lint    | runs clang-tidy and caches its results
 git                  | new     | finds the files that the linters check

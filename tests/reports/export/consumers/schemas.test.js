@@ -22,10 +22,13 @@ function valid(name, document) {
   return document;
 }
 
+const forms = schema("verbs.schema.json").anyOf.map((one) => one.$ref);
 const seen = new Set();
 function prints(...args) {
   const document = valid("verbs.schema.json", JSON.parse(lockstep(...args, "--json", "-q")));
-  seen.add(document.verb);
+  for (const form of forms) {
+    if (ajv.validate(`verbs.schema.json${form}`, document)) seen.add(form);
+  }
   return document;
 }
 
@@ -112,14 +115,24 @@ test("ci, with its own file, demo, new, list, doctor and version", () => {
   prints("version");
 });
 
-test("each form of the schema was printed by its verb", () => {
-  const forms = schema("verbs.schema.json").oneOf.map((one) => one.$ref.split("/").pop());
-  assert.deepEqual([...seen].sort(), forms.sort());
+test("several targets, versus, init, a dry run and a frozen run", () => {
+  prints("test", "redis-setpx", "redis-watchdog", "--quick", "-f", "pause");
+  prints("versus", "redis-setpx", "redis-watchdog", "--scenario", "write-after-pause");
+  writeFileSync(path.join(folder, "idle.toml"), 'duration = "2s"\napp.command = "sleep 9"\n');
+  prints("test", "idle.toml", "--dry-run", "-o", "idle");
+  prints("replay", "idle", "--until", "1s", "--exec", "true");
+  mkdirSync(path.join(folder, "project"), { recursive: true });
+  prints("init", "project", "--ci", "none");
 });
 
-test("what is not of the form is refused", () => {
+test("each form of the schema was printed by its verb", () => {
+  // `open` runs until it is interrupted, and ../schemas_test.py checks an error.
+  assert.deepEqual(forms.filter((form) => !seen.has(form)), ["#/$defs/open", "#/$defs/error"]);
+});
+
+test("a later field is accepted, and the fields of another command are refused", () => {
   const document = prints("version");
-  assert.equal(ajv.validate("verbs.schema.json", { ...document, more: 1 }), false);
+  assert.equal(ajv.validate("verbs.schema.json", { ...document, more: 1 }), true);
   assert.equal(ajv.validate("verbs.schema.json", { ...document, verb: "sweep" }), false);
 });
 
