@@ -49,7 +49,8 @@ TEST(PublicHeaders, LeadToNothingPrivate) {
 
 TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
   std::istringstream interface(read_file(root + "tests/released/8b5370c/interface.txt") +
-                               read_file(root + "tests/released/813cb53/interface.txt"));
+                               read_file(root + "tests/released/813cb53/interface.txt") +
+                               read_file(root + "tests/released/0cb506f/interface.txt"));
   constexpr std::string_view prefix = "header lockstep/";
   const Names listed = listed_headers();
   std::size_t count = 0;
@@ -60,7 +61,7 @@ TEST(PublicHeaders, IncludeEveryHeaderThatAReleaseInstalled) {
                 testing::Contains(testing::AnyOf(path, "sdk/" + path, "include/lockstep/" + path)));
     ++count;
   }
-  EXPECT_EQ(count, 143u + 149u);
+  EXPECT_EQ(count, 143u + 149u + 152u);
 }
 
 TEST(PublicHeaders, HaveOneNamespaceAndMacrosOfItsName) {

@@ -39,8 +39,10 @@ set_tests_properties(Installed PROPERTIES LABELS sdk FIXTURES_SETUP installed)
 
 lockstep_script_test(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout sdk 600
   packages/shipped_files.sh ${LOCKSTEP_INSTALLED})
-set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout PROPERTIES
-  FIXTURES_REQUIRED installed)
+lockstep_script_test(Installed.HasTheInterfaceOfEachRelease sdk 300 sdk/released_interfaces.sh
+  ${LOCKSTEP_INSTALLED} ${PROJECT_SOURCE_DIR}/../shared/released/interface.py)
+set_tests_properties(Installed.LibrariesAndOtherFilesWorkOutsideTheCheckout
+  Installed.HasTheInterfaceOfEachRelease PROPERTIES FIXTURES_REQUIRED installed)
 
 # Builds examples/, the projects of `lockstep new` and those of earlier releases against it.
 file(GLOB projects ${CMAKE_SOURCE_DIR}/examples/*/CMakeLists.txt

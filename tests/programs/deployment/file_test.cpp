@@ -85,6 +85,22 @@ TEST(DeploymentFile, TheSchemaHasTheKeysThatTheReaderAccepts) {
   }
 }
 
+TEST(DeploymentFile, TheSchemaKeepsEveryReleasedKey) {
+  const auto keys_in = [](const char* file) {
+    const nlohmann::json leaves = nlohmann::json::parse(std::ifstream(file)).flatten();
+    Words keys;
+    for (const auto& leaf : leaves.items()) {
+      if (leaf.key().ends_with("/description")) keys.push_back(leaf.key());  // Every key has one.
+    }
+    return keys;
+  };
+  const Words released =
+      keys_in(LOCKSTEP_SOURCE_DIR "/tests/released/0cb506f/deployment.schema.json");
+  ASSERT_GT(released.size(), 100U);
+  EXPECT_THAT(keys_in(LOCKSTEP_SOURCE_DIR "/docs/deployment.schema.json"),
+              testing::IsSupersetOf(released));
+}
+
 TEST(DeploymentFile, IsReadAgainOnlyIfAFileThatItNamesHasChanged) {
   const std::string variables = testing::TempDir() + "changing.env";
   const std::string text = app + "env_file = '" + variables + "'\n";

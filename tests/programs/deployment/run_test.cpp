@@ -121,7 +121,7 @@ TEST_F(Deployments, AFindingsPageHasItsStatusAndALaneForEachRequest) {
 TEST_F(Deployments, AReleaseWithoutACheckOfTheOwnerIsABugAsItIsForAModel) {
   const std::string app =
       deploy(redis, server_with("def handle(n): acquire(); add(); call('DEL', 'lock')"), counted);
-  EXPECT_EQ(run_json({"test", app, "--runs", "1"}).at("findings").at(0).at("id"),
+  EXPECT_EQ(run_json({"test", app, "--quick", "--faults", "pause"}).at("findings").at(0).at("id"),
             "foreign-release");
 }
 
@@ -192,6 +192,17 @@ TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {
               AllOf(HasSubstr("POST /1"), HasSubstr("SET count 1")));
   std::filesystem::rename(path("app"), path("new"));
   EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("Neither held a lock"));
+}
+
+TEST_F(Deployments, ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {
+  const std::string app = deploy(redis, server_with("def handle(n): add()"), counted);
+  lockstep_with({"sweep", app, "--runs", "2", "--faults", "none", "--no-shrink", "--campaign",
+                 path("a.sqlite")});
+  std::filesystem::remove_all(path("app"));
+  const nlohmann::json campaign = run_json({"campaign", path("a.sqlite"), "-o", path("out")});
+  EXPECT_EQ(campaign.at("runs"), 2);
+  EXPECT_EQ(campaign.at("failures").at(0).at("property"), "invariants");
+  EXPECT_THAT(content(path("out/base.toml")), HasSubstr("all are counted"));
 }
 
 TEST_F(Deployments, LogPatternsGiveTheHoldsOfAnEncryptedConnection) {
