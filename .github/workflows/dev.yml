@@ -33,7 +33,7 @@ jobs:
         with:
           path: |
             ~/.cache/ccache
-            build/lint/clean
+            ~/.cache/lockstep-lint
           key: ${{ inputs.name }}:${{ github.sha }}
           restore-keys: "${{ inputs.name }}:"
       - run: bash -e -c "$COMMAND"

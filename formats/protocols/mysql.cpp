@@ -13,6 +13,7 @@ namespace lockstep::protocols {
 namespace {
 
 enum class MysqlCommand : std::uint8_t {
+  sleep = 0x00,
   quit = 0x01,
   init_db = 0x02,
   query = 0x03,

@@ -68,6 +68,7 @@ const std::string& operator_of(const SqlNode& expression) {
 }  // namespace
 
 const SqlNode& without_casts(const SqlNode& expression) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the parsed tree owns every node
   return expression["TypeCast"] ? without_casts(expression["TypeCast"]["arg"]) : expression;
 }
 

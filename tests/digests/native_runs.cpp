@@ -52,6 +52,11 @@ int main(int argc, char** argv) {
   }
   for (std::uint64_t seed = 1; seed <= runs; ++seed) print_run(random_scenario(seed));
   for (const std::string_view text : order_sensitive_scenarios) {
-    print_run(playground::load_scenario(text).value());
+    const auto scenario = playground::load_scenario(text);
+    if (!scenario) {
+      fmt::print(stderr, "{}\n", scenario.error().text);
+      return 1;
+    }
+    print_run(*scenario);
   }
 }

@@ -160,5 +160,5 @@ configure_for_tidy() {
 tidy() {
   configure_for_tidy build/lint/tree >build/lint/cmake.log 2>&1 ||
     { cat build/lint/cmake.log && return 1; }
-  tools/scripts/tidy.py build/lint/tree build/lint/clean "$@"
+  tools/scripts/tidy.py build/lint/tree "${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lint" "$@"
 }

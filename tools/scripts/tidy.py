@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-TIDY = "clang-tidy-19"
+TIDY = "clang-tidy-22"
 FINDING = re.compile(r"^(?=\S+: (?:warning|error): )", re.MULTILINE)
 
 
@@ -69,7 +69,8 @@ def check(unit: Unit, header_filter: str, settings: bytes, cache: Path) -> list[
     """Returns the findings."""
     preprocess = [unit.compiler, *unit.flags, "-E", "-frewrite-includes", str(unit.source)]
     text = subprocess.run(preprocess, capture_output=True, check=False)
-    passed = cache / hashlib.sha256(settings + text.stdout).hexdigest()
+    # Without the checkout's path, all clones on a machine can share the results.
+    passed = cache / hashlib.sha256(settings + text.stdout.replace(os.getcwdb(), b"")).hexdigest()
     if text.returncode == 0 and passed.exists():
         return []
     options = ["--quiet", "--config-file=.clang-tidy", "--checks=-bugprone-suspicious-include"]

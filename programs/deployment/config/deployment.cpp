@@ -198,9 +198,8 @@ std::uint64_t version_of_files(const Deployment& deployment) {
       for (const std::string& path : group.init_files) fold_file_version(digest, path);
       fold_file_version(digest, group.access.certificate);
       fold_file_version(digest, group.access.key);
-      if (group.image)
-        fold_file_version(digest,
-                          std::filesystem::path(deployment.directory) / group.image->reference);
+      const std::filesystem::path directory = deployment.directory;
+      if (const auto& image = group.image) fold_file_version(digest, directory / image->reference);
     }
   }
   return digest.value();

@@ -40,7 +40,7 @@ END
 def count() -> int:
     return "one"
 END
-if have clang-tidy-19 clang-tidy && have clang-format-19 clang-format; then
+if have clang-tidy-22 clang-tidy && have clang-format-19 clang-format; then
   fault clang-tidy tests/faults/moved.cpp 'bugprone-use-after-move' <<'END'
 #include "tests/faults/slow.hpp"
 
