@@ -52,6 +52,12 @@ class ReleaseCheck(unittest.TestCase):
             (self.top / name).write_text("build\nchanged\n")
             self.assertEqual(self.check("--table")[1]["digests"], "outdated")
 
+    def test_adding_the_checked_files_to_git_keeps_the_results(self):
+        (self.top / "new.cpp").touch()
+        self.check("digests")
+        subprocess.run(["git", "add", "."], cwd=self.top, check=True)
+        self.assertEqual(self.check("--table")[1]["digests"], "passed")
+
     def test_an_unknown_part_is_refused_before_any_part_runs(self):
         self.assertEqual(self.check("digests", "digest"), (64, {}))
         self.assertFalse((self.top / "build").exists())

@@ -25,11 +25,13 @@ release_part_names() { release_parts | cut -d' ' -f1; }
 
 # A result counts only for the sources that it was measured on, including uncommitted changes.
 digest_of_sources() {
-  {
-    git rev-parse 'HEAD^{tree}'
-    git diff --binary HEAD
-    git ls-files -z --others --exclude-standard | xargs -0 -r sha256sum --
-  } | sha256sum | cut -d' ' -f1
+  local scratch
+  scratch=$(mktemp -d)
+  # A copy of the index leaves the user's staged changes alone.
+  cp -p "$(git rev-parse --git-path index)" "$scratch/index"
+  GIT_INDEX_FILE=$scratch/index git add --all
+  GIT_INDEX_FILE=$scratch/index git write-tree
+  rm -r "$scratch"
 }
 
 # run_release_part <directory> <name> <command>
@@ -62,10 +64,14 @@ print_release_table() {
 
 do_release-check() {
   local results=build/release-check name command status=0
+  if [[ " $* " == *" --help "* ]]; then
+    printf 'Usage: ./dev release-check [--table | PART...]\n\n%s\n' "$(release_parts)"
+    return
+  fi
   need new
   cd "$root" || exit
   git rev-parse HEAD >/dev/null 2>&1 || die "release-check needs a git clone"
-  if [[ $* != --table ]]; then
+  if [[ " $* " != *" --table "* ]]; then
     for name in "$@"; do
       grep -qxF -- "$name" <(release_part_names) ||
         die "unknown part \"$name\". Choose from: $(release_part_names | xargs)" 64
