@@ -101,6 +101,7 @@ run_tests() {
   rm -f "$results"
   ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 600 \
     --output-junit "$results" --test-output-size-passed 8192 "${@:2}" || status=$?
+  [[ ! -f $results ]] || "$root/tools/scripts/slowest_tests.py" "$results"
   if [[ -f $results ]] && ! "$root/tools/scripts/skips.py" "$results" "$root/tests/expected_skips.txt"; then
     [[ ${CI:-} != true ]] || status=1
   fi
@@ -153,8 +154,9 @@ do_test() {
 
 do_accuracy() {
   need program accuracy
-  do_build release
-  exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/release/lockstep" "$@"
+  program quick
+  exec /usr/bin/python3 "$root/bench/accuracy.py" "$root/build/quick/lockstep" \
+    --save "$root/build/accuracy" "$@"
 }
 
 do_bench() {

@@ -66,7 +66,9 @@ const std::set<std::string_view> missed_locks{"etcd-wait-rev", "etcd-renew-after
 
 void expect_right_status(const std::string& lock) {
   const bool is_bug = !correct_locks.contains(lock);
-  const std::uint64_t runs = is_bug ? 9000 : tests::sample_of(400, 9000);
+  // Only a search that finds its bug ends early.
+  const bool ends_early = is_bug && !missed_locks.contains(lock);
+  const std::uint64_t runs = ends_early ? 9000 : tests::sample_of(400, 9000);
   const nlohmann::json result =
       run_json({"test", lock, "--budget", "1h", "--runs", std::to_string(runs)});
   if (missed_locks.contains(lock)) {

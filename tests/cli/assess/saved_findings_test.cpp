@@ -1,5 +1,7 @@
 // Findings that `lockstep test` saves, and what later tests in this or another checkout make of
 // them.
+#include <cstdlib>
+
 #include "programs/deployment/deployment_lock.hpp"
 #include "tests/cli/driver.hpp"
 #include "tests/cli/output_text.hpp"
@@ -24,7 +26,7 @@ def call(command):
 for _ in range(4):
     print('{"wants": "job"}', flush=True)
     while not ()" +
-         acquire + R"(): time.sleep(0.25)
+         acquire + R"(): time.sleep(1)
     print('{"holds": "job"}', flush=True)
     time.sleep(0.2)
     print('{"releases": "job"}', flush=True)
@@ -43,8 +45,13 @@ class SavedFindings : public ScratchFolder {
     fs::create_directory(path("first"));
     fs::current_path(path("first"));
     file("first/worker.py", worker_that_acquires_by(in_two_steps));
+    // A version manager's python3 is a script that takes far longer to start than the worker.
+    ::setenv("PATH", ("/usr/bin:" + search_path_).c_str(), 1);
   }
-  void TearDown() override { fs::current_path(before_); }
+  void TearDown() override {
+    fs::current_path(before_);
+    ::setenv("PATH", search_path_.c_str(), 1);
+  }
 
   static nlohmann::json test_crashes(const std::string& target = "./worker.py") {
     return run_json({"test", target, "--quick", "--faults", "client-crash"});
@@ -58,6 +65,7 @@ class SavedFindings : public ScratchFolder {
 
  private:
   fs::path before_ = fs::current_path();
+  std::string search_path_ = std::getenv("PATH");
 };
 
 TEST_F(SavedFindings, AreSavedOnceWithoutAPathOfThisMachineAndAreTriedByTheNextTest) {

@@ -49,6 +49,8 @@ class HelpExamples : public ScratchFolder, public testing::WithParamInterface<st
     for (const char* slow : {"test", "sweep", "compare", "envelope", "matrix"}) {
       if (GetParam() == slow && line.find("--runs") == std::string::npos) line += " --runs 10";
     }
+    if (GetParam() == "test" && line.find("--faults") == std::string::npos)
+      line += " --faults crash";
     return run_in("bash -o pipefail", line);
   }
 };

@@ -13,13 +13,13 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 /// Each replica adds one to a counter without a lock, after 1.5 s.
-constexpr const char* racing_worker = R"(import socket, time
+constexpr const char* racing_worker = R"(import os, socket, time
 wire = socket.create_connection(("cache", 6379))
 def call(line):
     wire.sendall(line.encode() + b"\r\n")
     return wire.recv(999).split()[-1].decode()
 call("SET count 0")
-for number in range(3000): print("line", number, "x" * 400)
+for number in range(int(os.environ["LOG_LINES"])): print("line", number, "x" * 400)
 open("state.db", "w").write("before")
 time.sleep(1.5)
 count = int(call("GET count"))
@@ -54,9 +54,11 @@ const std::string both_counted =
 
 class InspectedRun : public Deployments {
  protected:
-  std::string saved_run() const {
+  std::string saved_run(int log_lines = 0) const {
     const std::string app =
-        deploy("cache = \"redis\"", racing_worker, "env.PYTHONUNBUFFERED = \"1\"\n" + both_counted);
+        deploy("cache = \"redis\"", racing_worker,
+               fmt::format("env.PYTHONUNBUFFERED = '1'\nenv.LOG_LINES = '{}'\n{}", log_lines,
+                           both_counted));
     said_by({"run", app, "-d", "4s", "-o", path("out")});
     return path("out");
   }
@@ -70,7 +72,7 @@ class InspectedRun : public Deployments {
 };
 
 TEST_F(InspectedRun, ASavedRunHasEveryLineOfEachNodeInFull) {
-  const std::string log = content(saved_run() + "/node.app-2.log");
+  const std::string log = content(saved_run(3000) + "/node.app-2.log");
   EXPECT_EQ(std::ranges::count(log, '\n'), 3000);
   EXPECT_THAT(log, HasSubstr("line 2999 " + std::string(400, 'x') + "\n"));
   EXPECT_THAT(content(path("out/node.cache-1.log")), HasSubstr("Ready to accept connections"));

@@ -140,6 +140,7 @@ def handle(request, body):
 env = { "é" = "é", MAIL_TOKEN = 'HUSH-mail', REDIS_URL = "redis://:HUSH%2Durl@cache" }
 [[load]]
 post = "/?api_key=HUSH-query"
+interval = "1s"
 headers.Authorization = "Bearer HUSH-header"
 body = '{"password": "HUSH-body", "key": "#1"}'  # env.OLD_TOKEN = "HUSH-comment"
 [[invariant]]

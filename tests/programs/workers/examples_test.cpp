@@ -37,7 +37,8 @@ constexpr Example examples[] = {
      "/build/libraries/node_modules node_modules",
      "node ./worker.mjs"},
     {"Go", "Debian's golang-go and golang-github-gomodule-redigo-dev",
-     "GO111MODULE=off GOPATH=/usr/share/gocode go build " EXAMPLES "worker.go", "./worker"},
+     "CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode go build " EXAMPLES "worker.go",
+     "./worker"},
     {"Java", "Debian's default-jdk-headless",
      "command -v javac && javac -d . " EXAMPLES "Worker.java", "java -cp . Worker"},
 };
@@ -133,9 +134,7 @@ func main() {
   }
   for i := 0; i < 4; i++ { <-done }
 })";
-  const std::string build = "GOCACHE=${GOCACHE:-" + testing::TempDir() +
-                            "go-cache} CGO_ENABLED=0 go build -o " + program + " " + program +
-                            ".go";
+  const std::string build = "CGO_ENABLED=0 go build -o " + program + " " + program + ".go";
   if (std::system("command -v go >/dev/null") != 0) GTEST_SKIP() << "needs Debian's golang-go";
   ASSERT_EQ(std::system(build.c_str()), 0);
   const Outcome first = run_program(program);
