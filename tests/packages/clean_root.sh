@@ -20,8 +20,8 @@ save_downloads() { [[ -z $root ]] || copy_debs "$root/var/cache/apt/archives" "$
 enter_root() {
   suite=${1:-$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)}
   local base=$cache/$suite
-  [[ $(id -u) == 0 ]] || { echo "needs root"; exit 77; }
-  command -v debootstrap >/dev/null || { echo "needs debootstrap"; exit 77; }
+  [[ $(id -u) == 0 ]] || { echo "skipped: needs root"; exit 77; }
+  command -v debootstrap >/dev/null || { echo "skipped: needs debootstrap"; exit 77; }
   if [[ ! -d $base ]]; then
     mkdir -p "$cache"
     rm -rf --one-file-system "$base.part"

@@ -73,7 +73,7 @@ zookeeper            | real    | the real ZooKeeper that the simulated one is co
 default-jre-headless | real    | runs ZooKeeper
 pgbouncer            | real    | the real pooler that the simulated one is compared with
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
-golang-go            | real    | builds the example worker in Go
+golang-go            | tests   | builds the example worker in Go, and a program with a known bug
 python3-pytest       | real    | runs the manual's example for pytest
 golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java
@@ -83,6 +83,7 @@ python3-psycopg      | real    | a Python driver that is compared with PostgreSQ
 ruby-mysql2          | real    | a Ruby driver that is compared with MariaDB's log
 ruby                 | real    | runs it
 nodejs               | real    | runs the driver node-postgres
+doxygen              | real    | builds the API reference, which must have no warnings
 openmpi-bin          | real    | tests campaigns under mpirun
 parallel             | real    | tests campaigns under GNU parallel
 doxygen              | docs    | makes the API reference
@@ -109,6 +110,7 @@ npm                  | npm     | installs the browser driver and node-postgres f
 graphviz             | browser | draws the graphs that are exported
 libxml2-utils        | browser | reads JUnit's XML
 python3              | accuracy | scores the cases
+python3-jsonschema   | accuracy | checks their files
 postgresql           | accuracy | a database of the cases
 mariadb-server       | accuracy | another one
 redis-server         | accuracy | their Redis

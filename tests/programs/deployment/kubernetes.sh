@@ -6,7 +6,7 @@ lockstep=$1 check=$2
 installed=$(realpath -m "$(dirname "$0")/../../../build/libraries")
 candidate=$installed/go/client-go/client-go
 if [[ ! -x $candidate || ! -x $installed/conda/bin/kube-apiserver ]]; then
-  echo "needs client-go and kube-apiserver, which ./dev libraries installs"
+  echo "skipped: needs client-go and kube-apiserver, which ./dev libraries installs"
   exit 77
 fi
 work=$(mktemp -d)
