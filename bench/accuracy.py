@@ -1,50 +1,34 @@
 #!/usr/bin/env python3
-"""Scores `lockstep test` on programs whose right status is known.
+"""Scores `lockstep test` on programs whose right status and cause are known.
 
-A file of cases has one [[case]] table for each program: its name, its directory, the arguments of
-`lockstep test`, and the accepted statuses. It may add an environment and a command to prepare it.
+tests/accuracy/README.md describes the cases. The exit code is 1 if a result is neither right nor an
+expected failure, or if an expected failure is gone.
 """
 
 import argparse
+import hashlib
 import json
 import os
 import resource
+import shlex
 import shutil
-import statistics
+import signal
 import subprocess
 import sys
 import tempfile
 import tomllib
-from dataclasses import dataclass
+from functools import partial
+from multiprocessing import Pool
 from pathlib import Path
-from typing import Any
 
-PROJECT = Path(__file__).resolve().parent.parent
-Json = dict[str, Any]
+from accuracy_cases import read_cases
+from accuracy_scores import Grade, Json, Score, grade, is_wrong_program, seconds_to_bug, summary_of
+
+CORPUS = Path(__file__).resolve().parent.parent / "tests/accuracy"
 
 
-@dataclass
-class Score:
-    name: str
-    accepted: list[str]
-    status: str
-    ids: list[str]
-    cpu_seconds: float
-    seconds_to_bug: float | None
-    trials: int
-    found_at_random: bool | None = None
-
-    @property
-    def is_wrong_program(self) -> bool:
-        return "bug" in self.accepted and "pass" not in self.accepted
-
-    @property
-    def verdict(self) -> str:
-        if self.status in self.accepted:
-            return "right"
-        if self.status in ("pass", "bug"):
-            return f"FALSE {self.status.upper()}"
-        return "UNKNOWN" if self.status == "unknown" else "OTHER"
+class NoResult(Exception):
+    pass
 
 
 def cpu_seconds_of_children() -> float:
@@ -69,94 +53,140 @@ def random_faults_find_it(lockstep: str, case: Json, directory: Path, seconds: f
     return run([*sweep, "--budget", f"{round(seconds * 1000)}ms"], case, directory).returncode == 1
 
 
-def score(case: Json, directory: Path, options: argparse.Namespace) -> Score:
+def arguments_of(case: Json, options: argparse.Namespace) -> list[str]:
+    narrowing = case["sample"] if options.sample else []
+    return [*case["arguments"], *narrowing, *shlex.split(options.with_), "--json", "-j1"]
+
+
+def measure(case: Json, directory: Path, options: argparse.Namespace) -> Json:
+    """Returns the test's JSON result, with the measurements as additional fields."""
     if "prepare" in case:
         prepared = run(["sh", "-c", case["prepare"]], case, directory)
         if prepared.returncode != 0:
-            sys.exit(f"{case['name']} cannot be prepared: {prepared.stderr}")
+            raise NoResult(f"`{case['prepare']}` failed: {prepared.stdout}{prepared.stderr}")
     before = cpu_seconds_of_children()
-    command = [options.lockstep, "test", *case["arguments"], "--json", *options.with_.split()]
-    done = run(command, case, directory)
-    used = cpu_seconds_of_children() - before
-    if not done.stdout:
-        sys.exit(f"{case['name']} gave no result: {done.stderr}")
-    if options.save:
-        (options.save / (case["name"].replace("/", "-") + ".json")).write_text(done.stdout)
-    result = json.loads(done.stdout)
-    findings = [one for one in result["findings"] if one["kind"] != "note"]
-    times = [one["found_after_cpu_ms"] / 1000 for one in findings if one["kind"] == "bug"]
-    one = Score(
-        case["name"],
-        case["accepted"],
-        result["status"],
-        [finding["id"] for finding in findings],
-        used,
-        min(times, default=None),
-        result["coverage"]["made_trials"],
+    done = run([options.lockstep, "test", *arguments_of(case, options)], case, directory)
+    if done.returncode not in (0, 1, 2, 3) or not done.stdout:
+        raise NoResult(f"exit code {done.returncode}: {done.stderr}")
+    result: Json = json.loads(done.stdout)
+    result["cpu_seconds"] = cpu_seconds_of_children() - before
+    if options.random and is_wrong_program(case):
+        seconds = seconds_to_bug(result) or result["cpu_seconds"]
+        found = random_faults_find_it(options.lockstep, case, directory, seconds)
+        result["found_at_random"] = found
+    return result
+
+
+def digest_of_inputs(case: Json, options: argparse.Namespace) -> str:
+    """The answer is no input, so a corrected label needs no new run."""
+    inputs = [options.build, options.random, arguments_of(case, options)]
+    inputs += [case.get("prepare"), case.get("environment")]
+    for file in sorted(case["directory"].rglob("*")):
+        if file.is_file():
+            inputs += [str(file.relative_to(case["directory"])), file.read_bytes()]
+    return hashlib.sha256(repr(inputs).encode()).hexdigest()
+
+
+def saved_or_new_result(case: Json, options: argparse.Namespace) -> Json:
+    inputs = digest_of_inputs(case, options)
+    name = case["name"].replace("/", "-") + (".sample.json" if options.sample else ".json")
+    saved = options.save and options.save / name
+    if saved and saved.exists() and not options.restart:
+        result: Json = json.loads(saved.read_text())
+        if result.get("inputs") == inputs:
+            return result
+    # A test saves its findings beside the program, and would try them first the next time.
+    with tempfile.TemporaryDirectory() as scratch:
+        Path(scratch).chmod(0o755)
+        copy = shutil.copytree(case["directory"], Path(scratch) / "case")
+        result = {**measure(case, copy, options), "inputs": inputs}
+    if saved:
+        saved.parent.mkdir(parents=True, exist_ok=True)
+        saved.with_suffix(".part").write_text(json.dumps(result, indent=2))
+        saved.with_suffix(".part").replace(saved)
+    return result
+
+
+def score(options: argparse.Namespace, case: Json) -> Score:
+    try:
+        result = saved_or_new_result(case, options)
+    except (NoResult, OSError, json.JSONDecodeError) as error:
+        return Score(case, Grade.NO_RESULT, str(error).strip())
+    return Score(
+        case,
+        *grade(case, result),
+        status=result["status"],
+        cpu_seconds=result["cpu_seconds"],
+        seconds_to_bug=seconds_to_bug(result),
+        found_at_random=result.get("found_at_random"),
     )
-    if one.is_wrong_program and not options.no_random:
-        seconds = one.seconds_to_bug or used
-        one.found_at_random = random_faults_find_it(options.lockstep, case, directory, seconds)
-    return one
 
 
-def print_row(one: Score) -> None:
-    to_bug = "" if one.seconds_to_bug is None else f"{one.seconds_to_bug:.1f}"
-    at_random = {None: "", True: "found", False: "missed"}[one.found_at_random]
-    print(
-        f"{one.name:46} {one.status:8}{one.verdict:11}{to_bug:>7}{one.cpu_seconds:7.0f}"
-        f"{one.trials:7} {at_random:7}{' '.join(one.ids)}",
-        flush=True,
-    )
+def selected_cases(options: argparse.Namespace) -> list[Json]:
+    return [
+        case
+        for case in read_cases(options.files or sorted(CORPUS.glob("*/cases.toml")))
+        if any(part in f"{case['kind']}/{case['name']}" for part in options.only)
+        and (not options.sample or "sample" in case)
+    ]
 
 
-def print_summary(scores: list[Score]) -> None:
-    wrong = [one for one in scores if one.is_wrong_program]
-    times = [one.seconds_to_bug for one in wrong if one.seconds_to_bug is not None]
-    print(f"\nBugs found: {sum(one.verdict == 'right' for one in wrong)} of {len(wrong)}")
-    if any(one.found_at_random is not None for one in wrong):
-        found = sum(bool(one.found_at_random) for one in wrong)
-        print(f"Found by random faults in the same CPU time: {found} of {len(wrong)}")
-    for verdict in ("FALSE PASS", "FALSE BUG", "UNKNOWN", "OTHER"):
-        print(f"{verdict}: {sum(one.verdict == verdict for one in scores)} of {len(scores)}")
-    if times:
-        print(f"Median CPU time to a bug: {statistics.median(times):.1f} s")
-    passed = [one for one in scores if one.status == "pass"]
-    if passed:
-        rate = sum(one.trials for one in passed) / sum(one.cpu_seconds for one in passed)
-        print(f"Trials per CPU second in the tests that passed: {rate:.1f}")
+def exit_on_signals() -> None:
+    """An interrupted worker removes its files, and does not save the unfinished result."""
+    for number in signal.SIGINT, signal.SIGTERM:
+        signal.signal(number, lambda *_: sys.exit())
+
+
+def score_all(cases: list[Json], options: argparse.Namespace) -> list[Score]:
+    print(f"{'Case':48}{'Status':8}{'CPU s':>5}  Grade", flush=True)
+    scores = []
+    with Pool(max(options.jobs, 1), exit_on_signals) as pool:
+        for one in pool.imap(partial(score, options), cases):
+            remark = f"{one.grade}: {one.reason}" if one.reason else one.grade
+            print(f"{one.case['name']:48}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
+            scores.append(one)
+    return scores
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("lockstep", type=Path, help="the program to score")
-    parser.add_argument("files", nargs="*", type=Path, help="by default, those in tests/accuracy")
-    parser.add_argument("--only", nargs="+", default=[""], help="parts of the names of cases")
-    parser.add_argument("--with", dest="with_", default="--runs 1", help="options of the test")
-    parser.add_argument("--no-random", action="store_true", help="do not try random faults")
-    parser.add_argument("--save", type=Path, help="an existing directory for the JSON results")
-    options = parser.parse_args()
+    add = parser.add_argument
+    add("lockstep", type=Path, help="the program to score; ./dev accuracy passes it")
+    add("files", nargs="*", type=Path, help="files of cases; by default, those in tests/accuracy")
+    add("--only", nargs="+", default=[""], metavar="TEXT", help="parts of kinds or of case names")
+    add("--sample", action="store_true", help="run only the sample of ./dev test")
+    add("--with", dest="with_", default="--quick", metavar="OPTIONS", help="as in --with=--quick")
+    add("--random", action=argparse.BooleanOptionalAction, help="compare with random faults")
+    add("--save", type=Path, metavar="DIR", help="keep the results there, and continue from them")
+    add("--restart", action="store_true", help="ignore the saved results")
+    add("-j", "--jobs", type=int, default=len(os.sched_getaffinity(0)), help="cases at a time")
+    options = parser.parse_intermixed_args()
+    if not options.lockstep.is_file():
+        parser.error(f"{options.lockstep} does not exist")
+    options.build = hashlib.sha256(options.lockstep.read_bytes()).hexdigest()
     options.lockstep = str(options.lockstep.resolve())
     return options
 
 
 def main() -> int:
     options = parse_arguments()
-    print(f"{'Case':46} {'Status':19}{'To bug':>7}{'CPU s':>7}{'Trials':>7} Random Findings")
-    scores = []
-    for file in options.files or sorted(PROJECT.glob("tests/accuracy/*/cases.toml")):
-        for case in tomllib.loads(file.read_text())["case"]:
-            if not any(part in case["name"] for part in options.only):
-                continue
-            directory = file.parent / case["directory"]
-            with tempfile.TemporaryDirectory() as scratch:
-                if "prepare" in case:
-                    Path(scratch).chmod(0o755)
-                    directory = shutil.copytree(directory, Path(scratch) / "case")
-                scores.append(score(case, directory, options))
-            print_row(scores[-1])
-    print_summary(scores)
-    return int(any(one.verdict.startswith("FALSE") for one in scores))
+    cases = selected_cases(options)
+    if not cases:
+        sys.exit("error: no case is selected. Check --only, or give a case the key `sample`.")
+    # A background job inherits an ignored SIGINT, but must stop together with its workers.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    try:
+        scores = score_all(cases, options)
+    except KeyboardInterrupt:
+        if options.save:
+            print("\nThe finished cases are saved. Repeat the command to continue.")
+        return 130
+    print("", *summary_of(scores), sep="\n")
+    expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
+    surprises = [one for one in scores if one.surprise(expected)]
+    for one in surprises:
+        print(f"Unexpected: {one.case['name']}: {one.surprise(expected)}")
+    return 1 if surprises else 0
 
 
 if __name__ == "__main__":

@@ -133,6 +133,15 @@ lockstep_script_test(ReleaseCheck.RunsEachPartAndReportsItsResult architecture 6
 lockstep_script_test(lint architecture 600 architecture/lint/run.sh
   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/lint)
 
+# A sample of the programs with known answers. ./dev accuracy runs all of them.
+lockstep_script_test(Accuracy.TheScorerGradesAndResumes accuracy 120 accuracy/scorer_test.py)
+file(GLOB accuracy_cases CONFIGURE_DEPENDS accuracy/*/cases.toml)
+foreach(cases IN LISTS accuracy_cases)
+  string(REGEX REPLACE ".*/([^/]+)/cases.toml" "\\1" kind ${cases})
+  lockstep_script_test(Accuracy.TheSampleGetsItsStatusAndCause/${kind} accuracy 600
+    accuracy/sample.sh $<TARGET_FILE:lockstep> ${cases})
+endforeach()
+
 # Comparisons with real servers. The label `real` runs only with ./dev test --real.
 add_library(lockstep_clock_shim MODULE conformance/clock_shim/clock_shim.cpp)
 target_include_directories(lockstep_clock_shim PRIVATE ${PROJECT_SOURCE_DIR})

@@ -4,7 +4,7 @@
 set -euo pipefail
 lockstep=$1 service=$2 worker=$3 processes=${4:-2}
 if [[ $service == consul* ]] && ! command -v consul >/dev/null; then
-  echo "needs consul in PATH, which conda-forge has"
+  echo "skipped: needs consul in PATH, which conda-forge has"
   exit 77
 fi
 work=$(mktemp -d)

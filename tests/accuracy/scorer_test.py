@@ -1,0 +1,130 @@
+#!/usr/bin/python3
+"""Tests bench/accuracy.py with prepared results, and checks that the corpus has all its answers."""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+import tomllib
+import unittest
+from pathlib import Path
+
+CORPUS = Path(__file__).resolve().parent
+BENCH = CORPUS.parents[1] / "bench"
+sys.path.insert(0, str(BENCH))
+
+from accuracy_cases import read_cases  # noqa: E402
+from accuracy_scores import Grade, Score, grade  # noqa: E402
+
+WRONG = {"name": "wrong", "accepted": ["bug"], "statements": ["GET count", "SET count"],
+         "anomalies": ["lost-update"], "mechanisms": ["no-lock"], "must_not_name": ["hits"]}
+
+
+def step(request, deciding=True):
+    return {"request": request, "text": "", "deciding": deciding}
+
+
+def result(status="bug", **changes):
+    bug = {"kind": "bug", "cause": "Lost update", "anomaly": "lost-update", "mechanism": "no-lock",
+           "steps": [step("GET count"), step("SET count 1")], "found_after_cpu_ms": 1, **changes}
+    return {"status": status, "summary": "", "findings": [bug] if status == "bug" else []}
+
+
+class Grades(unittest.TestCase):
+    def test_each_wrong_status_has_its_own_grade(self):
+        self.assertEqual([grade(WRONG, result(one))[0] for one in ("pass", "risk", "unknown")],
+                         [Grade.FALSE_PASS, Grade.FALSE_RISK, Grade.UNKNOWN])
+        self.assertEqual(grade({"accepted": ["pass"]}, result())[0], Grade.FALSE_BUG)
+
+    def test_a_true_cause_names_every_statement_and_makes_no_false_claim(self):
+        self.assertEqual(grade(WRONG, result())[0], Grade.TRUE_CAUSE)
+        for change in ({"anomaly": "write-skew"}, {"mechanism": "expired"},
+                       {"cause": "Lost update of hits"},
+                       {"steps": [step("GET count"), step("SET count 1", deciding=False)]}):
+            self.assertEqual(grade(WRONG, result(**change))[0], Grade.FALSE_CAUSE, change)
+
+    def test_an_unknown_cause_is_not_true_although_its_steps_fit(self):
+        unknown = result(cause="The cause is not known: ...", anomaly="", mechanism="")
+        self.assertEqual(grade(WRONG, unknown)[0], Grade.UNKNOWN_CAUSE)
+
+    def test_an_expected_failure_allows_exactly_its_grade(self):
+        allowed = [one for one in Grade if not Score(WRONG, one).surprise({"wrong": "false PASS"})]
+        self.assertEqual(allowed, [Grade.FALSE_PASS])
+        allowed = [one for one in Grade if not Score(WRONG, one).surprise({})]
+        self.assertEqual(allowed, [Grade.RIGHT, Grade.TRUE_CAUSE])
+
+
+class Runs(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.lockstep = self.top / "lockstep"
+        self.lockstep.write_text(f"""#!/bin/sh
+            echo "$2" >>'{self.top}/calls'
+            cat result.json
+            if rm '{self.top}'/"interrupt-$2"; then kill -INT 0; fi
+            """)
+        self.lockstep.chmod(0o755)
+        for name in "a", "b":
+            (self.top / name).mkdir()
+            (self.top / name / "result.json").write_text(json.dumps(result("pass")))
+            with open(self.top / "cases.toml", "a") as cases:
+                cases.write(f'[[case]]\nname = "{name}"\ndirectory = "{name}"\n'
+                            f'arguments = ["{name}"]\naccepted = ["pass"]\n')
+
+    def score(self, *options):
+        """Returns the exit code, and the cases that ran."""
+        (self.top / "calls").write_text("")
+        command = [sys.executable, BENCH / "accuracy.py", self.lockstep, "--save", "saved", "-j1"]
+        done = subprocess.run([*command, "cases.toml", *options], cwd=self.top, capture_output=True,
+                              start_new_session=True)
+        return done.returncode, (self.top / "calls").read_text().split()
+
+    def test_an_interrupted_run_continues_with_the_unfinished_case(self):
+        (self.top / "interrupt-b").touch()
+        self.assertEqual(self.score(), (130, ["a", "b"]))
+        self.assertEqual(self.score(), (0, ["b"]))
+        self.assertEqual(self.score(), (0, []))
+        self.assertEqual(self.score("--restart"), (0, ["a", "b"]))
+
+    def test_a_changed_program_or_build_runs_again(self):
+        self.score()
+        (self.top / "a/result.json").write_text(json.dumps(result()))
+        self.assertEqual(self.score(), (1, ["a"]))
+        self.lockstep.write_text(self.lockstep.read_text() + "\n")
+        self.assertEqual(self.score(), (1, ["a", "b"]))
+
+    def test_a_mistake_in_a_case_is_refused_before_any_run(self):
+        cases = (self.top / "cases.toml").read_text()
+        for mistake in ("statement = ['GET']", "statements = 'GET'", "statements = ['(']",
+                        "anomalies = []", "[[cases]]", cases):
+            (self.top / "cases.toml").write_text(cases + mistake)
+            self.assertEqual(self.score(), (1, []), mistake)
+
+    def test_a_missing_result_or_an_empty_selection_fails(self):
+        (self.top / "a/result.json").unlink()
+        self.assertEqual(self.score(), (1, ["a", "b"]))
+        self.assertEqual(self.score("--sample"), (1, []))
+
+
+class Corpus(unittest.TestCase):
+    cases = read_cases(sorted(CORPUS.glob("*/cases.toml")))
+
+    def test_each_wrong_program_states_what_its_cause_must_name(self):
+        for case in self.cases:
+            if "bug" in case["accepted"]:
+                self.assertTrue(case["statements"], case["name"])
+                for pattern in case["statements"]:
+                    self.assertIsNone(re.search(pattern, ""), case["name"])
+
+    def test_each_program_has_a_case(self):
+        self.assertEqual({case["directory"] for case in self.cases}, set(CORPUS.glob("*/*/")))
+
+    def test_each_expected_failure_has_a_case(self):
+        names = {case["name"] for case in self.cases}
+        expected = tomllib.loads((CORPUS / "expected_failures.toml").read_text())
+        self.assertEqual(set(expected) - names, set())
+        self.assertEqual(set(expected.values()) - set(Grade), set())
+
+
+unittest.main()
