@@ -49,6 +49,7 @@ python3-psycopg2     | tests   | its database driver
 gunicorn             | tests   | its web server
 ruby-webrick         | tests   | serves an application whose finding a release saved
 ruby-pg              | tests   | its database driver
+ruby-redis           | tests   | the Redis client of a program with a known bug
 elfutils             | tests   | reads the stacks of native programs
 python3-pip          | tests   | installs py-spy, which reads those of Python
 skopeo               | tests   | fetches container images
