@@ -17,8 +17,7 @@ import subprocess
 import sys
 import tempfile
 import tomllib
-from functools import partial
-from multiprocessing import Pool
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 from accuracy_cases import read_cases
@@ -131,21 +130,29 @@ def selected_cases(options: argparse.Namespace) -> list[Json]:
     ]
 
 
-def exit_on_signals() -> None:
-    """An interrupted worker removes its files, and does not save the unfinished result."""
-    for number in signal.SIGINT, signal.SIGTERM:
-        signal.signal(number, lambda *_: sys.exit())
+def start_worker(scratch: str) -> None:
+    """Ctrl-C ends a worker at once, so it saves no unfinished result. Its parent cleans up."""
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    tempfile.tempdir = scratch
+
+
+def print_row(one: Score) -> None:
+    remark = f"{one.grade}: {one.reason}" if one.reason else one.grade
+    print(f"{one.case['name']:48}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
 
 
 def score_all(cases: list[Json], options: argparse.Namespace) -> list[Score]:
     print(f"{'Case':48}{'Status':8}{'CPU s':>5}  Grade", flush=True)
-    scores = []
-    with Pool(max(options.jobs, 1), exit_on_signals) as pool:
-        for one in pool.imap(partial(score, options), cases):
-            remark = f"{one.grade}: {one.reason}" if one.reason else one.grade
-            print(f"{one.case['name']:48}{one.status:8}{one.cpu_seconds:5.0f} ", remark, flush=True)
-            scores.append(one)
-    return scores
+    jobs = max(options.jobs, 1)
+    with (
+        tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch,
+        ProcessPoolExecutor(jobs, initializer=start_worker, initargs=(scratch,)) as pool,
+    ):
+        Path(scratch).chmod(0o755)
+        futures = [pool.submit(score, options, case) for case in cases]
+        for future in futures:
+            print_row(future.result())
+    return [future.result() for future in futures]
 
 
 def parse_arguments() -> argparse.Namespace:
