@@ -54,7 +54,7 @@ const std::vector<Limit>& limits() {
 const std::vector<Choice>& choices() {
   static const std::vector<Choice> all = {
       {"persistence", {"none", "rdb", "aof"}},
-      {"traffic", {"plain", "steady", "bursts", "ending"}},
+      {"traffic", {"plain", "steady", "bursts", "ending", "rounds", "serial"}},
       {"appendfsync", {"always", "everysec", "no"}},
       {"maxmemory_policy",
        {"noeviction", "allkeys-lru", "allkeys-lfu", "allkeys-random", "volatile-lru",

@@ -115,6 +115,9 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
   Request& request = *command;
   terminal.colours = request.colours;
   terminal.quiet = request.quiet;
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    if (args[i - 1] != "-o" && args[i - 1] != "--output") terminal.arguments.push_back(args[i]);
+  }
   std::string status;
   if (!request.json) return run_request(request, terminal, std::move(plugins), status);
   std::ostringstream json;
@@ -126,12 +129,12 @@ Checked<ExitCode> obey(const std::vector<std::string>& args, Terminal& terminal,
                     terminal.no_colour_wanted,
                     terminal.quiet,
                     terminal.environment,
-                    terminal.width};
+                    terminal.width,
+                    terminal.arguments};
   Checked<ExitCode> code = run_request(request, buffered, std::move(plugins), status);
-  terminal.out << (!code && json.view().empty()
-                       ? error_json(request.command, code.error())
-                       : with_envelope(json.str(), request.command, status,
-                                       code ? *code : code.error().code));
+  terminal.out << (!code && json.view().empty() ? error_json(request.command, code.error())
+                                                : with_envelope(json.str(), request.command, status,
+                                                                code ? *code : code.error().code));
   return code;
 }
 

@@ -3,9 +3,11 @@
 // other code reads their fields. The members named `text` are for people, and no decision may use
 // them.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -195,6 +197,7 @@ struct Event {
   /// The HTTP request that it serves, or the event that took its job from a queue.
   std::optional<std::size_t> unit{};
   Attribution attribution = Attribution::none;
+  bool is_understood = true;  // false for an unknown command, or a statement that was not parsed
 };
 
 /// Whether the event only prepares a connection or a transaction for what follows.
@@ -218,6 +221,14 @@ struct ObservedConnection {
   WorldTime closed_by_server = never;
 };
 
+/// How a hold is known.
+enum class HoldOrigin : std::uint8_t {
+  reported,       // The program printed it.
+  lock_function,  // or a row lock
+  lock_key,       // The program treats this key or lease row as a lock.
+  guessed_key     // It may be a cache or a marker. It can aim a fault, but it accuses nobody.
+};
+
 /// A lock that a store granted, as the events show it.
 struct ObservedGrant {
   std::string lock{};  // with its database or server, if another lock has the same name
@@ -229,6 +240,9 @@ struct ObservedGrant {
   WorldTime from = never;
   WorldTime to = never;
   BeliefEnd end = BeliefEnd::run_ended;
+  HoldOrigin origin = HoldOrigin::lock_key;
+  WorldTime expires = never;            // at the earliest, with all its renewals
+  std::vector<std::size_t> renewals{};  // the holder's attempts, with or without success
 };
 
 /// A program has reached a point (core/point.hpp).
@@ -243,6 +257,22 @@ struct PointVisit {
   std::optional<std::size_t> event{};  // the request or call, unless a fault prevented it
 };
 
+/// What a run shows about one load.
+struct LoadEvidence {
+  std::string name{};         // "POST /orders"
+  std::string first_reply{};  // empty if it sent no request
+  bool has_succeeded = false;
+  bool has_overlapped = false;  // Two of its requests were open at once.
+};
+
+/// What the checks of one invariant show, besides their result.
+struct InvariantEvidence {
+  bool has_passed = false;          // at any check of the run
+  std::set<std::string> objects{};  // the tables, keys and stubs that it reads
+  bool reads_other_data = false;    // which no event shows
+  bool saw_change = false;          // Its tables had other rows at the end than at the start.
+};
+
 struct EventLog {
   std::deque<Event> events{};  // in the order in which they were sent
   std::deque<ObservedConnection> connections{};
@@ -250,6 +280,12 @@ struct EventLog {
   std::vector<std::size_t> statements{};
   std::vector<ObservedGrant> grants{};  // in the order of `from`
   std::vector<PointVisit> visits{};     // empty unless a fault could wait for a point
+  /// The index in `grants` for each of Record::beliefs; empty if the programs report their holds.
+  std::vector<std::size_t> grants_of_holds{};
+  std::vector<LoadEvidence> loads{};
+  std::vector<InvariantEvidence> invariants{};  // one for each of ApplicationLog::invariants
+  std::set<WorldTime> refused_exits{};          // Programs exited because their lock was taken.
+  std::set<WorldTime> failed_disk_calls{};      // by a fault
 
   /// Whether the program under test did it.
   bool is_from_application(const Event& event) const {
@@ -257,5 +293,19 @@ struct EventLog {
            connections[*event.connection].origin == ObservedConnection::Origin::application;
   }
 };
+
+/// When the client got the reply, or closed the connection without one.
+inline WorldTime finished_at(const Event& request, const EventLog& log) {
+  return request.connection
+             ? std::min(request.answered, log.connections[*request.connection].closed)
+             : request.answered;
+}
+
+/// `belief` must be an element of Record::beliefs.
+inline HoldOrigin origin_of(const Belief& belief, const Record& record) {
+  if (!record.events || record.events->grants_of_holds.empty()) return HoldOrigin::reported;
+  const auto number = static_cast<std::size_t>(&belief - record.beliefs.data());
+  return record.events->grants.at(record.events->grants_of_holds.at(number)).origin;
+}
 
 }  // namespace lockstep

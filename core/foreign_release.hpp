@@ -12,7 +12,7 @@ inline bool has_foreign_release(const Record& record) {
   if (!record.events) return false;
   const std::vector<ObservedGrant>& grants = record.events->grants;
   return std::ranges::any_of(grants, [&](const ObservedGrant& victim) {
-    if (!victim.hold.deleted_by) return false;
+    if (!victim.hold.deleted_by || victim.origin == HoldOrigin::guessed_key) return false;
     return std::ranges::any_of(grants, [&](const ObservedGrant& remover) {
       return remover.lock == victim.lock && remover.from < victim.from &&
              remover.hold.release == victim.hold.deleted_by;

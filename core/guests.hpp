@@ -91,6 +91,8 @@ class Guests {
   virtual void freeze(Freeze& /*request*/) {}
   /// Empty unless the run has a trace.
   virtual std::vector<NodeLog> logs() const { return {}; }
+  /// Called after the checkers, so that hiding a secret cannot change a verdict.
+  virtual void hide_secrets(Outcome& /*outcome*/) {}
 };
 
 }  // namespace lockstep

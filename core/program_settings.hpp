@@ -1,6 +1,7 @@
 #pragma once
 // Which real programs a scenario runs, for the layers that cannot load its deployment.
 
+#include <algorithm>
 #include <string_view>
 
 #include "core/scenario.hpp"
@@ -24,7 +25,28 @@ constexpr std::string_view plain = "plain";    // to the replicas in turn, even 
 constexpr std::string_view steady = "steady";  // only to replicas that run
 constexpr std::string_view bursts = "bursts";  // steady, from all senders at the same instant
 constexpr std::string_view ending = "ending";  // steady, and none after the faults
+constexpr std::string_view rounds = "rounds";  // bursts, with a check of the invariants after each
+constexpr std::string_view serial = "serial";  // rounds, with one request at a time
 }  // namespace traffic
+
+/// The setting that gives a command as many senders as an HTTP load has by default, and keeps
+/// senders from piling up at a partitioned replica.
+constexpr std::string_view ensure_rivals_setting = "ensure_rivals";
+/// The setting that stalls some threads shortly after a read, so that other threads overtake them.
+constexpr std::string_view preemption_setting = "preemption";
+/// The setting that lists Redis keys which are no locks, one on each line and without their IDs.
+constexpr std::string_view plain_keys_setting = "plain_keys";
+
+inline bool has_flag(const Settings& settings, std::string_view name) {
+  return settings.contains(name) && settings.flag(name);
+}
+
+/// The detail of a gc-pause in which all other nodes pause too, for the first Fault::amount.
+constexpr std::string_view all_idle_detail = "all-idle";
+
+inline bool has_idle_pause(const Scenario& scenario) {
+  return std::ranges::count(scenario.faults, all_idle_detail, &Fault::detail) > 0;
+}
 
 /// "redis" or "redis:5". As the only service of a worker, these servers are simulated.
 inline bool names_redis_servers(std::string_view service) {

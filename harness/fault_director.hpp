@@ -4,8 +4,8 @@
 // run.
 
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/record.hpp"
 #include "core/scenario.hpp"
@@ -17,8 +17,11 @@ class FaultDirector {
   virtual ~FaultDirector() = default;
 
   /// A client is at a point, which clients have now reached `occurrence` times.
-  virtual std::optional<Fault> fault_at(const std::string& point, std::uint32_t occurrence,
-                                        const Record& record, WorldTime now) = 0;
+  virtual std::vector<Fault> faults_at(const std::string& point, const std::string& client,
+                                       std::uint32_t occurrence, const Record& record,
+                                       WorldTime now) = 0;
+  /// Until this time no node runs, so is_done need not be asked.
+  virtual WorldTime idle_until() const = 0;
   /// Whether the newest fault should end as soon as a client other than its target gets a lock.
   virtual bool ends_at_grant() const = 0;
   /// Whether the faults should end. This replaces Scenario::duration.

@@ -193,13 +193,14 @@ class Run {
     const bool has_fault = nemesis_->on_step(client, point);
     if (options_.director == nullptr || nemesis_->is_resting()) return has_fault;
     const std::uint32_t occurrence = ++visits_[point];
-    std::optional<Fault> fault =
-        options_.director->fault_at(point, occurrence, outcome_.record, world_.now());
-    if (!fault) return has_fault;
-    fault->when = {.step = point, .occurrence = occurrence};
-    scenario_.faults.push_back(std::move(*fault));
-    nemesis_->inject_newest(client);
-    return true;
+    std::vector<Fault> faults = options_.director->faults_at(point, client.name(), occurrence,
+                                                             outcome_.record, world_.now());
+    for (Fault& fault : faults) {
+      fault.when = {.step = point, .occurrence = occurrence};
+      scenario_.faults.push_back(std::move(fault));
+      nemesis_->inject_newest(client);
+    }
+    return has_fault || !faults.empty();
   }
 
   void end_directed_fault(const Env& holder) {
@@ -221,7 +222,8 @@ class Run {
     const WorldTime begin = outcome_.record.cluster.ready_at;
     scenario_.duration = {};
     do {
-      scenario_.duration += 10ms;
+      const Duration idle = options_.director->idle_until() - world_.now();
+      scenario_.duration += std::max<Duration>(10ms, idle / 10ms * 10ms);
       world_.run_until(begin + scenario_.duration);
     } while (!world_.was_stopped() && !options_.director->is_done(outcome_.record, world_.now()));
   }
@@ -383,6 +385,7 @@ class Run {
     if (options_.trace) outcome_.trace = world_.take_trace();
     world_.set_observer(nullptr);
     if (options_.judge) judge();
+    if (guests_) guests_->hide_secrets(outcome_);
   }
 
   void count() {

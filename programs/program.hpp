@@ -166,6 +166,14 @@ class Run {
   /// Called before each such call, which has no result yet. The program then yields.
   std::function<void(Env& env, const Event& call)> before_shared_file_call;
   bool previews_calls = false;  // see Tap::before_send
+  /// Called before a sync of a node's own file. The program then yields.
+  std::function<void(Env& env)> before_sync;
+  /// Called when a fault makes a write or a sync fail.
+  std::function<void()> on_disk_error = [] {};
+  /// Whether the node's threads may now be stalled after a read (kernel/scheduler.hpp).
+  std::function<bool(const Env& env)> preempts;
+  /// `on_line` may set this. The line's writer then waits while it returns true.
+  std::function<bool()> holds_back_writer;
   /// Called while a thread is in a call that sends bytes or uses the shared directory.
   std::function<void(Env& env, const ThreadId& thread, const std::function<CallStack()>& stack)>
       before_request;

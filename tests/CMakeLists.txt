@@ -141,6 +141,17 @@ foreach(cases IN LISTS accuracy_cases)
   lockstep_script_test(Accuracy.TheSampleGetsItsStatusAndCause/${kind} accuracy 600
     accuracy/sample.sh $<TARGET_FILE:lockstep> ${cases})
 endforeach()
+foreach(design atomic no-lock lease late-expiry)
+  lockstep_script_test(Accuracy.UnrelatedChangesKeepTheStatus/${design} accuracy 1800
+    accuracy/metamorphic/status_test.py $<TARGET_FILE:lockstep> ${design})
+endforeach()
+foreach(case arq filelock redisson=mvn redsync=go river=go spring=mvn bullmq=npm gorm=go sqlite shop
+    zookeeper one-live-version)
+  string(REPLACE "=" ";" words ${case})
+  list(GET words 0 name)
+  lockstep_script_test(Accuracy.ASharedCaseGetsItsStatus/${name} real 3600 accuracy/shared_case.sh
+    $<TARGET_FILE:lockstep> ${words})
+endforeach()
 
 # Comparisons with real servers. The label `real` runs only with ./dev test --real.
 add_library(lockstep_clock_shim MODULE conformance/clock_shim/clock_shim.cpp)

@@ -49,10 +49,13 @@ Verdict judge_recovery(const Case& judged) {
   if (!recovery.tested) return not_tested(true, "no HTTP request was answered after a fault");
   if (recovery.broken_replica.empty())
     return holds(true, "each replica served a request after the faults");
-  return violated_at(judged.record.healed_at + judged.liveness_bound, recovery.broken_replica,
-                     fmt::format("{} served no request after the faults ended: {}",
-                                 recovery.broken_replica, recovery.symptom),
-                     "still serves no request");
+  return violated_at(
+      judged.record.healed_at + judged.liveness_bound, recovery.broken_replica,
+      fmt::format("{} {}: {}", recovery.broken_replica,
+                  judged.record.faults.empty() ? "stopped serving a load"
+                                               : "served no request after the faults ended",
+                  recovery.symptom),
+      "still serves no request");
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ fs::path save_finding(const TestJob& job, FindingNotes notes, const Scenario& sc
   if (!job.project.empty())
     notes.project = fs::relative(fs::absolute(job.project), fs::absolute(directory));
   StagingDirectory staging(fs::weakly_canonical(fs::absolute(directory)));
-  staging.add({"scenario.toml", portable_scenario(scenario, directory)});
+  staging.add({"scenario.toml", portable_scenario(with_reference_to_file(scenario), directory)});
   staging.add({finding_file_name, finding_json(notes)});
   staging.publish();
   return directory;
@@ -180,7 +180,8 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
                        reports::TestReport& report) {
   auto result = results.begin();
   for (const SavedRunOfTest& saved : job.saved) {
-    const assess::SavedResult made = saved.is_selected ? *result++ : assess::SavedResult();
+    assess::SavedResult made = saved.is_selected ? *result++ : assess::SavedResult();
+    made.was_checked &= !report.lacks_precondition;
     const reports::SavedFindingResult one = result_of_saved(saved, made, job);
     const bool is_open = one.result == SavedStatus::missed || one.result == SavedStatus::not_tried;
     if (job.has_only_saved_runs && is_open && report.unknown.empty()) {

@@ -5,11 +5,13 @@
 #include <algorithm>
 
 #include "cli/assess/dry_run.hpp"
+#include "cli/grammar/command.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "core/point.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
+#include "reports/wording/plain.hpp"
 
 namespace lockstep {
 namespace {
@@ -18,6 +20,7 @@ namespace {
 struct MissingEvidence {
   std::string reason{};
   std::string remedy{};
+  bool outranks_risks = false;
 };
 
 std::vector<std::string> summaries_of(const std::vector<assess::Condition>& conditions) {
@@ -67,9 +70,114 @@ MissingEvidence without_selected_fault(const assess::Findings& findings, const T
   return {};
 }
 
+/// What the whole test needs, whichever faults it tries.
+MissingEvidence missing_precondition(const assess::TestEvidence& evidence) {
+  const auto load = std::ranges::find(evidence.loads, false, &LoadEvidence::has_succeeded);
+  if (load != evidence.loads.end()) {
+    return {fmt::format("the load {} never succeeded", load->name),
+            load->first_reply.empty()
+                ? "It finished no request. Shorten its `interval`, or raise `duration`."
+                : fmt::format("Its first request got \"{}\". Correct the request, or list its "
+                              "status in `accept`.",
+                              load->first_reply),
+            true};
+  }
+  if (!evidence.unreadable_lock_command.empty()) {
+    return {fmt::format("Lockstep does not know what {} does to a lock",
+                        evidence.unreadable_lock_command),
+            "Let the program report its holds, or add log patterns under [holds]."};
+  }
+  if (!evidence.has_invariants) return {};
+  if (!evidence.has_visible_store) {
+    return {"the application keeps its data where Lockstep cannot see it",
+            "No fault can come between its writes. Let it use a service, the shared directory, or "
+            "a file that it syncs at each commit."};
+  }
+  if (evidence.has_changed_checked_data) return {};
+  const std::vector<std::string> data(evidence.checked_data.begin(), evidence.checked_data.end());
+  return {"the data that the invariants read never changed",
+          fmt::format("No change to {} was committed. Check that the application commits its work, "
+                      "and that an invariant reads what it writes.",
+                      data.empty() ? "any data" : reports::listed(data))};
+}
+
+/// The faults for which the plan has no trial. A cluster's recipes are faults of its servers.
+std::vector<std::string> unplanned_faults(const assess::Findings& findings) {
+  std::vector<std::string> names;
+  for (const assess::Condition& fault : assess::conditions::of_each_fault) {
+    const std::vector<std::string> kinds =
+        grammar::split_at_commas(fault_type(fault.id).aliases.kinds);
+    const bool is_of_client =
+        std::ranges::count(
+            std::array{FaultId::pause, FaultId::client_crash, FaultId::partition,
+                       FaultId::client_clock_jump, FaultId::late_reply, FaultId::delayed_write},
+            fault.id) > 0;
+    const auto covers = [&](const assess::Condition& one) {
+      return one.id == fault.id ||
+             (one.recipe != nullptr && std::ranges::count(kinds, one.recipe->kind) > 0 &&
+              is_of_client == (one.recipe->aim == ClusterRecipe::Aim::client));
+    };
+    if (std::ranges::none_of(findings.planned, covers)) names.emplace_back(fault.summary);
+  }
+  return names;
+}
+
+std::vector<std::string> not_tested(const assess::Plan& plan, const assess::Findings& findings,
+                                    const TestJob& job, std::vector<std::string> missed) {
+  if (job.has_only_saved_runs) return {"anything but the saved run"};
+  const std::vector<std::string> left_out = plan.left_out();
+  if (!job.selection.is_all) {
+    missed.emplace_back("the faults that --faults leaves out");
+  } else if (plan.is_complete() || !plan.type().is_program) {
+    std::ranges::copy_if(
+        unplanned_faults(findings), std::back_inserter(missed), [&](const std::string& fault) {
+          return std::ranges::none_of(
+              left_out, [&](const std::string& one) { return one.starts_with(fault); });
+        });
+  }
+  std::ranges::copy(findings.evidence.unreadable, std::back_inserter(missed));
+  if (!omissions_of(job.options.base).empty())
+    missed.emplace_back("what --dry-run lists as not used");
+  if (job.request.runs == 1 && !plan.type().is_program)
+    missed.emplace_back("rare timings and pairs of faults (this was a quick test)");
+  std::ranges::copy(left_out, std::back_inserter(missed));
+  return missed;
+}
+
+MissingEvidence without_some_trial(const assess::Findings& findings,
+                                   const std::vector<std::string>& missed,
+                                   const std::string& open_point, bool is_program) {
+  if (!findings.obstacle.empty()) {
+    return {missed.empty() ? "some runs could not be checked"
+                           : "no run could be checked under " + missed.front(),
+            "Fix this problem: " + findings.obstacle};
+  }
+  if (!open_point.empty() && !findings.unmet.empty()) {
+    return {"a trial could not have failed, because no rival came",
+            fmt::format("Add senders with `concurrency`, or let the programs work for longer. This "
+                        "concerns {}.",
+                        findings.unmet)};
+  }
+  if (!open_point.empty()) {
+    return {"a planned fault was never injected",
+            fmt::format("Make the program reach this point more often, or add --duration: {}.",
+                        open_point.substr(point_prefix.size()))};
+  }
+  if (!missed.empty() && !is_program) return {};  // The settings may leave a fault no moment.
+  return {missed.empty() ? "some runs checked no property" : "no run tested " + missed.front(),
+          "Let the clients keep working for longer, or add --duration."};
+}
+
 MissingEvidence missing_evidence(const assess::Findings& findings,
                                  const std::vector<std::string>& missed, const TestJob& job,
                                  bool is_program, const SearchEnd& end) {
+  if (const auto& check = end.doubtful_check) {
+    return {fmt::format("the invariant \"{}\" never passed", check->name),
+            fmt::format("Check the invariant itself. It also fails at the start, and without any "
+                        "concurrency: {}",
+                        check->values),
+            true};
+  }
   if (findings.has_bug()) return {};
   if (!findings.divergence.empty()) {
     return {"two runs with the same seed differed",
@@ -77,7 +185,8 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
   }
   if (job.has_only_saved_runs && !findings.was_stopped) {
     const bool is_checked = findings.obstacle.empty() || !findings.list.empty();
-    return is_checked ? MissingEvidence() : without_any_result(findings, is_program);
+    return is_checked ? missing_precondition(findings.evidence)
+                      : without_any_result(findings, is_program);
   }
   if (findings.tested.empty() && (!findings.was_stopped || !findings.obstacle.empty())) {
     return without_any_result(findings, is_program);
@@ -93,6 +202,12 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
                                : "the time budget ended before all faults were tested",
             more_time(job, end.estimate)};
   }
+  if (MissingEvidence missing = missing_precondition(findings.evidence); !missing.reason.empty())
+    return missing;
+  if (!findings.saw_contention && findings.evidence.has_invariants) {
+    return {"no two requests or jobs competed for the data",
+            "Give a load a `concurrency` of at least 2, or run several replicas.", true};
+  }
   if (!findings.saw_contention) {
     return {"no two clients used the same lock",
             "Use at least two clients, and give all of them the same lock name."};
@@ -106,19 +221,8 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
             "Let them send requests to a service, or print `holds` lines, or add --duration."};
   }
   if (is_complete) return {};
-  if (!findings.obstacle.empty()) {
-    return {missed.empty() ? "some runs could not be checked"
-                           : "no run could be checked under " + missed.front(),
-            "Fix this problem: " + findings.obstacle};
-  }
-  if (open != findings.points.end()) {
-    return {"a planned fault was never injected",
-            fmt::format("Make the program reach this point more often, or add --duration: {}.",
-                        open->first.substr(point_prefix.size()))};
-  }
-  if (!missed.empty() && !is_program) return {};  // The settings may leave a fault no moment.
-  return {missed.empty() ? "some runs checked no property" : "no run tested " + missed.front(),
-          "Let the clients keep working for longer, or add --duration."};
+  return without_some_trial(findings, missed, open == findings.points.end() ? "" : open->first,
+                            is_program);
 }
 
 }  // namespace
@@ -130,38 +234,38 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
   std::erase_if(untested, [&](const assess::Condition& one) { return findings.has_tested(one); });
   std::vector<std::string> missed = summaries_of(untested);
   const bool was_interrupted = end.was_interrupted;
-  MissingEvidence missing = missing_evidence(findings, missed, job, type.is_program, end);
+  std::erase_if(untested, [&](const assess::Condition& one) {
+    return std::ranges::any_of(findings.waived,
+                               [&](const assess::Condition& waived) { return waived.covers(one); });
+  });
+  MissingEvidence missing =
+      missing_evidence(findings, summaries_of(untested), job, type.is_program, end);
   if (!missing.reason.empty() && reports::uses_real_programs(job.options.base) &&
       !was_interrupted && job.selection.is_all) {
-    if (!missing.remedy.ends_with('.')) missing.remedy += '.';
+    if (!missing.remedy.ends_with('.') && !missing.remedy.ends_with('?')) missing.remedy += '.';
     missing.remedy += " To see what the programs do, add --dry-run.";
   }
-  if (!omissions_of(job.options.base).empty())
-    missed.emplace_back("what --dry-run lists as not used");
-  if (job.has_only_saved_runs) {
-    missed = {"anything but the saved run"};
-  } else {
-    if (!job.selection.is_all) missed.emplace_back("the faults that --faults leaves out");
-    if (job.request.runs == 1 && !type.is_program)
-      missed.emplace_back("rare timings and pairs of faults (this was a quick test)");
-    std::ranges::move(plan.left_out(), std::back_inserter(missed));
-  }
-  reports::TestReport report{.subject = deployment::without_secrets(job.target),
-                             .unknown = std::move(missing.reason),
-                             .remedy = std::move(missing.remedy),
-                             .tested = summaries_of(findings.tested),
-                             .not_tested = std::move(missed),
-                             .warnings = job.warnings,
-                             .seed = job.options.base.seed,
-                             .runs = findings.runs,
-                             .was_cut_short = findings.was_stopped,
-                             .inferred = plan.inferred(),
-                             .shard = job.shard.index + 1,
-                             .shards = job.shard.count,
-                             .command = job.command,
-                             .plan = plan.digest(),
-                             .was_interrupted = was_interrupted,
-                             .has_only_saved_runs = job.has_only_saved_runs};
+  reports::TestReport report{
+      .subject = deployment::without_secrets(job.target),
+      .unknown = std::move(missing.reason),
+      .remedy = std::move(missing.remedy),
+      .tested = summaries_of(findings.tested),
+      .not_tested = not_tested(plan, findings, job, std::move(missed)),
+      .warnings = job.warnings,
+      .seed = job.options.base.seed,
+      .runs = findings.runs,
+      .was_cut_short = findings.was_stopped,
+      .inferred = plan.inferred(),
+      .shard = job.shard.index + 1,
+      .shards = job.shard.count,
+      .command = job.command,
+      .plan = plan.digest(),
+      .was_interrupted = was_interrupted,
+      .has_only_saved_runs = job.has_only_saved_runs,
+      .skipped_trials = findings.skipped_attempts,
+      .is_risk_unknown = missing.outranks_risks,
+      .lacks_precondition =
+          end.doubtful_check || !missing_precondition(findings.evidence).reason.empty()};
   for (const auto& [point, coverage] : findings.points) {
     report.points[point.substr(point_prefix.size())] = coverage;
   }

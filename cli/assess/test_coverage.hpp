@@ -11,6 +11,7 @@ namespace lockstep {
 struct SearchEnd {
   bool was_interrupted = false;
   Duration estimate{};  // of the time for the whole search; zero if there is none
+  std::optional<InvariantResult> doubtful_check{};  // It failed in the control runs too.
 };
 
 /// Returns the report without its findings.

@@ -83,6 +83,7 @@ Checked<void> select_faults(TestJob& job) {
     assess::FaultSelection one = selection_of(fault);
     job.selection.risks.merge(one.risks);
     job.selection.kinds.merge(one.kinds);
+    job.selection.has_power_loss |= one.has_power_loss;
     job.selection.risks.emplace(FaultId::contention);
   }
   return {};
@@ -144,7 +145,8 @@ Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
 }  // namespace
 
 assess::FaultSelection selection_of(const std::string& fault) {
-  assess::FaultSelection selection{.is_all = false, .kinds = {fault}};
+  assess::FaultSelection selection{
+      .is_all = false, .kinds = {fault}, .has_power_loss = fault == "power-loss"};
   for (const FaultType* row : faults_named(fault)) {
     // A late release is what a pause can lead to, and has no trial of its own.
     selection.risks.emplace(row->id == FaultId::late_release ? FaultId::pause : row->id);

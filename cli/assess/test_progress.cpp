@@ -39,7 +39,10 @@ Duration cpu_time_of_tree(const std::string& pid) {
 }  // namespace
 
 TestProgress::TestProgress(Terminal& terminal, Duration limit)
-    : display_(terminal, {}), limit_(limit), cpu_before_(cpu_time_of_tree("self")) {}
+    : terminal_(terminal),
+      display_(terminal, {}),
+      limit_(limit),
+      cpu_before_(cpu_time_of_tree("self")) {}
 
 void TestProgress::update(const assess::SearchProgress& progress,
                           const std::optional<assess::Symptom>& symptom) {
@@ -48,6 +51,13 @@ void TestProgress::update(const assess::SearchProgress& progress,
   if (symptom && !found_.contains({symptom->kind, symptom->id})) {
     found_[{symptom->kind, symptom->id}] = {now - begin_, cpu_time_of_tree("self") - cpu_before_};
     if (symptom->kind == FindingKind::bug && !first_bug_) first_bug_ = now - begin_;
+    if (symptom->property == assess::program_error_property && !progress.program_error.empty() &&
+        !terminal_.quiet) {
+      const char* const erase_line = terminal_.err_is_terminal ? "\r\x1b[K" : "";
+      terminal_.err << erase_line
+                    << "note: a program failed: " << reports::printable(progress.program_error)
+                    << "\n";
+    }
   }
   if (progress.work_planned > 0) estimate_ = now - begin_ + time_needed(progress);
   if (display_.due()) display_.show(line(progress));

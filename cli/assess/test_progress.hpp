@@ -33,6 +33,7 @@ class TestProgress {
   Duration time_needed(const assess::SearchProgress& progress) const;
   std::string line(const assess::SearchProgress& progress) const;
 
+  Terminal& terminal_;
   Progress display_;
   Duration limit_;
   Clock::time_point begin_ = Clock::now();

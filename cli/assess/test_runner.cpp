@@ -14,6 +14,7 @@
 #include "core/cancellation.hpp"
 #include "harness/analysis/counterfactual.hpp"
 #include "harness/analysis/source_lines.hpp"
+#include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/experiments/reduction.hpp"
 #include "harness/assess/search.hpp"
@@ -55,6 +56,7 @@ std::string cause_of_run(const Outcome& outcome) {
 struct Explained {
   reports::TestFinding finding;
   Outcome run{};
+  std::optional<InvariantResult> doubtful_check{};  // With one, it is no finding.
 };
 
 class TestRun {
@@ -66,19 +68,7 @@ class TestRun {
         pool_(static_cast<unsigned>(job.request.workers)) {}
 
   FinishedTest run() {
-    const assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
-                                        job_.request.runs,
-                                        job_.bounds,
-                                        job_.shard.index,
-                                        job_.shard.count,
-                                        [this] { return should_stop(); },
-                                        [this](const assess::SearchProgress& progress,
-                                               const std::optional<assess::Symptom>& symptom) {
-                                          if (symptom && symptom->kind != FindingKind::note)
-                                            has_findings_ = true;
-                                          progress_.update(progress, symptom);
-                                        }};
-    const assess::Findings findings = assess::search(*plan_, options, pool_);
+    assess::Findings findings = search();
     std::vector<assess::Finding> list = findings.list;
     // A bug can cause any failure, so risks are reported only once there is none.
     if (findings.has_bug()) {
@@ -86,9 +76,18 @@ class TestRun {
     }
     if (!list.empty()) progress_.show_explaining();
     std::vector<Explained> explained(list.size());
-    pool_.for_each(list.size(), [&](std::size_t i) { explained[i] = explain(list[i]); });
-    FinishedTest finished{
-        coverage_report(*plan_, findings, job_, {interrupt_.flag(), progress_.estimate()}), {}};
+    pool_.for_each(list.size(),
+                   [&](std::size_t i) { explained[i] = explain(list[i], findings.evidence); });
+    SearchEnd end{interrupt_.flag(), progress_.estimate()};
+    for (std::size_t i = list.size(); i-- > 0;) {
+      if (!explained[i].doubtful_check) continue;
+      end.doubtful_check = explained[i].doubtful_check;
+      std::erase_if(findings.failures,
+                    [&](const auto& one) { return one.second == list[i].symptom; });
+      explained.erase(explained.begin() + static_cast<std::ptrdiff_t>(i));
+      list.erase(list.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+    FinishedTest finished{coverage_report(*plan_, findings, job_, end), {}};
     reports::TestReport& report = finished.report;
     std::vector<reports::TestFinding> all;
     all.reserve(explained.size());
@@ -113,6 +112,9 @@ class TestRun {
           "there was no time to shrink every finding, so a saved run may have more faults than it "
           "needs");
     }
+    if (lacks_control_)
+      report.warnings.emplace_back(
+          "there was no time for a control run, so the invariant itself may be wrong");
     finished.search = findings;
     report.first_bug = progress_.first_bug();
     report.wall = Clock::now() - begin_;
@@ -121,6 +123,22 @@ class TestRun {
   }
 
  private:
+  assess::Findings search() {
+    const assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
+                                        job_.request.runs,
+                                        job_.bounds,
+                                        job_.shard.index,
+                                        job_.shard.count,
+                                        [this] { return should_stop(); },
+                                        [this](const assess::SearchProgress& progress,
+                                               const std::optional<assess::Symptom>& symptom) {
+                                          if (symptom && symptom->kind != FindingKind::note)
+                                            has_findings_ = true;
+                                          progress_.update(progress, symptom);
+                                        }};
+    return assess::search(*plan_, options, pool_);
+  }
+
   /// Without a budget, only the search has a limit.
   bool has_used(std::int64_t percent) {
     return interrupt_.flag() ||
@@ -155,9 +173,24 @@ class TestRun {
     return outcome;
   }
 
-  Explained explain(const assess::Finding& finding) {
+  std::optional<InvariantResult> doubtful_check_of(const assess::Finding& finding,
+                                                   const assess::TestEvidence& evidence,
+                                                   assess::Reduction& reduction) {
+    if (!finding.run || finding.symptom.property != "invariants") return std::nullopt;
+    const CancellationScope scope([this] { return has_used(explain_percent); });
+    const auto check = assess::check_that_never_passes(
+        finding.run->outcome, evidence.passed_invariants,
+        [&](const Scenario& control) { return reduction.outcome_of(control); });
+    if (!check || !CancellationScope::is_cancelled()) return check;
+    lacks_control_ = true;
+    return std::nullopt;
+  }
+
+  Explained explain(const assess::Finding& finding, const assess::TestEvidence& evidence) {
     const assess::LockType type = plan_->type();
     assess::Reduction reduction(finding, type, job_.bounds);
+    if (auto check = doubtful_check_of(finding, evidence, reduction))
+      return {{}, {}, std::move(check)};
     const bool is_note = finding.symptom.kind == FindingKind::note;
     const std::optional<std::size_t> saved = finding.trial.saved;
     // A saved finding is small already, and a built-in scenario is a story that must stay whole.
@@ -176,7 +209,8 @@ class TestRun {
                          .accepted = reason.has_value(),
                          .runs = finding.runs,
                          .seed = finding.trial.scenario.seed,
-                         .reason = reason.value_or("")}};
+                         .reason = reason.value_or(""),
+                         .rejected_a_write = finding.rejected_a_write}};
     if (type.is_program) {
       std::tie(explained.finding.found_after, explained.finding.found_after_cpu) =
           progress_.time_to(finding.symptom);
@@ -209,6 +243,7 @@ class TestRun {
   const std::unique_ptr<assess::NarrowedPlan> plan_;
   std::atomic<bool> has_findings_ = false;
   std::atomic<bool> was_hurried_ = false;
+  std::atomic<bool> lacks_control_ = false;
   InterruptScope interrupt_;
   TestProgress progress_;
   assess::WorkerPool pool_;

@@ -16,6 +16,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Stands for the text of lockstep.toml, any part of which may be a secret.
+constexpr std::string_view definition_in_file = "{file}";
+
 fs::path real_path(const fs::path& path) {
   std::error_code absent;
   return fs::weakly_canonical(fs::absolute(path / "file"), absent).parent_path();
@@ -80,6 +83,12 @@ Checked<void> find_checkout(Scenario& scenario, const std::string& file) {
   }
   const bool is_implied = !runs_deployment(scenario) && real_path(found) == real_path(".");
   scenario.lock_settings.put("directory", is_implied ? "" : real_path(found).string());
+  const deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
+  if (source.text != definition_in_file) return {};
+  const std::string project = real_path(found) / source.file_name;
+  const FileResult<std::string> text = read_deployment_text(project);
+  if (!text) return bad_file(project, {}, text.error());
+  scenario.lock_settings.put("definition", *text);
   return {};
 }
 
@@ -90,6 +99,13 @@ std::string portable_scenario(Scenario scenario, const std::string& directory) {
   if (std::ranges::mismatch(checkout, place).in1 == checkout.end())
     scenario.lock_settings.put("directory", checkout.lexically_relative(place).string());
   return write_scenario(scenario);
+}
+
+Scenario with_reference_to_file(Scenario scenario) {
+  const deployment::DeploymentSource source = deployment::source_of(scenario.lock_settings);
+  if (source.file_name.ends_with(".toml") && has_landmark(source.directory, {source.file_name}))
+    scenario.lock_settings.put("definition", std::string(definition_in_file));
+  return scenario;
 }
 
 void note_checkout(const Scenario& scenario, const std::string& target, Terminal& terminal) {

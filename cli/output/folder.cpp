@@ -11,6 +11,7 @@
 #include "cli/output/manifest.hpp"
 #include "cli/output/signature.hpp"
 #include "cli/output/staging.hpp"
+#include "formats/history/detect.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep {
@@ -92,6 +93,15 @@ Checked<void> check_place(const std::string& folder) {
   return {};
 }
 
+/// Whether the command names the file, or the directory in which it is a scenario.
+bool is_input_of_command(const fs::path& file, const Terminal& terminal) {
+  return std::ranges::any_of(terminal.arguments, [&](const std::string& argument) {
+    std::error_code absent;
+    return fs::equivalent(argument, file, absent) ||
+           (file.extension() == ".toml" && fs::equivalent(argument, file.parent_path(), absent));
+  });
+}
+
 }  // namespace
 
 Checked<void> check_output(const std::string& folder) {
@@ -121,13 +131,22 @@ Checked<void> write_output(const std::string& folder, const std::vector<OutputFi
 Checked<void> write_output(const std::string& folder, const std::vector<OutputFile>& files,
                            Terminal& terminal) {
   std::vector<std::string> deleted;
+  std::vector<OutputFile> kept = files;
   std::error_code problem;  // reported when the files are written
   for (const OutputEntry& entry : inspect_output(folder_path(folder), problem)) {
     const bool is_rewritten =
         entry.name == manifest_name || std::ranges::count(files, entry.name, &OutputFile::name) > 0;
-    if (entry.ownership == Ownership::generated && !is_rewritten) deleted.push_back(entry.name);
+    if (entry.ownership != Ownership::generated || is_rewritten) continue;
+    const fs::path path = folder_path(folder) / entry.name;
+    if (!is_input_of_command(path, terminal)) {
+      deleted.push_back(entry.name);
+      continue;
+    }
+    FileResult<std::string> content = read_file(path);
+    if (!content) return cannot_write(folder, content.error().text);
+    kept.push_back({entry.name, std::move(*content)});
   }
-  Checked<void> written = write_output(folder, files);
+  Checked<void> written = write_output(folder, kept);
   if (!written || deleted.empty() || terminal.quiet) return written;
   constexpr std::size_t most_names = 3;
   if (const std::size_t count = deleted.size(); count > most_names) {

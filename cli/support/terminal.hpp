@@ -6,6 +6,7 @@
 #include <ostream>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/verdict.hpp"
 
@@ -23,7 +24,8 @@ struct Terminal {
   bool quiet = false;             // no progress, no hints
   /// The value of an environment variable; without it the environment says nothing.
   std::function<std::optional<std::string>(const std::string& name)> environment{};
-  std::size_t width = 80;  // the column at which text wraps
+  std::size_t width = 80;                // the column at which text wraps
+  std::vector<std::string> arguments{};  // of the command line, without the output directory
 
   bool colours_on_out() const {
     if (colours != Colours::automatic) return colours == Colours::on;

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "core/cut.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 
 namespace lockstep::protocols {

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "core/cut.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/decoder.hpp"
 #include "formats/protocols/http_message.hpp"
 #include "formats/protocols/values.hpp"

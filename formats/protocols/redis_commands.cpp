@@ -7,6 +7,7 @@
 #include <span>
 
 #include "core/cut.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 #include "formats/text/unicode.hpp"
 
@@ -59,7 +60,7 @@ constexpr CommandGroup command_groups[] = {
      "SSCAN ZSCORE ZMSCORE ZRANK ZREVRANK ZRANGE ZREVRANGE ZRANGEBYSCORE ZREVRANGEBYSCORE "
      "ZRANGEBYLEX ZREVRANGEBYLEX ZRANDMEMBER ZSCAN XRANGE XREVRANGE XPENDING SORT_RO GEOPOS "
      "GEODIST "
-     "GEOHASH GEOSEARCH",
+     "GEOHASH GEOSEARCH DIGEST",
      KeyLayout::first},
     {"STRLEN HLEN LLEN SCARD SISMEMBER SMISMEMBER ZCARD ZCOUNT ZLEXCOUNT XLEN", KeyLayout::first,
      Effect::read, Operands::other, true},
@@ -105,7 +106,7 @@ constexpr CommandGroup command_groups[] = {
     {"EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST GETEX", KeyLayout::first, Effect::expire,
      Operands::other, true},
     {"DEL UNLINK=DEL", KeyLayout::all, Effect::remove, Operands::other, true},
-    {"GETDEL MOVE", KeyLayout::first, Effect::remove, Operands::other, true},
+    {"GETDEL MOVE DELEX DELIFEQ", KeyLayout::first, Effect::remove, Operands::other, true},
     {"RENAME RENAMENX", KeyLayout::source_target, Effect::remove, Operands::other, true},
     {"COPY", KeyLayout::source_target, Effect::read, Operands::other, true},
     {"FLUSHDB FLUSHALL", KeyLayout::everything, Effect::remove},
@@ -214,7 +215,7 @@ Duration ttl_of(std::string_view unit, const std::string& number, WallTime clock
 /// Reads the options that change what SET, GETEX and the EXPIRE family do.
 void read_options(const Event& event, const RedisWords& words, DataAccess& access) {
   const std::string& name = event.name;
-  if (name == "GETSET") access.is_conditional = true;
+  if (is_one_of(name, {"GETSET", "DELEX", "DELIFEQ"})) access.is_conditional = words.size() > 2;
   if (is_one_of(name, {"SETEX", "PSETEX"}) && words.size() > 3) {
     access.ttl = ttl_of(name, words[2], event.clock);
     access.values = {{.value = string_value(words[3])}};
@@ -227,6 +228,10 @@ void read_options(const Event& event, const RedisWords& words, DataAccess& acces
   if (name != "SET" && name != "GETEX") return;
   for (std::size_t i = name == "SET" ? 3 : 2; i < words.size(); ++i) {
     const std::string option = ascii_upper(words[i]);
+    if (is_one_of(option, {"IFEQ", "IFNE", "IFDEQ", "IFDNE"})) {
+      access.is_conditional = true;
+      ++i;  // the value to compare with
+    }
     if (option == "NX") access.kind = Effect::create;
     access.is_conditional |= is_one_of(option, {"NX", "GET"});
     if (is_one_of(option, {"EX", "PX", "EXAT", "PXAT"}) && i + 1 < words.size()) {
@@ -328,7 +333,8 @@ Event redis_event(const RedisWords& words, WallTime clock) {
   event.action = action_without_keys(event.name);
   event.shape = event.name;
   const auto entry = command_table().find(event.name);
-  if (entry == command_table().end()) return event;
+  event.is_understood = entry != command_table().end();
+  if (!event.is_understood) return event;
   const CommandGroup& group = *entry->second.group;
   event.shape = entry->second.usual_name;
   if (is_one_of(event.shape, {"EVAL", "FCALL"}) && words.size() > 2) {

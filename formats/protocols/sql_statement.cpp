@@ -85,6 +85,7 @@ void SqlStatement::interpret(Event& event) const {
     });
   } else {
     interpret_unparsed(event);
+    event.is_understood = event.accesses.empty() && event.name != "WITH";
   }
   event.action = action_of(tree_, event);
 }

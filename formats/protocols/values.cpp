@@ -9,10 +9,6 @@ bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
-bool is_letter_or_digit(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 std::string printable_bytes(const std::string& bytes) {
   const bool is_binary = std::ranges::any_of(bytes, [](unsigned char c) { return c < '\t'; });
   return is_binary ? "\\x" + to_hex(bytes) : bytes;
@@ -40,17 +36,6 @@ bool is_decimal(std::string_view text) {
   if (text.starts_with('-')) text.remove_prefix(1);
   const auto digits = std::ranges::count_if(text, is_digit);
   return digits > 0 && digits + (text.find('.') != std::string_view::npos) == std::ssize(text);
-}
-
-std::string without_ids(std::string_view text) {
-  std::string shape;
-  while (!text.empty()) {
-    const std::string_view word(text.begin(), std::ranges::find_if_not(text, is_letter_or_digit));
-    const std::string_view part = word.empty() ? text.substr(0, 1) : word;
-    shape += std::ranges::any_of(word, is_digit) ? "?" : part;
-    text.remove_prefix(part.size());
-  }
-  return shape;
 }
 
 bool is_truthy(const Datum& value) {

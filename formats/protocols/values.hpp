@@ -32,8 +32,6 @@ std::string to_lower(std::string_view text);
 std::string to_hex(std::string_view bytes);
 /// Whether the text is a decimal number, such as -1.5.
 bool is_decimal(std::string_view text);
-/// Replaces each word that has a digit with "?", so that "wallet:17" and "wallet:3f" are equal.
-std::string without_ids(std::string_view text);
 
 inline Datum string_value(std::string_view bytes) {
   return {Datum::Type::string, std::string(bytes)};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "backends/backend.hpp"
+#include "core/program_settings.hpp"
 #include "harness/analysis/onset.hpp"
 #include "harness/contained.hpp"
 #include "harness/run.hpp"
@@ -65,7 +66,8 @@ class FaultReduction {
   }
 
   std::vector<Counterfactual> reduce() && {
-    if (outcome_.record.faults.empty()) return {};
+    // Without an idle pause, the programs would work for all that time.
+    if (outcome_.record.faults.empty() || has_idle_pause(outcome_.scenario)) return {};
     if (auto calm = result_with({})) {
       calm->change = "without any fault";
       calm->calm = true;

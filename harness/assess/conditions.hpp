@@ -20,7 +20,11 @@ enum class Variation : std::uint8_t {
   between_commands,
   lost_replies,
   during_election,
-  slow_leader
+  slow_leader,
+  checked_rounds,
+  thread_switches,
+  slow_holder,
+  outage
 };
 
 /// Something that happens in production: a fault, or a kind of load.
@@ -56,6 +60,13 @@ constexpr Condition simultaneous_starts{FaultId::contention, "simultaneous start
                                         Variation::simultaneous_starts};
 constexpr Condition acquire_timeouts{FaultId::contention, "acquire timeouts",
                                      Variation::acquire_timeouts};
+constexpr Condition checked_rounds{FaultId::contention, "checks between requests",
+                                   Variation::checked_rounds};
+constexpr Condition thread_switches{FaultId::contention, "thread switches",
+                                    Variation::thread_switches};
+constexpr Condition slow_holder{FaultId::pause, "holds beyond the waiters' timeout",
+                                Variation::slow_holder};
+constexpr Condition outage{FaultId::server_restart, "long outages", Variation::outage};
 constexpr Condition long_work{FaultId::long_work, "work longer than the lease"};
 
 constexpr Condition long_pause{FaultId::pause, "client pauses"};
@@ -95,6 +106,15 @@ constexpr Condition server_clock{FaultId::server_clock_jump, "server clock jumps
 constexpr Condition clock_drift{FaultId::clock_drift, "clock drift"};
 constexpr Condition slow_leader{FaultId::clock_drift, "a leader with a slow clock",
                                 Variation::slow_leader, Stress::delay};
+
+/// One for each fault that has trials of its own.
+constexpr Condition of_each_fault[] = {
+    long_pause,     long_work,     client_crash,  sigterm,      partition,        connection_reset,
+    server_restart, lost_state,    leader_change, server_pause, server_partition, membership_change,
+    slow_commits,   disk_error,    redis_error,   sql_error,    sql_timeout,      http_error,
+    release_race,   message_delay, lost_packets,  late_reply,   delayed_write,    client_clock,
+    server_clock,   clock_drift};
+static_assert(std::size(of_each_fault) + 2 == fault_table.size(), "contention and late-release");
 
 }  // namespace conditions
 }  // namespace lockstep::assess

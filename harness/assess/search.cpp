@@ -26,6 +26,12 @@ std::uint64_t work_of(const Trial& trial) {
   return 1 + pairs + trial.attempts.size() / attempts_per_short_run + trial.episode_faults.size();
 }
 
+/// A quick test ends at any bug.
+bool has_final_bug(const Findings& findings, const SearchOptions& options) {
+  return options.runs &&
+         (options.runs == 1 ? findings.has_bug() : findings.has_bug_beyond_one_server());
+}
+
 /// Runs a round's trials on several threads, and adds their results in the order of the trials.
 class Round {
  public:
@@ -97,6 +103,7 @@ class Round {
       // Each further seed of a saved run is work that the round did not plan.
       if (trial.saved && !is_last) progress_.work_planned += work_of(trial);
       if (trial.saved || is_last) progress_.work_done += work_of(lane.steps.front().trial);
+      progress_.program_error = result.program_error;
       progress_.fault = trial.saved ? "saved runs" : trial.conditions.front().summary;
       if (options_.on_progress)
         options_.on_progress(progress_, trial.is_silent ? std::nullopt : result.symptom);
@@ -126,11 +133,11 @@ class Round {
       findings_.plan(step.trial);
       findings_.add(step.trial, *step.result);
       const bool is_lost = !step.result->is_conclusive && step.trial.attempts.empty() &&
-                           !step.trial.is_probe && !step.trial.saved;
+                           !step.trial.is_probe && !step.trial.saved && !step.trial.is_optional;
       if (type_.is_program && is_lost) ++findings_.missing_runs;
     }
     if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);
-    if (options_.runs && type_.is_program && findings_.has_bug())
+    if (type_.is_program && has_final_bug(findings_, options_))
       limit_ = std::min(limit_, added_ + 1);
     lane = {};
   }
@@ -151,7 +158,7 @@ class Round {
 /// `trials` are those of all shards, so that they all make the same rounds.
 bool is_enough(const Findings& findings, std::uint64_t trials, const Plan& plan,
                const SearchOptions& options) {
-  if (options.runs && findings.has_bug()) return true;
+  if (has_final_bug(findings, options)) return true;
   if (!plan.is_complete()) return false;
   if (options.runs) return trials >= *options.runs;
   if (plan.type().is_program) return true;

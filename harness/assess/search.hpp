@@ -17,7 +17,8 @@ struct SearchProgress {
   std::uint64_t work_done = 0;
   std::uint64_t work_planned = 0;
   bool is_new_round = false;
-  std::string_view fault{};  // of the latest run
+  std::string_view fault{};     // of the latest run
+  std::string program_error{};  // of the latest run
 };
 
 struct SearchOptions {

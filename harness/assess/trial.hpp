@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "harness/assess/status/contract.hpp"
@@ -13,6 +15,19 @@ namespace lockstep::assess {
 struct PointFault {
   Fault fault;
   bool ends_at_grant = false;  // see FaultDirector::ends_at_grant
+  /// The client pauses for this long meanwhile, so that it is still in its section afterward.
+  Duration holds_client{};
+  /// It hits the client's next request to the same server, which may be a retry.
+  std::optional<Fault> second{};
+};
+
+/// What the rivals of a client at some point do in a run without faults.
+struct Rivalry {
+  std::set<std::string> data{};  // the locks, tables and keys that both use, without their IDs
+  Duration period{};             // in which a rival comes by
+  bool is_about_reported_hold = false;
+
+  bool exists() const { return !data.empty() || is_about_reported_hold; }
 };
 
 /// One planned fault at one point. A run makes many of these, one after the other.
@@ -31,12 +46,17 @@ struct Attempt {
   std::optional<PointFault> setup{};
   /// If that fails to lead to the point, these faults are known to do so.
   std::vector<Fault> known_way{};
+  Rivalry rivalry{};
+  /// A pass needs its precondition. That cannot be arranged at a point that does not recur.
+  bool is_required = false;
+  bool was_prolonged = false;  // to bring its precondition about
 };
 
 struct Pacing {
-  Duration gap{};       // between the end of a fault and the next one
-  Duration patience{};  // for a point to be reached
-  Duration tail{};      // after the last gap, in which clients can show that they are stuck
+  Duration gap{};             // between the end of a fault and the next one
+  Duration patience{};        // for a point to be reached
+  Duration tail{};            // after the last gap, in which clients can show that they are stuck
+  Duration time_to_notice{};  // that a renewing holder gets when another client has its lock
 };
 
 struct Trial {
@@ -56,6 +76,8 @@ struct Trial {
   bool has_other_seed = false;
   bool is_silent = false;              // A probe whose fault was not selected reports nothing.
   std::optional<std::size_t> saved{};  // which of the saved runs it repeats
+  bool is_optional = false;            // It can find a bug, but a pass does not need its result.
+  std::uint64_t skipped_attempts = 0;  // that a limit removed when it was planned
 };
 
 struct TrialRun {
@@ -63,6 +85,7 @@ struct TrialRun {
   std::vector<bool> was_made{};  // for each attempt
   /// For each fault that an attempt added to the scenario, the index of that attempt.
   std::vector<std::size_t> attempts_of_faults{};
+  std::vector<bool> could_fail{};  // for each attempt, whether its precondition held
 };
 
 }  // namespace lockstep::assess

@@ -7,6 +7,7 @@
 
 #include "core/checked_objects.hpp"
 #include "core/program_settings.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/deployment/inferred_holds.hpp"
 #include "programs/deployment/services/group_images.hpp"
@@ -20,7 +21,6 @@ namespace {
 /// Real replicas never start at the same instant, and some races need them not to.
 constexpr Duration longest_start_offset = 1s;
 constexpr int failures_of_a_broken_start = 2;
-constexpr Duration longest_check = 10min;
 
 /// Whether the application has changed what the invariants read, or may have done so unseen.
 bool changed_checked_data(const EventLog& log, WorldTime since) {
@@ -44,6 +44,7 @@ DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, progra
       tools(run),
       load(loaded, nodes, run, tools),
       checker(loaded, tools, load, events, stubs),
+      invariants(loaded, checker, load, events),
       leaders(record),
       servers(record),
       membership(nodes, tools, record) {}
@@ -54,9 +55,21 @@ void DeploymentCluster::introduce_services() {
   parts_ = std::make_unique<Parts>(deployment(), nodes(), programs(), host().record,
                                    recorder().log(), stubs());
   for (const Place& place : host().clients) nodes().add(place.name, place.node, programs());
-  for (const Invariant& invariant : parts_->deployment.invariants) {
-    invariants_.push_back(
-        {.name = invariant.name, .values = "the run ended before it was checked"});
+  const Settings& settings = host().scenario.lock_settings;
+  if (settings.contains(plain_keys_setting)) {
+    for (const std::string& key : split_at(settings.text(plain_keys_setting), '\n'))
+      locks_.plain_keys.insert(key);
+  }
+  if (has_flag(settings, ensure_rivals_setting) && host().record.cluster.groups.empty()) {
+    parts_->load.is_cut_off = [this](const sim::Node& node) {
+      return std::ranges::any_of(host().record.faults, [&](const FaultSpan& fault) {
+        return fault.to == never && fault.kind == "partition" &&
+               fault.targets.front() == node.name();
+      });
+    };
+  }
+  if (has_flag(settings, preemption_setting)) {
+    programs().preempts = [this](const Env& env) { return active_.contains(env.id()); };
   }
   watch_wire();
   if (host().record.cluster.groups.empty()) return;
@@ -78,7 +91,9 @@ void DeploymentCluster::watch_waits_in(const Event& event, Env& client) {
   for (const LockOperation& lock : event.locks) {
     const bool counts =
         lock.scope == LockOperation::Scope::key || lock.scope == LockOperation::Scope::session;
-    if (!counts || !lock.is_identified || lock.is_shared) continue;
+    if (!counts || !lock.is_identified || lock.is_shared ||
+        locks_.plain_keys.contains(without_ids(lock.lock)))
+      continue;
     if (lock.kind == Kind::acquire) {
       starvation().on_attempt(node, lock.lock);
       lock.succeeded ? starvation().on_grant(node, lock.lock)
@@ -97,8 +112,7 @@ std::string DeploymentCluster::traffic_pattern() const {
 }
 
 bool DeploymentCluster::is_in_test() const {
-  const Settings& settings = host().scenario.lock_settings;
-  return settings.contains(all_waiters_setting) && settings.flag(all_waiters_setting);
+  return has_flag(host().scenario.lock_settings, all_waiters_setting);
 }
 
 void DeploymentCluster::watch_wire() {
@@ -149,18 +163,34 @@ Task<void> DeploymentCluster::wait_for_turn(Env& env) {
 }
 
 void DeploymentCluster::start_own_nodes() {
-  parts_->load.start(world(), start_date().value_or(0s), traffic_pattern());
+  parts_->load.start(world(), start_date().value_or(0s), traffic_pattern(),
+                     has_flag(host().scenario.lock_settings, ensure_rivals_setting));
   if (std::ranges::count(host().scenario.faults, "membership", &Fault::kind) > 0) {
     world().add(
         "operator", [this](Env& env) { return parts_->membership.run(env); },
         start_date().value_or(0s));
   }
-  for (std::size_t i = 0; i < invariants_.size(); ++i) {
-    if (parts_->deployment.invariants[i].every == 0s) continue;
-    world().add(
-        fmt::format("monitor-{}", i + 1), [this, i](Env& env) { return check_during_run(env, i); },
-        start_date().value_or(0s));
+  const std::vector<Invariant>& invariants = parts_->deployment.invariants;
+  for (std::size_t i = 0; i < invariants.size(); ++i) {
+    if (invariants[i].every == 0s) continue;
+    const auto monitor = [this, i](Env& env) {
+      return parts_->invariants.check_periodically(
+          env, i, [this] { return !active_.empty() || parts_->load.has_begun(); });
+    };
+    world().add(fmt::format("monitor-{}", i + 1), monitor, start_date().value_or(0s));
   }
+  if (!invariants.empty() && is_any_of(traffic_pattern(), {traffic::rounds, traffic::serial})) {
+    world().add(
+        "monitor-0", [this](Env& env) { return check_from_start(env); }, start_date().value_or(0s));
+  }
+}
+
+/// Programs without a load begin their work by themselves, so the first check does not wait for
+/// them.
+Task<void> DeploymentCluster::check_from_start(Env& env) {
+  const bool has_load = !parts_->deployment.loads.empty();
+  while (has_load ? !parts_->load.has_begun() : is_starting(true)) co_await env.sleep_for(1ms);
+  co_await parts_->invariants.check_between_rounds(env);
 }
 
 Task<bool> DeploymentCluster::play(Env& client, std::int64_t process) {
@@ -208,110 +238,14 @@ void DeploymentCluster::note_failure(const Env& env, const programs::ExitStatus&
                       output.empty() ? "" : ": " + output));
 }
 
-void DeploymentCluster::give_up_if_not_started() {
-  for (const auto& [id, member] : parts_->nodes.all()) {
-    if (parts_->nodes.has_started(world().node(id))) continue;
-    const std::string output = last_output_of(id);
-    return give_up(fmt::format("{} never became ready: it did not {}{}", member.name,
-                               parts_->nodes.missing_sign(world().node(id)),
-                               output.empty() ? "" : ". Its last output was: " + output));
-  }
-}
-
-/// Returns false if the run has become inconclusive, or if a server has failed permanently.
-bool DeploymentCluster::run_while(const std::function<bool()>& condition, Duration longest) {
-  const WorldTime limit = now() + longest;
-  const auto may_go_on = [this] { return undecided().empty() && !parts_->servers.is_hopeless(); };
-  while (now() < limit && may_go_on() && condition()) {
-    world().run_until(std::min(limit, now() + 50ms));
-  }
-  return may_go_on();
-}
-
-bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
-  const auto is_starting = [this] {
-    return !std::ranges::all_of(parts_->nodes.all(), [this](const auto& member) {
-      return parts_->nodes.has_started(world().node(member.first));
-    });
-  };
-  if (!parts_ || !finish_membership_changes()) return true;
-  const WorldTime healed = now();
-  if (!run_while(is_starting, longest_start - (healed - WorldTime{}))) return true;
-  give_up_if_not_started();
-  LoadGenerator& load = parts_->load;
-  // Later requests could repair what a fault at the end has left behind.
-  const bool ends_load = traffic_pattern() == traffic::ending && !load.requests().empty();
-  if (ends_load) load.stop();
-  if (!ends_load && !host().record.faults.empty()) load.expect_recovery();
-  const bool awaits_attempts =
-      is_in_test() && !ends_load && !host().record.faults.empty() && !has_protocol_holds();
-  const auto is_recovering = [&] {
-    if (awaits_attempts && !load.is_finished() && locks_.has_abandoned_lock(healed, now()))
-      return true;
-    const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
-    return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
-           awaits_cluster_progress(healed) || parts_->servers.is_undecided(now()) ||
-           (!has_protocol_holds() && !ends_load &&
-            !locks_.stuck_attempts(recorder().log(), healed, now()).empty());
-  };
-  if (!run_while(is_recovering, liveness_bound + 1ms)) return true;
-  recovery_ = load.recovery();
-  load.avoid_paused_replicas();
-  if (!ends_load && !load.is_finished()) check_for_starvation(liveness_bound);
-  load.stop();
-  Duration timeout{};
-  for (const Load& one : parts_->deployment.loads)
-    timeout = std::max(timeout, longest_request(one) + 2 * one.interval);
-  if (!run_while([&] { return !load.is_finished(); }, timeout)) return true;
-  load.abandon();
-  if (invariants_.empty()) return true;
-  is_checking_ = true;
-  world().add("check", [this](Env& env) { return check_at_end(env); }, start_date().value_or(0s));
-  run_while([this] { return is_checking_; }, parts_->deployment.settle + longest_check);
-  return true;
-}
-
-Task<void> DeploymentCluster::check_during_run(Env& env, std::size_t number) {
-  const Invariant& invariant = parts_->deployment.invariants[number];
-  while (invariants_[number].status != Status::violated) {
-    co_await env.sleep_for(invariant.every);
-    if (is_checking_) break;
-    if (active_.empty() && !parts_->load.has_begun()) continue;
-    InvariantResult result = co_await parts_->checker.check(env, invariant);
-    if (result.status == Status::violated) invariants_[number] = std::move(result);
-  }
-}
-
-/// Work that is still queued or under way gets the time `settle` to finish. A duplicate is final.
-Task<void> DeploymentCluster::check_at_end(Env& env) {
-  const SteadyTime last_try = env.steady_now() + parts_->deployment.settle;
-  for (std::size_t i = 0; i < invariants_.size(); ++i) {
-    if (invariants_[i].status == Status::violated) continue;
-    for (Duration wait = 500ms;; wait *= 4) {
-      const bool is_last = env.steady_now() >= last_try;
-      // A fault may prevent all work. A test has already seen items in its runs without faults.
-      if (is_last && is_in_test() && !host().record.faults.empty())
-        parts_->checker.accept_no_items();
-      invariants_[i] = co_await parts_->checker.check(env, parts_->deployment.invariants[i]);
-      if (is_last || invariants_[i].status == Status::holds || !invariants_[i].duplicate.empty())
-        break;
-      co_await env.sleep_until(std::min(last_try, env.steady_now() + wait));
-    }
-  }
-  is_checking_ = false;
-}
-
 void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   ApplicationLog& log = record.application;
   log.is_deployment = true;
   if (!parts_) return;
   log.requests = parts_->load.requests();
-  log.invariants = invariants_;
-  for (InvariantResult& result : log.invariants) {
-    for (std::string* text : {&result.name, &result.values, &result.queries})
-      *text = secret_mask().in_text(*text);
-  }
-  log.recovery = recovery_;
+  log.invariants = parts_->invariants.results();
+  event_log.invariants = parts_->invariants.evidence();
+  event_log.loads = parts_->load.evidence();
   const std::string page = parts_->load.redirected_page();
   if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {
     useless_redirect_ = fmt::format(
@@ -322,13 +256,20 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
   locks::InferredLocks inferred;
-  if (tracks) inferred = locks::track_grants(event_log, record, now());
+  if (tracks) inferred = locks::track_grants(event_log, record, now(), locks_.plain_keys);
   event_log.grants = inferred.grants;
   add_statements(inferred, event_log, log);
-  if (tracks) {
-    add_holds(inferred.grants, locks_.stuck_attempts(event_log, record.healed_at, now()), event_log,
-              record);
-  }
+  if (stuck_.empty()) stuck_ = locks_.stuck_attempts(event_log, record.healed_at, now());
+  const auto is_plain = [&](const std::string& key) {
+    return !tracks || inferred.plain_keys.contains(without_ids(key));
+  };
+  std::erase_if(stuck_, [&](const locks::LockAttempt& one) { return is_plain(one.lock); });
+  if (!has_reported_holds && record.starvation && is_plain(record.starvation->lock))
+    record.starvation.reset();
+  if (tracks) add_holds(stuck_, event_log, record);
+  note_stalled_load(event_log, record.healed_at);
+  if (record.faults.empty()) note_leaked_lock(event_log);
+  log.recovery = recovery_;
   if (!has_reported_holds) inferred_ = std::move(inferred);
   parts_->leaders.complete(record);
   parts_->servers.complete(record.cluster);

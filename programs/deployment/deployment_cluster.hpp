@@ -10,7 +10,7 @@
 #include "programs/deployment/cluster/membership_changes.hpp"
 #include "programs/deployment/cluster/reported_grants.hpp"
 #include "programs/deployment/cluster/server_watch.hpp"
-#include "programs/deployment/invariants/invariant_checker.hpp"
+#include "programs/deployment/invariants/invariant_schedule.hpp"
 #include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/services/launcher.hpp"
 #include "programs/locks/grants.hpp"
@@ -38,6 +38,7 @@ class DeploymentCluster final : public Launcher {
     ToolRunner tools;
     LoadGenerator load;
     InvariantChecker checker;
+    InvariantSchedule invariants;
     LeaderWatch leaders;
     ServerWatch servers;
     ReportedGrants grants;
@@ -73,8 +74,13 @@ class DeploymentCluster final : public Launcher {
   bool finish_membership_changes();
   bool awaits_cluster_progress(WorldTime healed) const;
   bool run_while(const std::function<bool()>& condition, Duration longest);
-  Task<void> check_during_run(Env& env, std::size_t number);
-  Task<void> check_at_end(Env& env);
+  bool is_starting(bool only_services = false) const;
+  Task<void> check_from_start(Env& env);
+  /// Returns false if the run has become inconclusive.
+  bool await_recovery(WorldTime healed, Duration liveness_bound, bool has_load_ended);
+  void settle();
+  void note_stalled_load(const EventLog& log, WorldTime healed);
+  void note_leaked_lock(const EventLog& log);
 
   std::unique_ptr<Parts> parts_;
   locks::LockWatch locks_;
@@ -82,10 +88,11 @@ class DeploymentCluster final : public Launcher {
   std::set<NodeId> launched_;
   std::set<NodeId> active_;  // have had a reply from a service, or printed a hold
   std::map<NodeId, int> failed_starts_;
-  std::vector<InvariantResult> invariants_;
+  // What was left when the time for the recovery ran out.
+  std::vector<locks::LockAttempt> stuck_;
+  std::optional<LoadRequest> stalled_request_;
   ReplicaRecovery recovery_;
   bool has_own_nodes_ = false;
-  bool is_checking_ = false;
   bool is_cluster_ready_ = false;
   bool uses_datagrams_ = false;
   std::string grant_warning_;

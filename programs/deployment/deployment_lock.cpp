@@ -116,7 +116,11 @@ void add_deployment_lock() {
        {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"},
        {"images", std::string(), "the digest that the image of each group had, one per line"},
        {traffic_setting, std::string(traffic::plain),
-        "how the load is sent: plain, steady, bursts or ending"}});
+        "how the load is sent: plain, steady, bursts, ending, rounds or serial"},
+       {ensure_rivals_setting, false,
+        "give a command several senders, and send no request to a partitioned replica"},
+       {preemption_setting, false, "stall some threads after a read, so that others overtake them"},
+       {plain_keys_setting, std::string(), "the Redis keys that are no locks, one per line"}});
   lock.steps = {"committing"};
   lock.client_names = program_nodes;
   lock.server_groups = clusters_in;

@@ -8,6 +8,7 @@
 
 #include "core/cut.hpp"
 #include "core/sorting.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/deployment/statement_view.hpp"
 
@@ -66,12 +67,16 @@ class HoldWriter {
   void add_attempt(const Event& attempt, const std::string& key) {
     const auto name = names_.find({attempt.database, key});
     Op op{.time = attempt.sent, .f = "acquire", .key = name == names_.end() ? key : name->second};
-    if (attempt.answered != never ||
-        log_.connections[attempt.connection.value_or(0)].closed != never) {
+    const WorldTime end = finished_at(attempt, log_);
+    if (end < record_.healed_at || end - attempt.sent < 1s) {
       op.process = process_of(attempt.client);
       return add_operation(op, OpType::fail);
     }
     op.process = new_process(attempt.client);  // It stays open, and a process may have only one.
+    record_.history.push_back(op);
+    if (end == never) return;
+    op.time = end;
+    op.type = OpType::fail;
     record_.history.push_back(op);
   }
 
@@ -108,7 +113,7 @@ class HoldWriter {
   /// Locks such as wallet:1 and wallet:2 are described once.
   void describe(const Grant& grant) {
     if (shapes_.size() == most_described_locks) return;
-    if (!shapes_.insert(protocols::without_ids(grant.key)).second) return;
+    if (!shapes_.insert(without_ids(grant.key)).second) return;
     const Duration lease = grant.hold.lease;
     record_.application.inferred.push_back(
         fmt::format("{} on {} ({}{})", cut(grant.key, 60), log_.events[grant.hold.acquire].server,
@@ -142,14 +147,18 @@ std::vector<InferredHold> grants_of_beliefs(const Record& record, const EventLog
 
 }  // namespace
 
-void add_holds(const std::vector<Grant>& grants, const std::vector<locks::LockAttempt>& stuck,
-               const EventLog& log, Record& record) {
+void add_holds(const std::vector<locks::LockAttempt>& stuck, EventLog& log, Record& record) {
+  const std::vector<Grant>& grants = log.grants;
   if (!record.beliefs.empty()) {
     record.application.holds = grants_of_beliefs(record, log, grants);
     return;
   }
   HoldWriter writer(log, record);
-  for (const Grant& grant : grants) writer.add_hold(grant);
+  for (std::size_t i = 0; i < grants.size(); ++i) {
+    if (grants[i].origin == HoldOrigin::guessed_key) continue;
+    writer.add_hold(grants[i]);
+    log.grants_of_holds.push_back(i);
+  }
   writer.add_first_refusals();
   for (const locks::LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
   writer.finish();

@@ -9,8 +9,7 @@
 namespace lockstep::deployment {
 
 /// Adds beliefs, their operations and ApplicationLog::holds. If the program has reported its holds
-/// itself, it only finds their grants. `log` must have its statements.
-void add_holds(const std::vector<locks::Grant>& grants,
-               const std::vector<locks::LockAttempt>& stuck, const EventLog& log, Record& record);
+/// itself, it only finds their grants. `log` must have its statements and grants.
+void add_holds(const std::vector<locks::LockAttempt>& stuck, EventLog& log, Record& record);
 
 }  // namespace lockstep::deployment

@@ -66,7 +66,8 @@ std::optional<LockOperation> operation_on(const KeyChanges& changes, const Event
     lock.succeeded = changes.first_write->has_effect;
     if (!is_script) lock.method = event.name == "SET" ? "SET NX" : event.name;
   } else if (changes.removal != nullptr) {
-    lock.kind = changes.was_read ? OperationKind::release : OperationKind::remove;
+    const bool compares = changes.removal->is_conditional;
+    lock.kind = changes.was_read || compares ? OperationKind::release : OperationKind::remove;
     lock.succeeded = changes.removal->has_effect;
   } else if (changes.expiry != nullptr) {
     lock.kind = OperationKind::renew;

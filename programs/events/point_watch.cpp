@@ -8,6 +8,7 @@
 #include "core/cut.hpp"
 #include "core/digest.hpp"
 #include "core/point.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "sim/world.hpp"
@@ -20,21 +21,6 @@ constexpr std::size_t longest_shape = 72;
 constexpr std::size_t most_undecoded_shapes = 12;
 /// A request is recorded within this number of events after its thread was allowed to send it.
 constexpr std::size_t most_events_between = 2000;
-
-/// Long statements often differ only at their end, so a hash stands for what is cut off
-/// or is not plain text.
-std::string short_shape(const Event& event) {
-  // Aliases, savepoints and temporary tables may have generated names. A script's hash is no ID.
-  const std::string shape = event.script.empty() && event.protocol != Protocol::unknown
-                                ? protocols::without_ids(event.shape)
-                                : event.shape;
-  std::string text = shape;
-  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
-  if (text == shape && text.size() <= longest_shape) return text;
-  Digest digest;
-  digest.fold(std::string_view(shape));
-  return fmt::format("{} #{:04x}", cut(text, longest_shape), digest.value() & 0xffff);
-}
 
 /// The kinds of replies that programs tell apart.
 std::string kind_of_reply(const Event& event) {
@@ -51,12 +37,27 @@ std::string kind_of_reply(const Event& event) {
   return *result.row_count > 0 ? "a row" : "no row";
 }
 
-std::string after(const Event& previous) {
+}  // namespace
+
+/// Long statements often differ only at their end, so a hash stands for what is cut off
+/// or is not plain text.
+std::string PointWatch::short_shape(const Event& event) const {
+  // Aliases, savepoints and temporary tables may have generated names. A script's hash is no ID.
+  const std::string shape = event.script.empty() && event.protocol != Protocol::unknown
+                                ? without_ids(public_shape(event))
+                                : public_shape(event);
+  std::string text = shape;
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  if (text == shape && text.size() <= longest_shape) return text;
+  Digest digest;
+  digest.fold(std::string_view(shape));
+  return fmt::format("{} #{:04x}", cut(text, longest_shape), digest.value() & 0xffff);
+}
+
+std::string PointWatch::after(const Event& previous) const {
   return fmt::format("{}{} returned {}", before_history, short_shape(previous),
                      kind_of_reply(previous));
 }
-
-}  // namespace
 
 /// It has a decoder of its own, because a request that a crash prevents must not become an event.
 class PointWatch::PointTap final : public programs::Tap {
@@ -81,7 +82,7 @@ class PointWatch::PointTap final : public programs::Tap {
     }
     if (next == nullptr) return false;
     std::string name = fmt::format("sends {} to {}{}", watch_.bounded_shape(server_, *next),
-                                   server_, previous == nullptr ? "" : after(*previous));
+                                   server_, previous == nullptr ? "" : watch_.after(*previous));
     return watch_.visit(client_,
                         {.point = std::move(name), .is_first_on_connection = previous == nullptr},
                         next->shape);
@@ -93,6 +94,7 @@ class PointWatch::PointTap final : public programs::Tap {
 
   void received(std::string_view bytes) override {
     has_request_ = true;
+    if (server_.empty()) watch_.syncs_[client_.id()] = 0;
     if (!server_.empty() && conversation_.is_readable()) conversation_.from_server(bytes);
     tap_->received(bytes);
   }
@@ -131,6 +133,14 @@ void PointWatch::before_file_call(Env& client, const Event& call) {
 
 void PointWatch::after_file_call(const Env& client, const Event& call) {
   last_file_calls_[client.id()] = after(call);
+}
+
+void PointWatch::before_sync(Env& client) {
+  constexpr int most_syncs_per_request = 4;
+  const auto count = syncs_.find(client.id());
+  if (count == syncs_.end() || ++count->second > most_syncs_per_request) return;
+  visit(client,
+        {fmt::format("makes sync {} of a request", count->second), PointVisit::Kind::file_call});
 }
 
 void PointWatch::on_hold(Env& client) {

@@ -21,6 +21,9 @@ class PointWatch {
   /// Both must outlive this object.
   PointWatch(const Listener& listener, const EventLog& log) : listener_(listener), log_(log) {}
 
+  /// An event's shape without secrets, because scenarios and reports contain the names of points.
+  std::function<std::string(const Event& event)> public_shape = &Event::shape;
+
   /// Watches the requests on a client's connection, and passes everything on to `tap`. `server` is
   /// the peer's name in points.
   std::unique_ptr<programs::Tap> watch_requests(Env& client, std::string server,
@@ -30,6 +33,8 @@ class PointWatch {
 
   void before_file_call(Env& client, const Event& call);
   void after_file_call(const Env& client, const Event& call);
+  /// An embedded database sends no requests, but it syncs at each commit.
+  void before_sync(Env& client);
   /// The client has reported that it holds a lock.
   void on_hold(Env& client);
 
@@ -40,6 +45,8 @@ class PointWatch {
   class PointTap;
 
   bool visit(Env& client, PointVisit visit, const std::string& shape = {});
+  std::string short_shape(const Event& event) const;
+  std::string after(const Event& previous) const;
   std::string bounded_shape(const std::string& server, const Event& event);
 
   const Listener& listener_;
@@ -47,6 +54,7 @@ class PointWatch {
   std::vector<PointVisit> visits_;
   std::vector<std::string> shapes_;                         // of each visit's event
   std::map<NodeId, std::string> last_file_calls_;           // with their results
+  std::map<NodeId, int> syncs_;                             // since the node last got a request
   std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
 };
 

@@ -12,14 +12,10 @@ namespace {
 using NodeProcess = std::pair<std::string, int>;
 using NodeThread = std::pair<std::string, ThreadId>;
 
-/// When a request was over for its server, or for its client.
+/// When a request was over for its server.
 WorldTime served_at(const EventLog& log, const Event& request) {
   return std::min(request.replied,
                   log.connections[request.connection.value_or(0)].closed_by_server);
-}
-
-WorldTime finished_at(const EventLog& log, const Event& request) {
-  return std::min(request.answered, log.connections[request.connection.value_or(0)].closed);
 }
 
 /// The HTTP requests of one server process, and which are open as time goes on.
@@ -87,7 +83,7 @@ std::set<NodeThread> multiplexing_threads(const EventLog& log) {
     const NodeThread thread{event.client, event.sender};
     const Event* const before = std::exchange(previous[thread], &event);
     if (before == nullptr || before->connection == event.connection) continue;
-    if (finished_at(log, *before) > event.sent) threads.insert(thread);
+    if (finished_at(*before, log) > event.sent) threads.insert(thread);
   }
   return threads;
 }

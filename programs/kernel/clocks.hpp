@@ -38,6 +38,10 @@ class Clocks {
 
   /// Updates the time page before a program runs and reads its clocks from there.
   void begin_turn();
+  /// Makes the clock reading after that many a syscall.
+  void end_turn_after(std::int64_t readings) {
+    page_->horizon = page_->now + readings * page_->cost;
+  }
   /// Charges the cost of one syscall. Returns false if the program has used up its lead.
   bool charge_call();
   /// The time that the program has reached, which may be ahead of the simulation.

@@ -121,7 +121,7 @@ Task<Reply> Kernel::answer(Thread& thread) {
   CallProgress& progress = thread.progress;
   // The simulation catches up with the cost of the program's syscalls and clock readings.
   const Duration delay = progress.must_wait ? 0s : scheduling_delay(0s);
-  co_await run_at(thread, clocks_.reached() + delay);
+  co_await run_at(thread, clocks_.reached() + delay + std::exchange(thread.stall, 0s));
   if (progress.shared_file == CallProgress::SharedFile::not_used && !progress.must_wait &&
       !progress.reply) {
     progress.reply = answer_now(thread);
@@ -155,6 +155,15 @@ Task<void> Kernel::run_at(Thread& thread, SteadyTime time) {
 
 Duration Kernel::scheduling_delay(Duration if_alone) {
   return has_several_threads() ? draw_scheduling_delay(env_.random()) : if_alone;
+}
+
+void Kernel::consider_preemption(Thread& thread) {
+  const bool reads = thread.number() == SYS_read || thread.number() == SYS_recvfrom;
+  if (!reads || is_starting_ || !run_.preempts || !run_.preempts(env_)) return;
+  const std::optional<std::int64_t> readings = draw_preemption(env_.random());
+  if (!readings) return;
+  clocks_.end_turn_after(*readings);
+  thread.stall = preemption_time;
 }
 
 bool Kernel::has_several_threads() const {
@@ -201,6 +210,7 @@ void Kernel::step(Thread& thread, Reply reply) {
   std::vector<Thread*> callers;
   for (;;) {
     clocks_.begin_turn();
+    consider_preemption(thread);
     callers = resume_thread(thread, reply);
     if (after_call_) std::exchange(after_call_, nullptr)();
     shared_file_calls_.after_turn();
@@ -209,7 +219,7 @@ void Kernel::step(Thread& thread, Reply reply) {
     const bool is_alone = callers.size() == 1 && callers.front() == &thread;
     const bool keeps_turn =
         is_starting_ ? is_startup_syscall(thread.number()) : is_in_time && !has_competitor(thread);
-    const bool may_continue = is_alone && !signals_ && keeps_turn;
+    const bool may_continue = is_alone && !signals_ && keeps_turn && thread.stall == 0s;
     const std::optional<Reply> next = may_continue ? answer_now(thread) : std::nullopt;
     if (finished_) return;
     if (!next && is_starting_) finish_startup(is_alone ? &thread : nullptr);

@@ -128,6 +128,7 @@ class Kernel final : private sim::KernelHooks {
   Task<void> run_at(Thread& thread, SteadyTime time);
   Duration scheduling_delay(Duration if_alone);
   bool has_several_threads() const;
+  void consider_preemption(Thread& thread);
   bool has_competitor(const Thread& thread) const;
   bool start_from_snapshot(const Startup& snapshot);
   void finish_startup(Thread* thread);

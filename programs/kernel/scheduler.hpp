@@ -2,6 +2,8 @@
 // How the seed decides which thread runs next. Threads run in the order of simulated time, as if
 // each had its own core, so random delays at their syscalls produce the possible interleavings.
 
+#include <optional>
+
 #include "core/random.hpp"
 #include "core/time.hpp"
 
@@ -13,6 +15,17 @@ inline Duration draw_scheduling_delay(Random& random) {
   constexpr std::uint32_t preemptions_per_million = 125'000;
   if (random.chance(preemptions_per_million)) return random.scale_between(4us, 1ms);
   return random.between(1us, 4us);
+}
+
+/// A pool may get a connection back and lend it again without a syscall in between. So a preempted
+/// thread stalls at one of its next clock readings. Go switches goroutines after 10 ms, and may
+/// take as long again to notice.
+constexpr Duration preemption_time = 25ms;
+
+/// Returns the number of clock readings before the stall, if a thread is preempted after its read.
+inline std::optional<std::int64_t> draw_preemption(Random& random) {
+  if (random.below(16) != 0) return std::nullopt;
+  return static_cast<std::int64_t>(random.below(8));
 }
 
 /// The time that a call on the shared directory takes to reach the file server.

@@ -94,6 +94,7 @@ struct Thread {
   bool in_syscall = false;  // False while it runs or waits for its vfork child.
   bool exited = false;
   CallProgress progress;
+  Duration stall{};                        // before its next syscall, because it was preempted
   SteadyTime runs_at = SteadyTime::max();  // when it runs again, if that is known
   PendingClone pending_clone;
   Thread* vfork_parent = nullptr;

@@ -158,7 +158,10 @@ class GrantTracker {
       // One statement may both acquire and renew a row. A key is created only if it was gone.
       const bool renews = operation.scope == LockScope::row && grant->expires > event.sent &&
                           grant == current_grant(lock, event);
-      if (renews) return extend(*grant, event, operation);
+      if (renews) {
+        grant->renewals.push_back(event.index);
+        return extend(*grant, event, operation);
+      }
       grant = nullptr;
     }
     if (grant == nullptr) {
@@ -184,6 +187,7 @@ class GrantTracker {
   }
 
   void renew(Lock& lock, TrackedGrant* own, const Event& event, const LockOperation& operation) {
+    if (own != nullptr && own->hold.lease > 0s) own->renewals.push_back(event.index);
     if (own != nullptr && !operation.succeeded) own->checks.push_back(&event);
     // A row is released by moving its deadline forward, but perhaps not all the way to now.
     const bool shortens = own != nullptr && own->scope == LockScope::row &&

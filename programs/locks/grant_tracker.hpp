@@ -24,7 +24,6 @@ struct TrackedGrant : Grant {
   const Event* acquire = nullptr;
   const LockOperation* operation = nullptr;
   std::set<std::string> stores{};
-  WorldTime expires = never;
   int depth = 1;                       // A session lock needs one release for each acquire.
   std::vector<const Event*> checks{};  // with which the holder looked at its lock
 

@@ -8,6 +8,7 @@
 
 #include "core/cut.hpp"
 #include "core/sorting.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grant_tracker.hpp"
 
@@ -24,7 +25,8 @@ class HoldFinisher {
   HoldFinisher(const EventLog& log, const Record& record, WorldTime now)
       : log_(log), record_(record), now_(now) {}
 
-  InferredLocks finish(std::map<LockId, Grants> locks) {
+  InferredLocks finish(std::map<LockId, Grants> locks, KeyShapes plain_keys) {
+    result_.plain_keys = std::move(plain_keys);
     find_hidden_writes();
     for (auto& [id, grants] : locks) {
       std::erase_if(grants, [](const TrackedGrant& one) { return !is_hold(one); });
@@ -33,9 +35,13 @@ class HoldFinisher {
     std::erase_if(locks, [](const auto& lock) { return lock.second.empty(); });
     for (auto lock = locks.begin(); lock != locks.end(); ++lock) {
       const std::string name = name_of(lock, locks);
-      for (TrackedGrant& grant : lock->second) grant.lock = name;
+      const HoldOrigin origin = origin_for(lock->second.front());
+      for (TrackedGrant& grant : lock->second) {
+        grant.lock = name;
+        grant.origin = origin;
+      }
       end_holds(lock->second);
-      if (!explain_overlaps(lock->second)) continue;
+      if (origin != HoldOrigin::guessed_key && !explain_overlaps(lock->second)) continue;
       result_.grants.insert(result_.grants.end(), lock->second.begin(), lock->second.end());
     }
     sort_stably_by(result_.grants, &Grant::from);
@@ -43,6 +49,13 @@ class HoldFinisher {
   }
 
  private:
+  HoldOrigin origin_for(const TrackedGrant& grant) const {
+    if (grant.scope == GrantScope::session || grant.scope == GrantScope::transaction)
+      return HoldOrigin::lock_function;
+    return result_.plain_keys.contains(without_ids(grant.key)) ? HoldOrigin::guessed_key
+                                                               : HoldOrigin::lock_key;
+  }
+
   /// A row lock outside a transaction ends with its own statement, so a query holds nothing.
   static bool is_hold(const TrackedGrant& grant) {
     const bool is_momentary =
@@ -90,7 +103,7 @@ class HoldFinisher {
   }
 
   void leave_out(const std::string& lock, std::string_view why) {
-    if (!left_out_.insert(protocols::without_ids(lock)).second) return;
+    if (!left_out_.insert(without_ids(lock)).second) return;
     result_.left_out.push_back(
         fmt::format("{} was not checked as a lock: {}", cut(lock, longest_lock_name), why));
   }
@@ -228,8 +241,37 @@ class HoldFinisher {
 
 }  // namespace
 
-InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now) {
-  return HoldFinisher(log, record, now).finish(match_operations(log, record));
+InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now,
+                           KeyShapes plain_keys) {
+  plain_keys.merge(find_plain_keys(log, record));
+  return HoldFinisher(log, record, now)
+      .finish(match_operations(log, record), std::move(plain_keys));
+}
+
+const Event* first_victim_of_leak(const EventLog& log) {
+  constexpr Duration round_trip = 50ms;
+  const auto is_in_use = [&](const std::string& key, WorldTime at) {
+    return std::ranges::any_of(log.grants, [&](const Grant& one) {
+      return one.key == key && one.from - round_trip < at && one.to > at - round_trip;
+    });
+  };
+  for (const Grant& leaked : log.grants) {
+    if (leaked.scope != GrantScope::session || !leaked.hold.release) continue;
+    const Event& release = log.events[*leaked.hold.release];
+    const std::size_t session = log.events[leaked.hold.acquire].connection.value_or(0);
+    if (release.connection == session) continue;
+    const auto is_refusal = [&](const LockOperation& lock) {
+      return lock.kind == LockOperation::Kind::acquire && lock.lock == leaked.key &&
+             !lock.succeeded;
+    };
+    const auto victim = std::ranges::find_if(log.events, [&](const Event& event) {
+      const WorldTime end = finished_at(event, log);
+      return end > release.answered && end < log.connections[session].closed &&
+             std::ranges::any_of(event.locks, is_refusal) && !is_in_use(leaked.key, end);
+    });
+    if (victim != log.events.end()) return &*victim;
+  }
+  return nullptr;
 }
 
 }  // namespace lockstep::locks

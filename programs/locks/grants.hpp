@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/events.hpp"
+#include "programs/locks/plain_keys.hpp"
 
 namespace lockstep::locks {
 
@@ -23,9 +24,16 @@ struct InferredLocks {
   std::vector<std::string> left_out{};
   /// Set if two holds overlap, and the events do not show whether that is a violation.
   std::string undecided{};
+  KeyShapes plain_keys{};
 };
 
 /// The events must have their locks. `record` has the run's faults and the states of its nodes.
-InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now);
+/// Other runs may have shown some `plain_keys`.
+InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now,
+                           KeyShapes plain_keys = {});
+
+/// The first attempt that failed while nobody used the lock, because a release had left it with its
+/// session. Returns null if there is none. The log must have its grants.
+const Event* first_victim_of_leak(const EventLog& log);
 
 }  // namespace lockstep::locks

@@ -22,6 +22,9 @@ class StarvationWatch {
   void on_release(sim::Node& client, const std::string& lock);
   /// The client holds no lock and is in no attempt, so that stopping it keeps nobody out.
   void on_idle(sim::Node& client);
+  /// Whether the client is a rival that must not ask for a lock now. Stopping only the thread that
+  /// asks is better than on_idle, which also stops the renewals of a leaked grant.
+  bool holds_back(const sim::Node& client) const { return rivals_.contains(client.id()); }
   /// Its process has ended, or it starts a new one.
   void on_exit(const sim::Node& client);
   bool has_open_attempt(const sim::Node& client) const;

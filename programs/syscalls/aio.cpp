@@ -68,8 +68,7 @@ std::int64_t write_parts(Kernel& kernel, const Thread& thread, const iocb& block
   const bool grows = offset + size > file.status.stx_size;
   // The allocation of blocks would make the call wait (io_submit(2)).
   if (grows && (block.aio_rw_flags & RWF_NOWAIT) != 0) return -EAGAIN;
-  if (grows && kernel.node().program_trouble().full_disks > 0 && file.storage == Storage::disk)
-    return -ENOSPC;
+  if (grows && growth_fails(kernel, file)) return -ENOSPC;
   kernel.files().before_write(file, offset, size, kernel.now());
   return transfer(thread, file.base, true, parts, static_cast<off_t>(offset));
 }

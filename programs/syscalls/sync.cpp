@@ -15,7 +15,17 @@ Task<void> await_disk(Kernel& kernel) {
 }
 
 bool sync_fails(Kernel& kernel, const Location& file) {
-  return kernel.node().program_trouble().failing_syncs > 0 && file.storage == Storage::disk;
+  const bool fails =
+      kernel.node().program_trouble().failing_syncs > 0 && file.storage == Storage::disk;
+  if (fails) kernel.shared_run().on_disk_error();
+  return fails;
+}
+
+bool growth_fails(Kernel& kernel, const Location& file) {
+  const bool fails =
+      kernel.node().program_trouble().full_disks > 0 && file.storage == Storage::disk;
+  if (fails) kernel.shared_run().on_disk_error();
+  return fails;
 }
 
 namespace calls {
@@ -24,6 +34,8 @@ namespace {
 Task<Reply> sync_file(Kernel& kernel, Thread& thread) {
   const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
   if (!file.is(S_IFREG) && !file.is(S_IFDIR)) co_return by_kernel;  // which reports the error
+  const auto& listener = kernel.shared_run().before_sync;
+  if (listener && file.is(S_IFREG) && file.storage != Storage::shared) listener(kernel.env());
   co_await await_disk(kernel);
   if (sync_fails(kernel, file)) co_return failed(EIO);
   kernel.files().sync(file, kernel.now().steady);

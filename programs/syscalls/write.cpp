@@ -92,9 +92,8 @@ Reply write_file(Kernel& kernel, const WriteRequest& request, const Location& fi
     offset = request.offset ? *request.offset
                             : static_cast<std::uint64_t>(::lseek(file.base.number(), 0, SEEK_CUR));
   }
-  const bool is_full =
-      kernel.node().program_trouble().full_disks > 0 && file.storage == Storage::disk;
-  if (is_full && offset + request.size() > file.status.stx_size) return failed(ENOSPC);
+  if (offset + request.size() > file.status.stx_size && growth_fails(kernel, file))
+    return failed(ENOSPC);
   kernel.files().before_write(file, offset, request.size(), kernel.now());
   return by_kernel;
 }
@@ -189,7 +188,10 @@ Task<Reply> write_output(Kernel& kernel, Thread& thread, WriteRequest request,
   for (std::size_t at = 0; at < text.size();) {
     at += kernel.output().take(stream, std::string_view(text).substr(at), thread.process->node_pid);
     if (text[at - 1] != '\n') continue;
+    const std::function<bool()> must_wait =
+        std::exchange(kernel.shared_run().holds_back_writer, {});
     co_await kernel.env().step("output");  // a fault that waits for this line is injected here
+    while (must_wait && must_wait()) co_await kernel.env().sleep_for(50ms);
   }
   if (kernel.output().total() > kernel.shared_run().limits.output) {
     kernel.give_up(thread, "has printed more than " +

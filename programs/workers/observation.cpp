@@ -3,11 +3,13 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/cut.hpp"
 #include "core/program_settings.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
+#include "programs/workers/masked_outcome.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::workers {
@@ -16,14 +18,22 @@ void WorkerCluster::record_events() {
   events_.role_of = [this](NodeId node) { return role_of(node); };
   events_.on_request = [this](const Event& event, Env&) { redis_.on_request(event); };
   programs_.tap = [this](Env& env, const programs::ConnectionEnd& end) {
-    return mask_.around(watch_points(env, end, events_.tap(env, end)));
+    return watch_points(env, end, events_.tap(env, end));
   };
   programs_.on_call_failure = [this](Env& env, CallFailure failure, const auto& done) {
     events_.fail_next_call(env.id(), failure, done);
   };
+  programs_.on_disk_error = [this] { failed_disk_calls_.insert(now()); };
   if (!host_->reached_point) return;
   points_ = std::make_unique<events::PointWatch>(host_->reached_point, events_.log());
   programs_.previews_calls = true;
+  points_->public_shape = [this](const Event& event) {
+    mask_.reveal_names_in(event);
+    return mask_.in_text(event.shape);
+  };
+  programs_.before_sync = [this](Env& env) {
+    if (clients_.contains(env.id()) && role_of(env.id()).cluster.empty()) points_->before_sync(env);
+  };
   programs_.before_shared_file_call = [this](Env& env, const Event& call) {
     if (clients_.contains(env.id())) points_->before_file_call(env, call);
   };
@@ -59,7 +69,7 @@ void WorkerCluster::add_to_log(const programs::Line& line) {
 std::vector<NodeLog> WorkerCluster::logs() const {
   std::vector<NodeLog> all;
   all.reserve(logs_.size());
-  for (const auto& [node, text] : logs_) all.push_back({node, text});
+  for (const auto& [node, text] : logs_) all.push_back({node, mask_.in_text(text)});
   return all;
 }
 
@@ -112,7 +122,10 @@ void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) 
   sim::Node& node = world_->node(client.seen.node);
   const bool holds_nothing = client.session->open_holds().empty();
   if (message.kind == Kind::wants) {
-    if (holds_nothing && !starvation_.has_open_attempt(node)) starvation_.on_idle(node);
+    if (holds_nothing && !starvation_.has_open_attempt(node) && starvation_.holds_back(node)) {
+      programs_.holds_back_writer = [this, &node] { return starvation_.holds_back(node); };
+      return;
+    }
     starvation_.on_attempt(node, message.lock);
   } else if (message.kind == Kind::holds) {
     starvation_.on_grant(node, message.lock);
@@ -125,14 +138,45 @@ void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) 
   }
 }
 
+bool WorkerCluster::has_crashed_in_test() const {
+  return has_uncaught_exception_ && host_->record.faults.empty() &&
+         has_flag(host_->scenario.lock_settings, all_waiters_setting);
+}
+
+/// Whether the process asked for a lock that was taken, and held none itself.
+bool WorkerCluster::was_refused(const Client& client) const {
+  const Record& record = host_->record;
+  const Duration lease = host_->scenario.lock_settings.duration("lease");
+  bool was_taken = false;
+  for (const Belief& hold : record.beliefs) {
+    const bool is_own =
+        record.processes.at(static_cast<std::size_t>(hold.process)) == client.seen.name;
+    if (is_own && hold.from >= client.started) return false;
+    was_taken |= hold.to >= client.started - (hold.end == BeliefEnd::crashed ? lease : 0s);
+  }
+  bool has_asked = host_->servers.empty();
+  for (const Event& event : std::views::reverse(events_.log().events)) {
+    if (event.sent < client.started) break;
+    if (event.client != client.seen.name || !event.connection) continue;
+    const auto attempt =
+        std::ranges::find(event.locks, LockOperation::Kind::acquire, &LockOperation::kind);
+    if (attempt != event.locks.end()) return !attempt->succeeded && event.result.is_ok();
+    has_asked |= event.answered != never && !event.result.is_error();
+  }
+  return has_asked && was_taken;
+}
+
+void WorkerCluster::hide_secrets(Outcome& outcome) {
+  if (finished_log_) hide_secrets_in(outcome, *finished_log_, mask_);
+}
+
 void WorkerCluster::check_for_starvation(Duration liveness_bound) {
   const Scenario& scenario = host_->scenario;
   const Settings& settings = scenario.lock_settings;
-  const bool checks_all =
-      settings.contains(all_waiters_setting) && settings.flag(all_waiters_setting);
+  const bool checks_all = has_flag(settings, all_waiters_setting);
   const WorldTime healed = host_->record.healed_at;
   // If nobody has got a lock since the faults, the run has already waited for the whole bound.
-  if (world_ == nullptr || now() - healed >= liveness_bound) return;
+  if (world_ == nullptr || now() - healed >= liveness_bound || has_crashed_in_test()) return;
   const WorldTime long_ago = healed - scenario.duration / 2;
   const std::vector<locks::UnfinishedClient> clients = unfinished_clients();
   const auto overtaken = std::ranges::find_if(clients, [&](const locks::UnfinishedClient& client) {

@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "core/sorting.hpp"
+#include "formats/protocols/values.hpp"
 
 namespace lockstep::workers {
 namespace {
@@ -17,76 +18,94 @@ bool is_distinctive(const std::string& secret) {
                                  !consists_of("0123456789"));
 }
 
-class MaskingTap final : public programs::Tap {
- public:
-  MaskingTap(const SecretMask& mask, std::unique_ptr<programs::Tap> inner)
-      : mask_(mask), inner_(std::move(inner)) {}
+bool may_name_a_key(const std::string& name, const std::string& value) {
+  const std::string lower = protocols::to_lower(name);
+  for (const char* part : {"pass", "secret", "token", "auth", "private", "api", "access", "sign"}) {
+    if (lower.find(part) != std::string::npos) return false;
+  }
+  return lower.find("key") != std::string::npos &&
+         (value.find(':') != std::string::npos ||
+          value.find_first_of("0123456789") == std::string::npos);
+}
 
-  bool before_send(std::string_view bytes) override {
-    return inner_->before_send(mask_.in_bytes(std::string(bytes)));
+/// Quoting and escaping keep these parts of a secret as they are.
+std::vector<std::string> unescaped_parts(const std::string& secret) {
+  std::vector<std::string> parts(1);
+  for (const char c : secret) {
+    if (c < ' ' || c > '~' || c == '\\' || c == '"' || c == '\'') {
+      parts.emplace_back();
+    } else {
+      parts.back() += c;
+    }
   }
-  std::string sent(std::string& bytes, const ThreadId& thread) override {
-    const std::string masked = mask_.in_bytes(bytes);
-    std::string changed = masked;
-    std::string text = inner_->sent(changed, thread);
-    if (changed != masked) bytes = std::move(changed);  // by a fault
-    return text;
-  }
-  void received(std::string_view bytes) override {
-    inner_->received(mask_.in_bytes(std::string(bytes)));
-  }
-  void read_by(const ThreadId& thread) override { inner_->read_by(thread); }
+  return parts;
+}
 
- private:
-  const SecretMask& mask_;
-  std::unique_ptr<programs::Tap> inner_;
-};
+void hide_shortened(std::string& text, std::string_view secret, std::string_view mask) {
+  constexpr std::size_t shortest_part = 4;
+  for (std::size_t end = text.find("…"); end != std::string::npos; end = text.find("…", end + 1)) {
+    for (std::size_t size = std::min(end, secret.size()); size >= shortest_part; --size) {
+      if (std::string_view(text).substr(end - size, size) != secret.substr(0, size)) continue;
+      text.replace(end - size, size, mask.substr(0, size));
+      break;
+    }
+  }
+}
 
 }  // namespace
 
 SecretMask::SecretMask(const std::vector<std::pair<std::string, std::string>>& secrets) {
-  std::size_t number = 0;
   for (const auto& [name, secret] : secrets) {
-    // Letters are valid wherever the secret was. Two secrets that are keys must stay different.
-    std::string mask(secret.size(), 'x');
-    const std::string suffix = std::to_string(number++);
     if (is_distinctive(secret)) {
-      replacements_.push_back(
-          {secret, mask.replace(mask.size() - suffix.size(), suffix.size(), suffix)});
+      add_distinctive(secret, may_name_a_key(name, secret));
+      for (const std::string& part : unescaped_parts(secret)) {
+        if (part != secret && is_distinctive(part)) add_distinctive(part, false);
+      }
     } else if (!secret.empty()) {
-      replacements_.push_back(
-          {"\r\n" + secret + "\r\n", "\r\n" + mask + "\r\n"});  // as in Redis's AUTH
+      const std::string mask(secret.size(), 'x');
+      replacements_.push_back({.secret = " " + secret, .mask = " " + mask, .needs_login = true});
       replacements_.push_back({":" + secret + "@", ":" + mask + "@"});
       for (const std::string& before :
            std::vector<std::string>{"assword=", "assword: ", "pass ", name + "="})
-        replacements_.push_back({before + secret, before + mask, true});
+        replacements_.push_back({before + secret, before + mask});
     }
   }
   sort_stably_by(replacements_, [](const Replacement& one) { return -std::ssize(one.secret); });
 }
 
-std::string SecretMask::replace(std::string text, bool is_text) const {
+void SecretMask::add_distinctive(const std::string& secret, bool may_be_name) {
+  const std::string number = std::to_string(replacements_.size());
+  replacements_.push_back(
+      {secret, std::string(secret.size() - number.size(), 'x') + number, may_be_name});
+}
+
+void SecretMask::reveal_names_in(const Event& event) {
+  std::erase_if(replacements_, [&](const Replacement& one) {
+    const auto is_named = [&](const DataAccess& access) {
+      return access.object.starts_with(one.secret);
+    };
+    const auto is_argument = [&](const LockOperation& lock) {
+      return is_sql(event.protocol) && lock.scope == LockOperation::Scope::session &&
+             std::ranges::count(lock.arguments, one.secret) > 0;
+    };
+    return one.may_be_name && (std::ranges::any_of(event.accesses, is_named) ||
+                               std::ranges::any_of(event.locks, is_argument));
+  });
+}
+
+std::string SecretMask::in_text(std::string text) const {
+  const bool has_login =
+      text.find("AUTH ") != std::string::npos || text.find("auth ") != std::string::npos;
+  const bool is_shortened = text.find("…") != std::string::npos;
   for (const Replacement& one : replacements_) {
-    if (one.is_only_for_text && !is_text) continue;
+    if (one.needs_login && !has_login) continue;
     for (std::size_t at = text.find(one.secret); at != std::string::npos;
          at = text.find(one.secret, at + one.mask.size())) {
       text.replace(at, one.mask.size(), one.mask);
     }
+    if (is_shortened) hide_shortened(text, one.secret, one.mask);
   }
   return text;
-}
-
-std::string SecretMask::in_bytes(std::string bytes) const {
-  return replace(std::move(bytes), false);
-}
-
-std::string SecretMask::in_text(std::string text) const {
-  return replace(std::move(text), true);
-}
-
-std::unique_ptr<programs::Tap> SecretMask::around(std::unique_ptr<programs::Tap> tap) const {
-  if (!tap || replacements_.empty()) return tap;
-  return std::make_unique<MaskingTap>(*this, std::move(tap));
 }
 
 }  // namespace lockstep::workers

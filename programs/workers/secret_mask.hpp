@@ -1,13 +1,11 @@
 #pragma once
-// Hides secrets in what Lockstep observes, before anything decodes or records it. The programs
-// themselves always get the real bytes.
+// Hides secrets in text that is about to be reported. Decoders and checks get the real values.
 
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "programs/program.hpp"
+#include "core/events.hpp"
 
 namespace lockstep::workers {
 
@@ -17,20 +15,22 @@ class SecretMask {
   /// `secrets` has names and values.
   explicit SecretMask(const std::vector<std::pair<std::string, std::string>>& secrets);
 
-  /// Keeps the length, so that the bytes of a protocol stay valid.
-  std::string in_bytes(std::string bytes) const;
+  bool is_empty() const { return replacements_.empty(); }
+  /// A variable such as LOCK_KEY is no secret if it has only words, and the event's key starts with
+  /// them.
+  void reveal_names_in(const Event& event);
+  /// Texts that differ stay different. It also hides the start of a secret in a shortened text.
   std::string in_text(std::string text) const;
-  /// The result shows `tap` only masked bytes. This object must outlive it.
-  std::unique_ptr<programs::Tap> around(std::unique_ptr<programs::Tap> tap) const;
 
  private:
   struct Replacement {
     std::string secret;
     std::string mask;
-    bool is_only_for_text = false;
+    bool may_be_name = false;
+    bool needs_login = false;  // It applies only to a text with the AUTH of Redis.
   };
 
-  std::string replace(std::string text, bool is_text) const;
+  void add_distinctive(const std::string& secret, bool may_be_name);
 
   std::vector<Replacement> replacements_;
 };

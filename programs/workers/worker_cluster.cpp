@@ -63,8 +63,7 @@ void WorkerCluster::arrive(Host host) {
   start_date_ = *date;
   record_events();
   if (host_->inspection != nullptr) read_stacks(*host_->inspection);
-  programs_.on_line = [this](programs::Line line) {
-    line.text = mask_.in_text(std::move(line.text));
+  programs_.on_line = [this](const programs::Line& line) {
     add_to_log(line);
     handle_line(line);
   };
@@ -129,6 +128,7 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   client.reader = protocols::ProtocolReader();
   client.finished = false;
   tails_.erase(env.id());
+  client.started = now();
   failures_.started(env.name(), now());
   starvation_.on_exit(world_->node(env.id()));
   programs::Program program = program_for(env);
@@ -155,12 +155,21 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   restart = session->was_active() ? first_restart
                                   : std::clamp(restart * 2, first_restart, longest_until_restart);
   restarts_.push_back({env.name(), "process dead", now()});
+  last_restart_ = std::max(last_restart_, now() + restart);
   co_await env.sleep_for(restart);
   restarts_.push_back({env.name(), "up", now()});
   co_return true;
 }
 
 void WorkerCluster::note_failure(const Env& env, const programs::ExitStatus& ending) {
+  if (const auto client = clients_.find(env.id()); client != clients_.end()) {
+    if (ends_in_stack_trace(env.id())) {
+      has_uncaught_exception_ |= !host_->record.beliefs.empty();
+    } else if (ending.signal == 0 && was_refused(client->second)) {
+      refused_exits_.insert(now());
+      failures_.made_progress(env.name(), now());
+    }
+  }
   failures_.failed({.node = env.name(),
                     .server = !clients_.contains(env.id()),
                     .ending = ending.describe(),
@@ -290,6 +299,7 @@ std::vector<SuspectedWait> WorkerCluster::suspected_waits(const locks::LockKeys&
 }
 
 bool WorkerCluster::has_unserved_waiter() const {
+  if (has_crashed_in_test()) return false;
   const WorldTime healed = host_->record.healed_at;
   // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
   const auto is_old = [healed](const auto& want) { return want.second <= healed; };
@@ -313,7 +323,9 @@ void WorkerCluster::leave(Record& record) {
   }
   record.nodes.insert(record.nodes.end(), restarts_.begin(), restarts_.end());
   sort_stably_by(record.nodes, &NodeSpan::from);
-  const std::shared_ptr<EventLog> log = events_.finish();
+  const std::shared_ptr<EventLog> log = finished_log_ = events_.finish();
+  log->refused_exits = refused_exits_;
+  log->failed_disk_calls = failed_disk_calls_;
   for (const std::uint64_t section : unwound_) end_hold_at_release(section, *log, record);
   if (points_) points_->complete(*log);
   record.events = log;

@@ -36,6 +36,7 @@ class WorkerCluster : public Guests {
   bool has_unserved_waiter() const override;
   void check_for_starvation(Duration liveness_bound) override;
   std::vector<NodeLog> logs() const override;
+  void hide_secrets(Outcome& outcome) override;
 
  protected:
   /// Makes the servers known to the programs.
@@ -74,7 +75,10 @@ class WorkerCluster : public Guests {
   programs::Run& programs() { return programs_; }
   events::EventRecorder& recorder() { return events_; }
   void hide_in_reports(SecretMask mask) { mask_ = std::move(mask); }
-  const SecretMask& secret_mask() const { return mask_; }
+  /// A test reports an uncaught exception at once, and does not wait for its consequences.
+  bool has_crashed_in_test() const;
+  /// When the programs that have failed will have been started again.
+  WorldTime last_restart() const { return last_restart_; }
   locks::StarvationWatch& starvation() { return starvation_; }
   bool ends_in_stack_trace(NodeId node) { return tails_[node].ends_in_stack_trace(); }
 
@@ -85,12 +89,14 @@ class WorkerCluster : public Guests {
     protocols::ProtocolReader reader{};
     Duration restart_delay{};
     bool finished = false;
+    WorldTime started{};
   };
 
   void apply(Client& client, const ProtocolMessage& message, int pid);
   void watch_waits(Client& client, const ProtocolMessage& message);
   /// The state of a client, or of a server that has reported a hold; null for other nodes.
   Client* reporter_of(const programs::Line& line, const protocols::OutputLine& output);
+  bool was_refused(const Client& client) const;
   void record_events();
   void read_stacks(Inspection& inspection);
   void add_to_log(const programs::Line& line);
@@ -130,6 +136,11 @@ class WorkerCluster : public Guests {
   std::set<ProtocolMessage::Kind> kinds_seen_;
   std::map<ProtocolMessage::Kind, std::string> lookalikes_;  // the first of each kind
   WorldTime last_holds_line_{};
+  WorldTime last_restart_{};
+  std::set<WorldTime> refused_exits_;
+  std::set<WorldTime> failed_disk_calls_;
+  std::shared_ptr<EventLog> finished_log_;
+  bool has_uncaught_exception_ = false;  // after the first hold
   Problems problems_;
 };
 

@@ -28,6 +28,7 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.field("verified", diagnosis.fix.verified).field("command", diagnosis.fix.command).end();
   json.field("reproduce", finding.reproduce);
   json.field("reason", finding.reason).field("saved", finding.saved);
+  json.field("rejected_a_write", finding.rejected_a_write);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
   if (finding.found_after_cpu) json.field("found_after_cpu_ms", *finding.found_after_cpu / 1ms);
   json.field("severity", name_of(diagnosis.severity)).end();
@@ -37,7 +38,7 @@ void write_coverage(JsonWriter& json, const TestReport& report) {
   const CoverageCounts counts = coverage_of(report);
   json.key("coverage").object().field("points", counts.points);
   json.field("covered_points", counts.covered_points).field("trials", counts.trials);
-  json.field("made_trials", counts.made_trials);
+  json.field("made_trials", counts.made_trials).field("skipped_trials", report.skipped_trials);
   json.field("faults", std::vector(report.faults.begin(), report.faults.end()));
   json.key("failures").array();
   for (const auto& [fault, result] : report.failures) {

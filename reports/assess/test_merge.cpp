@@ -29,7 +29,8 @@ TestFinding finding_in(const nlohmann::json& json) {
                       .runs = json.at("runs"),
                       .seed = json.at("seed"),
                       .reproduce = json.at("reproduce"),
-                      .reason = json.value("reason", "")};
+                      .reason = json.value("reason", ""),
+                      .rejected_a_write = json.value("rejected_a_write", false)};
   Diagnosis& diagnosis = finding.diagnosis;
   for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
     if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;
@@ -70,6 +71,9 @@ TestReport report_in(const nlohmann::json& json) {
   if (!json.at("lease_ms").is_null()) report.lease = milliseconds_in(json.at("lease_ms"));
   for (const nlohmann::json& finding : json.at("findings"))
     report.findings.push_back(finding_in(finding));
+  report.skipped_trials = json.at("coverage").value("skipped_trials", std::uint64_t{0});
+  report.is_risk_unknown =
+      json.value("status", "") == "unknown" && status_of(report) == TestStatus::risk;
   for (const nlohmann::json& one : json.at("coverage").value("failures", nlohmann::json::array())) {
     report.failures[one.at("fault")] = {kind_in(one), one.at("id")};
   }
@@ -94,6 +98,8 @@ void add_shard(TestReport& whole, const TestReport& part) {
   add_new(whole.not_tested, part.not_tested);
   add_new(whole.warnings, part.warnings);
   whole.runs += part.runs;
+  whole.skipped_trials += part.skipped_trials;
+  whole.is_risk_unknown |= part.is_risk_unknown;
   whole.was_cut_short |= part.was_cut_short;
   whole.wall = std::max(whole.wall, part.wall);
   whole.faults.insert(part.faults.begin(), part.faults.end());

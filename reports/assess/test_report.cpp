@@ -73,15 +73,18 @@ std::string coverage_text(const TestReport& report) {
       report.shards > 1 ? fmt::format("shard {} of {}", report.shard, report.shards) : "";
   if (report.points.empty()) return shard;
   const CoverageCounts counts = coverage_of(report);
-  return fmt::format("{} of {}, {} of fault, {} of {}{}", counts.covered_points,
-                     counted(counts.points, "point"), counted(report.faults.size(), "kind"),
-                     counts.made_trials, counted(counts.trials, "trial"),
-                     shard.empty() ? "" : ", in " + shard);
+  return fmt::format(
+      "{} of {}, {} of fault, {} of {}{}{}", counts.covered_points, counted(counts.points, "point"),
+      counted(report.faults.size(), "kind"), counts.made_trials,
+      counted(counts.trials + report.skipped_trials, "trial"),
+      report.skipped_trials == 0 ? "" : fmt::format(" ({} skipped)", report.skipped_trials),
+      shard.empty() ? "" : ", in " + shard);
 }
 
 TestStatus status_of(const TestReport& report) {
   if (!report.findings.empty() && is_open(report.findings.front())) {
-    return report.findings.front().kind == FindingKind::bug ? TestStatus::bug : TestStatus::risk;
+    if (report.findings.front().kind == FindingKind::bug) return TestStatus::bug;
+    if (!report.is_risk_unknown) return TestStatus::risk;
   }
   return report.unknown.empty() ? TestStatus::pass : TestStatus::unknown;
 }
@@ -103,7 +106,9 @@ std::string summary_of(const TestFinding& finding) {
   if (finding.id == "sql-timeout") {
     return "unsafe if a SQL statement times out, but the program sets no timeout";
   }
-  return fmt::format("two holders if {}; the resource protected the data", when_of(finding));
+  return fmt::format(
+      "two holders if {}; {}", when_of(finding),
+      finding.rejected_a_write ? "the resource protected the data" : "no damage was seen");
 }
 
 std::string summary_of(const TestReport& report) {

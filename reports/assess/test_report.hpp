@@ -30,9 +30,10 @@ struct TestFinding {
   /// The real time until a run first showed it. It is set only for real programs.
   std::optional<Duration> found_after{};
   std::optional<Duration>
-      found_after_cpu{};  // the CPU time of Lockstep and the programs until then
-  std::string reason{};   // why the risk is accepted
-  std::string saved{};    // the directory that keeps it for later tests
+      found_after_cpu{};          // the CPU time of Lockstep and the programs until then
+  std::string reason{};           // why the risk is accepted
+  std::string saved{};            // the directory that keeps it for later tests
+  bool rejected_a_write = false;  // while two clients held the lock
 };
 
 /// The worst failure in the runs with one kind of fault.
@@ -77,8 +78,11 @@ struct TestReport {
   std::map<std::string, FaultResult> failures{};  // by entry of `tested`
   std::vector<SavedFindingResult> saved{};
   bool has_only_saved_runs = false;
-  std::string new_findings_in{};  // the directory, if this test has added to it
-  bool can_accept_risks = true;   // Its command has --accept.
+  std::string new_findings_in{};     // the directory, if this test has added to it
+  bool can_accept_risks = true;      // Its command has --accept.
+  std::uint64_t skipped_trials = 0;  // by a limit, or because no rival could be arranged
+  bool is_risk_unknown = false;  // So little was tested that RISK would wrongly suggest "no bug".
+  bool lacks_precondition = false;  // No run could have shown that a finding is fixed.
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes

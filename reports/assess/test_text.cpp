@@ -106,12 +106,13 @@ class TestText {
     std::vector<std::string> risks;
     std::vector<std::string> accepted;
     std::vector<std::string> notes;
+    std::vector<std::string> lucky;
     for (std::size_t i = 0; i < report_.findings.size(); ++i) {
       const TestFinding& finding = report_.findings[i];
       if (finding.kind == FindingKind::note && finding.id == "sql-timeout") {
         timeout = field("Note", {"It is " + summary_of(finding) + "."});
       } else if (finding.kind == FindingKind::note) {
-        notes.push_back(finding.id);
+        (finding.rejected_a_write ? notes : lucky).push_back(finding.id);
       } else if (finding.kind == FindingKind::risk) {
         (finding.accepted ? accepted : risks).push_back(finding.id);
       } else if (i >= explained) {
@@ -121,6 +122,7 @@ class TestText {
     if (!notes.empty()) {
       notes.front().insert(0, "Two clients held the lock, but the resource protected the data: ");
     }
+    if (!lucky.empty()) lucky.front().insert(0, "Two clients held the lock. No damage was seen: ");
     std::string reasons;
     for (const TestFinding& finding : report_.findings) {
       if (!finding.accepted || finding.reason.empty()) continue;
@@ -128,7 +130,7 @@ class TestText {
       std::erase(accepted, finding.id);
     }
     return bugs + field("Risks", risks) + reasons + field("Accepted", accepted) +
-           field("Note", notes) + timeout;
+           field("Note", notes) + field("Note", lucky) + timeout;
   }
 
   std::string coverage(bool with_tested) const {

@@ -1,10 +1,15 @@
 #include "harness/assess/experiments/director.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "backends/backend.hpp"
+#include "core/point.hpp"
+#include "core/program_settings.hpp"
 #include "core/violation.hpp"
+#include "harness/assess/status/preconditions.hpp"
 #include "harness/fault_director.hpp"
+#include "harness/injection/aim.hpp"
 #include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
@@ -31,16 +36,36 @@ bool has_seen_enough(const Record& record, WorldTime now) {
   return elapsed >= (record.beliefs.empty() ? longest_observation : usual_observation);
 }
 
+std::string_view server_of_point(std::string_view point) {
+  const std::string_view request = request_of_point(point);
+  return request.substr(request.rfind(' ') + 1);
+}
+
+/// Whether a client still holds a lock that another one has got since then.
+bool has_overtaken_holder(const Record& record, WorldTime since) {
+  std::set<std::string_view> taken;
+  for (const Belief& hold : std::views::reverse(record.beliefs)) {
+    if (hold.to == never && taken.contains(hold.lock)) return true;
+    if (hold.from >= since) taken.insert(hold.lock);
+  }
+  return false;
+}
+
 class Director final : public FaultDirector {
  public:
   Director(const Trial& trial, TrialRun& run)
       : trial_(trial), run_(run), is_open_(trial.attempts.size(), true) {}
 
-  std::optional<Fault> fault_at(const std::string& point, std::uint32_t occurrence,
-                                const Record& record, WorldTime now) override {
+  std::vector<Fault> faults_at(const std::string& point, const std::string& client,
+                               std::uint32_t occurrence, const Record& record,
+                               WorldTime now) override {
     first_visit_ = std::min(first_visit_, now);
+    if (second_ != nullptr && client == target_ && is_retry(point, record, now)) {
+      const std::size_t attempt = run_.attempts_of_faults.back();
+      return {noted(*std::exchange(second_, nullptr), attempt, now)};
+    }
     if (awaited_ && trial_.attempts[*awaited_].main.fault.when.step == point) {
-      return inject(*awaited_, false, now);
+      return inject(*awaited_, false, client, now);
     }
     const bool is_calm = !awaited_ && !has_made_last_ && now >= calm_at(record, now);
     const bool awaits_exact = has_open(Placement::exact);
@@ -51,10 +76,12 @@ class Director final : public FaultDirector {
       const bool is_due = attempt.placement == Placement::exact
                               ? when.occurrence == occurrence
                               : is_calm && !awaits_exact && now >= attempt.not_before;
-      if (is_due) return inject(i, attempt.setup.has_value(), now);
+      if (is_due) return inject(i, attempt.setup.has_value(), client, now);
     }
-    return std::nullopt;
+    return {};
   }
+
+  WorldTime idle_until() const override { return idle_until_; }
 
   bool ends_at_grant() const override { return newest_ != nullptr && newest_->ends_at_grant; }
 
@@ -98,15 +125,37 @@ class Director final : public FaultDirector {
     return false;
   }
 
-  Fault inject(std::size_t index, bool is_setup, WorldTime now) {
+  /// A statement that fails has no effect, so only its repetition may fail too, and no cleanup.
+  bool is_retry(const std::string& point, const Record& record, WorldTime now) const {
+    if (record.faults.empty() || record.faults.back().from < injected_at_ ||
+        record.faults.back().to > now || now >= calm_at(record, now))
+      return false;
+    const std::string& first = newest_->fault.when.step;
+    return newest_->fault.kind == "sql-error" ? request_of_point(point) == request_of_point(first)
+                                              : server_of_point(point) == server_of_point(first);
+  }
+
+  std::vector<Fault> inject(std::size_t index, bool is_setup, const std::string& client,
+                            WorldTime now) {
     const Attempt& attempt = trial_.attempts[index];
     is_open_[index] = false;
     run_.was_made[index] = !is_setup;
-    run_.attempts_of_faults.push_back(index);
     awaited_ = is_setup ? std::optional(index) : std::nullopt;
     has_made_last_ = attempt.placement == Placement::last;
-    newest_ = is_setup && attempt.setup ? &*attempt.setup : &attempt.main;
-    const Fault& fault = newest_->fault;
+    const PointFault& chosen = is_setup && attempt.setup ? *attempt.setup : attempt.main;
+    newest_ = &chosen;
+    second_ = chosen.second ? &*chosen.second : nullptr;
+    target_ = client;
+    std::vector<Fault> faults;
+    if (chosen.holds_client > 0s)
+      faults.push_back(noted(aim::fault_of("gc-pause", {"self"}, chosen.holds_client), index, now));
+    faults.push_back(noted(chosen.fault, index, now));
+    return faults;
+  }
+
+  Fault noted(Fault fault, std::size_t attempt, WorldTime now) {
+    run_.attempts_of_faults.push_back(attempt);
+    if (fault.detail == all_idle_detail) idle_until_ = now + Duration(fault.amount);
     injected_at_ = now;
     if (fault.kind == "delay") delivered_at_ = now + fault.lasts + Duration(fault.amount);
     latest_end_ =
@@ -124,7 +173,11 @@ class Director final : public FaultDirector {
   }
 
   WorldTime calm_at(const Record& record, WorldTime now) const {
-    return newest_ == nullptr ? WorldTime{} : end_of_newest(record, now) + trial_.pacing.gap;
+    if (newest_ == nullptr) return {};
+    const Pacing& pacing = trial_.pacing;
+    const bool awaits_holder =
+        pacing.time_to_notice > 0s && has_overtaken_holder(record, injected_at_);
+    return end_of_newest(record, now) + pacing.gap + (awaits_holder ? pacing.time_to_notice : 0s);
   }
 
   const Trial& trial_;
@@ -132,6 +185,9 @@ class Director final : public FaultDirector {
   std::vector<bool> is_open_;
   std::optional<std::size_t> awaited_;  // the attempt whose setup was injected
   const PointFault* newest_ = nullptr;
+  const Fault* second_ = nullptr;  // of `newest_`, until it is injected
+  std::string target_;
+  WorldTime idle_until_{};
   WorldTime first_visit_ = never;
   WorldTime injected_at_{};
   WorldTime delivered_at_{};
@@ -163,6 +219,7 @@ TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
                            .director = is_directed ? &director : nullptr};
   made.outcome =
       is_checked ? watched_run(trial.scenario, options, bounds) : run(trial.scenario, options);
+  made.could_fail = preconditions_met(trial, made);
   return made;
 }
 

@@ -5,7 +5,9 @@
 
 #include "checker/check_result.hpp"
 #include "core/cancellation.hpp"
+#include "core/program_settings.hpp"
 #include "core/violation.hpp"
+#include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/shrink.hpp"
 
@@ -110,9 +112,23 @@ void Reduction::end_at_failure() {
   if (shorter != scenario_) keep(std::move(shorter));
 }
 
+/// A control that fails too shows that the failure needs no fault, or no concurrent requests.
+void Reduction::try_controls() {
+  constexpr std::uint64_t seeds_for_a_bug = 3;
+  for (Scenario& control :
+       without_faults(scenario_, symptom_.kind == FindingKind::bug ? seeds_for_a_bug : 1)) {
+    if (!scenario_.faults.empty()) keep(std::move(control));
+  }
+  const bool has_load = !best_->outcome.record.application.requests.empty();
+  if (scenario_.faults.empty() && symptom_.property == "invariants" && has_load)
+    keep(one_at_a_time(best_->outcome));
+}
+
 /// Versions that lack something, with those that save the most first.
 std::vector<Scenario> Reduction::smaller_scenarios() const {
   std::vector<Scenario> smaller;
+  // If a change lost an idle pause, the programs would work for all that time.
+  if (has_idle_pause(scenario_)) return smaller;
   if (scenario_.faults.size() > 1 && !type_.is_program) {
     smaller.push_back(scenario_);
     smaller.back().faults.clear();
@@ -139,9 +155,7 @@ void Reduction::shrink(const std::function<std::string(const Outcome&)>& cause_o
   if (finding_.run) {
     isolate_attempt();
     end_at_failure();
-    Scenario calm = scenario_;
-    calm.faults.clear();
-    if (!scenario_.faults.empty()) keep(std::move(calm));
+    try_controls();
   }
   if (type_.is_program) cause_of_ = cause_of;
   for (bool has_shrunk = true; has_shrunk;) {

@@ -34,6 +34,7 @@ class Reduction {
   bool keep(Scenario scenario);
   void isolate_attempt();
   void end_at_failure();
+  void try_controls();
   std::vector<Scenario> smaller_scenarios() const;
 
   const Finding& finding_;

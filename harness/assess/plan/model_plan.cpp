@@ -117,7 +117,6 @@ class ModelPlan final : public Plan {
 
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{"the real library and server (this is a model of them)"};
-    if (backend_.fail_over == nullptr) names.emplace_back("failover");
     if (is_given("work_max")) names.emplace_back("work longer than the given work_max");
     for (const auto& [name, was_possible] : was_possible_) {
       if (!was_possible) names.push_back(name + " (the settings rule it out)");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/program_settings.hpp"
 #include "core/redis_fault.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
@@ -13,6 +14,10 @@ namespace {
 using PointFaults = std::vector<PointFault>;
 
 constexpr Duration restart_time = 500ms;
+/// HikariCP and SQLAlchemy wait this long for a connection, and few waiters are more patient.
+constexpr Duration usual_timeout = 30s;
+/// Programs that keep running for longer use too much CPU time.
+constexpr Duration longest_busy_lease = 2min;
 
 PointFault on_self(std::string kind, Duration lasts = {}, std::string detail = {}) {
   PointFault made{aim::fault_of(std::move(kind), {"self"}, lasts)};
@@ -30,8 +35,20 @@ Duration beyond_lease(const Profile& profile) {
   return rounded_up(lease * 11 / 10 + std::min(profile.work, lease) + 1s);
 }
 
-bool can_outlast_lease(const Profile& profile) {
-  return profile.type.lease <= longest_tested_lease;
+PointFault followed_by(PointFault first, const PointFault& second) {
+  first.second = second.fault;
+  return first;
+}
+
+/// Retry code is often right for one failure, and wrong for two in a row.
+PointFaults once_and_twice(const PointFault& fault, bool is_worth_two) {
+  if (!is_worth_two) return {fault};
+  return {fault, followed_by(fault, fault)};
+}
+
+bool works_under_lock(const Point& point) {
+  return point.is_in_hold &&
+         (point.kind == PointVisit::Kind::hold || (point.changes && !point.ends_something));
 }
 
 bool calls_a_server(const Point& point, const Scenario& scenario) {
@@ -72,15 +89,20 @@ PointFaults deploys(const Point& point, const Profile&, const Scenario&) {
   return {on_self("sigterm", restart_time)};
 }
 
-PointFaults resets(const Point& point, const Profile&, const Scenario& scenario) {
+PointFaults resets(const Point& point, const Profile& profile, const Scenario& scenario) {
   if (!calls_a_server(point, scenario)) return {};
-  return {on_self("connection-reset")};
+  const PointFault reset = on_self("connection-reset");
+  PointFaults faults = once_and_twice(reset, point.takes_effect && point.recurs);
+  // A repeated release does harm only if a rival has got the lock meanwhile.
+  if (faults.size() > 1 && profile.has_holds && (point.ends_something || profile.type.hides_grants))
+    faults.push_back(followed_by(reset, on_self("gc-pause", profile.type.tolerated_delay)));
+  return faults;
 }
 
 /// A client can do nothing about a release that fails, and a failed commit is like a lost reply.
 PointFaults sql_errors(const Point& point, const Profile&, const Scenario&) {
   if (!is_sql(point.protocol) || point.ends_something || !point.is_in_transaction) return {};
-  return {on_self("sql-error")};
+  return once_and_twice(on_self("sql-error"), point.changes && point.recurs);
 }
 
 PointFaults sql_timeouts(const Point& point, const Profile&, const Scenario&) {
@@ -90,12 +112,17 @@ PointFaults sql_timeouts(const Point& point, const Profile&, const Scenario&) {
 
 PointFaults http_errors(const Point& point, const Profile&, const Scenario& scenario) {
   if (point.protocol != Protocol::http || !calls_a_server(point, scenario)) return {};
-  return {on_self("http-error")};
+  return once_and_twice(on_self("http-error"), point.changes && point.recurs);
 }
 
 /// The errors last until after the release, which they then hit.
 PointFaults redis_errors(const Point& point, const Profile& profile, const Scenario&) {
   const LockType& type = profile.type;
+  if (type.has_simulated_service && point.renews) {
+    PointFault refusal = on_self("redis-error", 50ms, "READONLY");
+    refusal.fault.targets = {point.server};
+    return {refusal};
+  }
   if (!type.has_simulated_service || point.kind != PointVisit::Kind::hold ||
       profile.servers.empty())
     return {};
@@ -109,8 +136,7 @@ PointFaults redis_errors(const Point& point, const Profile& profile, const Scena
 }
 
 PointFaults release_races(const Point& point, const Profile& profile, const Scenario&) {
-  if (!profile.uses_resource || profile.servers.empty() || point.kind != PointVisit::Kind::hold ||
-      !can_outlast_lease(profile)) {
+  if (!profile.uses_resource || profile.servers.empty() || point.kind != PointVisit::Kind::hold) {
     return {};
   }
   const Duration limit = profile.type.lease * 17 / 20;
@@ -119,21 +145,40 @@ PointFaults release_races(const Point& point, const Profile& profile, const Scen
 
 /// Without a known lock, there may still be a timeout after which another client takes over.
 PointFaults long_pauses(const Point& point, const Profile& profile, const Scenario&) {
-  if (!can_outlast_lease(profile)) return {};
-  const PointFaults one{on_self("gc-pause", beyond_lease(profile))};
+  PointFault pause = on_self("gc-pause", beyond_lease(profile));
+  if (profile.type.lease > longest_busy_lease && profile.type.is_program) {
+    pause.fault.detail = all_idle_detail;
+    pause.fault.amount = profile.type.lease.count();
+    pause.fault.lasts = profile.type.lease + rounded_up(profile.work + point.rivalry.period + 2s);
+  }
+  const PointFaults one{pause};
   if (!profile.type.lease_is_known) return starts_a_phase(point, profile) ? one : PointFaults();
   if (point.is_in_hold && (point.changes || point.kind == PointVisit::Kind::hold)) {
-    return pauses(beyond_lease(profile), profile);
+    return with_both_endings(pause, profile);
   }
   // A client may have decided to take the lock, or have taken a part of it.
   return point.takes_effect || point.follows_effect ? one : PointFaults();
 }
 
+/// The holder keeps its lock, so whatever a waiter does after its timeout is the waiter's mistake.
+PointFaults slow_holders(const Point& point, const Profile& profile, const Scenario&) {
+  const LockType& type = profile.type;
+  if (!works_under_lock(point) || !type.is_program || (type.hides_grants && type.lease_is_known))
+    return {};
+  Duration length =
+      (profile.longest_timeout > 0s ? std::min(profile.longest_timeout, longest_busy_lease)
+                                    : usual_timeout) +
+      2s;
+  if (profile.shortest_lease > 0s)
+    length = std::min(length, profile.shortest_lease * 9 / 10 - profile.work);
+  if (length < type.tolerated_delay * 3 / 2) return {};
+  return {on_self("gc-pause", rounded_up(length))};
+}
+
 /// A program's work cannot be lengthened from outside, but a server that it uses can be slow.
 PointFaults long_work(const Point& point, const Profile& profile, const Scenario&) {
   if (!point.is_in_hold || point.kind != PointVisit::Kind::request || point.ends_something ||
-      point.changes || point.server.empty() || !can_outlast_lease(profile) ||
-      !profile.type.lease_is_known) {
+      point.changes || point.server.empty() || !profile.type.lease_is_known) {
     return {};
   }
   PointFault slow = on_self("delay", 10ms, "one-way");
@@ -143,8 +188,7 @@ PointFaults long_work(const Point& point, const Profile& profile, const Scenario
 }
 
 PointFaults partitions(const Point& point, const Profile& profile, const Scenario&) {
-  if (!starts_a_phase(point, profile) || !can_outlast_lease(profile) || profile.servers.empty())
-    return {};
+  if (!starts_a_phase(point, profile) || profile.servers.empty()) return {};
   PointFault cut = on_self("partition", beyond_lease(profile), "pair");
   constexpr std::size_t most_servers = 15;
   std::copy_n(profile.servers.begin(), std::min(profile.servers.size(), most_servers),
@@ -164,9 +208,41 @@ Duration downtime_of(const Profile& profile) {
   return std::min<Duration>(rounded_up(profile.type.lease / 20), 200ms);
 }
 
-PointFaults restarts(const Point& point, const Profile& profile, const Scenario&) {
-  if (!point.follows_effect) return {};
+bool may_keep_lock(const std::vector<std::string>& servers, const Profile& profile) {
+  const auto has_granted = [&](const std::string& one) {
+    return profile.lock_stores.contains(one);
+  };
+  return profile.lock_stores.empty() || std::ranges::any_of(servers, has_granted);
+}
+
+/// The holder waits until the server is back and a rival has had its turn.
+PointFaults with_waiting_holder(const std::string& kind, const Point& point,
+                                const Profile& profile) {
   PointFaults faults;
+  if (!works_under_lock(point) || !profile.type.is_program) return faults;
+  const Duration downtime = downtime_of(profile);
+  for (const auto& [name, servers] : groups_of_stores(profile)) {
+    if (may_keep_lock(servers, profile))
+      faults.push_back({.fault = aim::fault_of(kind, servers, downtime),
+                        .holds_client = std::max(profile.type.tolerated_delay, 2 * downtime)});
+  }
+  return faults;
+}
+
+/// A renewal, and the release after it, both give up before the server is back.
+PointFaults outages(const Point& point, const Profile& profile, const Scenario&) {
+  PointFaults faults;
+  if (!starts_a_phase(point, profile) || !profile.type.is_program) return faults;
+  const Duration lease = profile.type.lease_is_known ? profile.type.lease : 0s;
+  for (const auto& [name, servers] : groups_of_stores(profile))
+    faults.push_back({aim::fault_of(
+        "crash", servers, rounded_up(std::min(lease, longest_busy_lease) + usual_timeout + 2s))});
+  return faults;
+}
+
+PointFaults restarts(const Point& point, const Profile& profile, const Scenario&) {
+  PointFaults faults = with_waiting_holder("crash", point, profile);
+  if (!point.follows_effect) return faults;
   for (const auto& [name, servers] : groups_of_stores(profile)) {
     faults.push_back({aim::fault_of("crash", servers, downtime_of(profile))});
     // A waiter may exit when it is refused a connection. One that never notices the restart gets
@@ -179,15 +255,16 @@ PointFaults restarts(const Point& point, const Profile& profile, const Scenario&
 
 /// The simulated Redis loses its state in every restart.
 PointFaults lost_disks(const Point& point, const Profile& profile, const Scenario&) {
-  if (!starts_a_phase(point, profile) || profile.type.has_simulated_service) return {};
-  PointFaults faults;
+  if (profile.type.has_simulated_service) return {};
+  PointFaults faults = with_waiting_holder("state-loss", point, profile);
+  if (!starts_a_phase(point, profile)) return faults;
   for (const auto& [name, servers] : groups_of_stores(profile))
     faults.push_back({aim::fault_of("state-loss", servers, downtime_of(profile))});
   return faults;
 }
 
 PointFaults lossy_links(const Point& point, const Profile& profile, const Scenario& scenario) {
-  if (!calls_a_server(point, scenario) || !point.changes || !can_outlast_lease(profile)) return {};
+  if (!calls_a_server(point, scenario) || !point.changes) return {};
   PointFault loss = on_self("loss", rounded_up(profile.type.lease));
   loss.fault.amount = 200'000;
   return {loss};
@@ -233,6 +310,8 @@ const PointRule all_point_rules[] = {
     {conditions::long_work, Rank::on_request_for_clusters, long_work, true},
     {conditions::sql_timeout, Rank::not_for_clusters, sql_timeouts},
     {conditions::partition, Rank::on_request_for_clusters, partitions},
+    {conditions::slow_holder, Rank::not_for_clusters, slow_holders, false, nullptr, 2},
+    {conditions::outage.assumed_away(), Rank::not_for_clusters, outages, false, nullptr, 1},
     {conditions::server_clock.assumed_away(), Rank::not_for_clusters, server_jumps},
     {conditions::client_clock.assumed_away(), Rank::on_request_for_clusters, client_jumps},
     {conditions::lost_state.assumed_away(), Rank::on_request, lost_disks},

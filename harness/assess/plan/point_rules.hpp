@@ -9,7 +9,7 @@
 
 namespace lockstep::assess {
 
-/// A run with a longer pause would take too long, unless the user asks for it.
+/// Only a pause outlasts a longer lease, because all other nodes can be idle meanwhile.
 constexpr Duration longest_tested_lease = 10min;
 
 struct PointRule {
@@ -33,6 +33,8 @@ struct PointRule {
   bool reveals_points = false;  // It makes the program handle an error or take over a lock.
   /// Whether the fault is also tried as the last event of a run; null if never.
   bool (*is_tried_last)(const Point& point) = nullptr;
+  std::size_t most_points =
+      SIZE_MAX;  // A long fault costs much, and differs little between points.
 };
 
 /// The most productive come first. The first two are the pause and the crash.

@@ -18,7 +18,31 @@ constexpr Duration longest_wait_for_lease = 65s;
 
 Attempt attempt_at(const Point& point, PointFault fault, Condition condition) {
   fault.fault.when = {.step = point.name};
-  return {std::move(fault), condition};
+  return {.main = std::move(fault), .condition = condition, .rivalry = point.rivalry};
+}
+
+bool takes_too_long(const PointFault& one, const Profile& profile) {
+  const Fault& fault = one.fault;
+  const Duration length = fault.kind == "delay" ? Duration(fault.amount) : fault.lasts;
+  return profile.type.lease > longest_tested_lease && length > profile.type.lease / 2 &&
+         fault.detail != all_idle_detail;
+}
+
+/// Makes the fault, or the time after it, last until a rival has come by.
+void prolong(Attempt& attempt, Pacing& pacing) {
+  const Duration time =
+      std::chrono::ceil<std::chrono::milliseconds>(attempt.rivalry.period * 5 / 4 + 200ms);
+  PointFault& main = attempt.main;
+  attempt.was_prolonged = true;
+  if (main.holds_client > 0s) {
+    main.holds_client += time + 3s;  // A rival may wait before it connects again.
+  } else if (fault_type(attempt.condition.id).precondition != Precondition::rival_meanwhile) {
+    pacing.tail = std::max(pacing.tail, 2 * time);
+  } else if (main.fault.kind == "delay") {
+    main.fault.amount = std::max(main.fault.amount, time.count());
+  } else {
+    main.fault.lasts = std::max(main.fault.lasts, time);
+  }
 }
 
 /// A pause at a read of the start only makes a replica start later.
@@ -41,17 +65,22 @@ Pacing pacing_of(const Observation& seen, const Profile& profile, const PointRul
   const bool is_pause = rule.condition.covers(conditions::short_pause);
   const Duration lease = profile.has_holds ? profile.type.lease * 11 / 10 : 0s;
   const Duration work = std::min(profile.work, profile.type.lease);
-  return {is_pause ? work + 200ms : work + 1s,
+  const bool renews = profile.type.renews && profile.reports_holds;
+  // Clients that have backed off during an outage come back late.
+  const Duration backoff = rule.condition.covers(conditions::outage) ? (renews ? 20s : 2s) : 0s;
+  return {is_pause ? work + 200ms : work + 1s + backoff,
           2 * longest_gap + 2s + std::min(lease, longest_wait_for_lease),
           profile.has_holds && !profile.reports_holds && !is_pause
-              ? std::min<Duration>(3 * longest_gap, 6s)
-              : 0s};
+              ? std::max<Duration>(std::min<Duration>(3 * longest_gap, 6s), longest_gap)
+              : 0s,
+          renews ? 2 * std::min(lease, longest_tested_lease) : 0s};
 }
 
 struct Attempts {
   std::vector<Attempt> anywhere;
   std::vector<Attempt> exact;
   std::vector<Attempt> last;
+  std::uint64_t skipped = 0;
 };
 
 void add_exact(const Point& point, const std::vector<PointFault>& faults, const PointRule& rule,
@@ -76,21 +105,31 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
   const bool only_answers = std::ranges::all_of(
       seen.points, [](const Point& point) { return point.kind == PointVisit::Kind::answer; });
   Attempts attempts;
+  std::size_t used_points = 0;
   for (const Point& point : seen.points) {
     // The state after an answer is that after the request before it.
     if (point.kind == PointVisit::Kind::answer && !only_answers) continue;
-    const std::vector<PointFault> faults = rule.faults_at(point, profile, seen.scenario);
+    if (!point.recurs && !deserves_own_run(point, seen, has_recurring_points)) continue;
+    std::vector<PointFault> faults = rule.faults_at(point, profile, seen.scenario);
+    attempts.skipped +=
+        std::erase_if(faults, [&](const PointFault& one) { return takes_too_long(one, profile); });
     if (faults.empty()) continue;
+    const bool is_due = point.recurs || rule.rank == PointRule::Rank::main ||
+                        !has_recurring_points || point.kind == PointVisit::Kind::hold;
+    if (!is_due || ++used_points > rule.most_points) {
+      attempts.skipped += faults.size();
+      continue;
+    }
     if (!point.recurs) {
-      const bool is_due = rule.rank == PointRule::Rank::main || !has_recurring_points ||
-                          point.kind == PointVisit::Kind::hold;
-      if (is_due && deserves_own_run(point, seen, has_recurring_points)) {
-        add_exact(point, faults, rule, clients, attempts.exact);
-      }
+      add_exact(point, faults, rule, clients, attempts.exact);
       continue;
     }
     for (const PointFault& fault : faults) {
       attempts.anywhere.push_back(attempt_at(point, fault, rule.condition));
+      // The others are variants of the first. Some statements cannot be made to fail.
+      attempts.anywhere.back().is_required =
+          &fault == &faults.front() &&
+          fault_type(rule.condition.id).precondition != Precondition::call_met_it;
       // The first visit finds empty caches and no rival. What else it finds makes other points.
       attempts.anywhere.back().not_before =
           std::clamp(profile.all_started, point.second, point.last);
@@ -157,7 +196,8 @@ Trial retry_of(const Trial& trial, std::vector<Attempt> attempts) {
 
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
                                              bool has_recurring_points,
-                                             const FaultSelection& selection) {
+                                             const FaultSelection& selection,
+                                             std::uint64_t& skipped) {
   const bool is_cluster = !server_groups_of(seen.scenario).empty();
   std::vector<std::vector<Trial>> lists;
   for (const PointRule& rule : point_rules()) {
@@ -177,8 +217,9 @@ std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Prof
     }
     PointRule used = rule;
     used.condition = empty.conditions.front();
-    std::vector<Trial> trials =
-        packed(attempts_for(used, seen, profile, has_recurring_points), empty);
+    Attempts attempts = attempts_for(used, seen, profile, has_recurring_points);
+    if (selection.has(used.condition)) skipped += attempts.skipped;
+    std::vector<Trial> trials = packed(std::move(attempts), empty);
     if (!profile.type.is_program)
       std::ranges::transform(trials, trials.begin(), with_fault_in_scenario);
     lists.push_back(std::move(trials));
@@ -206,9 +247,17 @@ std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_c
     return retries;
   }
   std::vector<Attempt> left;
+  Pacing pacing = trial.pacing;
   for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
-    if (run.was_made[i]) continue;
     Attempt attempt = trial.attempts[i];
+    if (run.was_made[i]) {
+      if (run.could_fail[i] || !attempt.is_required) continue;
+      // Earlier attempts may have used up the rivals' work.
+      if (attempt.was_prolonged && run.attempts_of_faults.front() == i) continue;
+      if (!attempt.was_prolonged) prolong(attempt, pacing);
+      left.push_back(std::move(attempt));
+      continue;
+    }
     const bool was_set_up = std::ranges::count(run.attempts_of_faults, i) > 0;
     if (!attempt.setup || (!was_set_up && !run.attempts_of_faults.empty())) {
       left.push_back(std::move(attempt));
@@ -219,9 +268,10 @@ std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_c
     attempt.not_before = attempt.main.fault.when.at;
     retries.emplace_back(retry_of(trial, {attempt})).scenario.faults = attempt.known_way;
   }
-  // The first attempt of a run sees the points of the run without faults, so each retry has fewer.
-  if (!left.empty() && left.size() < trial.attempts.size()) {
-    retries.push_back(retry_of(trial, std::move(left)));
+  // The first attempt of a run sees the points of the run without faults, so each retry makes
+  // progress.
+  if (!left.empty() && (left.size() < trial.attempts.size() || !run.attempts_of_faults.empty())) {
+    retries.emplace_back(retry_of(trial, std::move(left))).pacing = pacing;
   }
   for (Trial& retry : retries) retry.seeks_new_points = false;
   return retries;
@@ -234,19 +284,28 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
   const std::vector<Fault>& faults = run.outcome.scenario.faults;
   std::vector<Attempt> attempts;
   std::set<std::string> requests;
+  std::uint64_t skipped = 0;
   for (const Point& point : points_of(record)) {
     const auto cause = std::find_if(record.faults.rbegin(), record.faults.rend(),
                                     [&](const FaultSpan& span) { return span.from < point.first; });
     if (usual.contains(point.name) || !point.changes || cause == record.faults.rend()) continue;
-    if (requests.size() == most_new_points_per_run || !requests.insert(point.request).second)
-      continue;
+    if (!requests.insert(point.request).second) continue;
     const Attempt& earlier = trial.attempts.at(run.attempts_of_faults.at(cause->fault));
-    for (const PointRule& rule : point_rules().first(2)) {
+    for (const PointRule& rule : point_rules()) {
+      const bool fails_renewal = point.renews && profile.reports_holds &&
+                                 (rule.condition.id == FaultId::redis_error ||
+                                  rule.condition.id == FaultId::connection_reset);
+      if (&rule - point_rules().data() >= 2 && !fails_renewal) continue;
       const std::vector<PointFault> choices = rule.faults_at(point, profile, trial.scenario);
       if (choices.empty()) continue;
+      if (requests.size() > most_new_points_per_run) {
+        ++skipped;
+        continue;
+      }
       // The pause that ends at a grant is the last of its rule.
       Attempt& attempt = attempts.emplace_back(
-          attempt_at(point, profile.has_holds ? choices.back() : choices.front(), rule.condition));
+          attempt_at(point, profile.has_holds && !fails_renewal ? choices.back() : choices.front(),
+                     rule.condition));
       attempt.setup = earlier.main;
       attempt.not_before = earlier.not_before;
       attempt.known_way.assign(faults.begin(),
@@ -257,6 +316,7 @@ std::vector<Trial> trials_at_new_points(const Trial& trial, const TrialRun& run,
   if (attempts.empty()) return {};
   Trial next = trial;
   next.attempts = std::move(attempts);
+  next.skipped_attempts = skipped;
   next.seeks_new_points = next.is_retry = false;
   return {next};
 }

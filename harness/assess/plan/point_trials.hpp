@@ -17,12 +17,15 @@ struct Observation {
   std::vector<Point> points;
 };
 
-/// One list of trials for each rule that applies.
+/// One list of trials for each rule that applies. It adds the attempts that a limit removes to
+/// `skipped`.
 std::vector<std::vector<Trial>> point_trials(const Observation& seen, const Profile& profile,
                                              bool has_recurring_points,
-                                             const FaultSelection& selection);
+                                             const FaultSelection& selection,
+                                             std::uint64_t& skipped);
 
-/// Trials for the attempts that a run did not make, or whose result it could not check.
+/// Trials for the attempts that a run did not make, that could not have failed, or whose result it
+/// could not check.
 std::vector<Trial> retries_of(const Trial& trial, const TrialRun& run, bool is_conclusive);
 
 /// A pause and a crash at each point that the run's faults have led to, apart from `usual` ones.

@@ -5,7 +5,9 @@
 #include <set>
 
 #include "core/point.hpp"
+#include "harness/assess/plan/rivals.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
+#include "harness/assess/status/holder_conduct.hpp"
 #include "harness/run.hpp"
 
 namespace lockstep::assess {
@@ -70,7 +72,7 @@ struct Hold {
 std::vector<Hold> holds_of(const Record& record) {
   std::vector<Hold> holds;
   for (const Belief& belief : record.beliefs) {
-    if (!is_reported(belief)) continue;
+    if (!reports_holds(record)) break;
     holds.push_back({record.processes.at(static_cast<std::size_t>(belief.process)), belief.from,
                      std::min(belief.to, record.ended_at)});
   }
@@ -87,6 +89,8 @@ void describe_request(Point& point, const Event& event) {
   point.protocol = event.protocol;
   point.server = event.server;
   point.changes |= may_change(event);
+  point.renews |= point.is_in_hold && std::ranges::count(event.locks, LockOperation::Kind::renew,
+                                                         &LockOperation::kind) > 0;
   point.overwrites |=
       event.locks.empty() && std::ranges::any_of(event.accesses, [](const auto& one) {
         return one.kind == Access::overwrite || one.kind == Access::remove;
@@ -144,6 +148,14 @@ void learn_lock(const Record& record, Profile& profile) {
     }
     shows_end |= ends_with_connection || lease > 0s;
     longest = std::max(longest, lease);
+    const Event& acquire = record.events->events[grant->hold.acquire];
+    if (grant->scope != Scope::transaction) profile.lock_stores.insert(acquire.server);
+    for (const LockOperation& lock : acquire.locks)
+      profile.longest_timeout = std::max(profile.longest_timeout, lock.timeout.value_or(0s));
+  }
+  type.renews = renewal_interval_of(record) > 0s;
+  for (const ObservedGrant* grant : guarding_grants(record, GrantChoice::with_guesses)) {
+    const Duration lease = grant->hold.lease;
     if (lease >= shortest_real_lease &&
         (profile.shortest_lease == 0s || lease < profile.shortest_lease)) {
       profile.shortest_lease = lease;
@@ -226,13 +238,14 @@ std::vector<Point> points_of(const Record& record) {
   });
   for (Point& point : points)
     point.follows_effect |= !has_sequences && point.recurs && point.takes_effect;
+  find_rivals(record, points);
   return points;
 }
 
 Profile profile_of(const Outcome& outcome, LockType type) {
   const Record& record = outcome.record;
   Profile profile{.type = std::move(type),
-                  .reports_holds = std::ranges::any_of(record.beliefs, is_reported),
+                  .reports_holds = reports_holds(record),
                   .has_invariants = !record.application.invariants.empty(),
                   .uses_resource = !record.resource.empty()};
   const std::vector<Hold> holds = holds_of(record);
@@ -253,6 +266,24 @@ Profile profile_of(const Outcome& outcome, LockType type) {
   learn_servers(outcome, profile);
   learn_lock(record, profile);
   return profile;
+}
+
+bool has_pooled_sessions(const EventLog& log) {
+  std::map<std::pair<std::string, int>, const Event*> previous;
+  std::map<std::optional<std::size_t>, int> transactions;  // by connection
+  bool is_concurrent = false;
+  bool is_reused = false;
+  for (const Event& event : log.events) {
+    if (!is_data_store(event.protocol) || !log.is_from_application(event)) continue;
+    const Event* const before =
+        std::exchange(previous[{event.client, event.sender.process}], &event);
+    is_concurrent |= before != nullptr && before->connection != event.connection &&
+                     finished_at(*before, log) > event.sent;
+    constexpr int transactions_of_one_request = 8;
+    is_reused |= event.transaction == event.index &&
+                 ++transactions[event.connection] > transactions_of_one_request;
+  }
+  return is_concurrent && is_reused;
 }
 
 bool did_work(const Outcome& outcome) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/events.hpp"
-#include "harness/assess/status/contract.hpp"
+#include "harness/assess/trial.hpp"
 
 namespace lockstep::assess {
 
@@ -32,6 +32,8 @@ struct Point {
   bool is_in_hold = false;
   bool is_in_transaction = false;
   bool ends_something = false;  // a transaction or a hold
+  bool renews = false;
+  Rivalry rivalry{};
 };
 
 /// In the order of their first visits.
@@ -51,13 +53,18 @@ struct Profile {
   bool has_invariants = false;
   bool uses_resource = false;
   bool has_unreadable_protocol = false;
-  std::vector<std::string> servers{};  // that the programs talk to
-  std::vector<std::string> stores{};   // those of them that may keep locks or data
-  std::vector<std::string> peers{};    // replicas that talk to each other
+  std::vector<std::string> servers{};   // that the programs talk to
+  std::vector<std::string> stores{};    // those of them that may keep locks or data
+  std::vector<std::string> peers{};     // replicas that talk to each other
+  std::set<std::string> lock_stores{};  // empty if no request shows a grant
+  Duration longest_timeout{};           // of a lock function
 };
 
 /// `type` has what is known before the run.
 Profile profile_of(const Outcome& outcome, LockType type);
+
+/// Whether a process uses several connections at once, and keeps them for later requests.
+bool has_pooled_sessions(const EventLog& log);
 
 /// Whether the programs held a lock, or changed or served anything.
 bool did_work(const Outcome& outcome);

@@ -3,13 +3,16 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "backends/backend.hpp"
 #include "core/program_settings.hpp"
+#include "core/without_ids.hpp"
 #include "harness/assess/plan/guided_search.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/point_trials.hpp"
+#include "harness/assess/status/data_evidence.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/run.hpp"
@@ -84,6 +87,8 @@ class ProgramPlan final : public Plan {
     base.faults.clear();
     if (!is_given("duration")) base.duration = duration_for_plugin;
     aim::put_if_there(base.lock_settings, all_waiters_setting, true);
+    if (!is_given(ensure_rivals_setting))
+      aim::put_if_there(base.lock_settings, ensure_rivals_setting, true);
     if (!is_given(traffic_setting)) {
       aim::put_if_there(base.lock_settings, traffic_setting, std::string(traffic::steady));
     }
@@ -120,8 +125,10 @@ class ProgramPlan final : public Plan {
   void learn(const Trial&, const Outcome& outcome) override {
     if (stage_ == Stage::guided) return guided_->learn(outcome);
     if (stage_ == Stage::lease) return learn_lease(outcome);
+    if (stage_ == Stage::faults) return;
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
     if (!observed_) observed_ = std::make_unique<Outcome>(outcome);
+    if (outcome.record.events) learn_from_events(*outcome.record.events);
     if (profile_.type.tolerated_delay == 0s) {
       profile_ = profile_of(outcome, profile_.type);
       profile_.type.tolerated_delay = tolerated_delay_of(profile_);
@@ -161,21 +168,18 @@ class ProgramPlan final : public Plan {
 
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{"code that these runs did not reach"};
-    if (!is_cluster_) names.insert(names.begin(), {"failover", "clock drift"});
     if (!is_complete_) names.insert(names.begin(), "all faults");
-    if (is_cluster_ && !harmless_to(options_.base, "membership").empty())
-      names.emplace_back("membership changes");
     if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");
     }
-    if (!profile_.has_invariants && !profile_.uses_resource) {
+    if (observed_ && !profile_.has_invariants && !profile_.uses_resource) {
       names.emplace_back(runs_deployment(options_.base)
                              ? "the data (no invariant is stated)"
                              : "the data (the program uses no resource)");
     }
     if (profile_.type.lease > longest_tested_lease) {
-      names.push_back(
-          fmt::format("faults that outlast the lease of {}", to_text(profile_.type.lease)));
+      names.push_back(fmt::format("other faults than pauses that outlast the lease of {}",
+                                  to_text(profile_.type.lease)));
     }
     return names;
   }
@@ -207,6 +211,46 @@ class ProgramPlan final : public Plan {
     return {usual, crowded};
   }
 
+  void learn_from_events(const EventLog& log) {
+    has_pooled_sessions_ |= has_pooled_sessions(log);
+    for (const ObservedGrant& grant : log.grants)
+      is_lock_[without_ids(grant.key)] |= grant.origin != HoldOrigin::guessed_key;
+  }
+
+  /// A fault can make a marker look like a lock whose holder never got to its release.
+  void name_plain_keys(Scenario& scenario) const {
+    if (is_given(plain_keys_setting)) return;
+    std::string keys;
+    for (const auto& [key, is_lock] : is_lock_) {
+      const bool is_printable =
+          std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; });
+      if (!is_lock && is_printable) keys += (keys.empty() ? "" : "\n") + key;
+    }
+    aim::put_if_there(scenario.lock_settings, plain_keys_setting, keys);
+  }
+
+  /// Further runs without faults. Each shard needs the rounds, which show whether views change.
+  std::vector<Trial> other_timings() const {
+    std::vector<Trial> trials;
+    if (is_cluster_ || !runs_deployment(observed_->scenario)) return trials;
+    const TestEvidence seen = evidence_of(observed_->record);
+    if (seen.has_invariants && (!seen.loads.empty() || !seen.has_changed_checked_data)) {
+      trials.push_back({.scenario = observed_->scenario,
+                        .conditions = {conditions::checked_rounds},
+                        .is_probe = !seen.has_changed_checked_data,
+                        .is_optional = true});
+      trials.back().scenario.lock_settings.put(traffic_setting, std::string(traffic::rounds));
+    }
+    // The stalls of one hold must not add up to a lease.
+    if (has_pooled_sessions_ && profile_.type.tolerated_delay >= 500ms) {
+      trials.push_back({.scenario = observed_->scenario,
+                        .conditions = {conditions::thread_switches},
+                        .is_optional = true});
+      trials.back().scenario.lock_settings.put(preemption_setting, true);
+    }
+    return trials;
+  }
+
   /// The first holder crashes, and the next hold shows how long its grant lasted.
   Trial lease_probe() const {
     Trial probe{.scenario = observed_->scenario,
@@ -233,6 +277,7 @@ class ProgramPlan final : public Plan {
     type.lease = *lease;
     type.lease_is_known = true;
     type.lifetime = GrantLifetime::session;
+    type.renews |= profile_.work > *lease;
     type.tolerated_delay = tolerated_delay_of(profile_);
   }
 
@@ -268,23 +313,31 @@ class ProgramPlan final : public Plan {
       for (Observation& seen : observations_)
         aim::put_if_there(seen.scenario.lock_settings, backend_.lease, lease);
     }
+    name_plain_keys(observed_->scenario);
+    for (Observation& seen : observations_) name_plain_keys(seen.scenario);
+    std::uint64_t skipped = 0;
     const ClusterTrials of_cluster(*observed_, profile_, selection_);
     std::vector<std::vector<Trial>> lists = of_cluster.of_one_pass();
     if (is_cluster_ && !of_cluster.recipes().empty())
       guided_ = std::make_unique<GuidedSearch>(of_cluster, *observed_);
     std::ranges::move(
-        point_trials(observations_.front(), profile_, !recurring_.empty(), selection_),
+        point_trials(observations_.front(), profile_, !recurring_.empty(), selection_, skipped),
         std::back_inserter(lists));
     lists.insert(lists.begin() + 2, slow_runs(observed_->scenario));
-    std::vector<Trial> trials = interleaved(std::move(lists));
+    std::vector<Trial> trials = other_timings();
+    std::ranges::move(interleaved(std::move(lists)), std::back_inserter(trials));
     for (Observation& seen : std::span(observations_).subspan(1)) {
       // Only what collisions reveal is new: other requests, and not the same ones in another order.
       std::erase_if(seen.points, [this](const Point& point) {
         return std::ranges::count(observations_.front().points, point.request, &Point::request) > 0;
       });
-      std::ranges::move(interleaved(point_trials(seen, profile_, true, selection_)),
+      std::ranges::move(interleaved(point_trials(seen, profile_, true, selection_, skipped)),
                         std::back_inserter(trials));
     }
+    const auto first = std::ranges::find_if(trials, [this](const Trial& one) {
+      return !one.is_probe && selection_.has(one.conditions.front());
+    });
+    if (first != trials.end()) first->skipped_attempts = skipped;
     return trials;
   }
 
@@ -298,6 +351,8 @@ class ProgramPlan final : public Plan {
   std::set<std::string> known_;
   std::set<std::string> recurring_;
   std::vector<std::string> inferred_;
+  std::map<std::string, bool> is_lock_;  // by key, in any run without faults
+  bool has_pooled_sessions_ = false;
   Stage stage_ = Stage::observation;
   int starts_ = 0;
   bool is_cluster_ = false;

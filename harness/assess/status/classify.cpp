@@ -3,8 +3,11 @@
 #include <algorithm>
 
 #include "core/foreign_release.hpp"
+#include "core/program_settings.hpp"
 #include "core/violation.hpp"
+#include "harness/assess/status/data_evidence.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
+#include "harness/assess/status/holder_conduct.hpp"
 #include "harness/plug_in.hpp"
 
 namespace lockstep::assess {
@@ -72,6 +75,10 @@ class Classifier {
       const bool starves = verdict->breach.kind == BreachKind::starvation;
       return bug_named(starves ? "starvation" : rule.id, rule.property);
     }
+    if (type_.is_program && violated("belief-exclusion") != nullptr &&
+        has_avoidable_overlap(outcome_, type_)) {
+      return bug_named("two-holders", "belief-exclusion");
+    }
     if (type_.is_program && has_program_failed()) {
       return bug_named("program-error", program_error_property);
     }
@@ -99,7 +106,9 @@ class Classifier {
     }
     if (overlap == nullptr) return std::nullopt;
     // Without a check at the resource, only luck kept the two holders from damaging data.
-    return Symptom{has_checked_data() ? FindingKind::note : FindingKind::risk, risk_of(*overlap),
+    const bool is_checked =
+        has_guarded_resource() || protection_of(record_, overlap->breach).checks_a_write;
+    return Symptom{is_checked ? FindingKind::note : FindingKind::risk, risk_of(*overlap),
                    overlap->property};
   }
 
@@ -129,9 +138,20 @@ class Classifier {
     return is_harmless ? nullptr : violated(property);
   }
 
-  bool has_checked_data() const {
-    return (outcome_.scenario.resource != ResourcePolicy::none && !record_.resource.empty()) ||
-           !record_.application.invariants.empty();
+  bool has_guarded_resource() const {
+    return outcome_.scenario.resource != ResourcePolicy::none && !record_.resource.empty();
+  }
+
+  /// Whether a lease that the requests do not show can have run out during this fault.
+  bool may_have_outlasted_lease(const FaultSpan& fault, const Verdict& violation) const {
+    if (record_.cluster.group_of(fault.targets.front()) != nullptr) return true;
+    if (delay_of(outcome_, fault) <= type_.tolerated_delay) return false;
+    if (type_.hides_grants || !record_.events || violation.property == program_error_property)
+      return true;
+    const bool has_no_lease = type_.lifetime == GrantLifetime::transaction &&
+                              !type_.lease_is_known && fault.kind == "gc-pause" &&
+                              !may_have_hidden_lease(*record_.events);
+    return !has_no_lease && !kept_grant_during(fault, record_);
   }
 
   Allowance excused_by(const BugRule& rule, const Verdict& verdict) const {
@@ -174,9 +194,9 @@ class Classifier {
       Allowance allowance = allowance_of(condition, type_.lifetime);
       // Any fault that holds a client up may make its lease run out, but only if it does last.
       if (condition.stress != Stress::none && allowance <= Allowance::lease_expires) {
-        const bool is_long = delay_of(outcome_, fault) > type_.tolerated_delay ||
-                             record_.cluster.group_of(fault.targets.front()) != nullptr;
-        allowance = has_expired || is_long ? Allowance::lease_expires : Allowance::nothing;
+        allowance = has_expired || may_have_outlasted_lease(fault, violation)
+                        ? Allowance::lease_expires
+                        : Allowance::nothing;
       }
       // A real server's clients may wait for data that is gone, such as a revision or a table.
       if (is_about_progress && fault.kind == "state-loss" && !type_.has_simulated_service)
@@ -189,8 +209,12 @@ class Classifier {
 
   /// A program whose work outlasts its lease is correct if its data rejects the stale holder.
   bool is_protected_from_long_work(const Verdict& verdict) const {
-    return type_.is_program && verdict.property == "belief-exclusion" && has_checked_data() &&
-           lease_ran_out(record_, verdict, type_);
+    if (!type_.is_program || verdict.property != "belief-exclusion" ||
+        !lease_ran_out(record_, verdict, type_))
+      return false;
+    const Protection protection = protection_of(record_, verdict.breach);
+    return has_guarded_resource() || (protection.checks_a_write && (protection.rejected_a_write ||
+                                                                    !protection.misses_an_update));
   }
 
   const Verdict* foreign_release() const {
@@ -205,6 +229,7 @@ class Classifier {
   bool is_forbidden_damage(const Verdict& verdict) const {
     const Allowance allowance = excuse_for(verdict).allowance;
     if (type_.is_program) {
+      if (allowance == Allowance::lease_expires && has_stopped_working(record_)) return true;
       // What excuses two holders also excuses what they did.
       const Verdict* const overlap = violated("belief-exclusion");
       return allowance == Allowance::nothing &&
@@ -240,6 +265,29 @@ class Classifier {
     return acquiring;
   }
 
+  /// A process that has reported a failed attempt gives up without dying. If no fault has hit it or
+  /// a server, its wait for the lock does not explain its death.
+  bool can_survive_waiting(const ProgramError& error) const {
+    std::int64_t process = -1;
+    bool has_given_up = false;
+    for (const Op& op : record_.history) {
+      if (op.time > error.at) break;
+      if (op.process == nemesis_process || client_of(op.process) != error.node) continue;
+      if (std::exchange(process, op.process) != op.process) has_given_up = false;
+      has_given_up |= op.f == "acquire" && op.type == OpType::fail && op.time < error.at - 1s;
+    }
+    const auto is_involved = [&](const std::string& node) {
+      return node == error.node ||
+             (node != "resource" && std::ranges::count(record_.processes, node) == 0);
+    };
+    return has_given_up && reports_holds(record_) && was_acquiring(error.node, error.at) &&
+           std::ranges::none_of(record_.faults, [&](const FaultSpan& fault) {
+             return fault.from <= error.at &&
+                    (outcome_.scenario.faults.at(fault.fault).detail == all_idle_detail ||
+                     std::ranges::any_of(fault.targets, is_involved));
+           });
+  }
+
   /// Whether a client never ran again, or died although none of its calls had been made to fail.
   bool has_program_failed() const {
     constexpr std::uint64_t failures_without_holds = 5;
@@ -251,6 +299,8 @@ class Classifier {
       }
       // A bare exit code is how a script says that the lock was busy.
       if (error.text.empty() && error.signal == 0) return false;
+      if (record_.events && record_.events->refused_exits.contains(error.at)) return false;
+      if (can_survive_waiting(error)) return true;
       // A real server refuses connections while it starts.
       const bool has_begun = !record_.beliefs.empty() && error.at >= record_.beliefs.front().from;
       const bool had_to_wait = !record_.faults.empty() ||
@@ -263,7 +313,10 @@ class Classifier {
         const Stress stress = condition_of(outcome_, fault, type_).stress;
         return fault.from <= error.at && stress != Stress::none && stress != Stress::delay;
       });
-      const Verdict exit{.property = {}, .explanation = {}, .witness = {}, .at = error.at};
+      const Verdict exit{.property = std::string(program_error_property),
+                         .explanation = {},
+                         .witness = {},
+                         .at = error.at};
       return !had_failed_call && excuse_for(exit).allowance == Allowance::nothing;
     });
   }

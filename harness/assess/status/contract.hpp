@@ -23,6 +23,7 @@ struct LockType {
   bool hides_grants = false;   // It reports holds, but its requests do not show their grants.
   bool has_simulated_service = false;
   std::vector<std::string> durable_servers{};  // They keep what they have committed.
+  bool renews = false;                         // A holder extends its lease while it works.
 };
 
 Allowance allowance_of(const Condition& condition, GrantLifetime lifetime);

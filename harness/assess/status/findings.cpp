@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "checker/check_result.hpp"
+#include "core/point.hpp"
+#include "core/violation.hpp"
 #include "harness/assess/plan/profile.hpp"
+#include "harness/assess/status/preconditions.hpp"
 #include "harness/injection/cluster_faults.hpp"
 
 namespace lockstep::assess {
@@ -75,13 +78,25 @@ void add_coverage(const TrialRun& run, const Trial& trial, TrialResult& result) 
   const Outcome& outcome = run.outcome;
   for (std::size_t i = 0; i < trial.attempts.size(); ++i) {
     if (!run.was_made[i]) continue;
-    result.points.push_back(trial.attempts[i].main.fault.when.step);
-    result.tested.push_back(trial.attempts[i].condition);
+    const Attempt& attempt = trial.attempts[i];
+    const std::string& point = attempt.main.fault.when.step;
+    if (run.could_fail[i]) {
+      result.points.push_back(point);
+      result.tested.push_back(attempt.condition);
+    } else if (!attempt.is_required) {
+      result.waived_points.push_back(point);
+      result.waived.push_back(attempt.condition);
+    } else if (attempt.was_prolonged) {
+      result.unmet =
+          std::string(attempt.condition.summary) + " where " + point.substr(point_prefix.size());
+    }
   }
   for (std::size_t i = 0; i < trial.episode_faults.size(); ++i) {
-    if (std::ranges::count(outcome.record.faults, trial.episode_faults[i], &FaultSpan::fault) > 0) {
-      result.tested.push_back(trial.conditions[i]);
-    }
+    const auto span =
+        std::ranges::find(outcome.record.faults, trial.episode_faults[i], &FaultSpan::fault);
+    if (span == outcome.record.faults.end()) continue;
+    (was_met_by_call(*span, outcome.record) ? result.tested : result.waived)
+        .push_back(trial.conditions[i]);
   }
   // A plugin's run has no record, but its statistics count the faults.
   const bool was_injected = outcome.scenario.faults.empty() || !outcome.record.faults.empty() ||
@@ -104,7 +119,11 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
                      .events = outcome.stats.events};
   const ApplicationLog& application = outcome.record.application;
   // An application competes for its data, whichever locks it takes.
-  result.is_contended |= !application.invariants.empty();
+  result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
+                                                        : has_competition_for_data(outcome.record);
+  result.evidence = evidence_of(outcome.record);
+  if (const Verdict* const overlap = violation_of(outcome, "belief-exclusion"))
+    result.rejected_a_write = protection_of(outcome.record, overlap->breach).rejected_a_write;
   // The nodes of a cluster without clients or locks compete to be the leader.
   result.is_contended |= outcome.stats.holds == 0 && !outcome.record.cluster.groups.empty() &&
                          !cluster_facts_of(outcome.scenario).has_separate_clients();
@@ -112,6 +131,10 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   if (!has_failed) result.obstacle = obstacle_of(outcome, type);
   result.is_conclusive = has_failed || (result.obstacle.empty() && tested_safety(outcome.verdicts));
   if (result.is_conclusive) add_coverage(run, trial, result);
+  if (trial.is_optional) {
+    result.obstacle.clear();
+    result.waived = trial.conditions;
+  }
   const auto error = std::ranges::find_if(
       outcome.program_errors, [](const ProgramError& one) { return !one.server || !one.fatal; });
   if (error == outcome.program_errors.end() || error->text.empty()) return result;
@@ -121,6 +144,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
 
 void Findings::plan(const Trial& trial) {
   if (trial.is_retry || trial.is_silent || trial.saved) return;
+  skipped_attempts += trial.skipped_attempts;
   for (const Attempt& attempt : trial.attempts) {
     ++points[attempt.main.fault.when.step].planned;
     add_once(planned, attempt.condition);
@@ -136,6 +160,8 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   saw_contention = saw_contention || result.is_contended;
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
+  keep_first(unmet, result.unmet);
+  evidence.add(result.evidence);
   if (trial.is_silent) return;
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
@@ -143,6 +169,11 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
     if (!trial.saved) add_once(tested, condition);
   }
   for (const std::string& point : result.points) ++points[point].made;
+  for (const Condition& condition : result.waived) add_once(waived, condition);
+  for (const std::string& point : result.waived_points) {
+    if (--points[point].planned == 0) points.erase(point);
+    ++skipped_attempts;
+  }
   if (!result.symptom) return;
   const Symptom& symptom = *result.symptom;
   const std::string fault(trial.saved ? "saved runs" : condition_behind(symptom, trial).summary);
@@ -158,11 +189,20 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   if (shows_more_damage(symptom, known->symptom))
     *known = {symptom, trial, result.run, known->runs};
   ++known->runs;
+  known->rejected_a_write |= result.rejected_a_write;
 }
 
 bool Findings::has_bug() const {
   return std::ranges::any_of(
       list, [](const Finding& finding) { return finding.symptom.kind == FindingKind::bug; });
+}
+
+bool Findings::has_bug_beyond_one_server() const {
+  return std::ranges::any_of(list, [](const Finding& finding) {
+    const Symptom& symptom = finding.symptom;
+    return symptom.kind == FindingKind::bug && symptom.property != "servers-survive" &&
+           symptom.property != "no-message-storm";
+  });
 }
 
 bool Findings::has_tested(const Condition& condition) const {

@@ -10,6 +10,7 @@
 
 #include "core/finding.hpp"
 #include "harness/assess/status/classify.hpp"
+#include "harness/assess/status/data_evidence.hpp"
 
 namespace lockstep::assess {
 
@@ -23,8 +24,13 @@ struct TrialResult {
   std::string divergence{};     // Outcome::diverged
   std::string program_error{};  // one that the trial excuses
   std::uint64_t events = 0;
-  std::vector<Condition> tested{};    // those whose faults were injected
-  std::vector<std::string> points{};  // one for each attempt that was made
+  std::vector<Condition> tested{};           // those whose trials could have failed
+  std::vector<std::string> points{};         // one for each such attempt
+  std::vector<std::string> waived_points{};  // and for each other one that a pass does not need
+  std::vector<Condition> waived{};
+  std::string unmet{};  // a required attempt that lacked its precondition twice
+  TestEvidence evidence{};
+  bool rejected_a_write = false;
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
 };
@@ -37,6 +43,7 @@ struct Finding {
   Trial trial;                            // the first that showed the worst damage
   std::shared_ptr<const TrialRun> run{};  // of that trial; null for a model
   std::uint64_t runs = 0;                 // that showed this finding
+  bool rejected_a_write = false;          // in one of them
 };
 
 struct Findings {
@@ -45,6 +52,8 @@ struct Findings {
   std::uint64_t events = 0;
   std::vector<Condition> planned;
   std::vector<Condition> tested;  // the conditions of conclusive runs
+  std::vector<Condition>
+      waived;  // They were injected without their precondition, which a pass does not need.
   std::map<std::string, PointCoverage> points;
   std::map<std::string, Symptom> failures;  // the worst one, by Condition::summary
   /// The run of each entry of `failures`; null for a model.
@@ -54,15 +63,20 @@ struct Findings {
   bool has_all_rounds = false;  // that a pass needs
   /// Of real programs: trials without attempts that were not made, or had no result.
   std::uint64_t missing_runs = 0;
+  std::uint64_t skipped_attempts = 0;  // by a limit, or because no rival could be arranged
+  TestEvidence evidence;
   // The first of each.
   std::string obstacle;
   std::string divergence;
   std::string excused_error;
+  std::string unmet;
 
   /// Call it for each trial, whether it is run or not.
   void plan(const Trial& trial);
   void add(const Trial& trial, const TrialResult& result);
   bool has_bug() const;
+  /// One server's abort or storm says nothing about the safety of its cluster.
+  bool has_bug_beyond_one_server() const;
   bool has_tested(const Condition& condition) const;
 };
 

@@ -44,23 +44,37 @@ bool may_change(const Event& event) {
   if (event.protocol == Protocol::http) return event.name != "GET" && event.name != "HEAD";
   if (event.action == Event::Action::received) return false;
   return event.protocol == Protocol::unknown || event.action == Event::Action::commit ||
-         !event.script.empty() || event.action == Event::Action::write ||
+         !event.is_understood || !event.script.empty() || event.action == Event::Action::write ||
          std::ranges::any_of(event.accesses, &DataAccess::writes) ||
          std::ranges::any_of(event.locks, [](const LockOperation& lock) {
            return lock.kind != LockOperation::Kind::check;
          });
 }
 
-/// An inferred hold has its own number as its holder.
-bool is_reported(const Belief& belief) {
-  return belief.holder.empty() || belief.holder != belief.owner;
+bool reports_holds(const Record& record) {
+  return !record.beliefs.empty() &&
+         origin_of(record.beliefs.front(), record) == HoldOrigin::reported;
 }
 
-std::vector<const ObservedGrant*> guarding_grants(const Record& record) {
+const ObservedGrant* grant_of(const Belief& belief, const Record& record) {
+  if (!record.events) return nullptr;
+  const EventLog& log = *record.events;
+  if (!reports_holds(record))
+    return &log.grants.at(
+        log.grants_of_holds.at(static_cast<std::size_t>(&belief - record.beliefs.data())));
+  const auto newest =
+      std::find_if(log.grants.rbegin(), log.grants.rend(), [&](const ObservedGrant& grant) {
+        return grant.origin != HoldOrigin::guessed_key && belongs_to(grant, belief, record);
+      });
+  return newest == log.grants.rend() ? nullptr : &*newest;
+}
+
+std::vector<const ObservedGrant*> guarding_grants(const Record& record, GrantChoice choice) {
   std::vector<const ObservedGrant*> guarding;
   if (!record.events) return guarding;
+  std::vector<const ObservedGrant*> others;
   const std::set<std::string> checked = checked_objects(*record.events);
-  const bool has_reports = std::ranges::any_of(record.beliefs, is_reported);
+  const bool has_reports = reports_holds(record);
   // A key that nobody ever releases is a marker, which a client may set just before its hold.
   std::set<std::string> released;
   for (const ObservedGrant& grant : record.events->grants) {
@@ -68,6 +82,7 @@ std::vector<const ObservedGrant*> guarding_grants(const Record& record) {
       released.insert(grant.method);
   }
   for (const ObservedGrant& grant : record.events->grants) {
+    if (grant.origin == HoldOrigin::guessed_key && choice != GrantChoice::with_guesses) continue;
     const auto is_its_hold = [&](const Belief& belief) {
       return belongs_to(grant, belief, record);
     };
@@ -75,9 +90,13 @@ std::vector<const ObservedGrant*> guarding_grants(const Record& record) {
             ? released.contains(grant.method) && std::ranges::any_of(record.beliefs, is_its_hold)
             : checked.empty() || uses_checked_data(grant, *record.events, checked)) {
       guarding.push_back(&grant);
+    } else if (!has_reports && grant.hold.release &&
+               grant.scope != LockOperation::Scope::transaction) {
+      others.push_back(&grant);
     }
   }
-  return guarding;
+  // Invariants about other data must not hide the only lock.
+  return guarding.empty() && choice != GrantChoice::of_checked_data ? others : guarding;
 }
 
 bool lease_ran_out(const Record& record, const Verdict& violation, const LockType& type) {
@@ -93,7 +112,8 @@ bool lease_ran_out(const Record& record, const Verdict& violation, const LockTyp
       return takes_part(belief) && std::min(belief.to, at) - belief.from >= type.lease * 9 / 10;
     });
   }
-  const std::vector<const ObservedGrant*> grants = guarding_grants(record);
+  const std::vector<const ObservedGrant*> grants =
+      guarding_grants(record, breach.first ? GrantChoice::locks : GrantChoice::of_checked_data);
   return std::ranges::any_of(grants, [&](const ObservedGrant* grant) {
     if (!has_expired(*grant, at)) return false;
     if (breach.first) {
@@ -106,6 +126,23 @@ bool lease_ran_out(const Record& record, const Verdict& violation, const LockTyp
       return other->lock == grant->lock && other->from > grant->from && other->from < grant->to;
     });
   });
+}
+
+bool kept_grant_during(const FaultSpan& fault, const Record& record) {
+  if (fault.kind != "gc-pause" || !record.events) return false;
+  const auto was_lost = [](const ObservedGrant& grant) {
+    return grant.origin != HoldOrigin::guessed_key && grant.hold.release &&
+           grant.hold.loss != GrantLoss::none;
+  };
+  return std::ranges::none_of(record.events->grants, was_lost) &&
+         std::ranges::any_of(guarding_grants(record, GrantChoice::of_checked_data),
+                             [&](const ObservedGrant* grant) {
+                               const bool shows_end = grant->hold.lease > 0s ||
+                                                      grant->scope == LockOperation::Scope::session;
+                               return shows_end && grant->hold.release &&
+                                      holder_of(*grant, *record.events) == fault.targets.front() &&
+                                      grant->from <= fault.from && grant->to >= fault.to;
+                             });
 }
 
 bool waited_out_lease(const Record& record, const Verdict& violation, const LockType& type) {

@@ -12,15 +12,28 @@ namespace lockstep::assess {
 /// Whether the request writes, locks or commits, or may do so unseen.
 bool may_change(const Event& event);
 
-/// Whether the program reported the hold itself. The others are inferred from its requests.
-bool is_reported(const Belief& belief);
+/// Whether the programs reported their holds themselves. Otherwise their requests show them.
+bool reports_holds(const Record& record);
+
+/// The grant behind a hold; null if the requests show none.
+const ObservedGrant* grant_of(const Belief& belief, const Record& record);
+
+enum class GrantChoice : std::uint8_t {
+  of_checked_data,
+  locks,        // If none guards the checked data, all that are released count.
+  with_guesses  // and so do keys that may be no locks
+};
 
 /// The grants under which a client reported a hold, or used the data that is checked. Frameworks
 /// have locks of their own, which say nothing about that data.
-std::vector<const ObservedGrant*> guarding_grants(const Record& record);
+std::vector<const ObservedGrant*> guarding_grants(const Record& record,
+                                                  GrantChoice choice = GrantChoice::locks);
 
 /// Whether the lease of a hold that takes part in the violation had run out.
 bool lease_ran_out(const Record& record, const Verdict& violation, const LockType& type);
+
+/// Whether the fault paused a holder that kept its grant, in a run in which no lock was lost.
+bool kept_grant_during(const FaultSpan& fault, const Record& record);
 
 /// Whether the first of two holders had waited for about a lease since its last request that could
 /// have begun or renewed one. A crash of the holder before it causes such a wait.

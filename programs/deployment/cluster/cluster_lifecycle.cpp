@@ -144,8 +144,8 @@ bool DeploymentCluster::awaits_cluster_progress(WorldTime healed) const {
   }
   const Duration lease = host().scenario.lock_settings.duration("lease");
   if (failover == 0s || now() - healed > lease + 2 * failover) return false;
-  const bool prints_holds =
-      has_protocol_holds() || (invariants_.empty() && deployment().clients() != nullptr);
+  const bool prints_holds = has_protocol_holds() || (parts_->deployment.invariants.empty() &&
+                                                     deployment().clients() != nullptr);
   const bool awaits_hold = !host().record.faults.empty() && prints_holds &&
                            last_holds_line() <= healed && has_running_client();
   return awaits_hold || parts_->leaders.has_rival_leaders();

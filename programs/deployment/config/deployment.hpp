@@ -145,6 +145,8 @@ struct Load {
   std::int64_t requests = 0;  // 0: until the run ends
   Duration interval = 100ms;  // the mean time between two requests of one sender
   Duration timeout = 30s;
+  std::int64_t concurrency_in_test = 1;  // see ensure_rivals_setting
+  Variables variables{};                 // those of {env.NAME}
 };
 
 /// A way to get values: a query, a command, or a constant.

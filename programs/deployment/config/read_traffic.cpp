@@ -85,9 +85,11 @@ class StepReader {
     return steps;
   }
 
+  const Variables& variables() const { return variables_; }
+
  private:
   /// {env.NAME} keeps a secret out of the file.
-  std::string with_variables(std::string text, const Fields& fields) const {
+  std::string with_variables(std::string text, const Fields& fields) {
     for (std::size_t at = text.find("{env."); at != std::string::npos;) {
       const std::size_t end = std::min(text.find('}', at), text.size());
       const std::string name = text.substr(at + 5, end - at - 5);
@@ -97,6 +99,7 @@ class StepReader {
         refuse(fields.place(), fmt::format("the variable {} is not set", name),
                fmt::format("set it for {}, or in Lockstep's own environment", target_.name));
       }
+      variables_.emplace_back(name, value);
       text.replace(at, end + 1 - at, value);
       at = text.find("{env.", at + std::string_view(value).size());
     }
@@ -105,6 +108,7 @@ class StepReader {
 
   const NodeGroup& target_;
   Words captured_;
+  Variables variables_;
 };
 
 /// The first program with a port, preferably one that lockstep.toml describes itself.
@@ -181,9 +185,10 @@ Load read_load(const toml::node& node, const Deployment& deployment) {
   if (form != "command" && form != "steps") load.steps = {reader.read(fields, {})};
   if (load.command.empty() && load.steps.empty()) refuse(fields.place(form), form + " is empty");
   drop_early_headers(load);
-  load.concurrency =
-      fields.number("concurrency", 1, most_senders,
-                    form == "command" ? 1 : std::min(target.replicas + 1, most_senders));
+  load.variables = reader.variables();
+  load.concurrency_in_test =
+      fields.number("concurrency", 1, most_senders, std::min(target.replicas + 1, most_senders));
+  load.concurrency = form == "command" && !fields.has("concurrency") ? 1 : load.concurrency_in_test;
   load.requests = fields.number("requests", 1, most_requests, 0);
   load.interval = fields.duration("interval").value_or(load.interval);
   load.timeout = fields.duration("timeout").value_or(load.timeout);

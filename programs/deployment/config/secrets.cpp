@@ -26,25 +26,31 @@ bool is_in_identifier(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
 }
 
-/// A switch, a small number, a reference or a placeholder is no secret, whatever its name is.
-bool can_be_secret(std::string_view value) {
+/// A switch or a small number is no secret, whatever its name is. Outside the value of a variable,
+/// which `is_literal`, neither is a reference or a placeholder.
+bool can_be_secret(std::string_view value, bool is_literal = false) {
   const std::size_t open = value.find('{');
   const std::size_t close = value.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", open + 1);
   const bool has_placeholder =
-      has_part(value, hidden_mark) || has_part(value, "{env.") ||
-      (open != not_found && close != not_found && close > open + 1 && value[close] == '}');
-  return !value.empty() && !has_placeholder && !value.starts_with('$') &&
+      open != not_found && close != not_found && close > open + 1 && value[close] == '}';
+  return !value.empty() && !has_part(value, hidden_mark) && !has_part(value, "{env.") &&
+         (is_literal || (!has_placeholder && !value.starts_with('$'))) &&
          !(value.size() < 6 && number_in<double>(value)) &&
          !is_any_of(in_upper_case(value),
                     {"TRUE", "FALSE", "YES", "NO", "ON", "OFF", "NONE", "TRUST"});
 }
 
+/// The short options with which usual clients take a password.
+constexpr std::pair<std::string_view, std::string_view> password_options[] = {
+    {"mysql", " -p"},       {"mariadb", " -p"}, {"redis-cli", " -a "},
+    {"valkey-cli", " -a "}, {"curl", " -u "},   {"curl", " --user "}};
+
 class SecretFinder {
  public:
   /// `name` is that of the variable, header or key that has the text.
-  std::string hide(const std::string& name, const std::string& text) {
-    std::string rest = hide_assignments(hide_url_passwords(name, text));
-    if (!may_be_secret(name) || !can_be_secret(text)) return rest;
+  std::string hide(const std::string& name, const std::string& text, bool is_literal = false) {
+    std::string rest = hide_password_options(hide_assignments(hide_url_passwords(name, text)));
+    if (!may_be_secret(name) || !can_be_secret(text, is_literal)) return rest;
     // A program may send or print the token without the word before it.
     if (text.starts_with("Bearer ") || text.starts_with("Basic "))
       mark(name, split_once(text, ' ').second);
@@ -66,7 +72,7 @@ class SecretFinder {
       }
       return bytes;
     };
-    visit(parsed.table(), "", false, [&](const toml::node& node, const std::string& hidden) {
+    visit(parsed.table(), "", "", [&](const toml::node& node, const std::string& hidden) {
       changes[{offset(node.source().begin), offset(node.source().end)}] = json_quoted(hidden);
     });
     // A line that is commented out may have a secret too. If the file is the same without the rest
@@ -93,24 +99,25 @@ class SecretFinder {
 
  private:
   template <class Change>
-  void visit(const toml::node& node, const std::string& key, bool is_variable,
+  void visit(const toml::node& node, const std::string& key, const std::string& parent,
              const Change& change) {
     if (const toml::table* table = node.as_table()) {
-      for (const auto& [name, value] : *table)
-        visit(value, std::string(name.str()), is_any_of(key, {"env", "headers"}), change);
+      for (const auto& [name, value] : *table) visit(value, std::string(name.str()), key, change);
     } else if (const toml::array* items = node.as_array()) {
       std::string option;
       for (const toml::node& item : *items) {
-        visit(item, option.starts_with("--") ? option : key, option.starts_with("--"), change);
+        visit(item, option.starts_with("--") ? option : key, "", change);
         option = item.value_or("");
       }
     } else if (node.is_string() || node.is_integer()) {
       const bool may_have_some =
-          is_variable || is_any_of(key, {"password", "command", "entrypoint", "prepare", "args",
-                                         "body", "get", "post", "put", "patch", "delete"});
+          is_any_of(parent, {"env", "headers"}) || key.starts_with("--") ||
+          is_any_of(key, {"password", "command", "entrypoint", "prepare", "args", "body", "get",
+                          "post", "put", "patch", "delete"});
       const std::string text =
           node.is_string() ? node.value_or("") : std::to_string(node.value_or(std::int64_t{0}));
-      const std::string hidden = may_have_some ? hide(key, text) : text;
+      const std::string hidden =
+          may_have_some ? hide(key, text, parent == "env" || key == "password") : text;
       if (hidden != text) change(node, hidden);
     }
   }
@@ -130,7 +137,9 @@ class SecretFinder {
   std::string hide_url_passwords(const std::string& name, std::string text) {
     for (std::size_t at = text.find("://"); at != not_found; at = text.find("://", at + 1)) {
       const std::size_t begin = at + 3;
-      const std::string rest = text.substr(begin, text.find_first_of(" '\"?", begin) - begin);
+      std::string rest = text.substr(begin, text.find_first_of(" '\"", begin) - begin);
+      // A question mark begins the query, unless it is a part of the password.
+      rest = rest.substr(0, rest.find('?', std::min(rest.find_first_of("@/"), rest.size())));
       const std::size_t end = rest.rfind('@');
       const std::size_t colon = rest.find(':');
       const bool is_http = std::string_view(text).substr(0, at).ends_with("https") ||
@@ -151,6 +160,18 @@ class SecretFinder {
     return text;
   }
 
+  std::string hide_password_options(std::string text) {
+    for (const auto& [client, option] : password_options) {
+      const std::size_t at = text.find(option, text.find(client));
+      if (at == not_found) continue;
+      const std::size_t begin =
+          std::min(text.find_first_not_of("'\"", at + option.size()), text.size());
+      const std::string value = text.substr(begin, text.find_first_of(" ;'\"", begin) - begin);
+      if (can_be_secret(value)) text.replace(begin, value.size(), mark("CLIENT_PASSWORD", value));
+    }
+    return text;
+  }
+
   /// Finds `name=value`, `"name": "value"`, `Name: value` in quotes, and `--name value`.
   std::string hide_assignments(std::string text) {
     for (std::size_t at = 0; at < text.size(); ++at) {
@@ -159,6 +180,7 @@ class SecretFinder {
       const std::string name = text.substr(first, at - first);
       if (!may_be_secret(name) || std::string_view(text).substr(0, first).ends_with(hidden_mark))
         continue;
+      if (text.compare(at, 2, "]=") == 0 || text.compare(at, 3, " = ") == 0) ++at;
       const std::string_view rest = std::string_view(text).substr(at);
       const bool is_header =
           rest.starts_with(": ") && first > 0 && has_part("'\"", text.substr(first - 1, 1));
@@ -166,7 +188,7 @@ class SecretFinder {
           !(rest.starts_with(' ') && name.starts_with("--")))
         continue;
       std::size_t begin = rest.starts_with('=')
-                              ? at + 1
+                              ? at + (text[at - 1] == ' ' ? 2 : 1)
                               : std::min(text.find_first_not_of(": ", at + 1), text.size());
       const bool is_quoted = begin < text.size() && has_part("'\"", text.substr(begin, 1));
       if (rest.starts_with("\":") && !is_quoted) continue;
@@ -278,7 +300,7 @@ Variables secrets_in(const Deployment& deployment) {
   scan(deployment.secrets);
   for (const auto* groups : {&deployment.services, &deployment.programs, &deployment.jobs}) {
     for (const NodeGroup& group : *groups) {
-      scan(group.environment);
+      for (const auto& [name, value] : group.environment) finder.hide(name, value, true);
       scan(group.init_environment);
       scan({{"password", group.access.password}, {"command", group.command}});
       for (const std::string& command : group.prepare) finder.hide("command", command);
@@ -286,6 +308,7 @@ Variables secrets_in(const Deployment& deployment) {
   }
   for (const Load& load : deployment.loads) {
     finder.hide("command", load.command);
+    scan(load.variables);
     for (const auto* steps : {&load.setup, &load.steps}) {
       for (const HttpStep& step : *steps) {
         scan(step.headers);

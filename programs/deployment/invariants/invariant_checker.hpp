@@ -19,6 +19,7 @@ class InvariantChecker {
   Task<InvariantResult> check(Env& env, Invariant invariant);
   /// From now on, `each` also holds if there is no item.
   void accept_no_items() { needs_items_ = false; }
+  ProbeRunner& probes() { return probes_; }
 
  private:
   /// The counts of requests, for {succeeded}, {failed} and {unknown}.

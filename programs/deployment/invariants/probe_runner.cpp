@@ -10,7 +10,6 @@
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
-#include "programs/workers/secret_mask.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -107,7 +106,7 @@ Result<Rows> ProbeRunner::rows_in(const Event& query) const {
   // A key that the application has written and that is gone has lost its value. Any other missing
   // key may be misspelled, or the application may have done nothing.
   const std::string database = query.database.empty() ? "0" : query.database;
-  if (finds_no_key(query, reply) &&
+  if (needs_keys_ && finds_no_key(query, reply) &&
       !databases_with_keys(log_, query, query.server, true).contains(database) &&
       (reply.is_null() || !has_hidden_writes(log_, query.server))) {
     return fail(ErrorCode::refused,
@@ -123,7 +122,6 @@ Result<Rows> ProbeRunner::rows_in(const Event& query) const {
 
 Result<Rows> ProbeRunner::calls_in(const Probe& probe) const {
   const auto [method, path] = split_once(probe.text, ' ');
-  const workers::SecretMask mask(deployment_.secrets);
   Rows rows;
   for (const protocols::WholeHttpMessage& call : stubs_.calls_of(probe.service)) {
     if (!is_call_of(call, method, path)) continue;
@@ -133,7 +131,7 @@ Result<Rows> ProbeRunner::calls_in(const Probe& probe) const {
     if (!item)
       return fail(ErrorCode::refused,
                   fmt::format("a call of {} has no {}", probe.text, probe.item->text()));
-    rows.push_back({protocols::string_value(mask.in_text(*item))});
+    rows.push_back({protocols::string_value(*item)});
   }
   return rows;
 }

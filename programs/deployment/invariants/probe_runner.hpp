@@ -28,6 +28,9 @@ class ProbeRunner {
   Task<Result<Rows>> value_of(Env& env, Probe probe, Variables counts);
   /// Runs a probe that is a command.
   Task<Result<ToolResult>> run_command(Env& env, Probe probe, Variables counts);
+  /// From now on, a Redis key that was never written counts as empty.
+  void accept_missing_keys() { needs_keys_ = false; }
+
   Protocol protocol_of(const Probe& probe) const;
   /// The values that `Probe::database` can have. There is at least one.
   std::vector<std::string> databases_of(const Probe& probe) const;
@@ -42,6 +45,7 @@ class ProbeRunner {
   ToolRunner& tools_;
   const EventLog& log_;
   const HttpStubs& stubs_;
+  bool needs_keys_ = true;
 };
 
 }  // namespace lockstep::deployment

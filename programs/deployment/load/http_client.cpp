@@ -39,7 +39,7 @@ Task<EventResult> exchange(Env& env, HttpCall call, Deadline until, std::string&
   protocols::EventList list;
   protocols::Conversation conversation(list);
   std::string request = request_bytes(call);
-  conversation.from_client(call.mask != nullptr ? call.mask->in_bytes(request) : request);
+  conversation.from_client(request);
   if (list.events.empty())
     co_return EventResult{EventResult::Status::skipped, "", "it is not valid HTTP"};
   (void)(*connection)->send(programs::frame_of_bytes(std::move(request), list.events.at(0).text));

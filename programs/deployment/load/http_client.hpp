@@ -6,7 +6,6 @@
 #include "core/events.hpp"
 #include "programs/deployment/config/deployment.hpp"
 #include "programs/program.hpp"
-#include "programs/workers/secret_mask.hpp"
 
 namespace lockstep::deployment {
 
@@ -20,7 +19,6 @@ struct HttpCall {
   Duration timeout{};
   std::vector<int> accepted{};   // see HttpStep
   Variables* cookies = nullptr;  // the sender's; null if it keeps none
-  const workers::SecretMask* mask = nullptr;
 };
 
 struct HttpAnswer {

@@ -30,10 +30,13 @@ Duration longest_request(const Load& load) {
   return (load.timeout * (load.retries + 1) + longest_retry_delay * load.retries) * steps;
 }
 
-void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern) {
+void LoadGenerator::start(sim::World& world, Duration start_date, std::string_view pattern,
+                          bool ensures_rivals) {
   world_ = &world;
   avoids_paused_ = pattern != traffic::plain;
   sends_bursts_ = pattern == traffic::bursts;
+  is_serial_ = pattern == traffic::serial;
+  has_rounds_ = !deployment_.invariants.empty() && (is_serial_ || pattern == traffic::rounds);
   const auto add_node = [&](const std::string& name, sim::Node::Main main) {
     own_nodes_.push_back(world.add(name, std::move(main), start_date).id());
     run_.proxies.push_back(own_nodes_.back());
@@ -42,7 +45,8 @@ void LoadGenerator::start(sim::World& world, Duration start_date, std::string_vi
   NodeId http_node = no_node;
   for (std::size_t number = 0; number < deployment_.loads.size(); ++number) {
     const Load& load = deployment_.loads[number];
-    for (std::int64_t sender = 0; sender < load.concurrency; ++sender) {
+    const std::int64_t count = ensures_rivals ? load.concurrency_in_test : load.concurrency;
+    for (std::int64_t sender = 0; sender < count; ++sender) {
       ++senders_;
       // A node runs one real program at a time, but any number of simulated requests.
       if (load.command.empty() && http_node != no_node) {
@@ -75,8 +79,11 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t 
   for (;;) {
     if (!sender.is_set_up) co_await set_up(sender);
     co_await env.sleep_for(time_to_next_request(env, load));
-    if (is_stopped_ || (load.requests > 0 && counts_[number] == load.requests)) break;
-    ++counts_[number];
+    if (has_rounds_ || is_serial_) co_await wait_for_round(env);
+    Progress& progress = progress_[number];
+    if (is_stopped_ || (load.requests > 0 && progress.sent == load.requests)) break;
+    ++progress.sent;
+    progress.has_overlapped |= ++progress.open > 1;
     const std::size_t index = requests_.size();
     requests_.push_back({.sent = world_->now()});
     origins_.push_back({number, load.ids.empty() ? "" : env.random().pick(load.ids)});
@@ -88,8 +95,34 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t 
     Task<void> request =
         load.command.empty() ? send_request(sender, index) : run_command(sender, index);
     co_await std::move(request);
+    note_end(index, progress);
   }
   if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+Task<void> LoadGenerator::wait_for_round(Env& env) {
+  constexpr Duration tick = 5ms;
+  for (const std::uint64_t last = round_; has_rounds_ && round_ == last && !is_stopped_;)
+    co_await env.sleep_for(tick - world_->now().time_since_epoch() % tick);
+  ++queued_;
+  // A program may finish its work just after its answer.
+  const auto is_busy = [&](const Progress& one) {
+    return one.open > 0 || world_->now() < one.last_end + 4 * tick;
+  };
+  while (is_serial_ && !is_stopped_ && std::ranges::any_of(progress_, is_busy))
+    co_await env.sleep_for(tick);
+  --queued_;
+}
+
+void LoadGenerator::note_end(std::size_t index, Progress& progress) {
+  const LoadRequest& request = requests_[index];
+  const WorldTime now = world_->now();
+  --progress.open;
+  progress.last_end = now;
+  progress.last_request = index;
+  if (request.result == RequestResult::succeeded) progress.last_success = now;
+  if (request.result != RequestResult::unknown || now - request.sent < 1s)
+    progress.last_prompt_end = now;
 }
 
 /// A step that fails is repeated, because the sender can do nothing without it.
@@ -98,8 +131,7 @@ Task<void> LoadGenerator::set_up(Sender& sender) {
     for (std::int64_t retries = 0; !is_stopped_; ++retries) {
       const HttpAnswer answer = co_await send_step(sender, step, next_replica(sender.load));
       if (answer.result == RequestResult::succeeded) break;
-      setup_error_ =
-          fmt::format("{} {} got \"{}\"", step.method, mask_.in_text(step.path), answer.text);
+      setup_error_ = fmt::format("{} {} got \"{}\"", step.method, step.path, answer.text);
       co_await wait_before_retry(sender.env, retries);
     }
   }
@@ -111,18 +143,28 @@ Task<void> LoadGenerator::wait_before_retry(Env& env, std::int64_t retries) {
       std::min(first_retry_delay * (1 << std::min<std::int64_t>(retries, 8)), longest_retry_delay));
 }
 
-/// The first requests during a pause show most of its races, so later ones come less often.
+bool LoadGenerator::is_stalled(NodeId node) const {
+  return world_->node(node).state() == sim::NodeState::paused || is_cut_off(world_->node(node));
+}
+
+/// The first requests during a pause or an outage show most of its races, so later ones come less
+/// often.
 Duration LoadGenerator::time_to_next_request(Env& env, const Load& load) {
   const WorldTime now = world_->now();
   if (sends_bursts_) {
     const Duration period = std::max<Duration>(load.interval, 1ms);
     return period - now.time_since_epoch() % period;
   }
-  const bool has_paused_replica = std::ranges::any_of(nodes_.all(), [this](const auto& member) {
-    return world_->node(member.first).state() == sim::NodeState::paused;
-  });
+  const bool has_paused_replica = std::ranges::any_of(
+      nodes_.all(), [this](const auto& member) { return is_stalled(member.first); });
   if (!has_paused_replica || !avoids_paused_) all_ran_at_ = now;
-  return env.random().between(Duration(), 2 * load.interval) +
+  const bool has_outage = std::ranges::any_of(nodes_.all(), [this](const auto& member) {
+    return member.second.is_service && !member.second.group->cluster &&
+           !world_->node(member.first).alive();
+  });
+  if (!has_outage || !avoids_paused_) all_served_at_ = now;
+  const Duration outage = std::clamp<Duration>(now - all_served_at_ - 1s, 0s, longest_retry_delay);
+  return env.random().between(Duration(), 2 * load.interval) + outage +
          std::min<Duration>((now - all_ran_at_) / 2, longest_backoff);
 }
 
@@ -134,7 +176,7 @@ NodeId LoadGenerator::next_replica(const Load& load) {
   for (std::size_t tries = 1;; ++tries) {
     const NodeId replica = replicas[turn_++ % replicas.size()];
     const sim::Node& node = world_->node(replica);
-    const bool is_avoided = avoids_paused_ && node.state() == sim::NodeState::paused;
+    const bool is_avoided = avoids_paused_ && is_stalled(replica);
     const bool is_up = node.listens_on(port) || (avoids_paused_ && !load.command.empty());
     if ((is_up && !is_avoided) || tries == replicas.size()) return replica;
   }
@@ -146,8 +188,7 @@ Task<HttpAnswer> LoadGenerator::send_step(Sender& sender, HttpStep step, NodeId 
       http_call_of(step, sender.values, replica, deployment_.find(sender.load.group)->ready.port);
   call.timeout = sender.load.timeout;
   call.cookies = sender.load.keeps_cookies ? &sender.cookies : nullptr;
-  call.mask = &mask_;
-  const std::string text = mask_.in_text(call.method + " " + call.target);
+  const std::string text = call.method + " " + call.target;
   const WorldTime sent = world_->now();
   HttpAnswer answer = co_await send_http(sender.env, std::move(call));
   if (const auto waiting = unrecovered_.find(replica);
@@ -180,7 +221,7 @@ Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
       const NodeId replica = next_replica(load);
       requests_[index].replica = world_->node(replica).name();
       requests_[index].text =
-          mask_.in_text(step.method + " " + http_call_of(step, sender.values, replica, 0).target);
+          step.method + " " + http_call_of(step, sender.values, replica, 0).target;
       answer = co_await send_step(sender, step, replica);
       requests_[index].reply = answer.text;
       may_have_effect |= step.method != "GET" && answer.result != RequestResult::failed;
@@ -196,7 +237,7 @@ Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
     requests_[index].result = answer.result;
   if (answer.result == RequestResult::succeeded) {
     has_direct_success_ |= answer.page.empty();
-    page_ = mask_.in_text(answer.page);
+    page_ = answer.page;
   }
 }
 
@@ -209,7 +250,7 @@ Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
     values.emplace_back("host", world_->node(next_replica(sender.load)).name());
     values.emplace_back("port", std::to_string(group.ready.port));
     const std::string command = fill_in(sender.load.command, values);
-    requests_[index].text = mask_.in_text(command);
+    requests_[index].text = command;
     requests_[index].reply = "it did not end";
     programs::Program program = program_in(group, command);
     const Result<ToolResult> result = co_await tools_.run(sender.env, std::move(program));
@@ -234,6 +275,34 @@ void LoadGenerator::expect_recovery() {
 
 void LoadGenerator::abandon() {
   for (const NodeId node : own_nodes_) world_->node(node).kill();
+}
+
+std::vector<LoadEvidence> LoadGenerator::evidence() const {
+  std::vector<LoadEvidence> all;
+  for (std::size_t number = 0; number < progress_.size(); ++number) {
+    const Load& load = deployment_.loads[number];
+    const auto first = std::ranges::find(origins_, number, &Origin::load);
+    all.push_back({load.steps.empty() ? load.command
+                                      : load.steps.back().method + " " + load.steps.back().path,
+                   first == origins_.end()
+                       ? ""
+                       : requests_[static_cast<std::size_t>(first - origins_.begin())].reply,
+                   progress_[number].last_success.has_value(), progress_[number].has_overlapped});
+  }
+  return all;
+}
+
+bool LoadGenerator::hangs_since(WorldTime time) const {
+  return !is_finished() && std::ranges::any_of(progress_, [time](const Progress& one) {
+    return one.last_success && one.last_prompt_end < time && (one.open > 0 || one.last_end > time);
+  });
+}
+
+const LoadRequest* LoadGenerator::failing_since(WorldTime time) const {
+  const auto load = std::ranges::find_if(progress_, [&](const Progress& one) {
+    return one.last_success && *one.last_success < time && requests_[one.last_request].sent > time;
+  });
+  return load == progress_.end() ? nullptr : &requests_[load->last_request];
 }
 
 ReplicaRecovery LoadGenerator::recovery() const {

@@ -1,10 +1,13 @@
 #pragma once
 // Sends the load of a deployment from nodes of its own, which no fault targets.
 
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <vector>
 
 #include "core/application_log.hpp"
+#include "core/events.hpp"
 #include "programs/deployment/load/http_client.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/tool_runner.hpp"
@@ -26,12 +29,21 @@ class LoadGenerator {
         nodes_(nodes),
         run_(run),
         tools_(tools),
-        counts_(deployment.loads.size()),
-        mask_(deployment.secrets) {}
+        progress_(deployment.loads.size()) {}
+
+  /// Replicas for which this is true are avoided as paused ones are.
+  std::function<bool(const sim::Node&)> is_cut_off = [](const sim::Node&) { return false; };
 
   /// Adds the senders. They begin when all programs have started. `pattern` is a value of
   /// traffic_setting.
-  void start(sim::World& world, Duration start_date, std::string_view pattern);
+  void start(sim::World& world, Duration start_date, std::string_view pattern, bool ensures_rivals);
+  /// In rounds, the senders wait for this call before each request.
+  void begin_round() { ++round_; }
+  void end_rounds() { has_rounds_ = false; }
+  bool is_idle() const {
+    return std::ranges::all_of(progress_, [](const Progress& one) { return one.open == 0; }) &&
+           queued_ == 0;
+  }
   /// From now on, no request goes to a paused replica.
   void avoid_paused_replicas() { avoids_paused_ = true; }
   /// From now on, each replica that gets HTTP requests must serve one.
@@ -48,6 +60,11 @@ class LoadGenerator {
   const std::vector<LoadRequest>& requests() const { return requests_; }
   /// One for each request.
   const std::vector<Origin>& origins() const { return origins_; }
+  std::vector<LoadEvidence> evidence() const;
+  /// Whether the requests of a load that used to succeed have only hung or timed out since then.
+  bool hangs_since(WorldTime time) const;
+  /// The latest finished request of a load that used to succeed, but has not since then; or null.
+  const LoadRequest* failing_since(WorldTime time) const;
   /// Why a sender's setup last failed; empty if none did.
   const std::string& setup_error() const { return setup_error_; }
   /// Set if every request that succeeded was redirected to another page, such as a login form.
@@ -61,6 +78,15 @@ class LoadGenerator {
     std::string symptom = "it no longer accepts connections";
   };
 
+  struct Progress {
+    std::int64_t sent = 0;
+    std::int64_t open = 0;
+    bool has_overlapped = false;
+    std::optional<WorldTime> last_success{};
+    WorldTime last_prompt_end{};  // of a request that had a result, or failed quickly
+    WorldTime last_end{};
+    std::size_t last_request = 0;  // that has ended
+  };
   struct Sender {
     Env& env;
     const Load& load;
@@ -70,12 +96,15 @@ class LoadGenerator {
   };
 
   Task<void> run_sender(Env& env, std::size_t number, std::int64_t sender_number);
+  Task<void> wait_for_round(Env& env);
+  void note_end(std::size_t index, Progress& progress);
   Task<void> set_up(Sender& sender);
   Task<void> send_request(Sender& sender, std::size_t index);
   Task<HttpAnswer> send_step(Sender& sender, HttpStep step, NodeId replica);
   Task<void> run_command(Sender& sender, std::size_t index);
   Task<void> wait_before_retry(Env& env, std::int64_t retries);
   Duration time_to_next_request(Env& env, const Load& load);
+  bool is_stalled(NodeId node) const;
   NodeId next_replica(const Load& load);
   bool have_programs_started();
 
@@ -85,8 +114,7 @@ class LoadGenerator {
   ToolRunner& tools_;
   sim::World* world_ = nullptr;
   std::vector<NodeId> own_nodes_;
-  std::vector<std::int64_t> counts_;  // of each load's requests
-  workers::SecretMask mask_;
+  std::vector<Progress> progress_;  // of each load
   std::vector<LoadRequest> requests_;
   std::vector<Origin> origins_;
   std::string setup_error_;
@@ -95,7 +123,12 @@ class LoadGenerator {
   std::size_t turn_ = 0;
   std::int64_t senders_ = 0;
   std::string page_;
-  WorldTime all_ran_at_{};  // when a sender last saw no paused replica
+  WorldTime all_ran_at_{};     // when a sender last saw no paused replica
+  WorldTime all_served_at_{};  // and no service that was down
+  std::uint64_t round_ = 0;
+  std::int64_t queued_ = 0;  // senders that wait for their turn in a serial round
+  bool has_rounds_ = false;
+  bool is_serial_ = false;
   bool avoids_paused_ = false;
   bool sends_bursts_ = false;
   bool has_direct_success_ = false;

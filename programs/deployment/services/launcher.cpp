@@ -30,7 +30,7 @@ void Launcher::introduce_services() {
   hide_in_reports(workers::SecretMask(deployment().secrets));
   if (needs_preparation(deployment()) || std::ranges::any_of(deployment().services, has_data)) {
     const Result<std::string> data = prepared_data(deployment(), start_date().value_or(0s));
-    if (!data) return programs().give_up(secret_mask().in_text(data.error().text));
+    if (!data) return programs().give_up(data.error().text);
     data_ = *data;
   }
   if (std::ranges::any_of(deployment().programs, has_data)) {

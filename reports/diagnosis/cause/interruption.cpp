@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "core/sorting.hpp"
+#include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
@@ -40,7 +41,7 @@ std::string effect_names(const Effects& effects, bool are_of_other_unit = false)
     const Event& event = *effect->event;
     const bool hides_ids = are_of_other_unit && !is_sql(event.protocol);
     std::string name = event.name + (event.protocol == Protocol::http ? " " : " on ") +
-                       (hides_ids ? protocols::without_ids(effect->object()) : effect->object());
+                       (hides_ids ? without_ids(effect->object()) : effect->object());
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
   return listed(names);

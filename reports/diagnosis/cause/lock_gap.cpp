@@ -120,7 +120,7 @@ class GapFinder {
     }
     for (const Belief& hold : run_.record().beliefs) {
       const bool covers = span.first != nullptr && hold.from <= span.to && hold.to >= span.from;
-      const bool is_reported = !hold.owner.starts_with('#');
+      const bool is_reported = origin_of(hold, run_.record()) == HoldOrigin::reported;
       if (covers && is_reported && client_name(run_.record(), hold.process) == unit.node) {
         side.locks.push_back({hold.lock, hold.from, hold.to});
       }

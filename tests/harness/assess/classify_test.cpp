@@ -62,6 +62,16 @@ class FailedRun {
     return *this;
   }
 
+  /// The first holder writes "sum", and an invariant reads `key`.
+  FailedRun& with_invariant_on(const std::string& key) {
+    log_->events.push_back({.protocol = Protocol::redis,
+                            .accesses = {{DataAccess::Kind::overwrite, "sum", true}},
+                            .client = "app-1",
+                            .sent = at(9s)});
+    log_->invariants.push_back({.has_passed = true, .objects = {key}});
+    return *this;
+  }
+
   FailedRun& with_statement_timeout() {
     log_->events.push_back({.has_timeout = true});
     return *this;
@@ -158,8 +168,9 @@ TEST(Classifier, TwoHoldersAreOnlyANoteIfAnInvariantShowsThatTheDataIsIntact) {
   FailedRun run("belief-exclusion");
   run.after(fault("gc-pause", "app-1", 7s));
   EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "risk pause");
-  run.outcome().record.application.invariants = {{.name = "sum", .status = Status::holds}};
-  EXPECT_EQ(run.result(program_with(GrantLifetime::lease)), "note pause");
+  EXPECT_EQ(run.with_invariant_on("other").result(program_with(GrantLifetime::lease)),
+            "risk pause");
+  EXPECT_EQ(run.with_invariant_on("sum").result(program_with(GrantLifetime::lease)), "note pause");
 }
 
 TEST(Classifier, WhatStaysBrokenIsABugAfterAnyFault) {

@@ -169,6 +169,10 @@ TEST(Secrets, OnlyValuesThatMayBeSecretAreHiddenInACommand) {
       {"A=1 API_KEY='a b' run", "A=1 API_KEY='{hidden:API_KEY}' run"},
       {"curl -H 'X-Api-Key: abc' http://a:b@c/",
        "curl -H 'X-Api-Key: {hidden:X-Api-Key}' http://a:{hidden:URL_PASSWORD}@c/"},
+      {"mysql -u root -pabc", "mysql -u root -p{hidden:CLIENT_PASSWORD}"},
+      {"run amqp://a:b?c@d", "run amqp://a:{hidden:URL_PASSWORD}@d"},
+      {"user[password]=abc", "user[password]={hidden:password}"},
+      {"password = abc", "password = {hidden:password}"},
       {"run ann:pw@tcp(db)/shop", "run ann:{hidden:URL_PASSWORD}@tcp(db)/shop"}};
   for (const auto& [command, hidden] : commands) {
     EXPECT_EQ(deployment::without_secrets(command), hidden);

@@ -80,6 +80,26 @@ TEST_F(Grants, AKeyThatIsNeverReleasedIsHeldOnlyUntilItExpires) {
   EXPECT_FALSE(overlap(finish()));
 }
 
+TEST_F(Grants, TheNativeCommandsThatCompareAndDeleteAreReleases) {
+  exchange(one, wire::resp({"SET", "k", "a", "NX", "PX", "1000"}), "+OK\r\n");
+  wait(2s);
+  exchange(two, wire::resp({"SET", "k", "b", "NX", "PX", "1000"}), "+OK\r\n");
+  exchange(one, wire::resp({"DELEX", "k", "IFEQ", "a"}), ":0\r\n");
+  exchange(two, wire::resp({"DELIFEQ", "k", "b"}), ":1\r\n");
+  const locks::InferredLocks locks = finish();
+  EXPECT_TRUE(overlap(locks));
+  EXPECT_EQ(locks.grants.at(1).end, BeliefEnd::released);
+}
+
+TEST_F(Grants, AKeyThatOthersInvalidateIsOnlyAGuess) {
+  for (const char* key : {"page", "lock"}) call(one, {"SET", key, "a", "NX", "PX", "1000"});
+  call(two, {"DEL", "page"});
+  call(one, {"DEL", "lock"});
+  const locks::InferredLocks locks = finish();
+  EXPECT_EQ(locks.grants.at(0).origin, HoldOrigin::guessed_key);
+  EXPECT_EQ(locks.grants.at(1).origin, HoldOrigin::lock_key);
+}
+
 TEST_F(Grants, EachDatabaseHasItsOwnLocks) {
   call(two, {"SELECT", "1"});
   for (Connection* client : {&one, &two}) call(*client, {"SETNX", "k", "1"});

@@ -1,0 +1,51 @@
+#include "harness/assess/experiments/controls.hpp"
+
+#include <algorithm>
+
+#include "core/program_settings.hpp"
+#include "harness/assess/status/data_evidence.hpp"
+
+namespace lockstep::assess {
+
+std::vector<Scenario> without_faults(Scenario scenario, std::uint64_t seeds) {
+  // The time in which no node ran is no part of the length.
+  for (const Fault& fault : std::exchange(scenario.faults, {})) {
+    if (fault.detail == all_idle_detail)
+      scenario.duration = std::max<Duration>(scenario.duration - Duration(fault.amount), 1s);
+  }
+  std::vector<Scenario> controls(seeds, scenario);
+  for (std::size_t i = 0; i < controls.size(); ++i) controls[i].seed += i;
+  return controls;
+}
+
+Scenario one_at_a_time(const Outcome& failed) {
+  Scenario control = without_faults(failed.scenario, 1).front();
+  control.lock_settings.put(traffic_setting, std::string(traffic::serial));
+  control.lock_settings.put(preemption_setting, false);
+  if (failed.record.application.requests.empty()) control.clients = 1;
+  control.duration *= 2;
+  return control;
+}
+
+std::optional<InvariantResult> check_that_never_passes(
+    const Outcome& failed, const std::set<std::string>& passed,
+    const std::function<Outcome(const Scenario&)>& run) {
+  std::vector<InvariantResult> violated = failed.record.application.invariants;
+  std::erase_if(violated,
+                [](const InvariantResult& one) { return one.status != Status::violated; });
+  const auto has_one_of = [&](const std::set<std::string>& names) {
+    return std::ranges::any_of(
+        violated, [&](const InvariantResult& one) { return names.contains(one.name); });
+  };
+  const auto passes_in = [&](const Scenario& control) {
+    return has_one_of(evidence_of(run(control).record).passed_invariants);
+  };
+  if (violated.empty() || has_one_of(passed) || passes_in(one_at_a_time(failed)))
+    return std::nullopt;
+  // An invariant about the final state may need all replicas and requests.
+  constexpr std::uint64_t seeds = 3;
+  if (std::ranges::any_of(without_faults(failed.scenario, seeds), passes_in)) return std::nullopt;
+  return violated.front();
+}
+
+}  // namespace lockstep::assess

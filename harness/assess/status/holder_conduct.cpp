@@ -1,0 +1,152 @@
+#include "harness/assess/status/holder_conduct.hpp"
+
+#include <algorithm>
+
+#include "harness/assess/status/grant_evidence.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+/// A reply or a notification needs no longer to reach a program that runs.
+constexpr Duration time_to_react = 100ms;
+
+/// Examines a hold during which other clients held its lock from `first_rival` to `last_rival`.
+class HolderConduct {
+ public:
+  HolderConduct(const Outcome& outcome, const Belief& hold, WorldTime first_rival,
+                WorldTime last_rival)
+      : outcome_(outcome),
+        record_(outcome.record),
+        log_(*record_.events),
+        holder_(record_.processes.at(static_cast<std::size_t>(hold.process))),
+        grant_(grant_of(hold, record_)),
+        end_(std::min(hold.to, record_.ended_at)),
+        first_rival_(first_rival),
+        last_rival_(last_rival) {}
+
+  /// Its own command ended its unexpired grant, and it went on working.
+  bool ended_own_grant() const {
+    if (grant_ == nullptr || grant_->end != BeliefEnd::released ||
+        grant_->hold.loss != GrantLoss::none ||
+        grant_->scope == LockOperation::Scope::transaction || !grant_->hold.release)
+      return false;
+    if (grant_->to > first_rival_ || grant_->expires <= first_rival_) return false;
+    const bool used_resource = std::ranges::any_of(record_.resource, [&](const ResourceEvent& one) {
+      return record_.processes.at(static_cast<std::size_t>(one.process)) == holder_ &&
+             one.at > first_rival_ && one.at < end_;
+    });
+    return was_released_by_holder() &&
+           (used_resource || undisturbed_for(time_to_react, first_rival_) < end_);
+  }
+
+  /// It could reach the server before the lease ended, but let its next renewal pass without a try.
+  bool stopped_renewing(Duration interval) const {
+    if (grant_ == nullptr || grant_->renewals.empty() || grant_->expires > first_rival_ ||
+        interval == 0s)
+      return false;
+    const Event& last = log_.events[grant_->renewals.back()];
+    // A refusal means that the lock was lost already.
+    if (last.answered != never && last.result.is_ok()) return false;
+    const Duration wait = interval * 11 / 10 + time_to_react;
+    const WorldTime overdue = undisturbed_for(wait, last.sent);
+    return overdue < end_ && overdue - wait < grant_->expires;
+  }
+
+  /// It had a whole lease without a fault to learn that another client has the lock.
+  bool never_noticed(Duration lease) const {
+    return undisturbed_for(lease + time_to_react, first_rival_) < std::min(end_, last_rival_);
+  }
+
+ private:
+  /// Of several independent servers, a majority must have executed the release.
+  bool was_released_by_holder() const {
+    return record_.service.empty() ||
+           std::ranges::any_of(record_.service, [&](const ServiceEvent& one) {
+             return one.change == GrantChange::released && one.by == one.holder &&
+                    one.at >= grant_->to && one.at <= first_rival_;
+           });
+  }
+
+  /// Slow work holds up a holder that renews between its steps, but not one that does so meanwhile.
+  bool renewed_during(WorldTime from, WorldTime to) const {
+    return grant_ != nullptr && std::ranges::any_of(grant_->renewals, [&](std::size_t event) {
+             return log_.events[event].sent > from && log_.events[event].sent < to;
+           });
+  }
+
+  /// When the fault, and each request of the holder that it hit, was over.
+  WorldTime end_of(const FaultSpan& fault) const {
+    const WorldTime end = std::min(fault.to, record_.healed_at);
+    if (fault.kind == "delay") {
+      const WorldTime delivered = end + delay_of(outcome_, fault);
+      const bool slows_only_work =
+          grant_ != nullptr && fault.targets.front() != log_.events[grant_->hold.acquire].server;
+      return slows_only_work && renewed_during(fault.from, delivered) ? end : delivered;
+    }
+    WorldTime last = end;
+    for (const Event& event : log_.events) {
+      if (event.client == holder_ && event.sent >= fault.from && event.sent <= end)
+        last = std::max(last, std::min(finished_at(event, log_), record_.ended_at));
+    }
+    return last;
+  }
+
+  /// The end of the first period of this length since then that has no fault.
+  WorldTime undisturbed_for(Duration length, WorldTime since) const {
+    for (const FaultSpan& fault : record_.faults) {
+      if (fault.from < since + length) since = std::max(since, end_of(fault));
+    }
+    return since + length;
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+  const EventLog& log_;
+  const std::string& holder_;
+  const ObservedGrant* grant_;
+  WorldTime end_;
+  WorldTime first_rival_;
+  WorldTime last_rival_;
+};
+
+}  // namespace
+
+Duration renewal_interval_of(const Record& record) {
+  Duration longest{};
+  for (const Belief& hold : record.beliefs) {
+    const ObservedGrant* const grant = grant_of(hold, record);
+    if (grant == nullptr) continue;
+    WorldTime previous = grant->from;
+    for (const std::size_t renewal : grant->renewals) {
+      const WorldTime sent = record.events->events[renewal].sent;
+      const Duration gap = sent - std::exchange(previous, sent);
+      if (gap > grant->hold.lease / 50 && gap < grant->hold.lease) longest = std::max(longest, gap);
+    }
+  }
+  return longest;
+}
+
+bool has_avoidable_overlap(const Outcome& outcome, const LockType& type) {
+  const Record& record = outcome.record;
+  // Only a program can say what it believes. A cluster may be unavailable long after a fault.
+  if (!record.events || !reports_holds(record) || !record.cluster.groups.empty()) return false;
+  const Duration interval = renewal_interval_of(record);
+  const bool renews = type.lease_is_known && (type.renews || interval > 0s);
+  for (auto hold = record.beliefs.begin(); hold != record.beliefs.end(); ++hold) {
+    WorldTime first_rival = never;
+    WorldTime last_rival{};
+    for (auto other = hold + 1; other != record.beliefs.end() && other->from < hold->to; ++other) {
+      if (other->lock != hold->lock) continue;
+      first_rival = std::min(first_rival, other->from);
+      last_rival = std::max(last_rival, other->to);
+    }
+    if (first_rival == never) continue;
+    const HolderConduct conduct(outcome, *hold, first_rival, last_rival);
+    if (conduct.ended_own_grant() || conduct.stopped_renewing(interval) ||
+        (renews && conduct.never_noticed(type.lease)))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace lockstep::assess

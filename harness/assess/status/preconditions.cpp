@@ -1,0 +1,153 @@
+#include "harness/assess/status/preconditions.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/without_ids.hpp"
+#include "harness/assess/status/grant_evidence.hpp"
+
+namespace lockstep::assess {
+namespace {
+
+bool uses_any_of(const Event& event, const std::set<std::string>& data) {
+  return std::ranges::any_of(data_of(event),
+                             [&](const std::string& one) { return data.contains(one); });
+}
+
+class PreconditionCheck {
+ public:
+  explicit PreconditionCheck(const Outcome& outcome)
+      : outcome_(outcome), record_(outcome.record), log_(*outcome.record.events) {
+    for (const Event& event : log_.events) {
+      if (!log_.is_from_application(event) || is_preamble(event)) continue;
+      requests_.push_back(&event);
+      if (may_change(event)) written_.merge(data_of(event));
+    }
+  }
+
+  /// `spans` are the attempt's faults, without its setup.
+  bool is_met(const Attempt& attempt, const std::vector<const FaultSpan*>& spans) const {
+    const FaultSpan& fault = *spans.front();
+    const Precondition needed = fault_type(attempt.condition.id).precondition;
+    if (needed == Precondition::call_met_it) return was_met_by_call(fault, record_);
+    if (needed == Precondition::none || !attempt.rivalry.exists()) return true;
+    if (needed == Precondition::rival_meanwhile) {
+      const std::string& client =
+          fault.kind == "delay" ? fault.targets.back() : fault.targets.front();
+      const Duration length = delay_of(outcome_, fault);
+      const bool ended_at_grant = attempt.main.ends_at_grant && length < attempt.main.fault.lasts;
+      return ended_at_grant || had_rival(attempt, client, fault.from, fault.from + length) ||
+             (attempt.rivalry.is_about_reported_hold && had_silent_waiter(client, fault.from));
+    }
+    if (attempt.main.holds_client > 0s)
+      return had_rival(attempt, fault.targets.front(), spans.back()->to, fault.to);
+    // What the last fault of a run leaves behind is for the invariants to find.
+    return attempt.placement == Attempt::Placement::last ||
+           had_rival(attempt, "", fault.from + 1ms, record_.ended_at);
+  }
+
+ private:
+  const std::string& holder_of(const Belief& hold) const {
+    return record_.processes.at(static_cast<std::size_t>(hold.process));
+  }
+
+  bool had_rival(const Attempt& attempt, const std::string& client, WorldTime from,
+                 WorldTime to) const {
+    const Rivalry& rivalry = attempt.rivalry;
+    const auto is_rival_hold = [&](const Belief& hold) {
+      return holder_of(hold) != client && hold.from <= to && hold.to > from;
+    };
+    if (rivalry.is_about_reported_hold && std::ranges::any_of(record_.beliefs, is_rival_hold))
+      return true;
+    // A rival that works for its whole period without reaching the data was kept out.
+    const bool had_time = rivalry.is_about_reported_hold || to - from >= rivalry.period;
+    return std::ranges::any_of(requests_, [&](const Event* event) {
+      const WorldTime end = finished_at(*event, log_);
+      if (event->client == client || event->sent > to || end < from) return false;
+      const bool is_blocked = end >= to && is_sql(event->protocol) && may_change(*event);
+      return is_blocked || uses_any_of(*event, had_time ? written_ : rivalry.data);
+    });
+  }
+
+  /// Whether a rival had asked for the lock since its last hold. It may wait for a notification.
+  bool had_silent_waiter(const std::string& client, WorldTime at) const {
+    constexpr Duration time_to_release = 20ms;
+    std::map<std::string, WorldTime> released;
+    for (const Belief& hold : record_.beliefs) {
+      if (hold.from <= at) released[holder_of(hold)] = std::min(hold.to, at);
+    }
+    const auto asked = [&](const std::string& node, WorldTime time) {
+      return node != client && time <= at && time >= released[node];
+    };
+    return std::ranges::any_of(requests_,
+                               [&](const Event* event) {
+                                 return asked(event->client, event->sent - time_to_release);
+                               }) ||
+           std::ranges::any_of(
+               record_.history,
+               [&](const Op& op) {
+                 return op.f == "acquire" && op.type == OpType::invoke &&
+                        asked(record_.processes.at(static_cast<std::size_t>(op.process)), op.time);
+               }) ||
+           std::ranges::any_of(log_.visits, [&](const PointVisit& visit) {
+             return asked(visit.client, visit.at - time_to_release);
+           });
+  }
+
+  const Outcome& outcome_;
+  const Record& record_;
+  const EventLog& log_;
+  std::vector<const Event*> requests_;
+  std::set<std::string> written_;
+};
+
+}  // namespace
+
+std::set<std::string> data_of(const Event& event) {
+  std::set<std::string> data;
+  for (const DataAccess& access : event.accesses) data.insert(without_ids(access.object));
+  for (const LockOperation& lock : event.locks) data.insert(without_ids(lock.lock));
+  const bool is_opaque =
+      !is_data_store(event.protocol) || !event.is_understood || !event.script.empty();
+  if (data.empty() && is_opaque && event.protocol != Protocol::output)
+    data.insert(without_ids(event.server));
+  return data;
+}
+
+std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
+  std::vector<bool> met(trial.attempts.size());
+  if (met.empty() || !run.outcome.record.events) return met;
+  const PreconditionCheck check(run.outcome);
+  const std::vector<Fault>& faults = run.outcome.scenario.faults;
+  const std::size_t given = trial.scenario.faults.size();
+  for (std::size_t i = 0; i < met.size(); ++i) {
+    const Attempt& attempt = trial.attempts[i];
+    std::vector<const FaultSpan*> spans;
+    for (const FaultSpan& span : run.outcome.record.faults) {
+      const bool is_own = span.fault >= given && run.attempts_of_faults.at(span.fault - given) == i;
+      if (is_own && faults[span.fault].when.step == attempt.main.fault.when.step)
+        spans.push_back(&span);
+    }
+    met[i] = run.was_made[i] && !spans.empty() && check.is_met(attempt, spans);
+  }
+  return met;
+}
+
+bool was_met_by_call(const FaultSpan& fault, const Record& record) {
+  if (!record.events) return true;
+  const EventLog& log = *record.events;
+  if (fault.kind == "disk-error")
+    return log.failed_disk_calls.lower_bound(fault.from) !=
+           log.failed_disk_calls.upper_bound(fault.to);
+  if (fault.kind == "redis-error") {
+    return std::ranges::any_of(log.events, [&](const Event& event) {
+      return event.result.is_error() && event.replied >= fault.from && event.sent <= fault.to;
+    });
+  }
+  // These end when a call meets them, or else with all other faults.
+  const bool awaits_call =
+      fault.kind == "sql-error" || fault.kind == "http-error" || fault.kind == "connection-reset";
+  return !awaits_call || fault.to < record.healed_at;
+}
+
+}  // namespace lockstep::assess

@@ -1,0 +1,22 @@
+#pragma once
+// Whether a trial of real programs could have failed. core/fault_table.hpp has each precondition.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+#include "harness/assess/trial.hpp"
+
+namespace lockstep::assess {
+
+/// The locks, tables and keys of a request without their IDs, or else the server that keeps them.
+std::set<std::string> data_of(const Event& event);
+
+/// One value for each attempt of the trial.
+std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run);
+
+/// Whether a call met a fault that makes calls fail. It is true for any other fault.
+bool was_met_by_call(const FaultSpan& fault, const Record& record);
+
+}  // namespace lockstep::assess
