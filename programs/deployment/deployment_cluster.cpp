@@ -58,7 +58,7 @@ void DeploymentCluster::introduce_services() {
   const Settings& settings = host().scenario.lock_settings;
   if (settings.contains(plain_keys_setting)) {
     for (const std::string& key : split_at(settings.text(plain_keys_setting), '\n'))
-      locks_.plain_keys.insert(key);
+      lock_watch().plain_keys.insert(key);
   }
   if (has_flag(settings, ensure_rivals_setting) && host().record.cluster.groups.empty()) {
     parts_->load.is_cut_off = [this](const sim::Node& node) {
@@ -83,28 +83,6 @@ void DeploymentCluster::introduce_services() {
   };
 }
 
-/// A lease row and a transaction's lock end by themselves, so they never block permanently.
-void DeploymentCluster::watch_waits_in(const Event& event, Env& client) {
-  using Kind = LockOperation::Kind;
-  if (has_protocol_holds() || !parts_->deployment.infers_holds) return;
-  sim::Node& node = world().node(client.id());
-  for (const LockOperation& lock : event.locks) {
-    const bool counts =
-        lock.scope == LockOperation::Scope::key || lock.scope == LockOperation::Scope::session;
-    if (!counts || !lock.is_identified || lock.is_shared ||
-        locks_.plain_keys.contains(without_ids(lock.lock)))
-      continue;
-    if (lock.kind == Kind::acquire) {
-      starvation().on_attempt(node, lock.lock);
-      lock.succeeded ? starvation().on_grant(node, lock.lock)
-                     : starvation().on_refusal(node, lock.lock);
-    } else if (lock.kind == Kind::release || lock.kind == Kind::remove) {
-      starvation().on_release(node, lock.lock);
-      starvation().on_idle(node);
-    }
-  }
-}
-
 std::string DeploymentCluster::traffic_pattern() const {
   const Settings& settings = host().scenario.lock_settings;
   return settings.contains(traffic_setting) ? settings.text(traffic_setting)
@@ -119,13 +97,14 @@ void DeploymentCluster::watch_wire() {
   recorder().on_request = [this, of_workers = recorder().on_request](const Event& event,
                                                                      Env& client) {
     of_workers(event, client);
-    locks_.on_request(event, client);
+    lock_watch().on_request(event, client);
   };
   recorder().on_answer = [this](const Event& event, Env& client) {
-    locks_.on_answer(event, client);
-    watch_waits_in(event, client);
+    lock_watch().on_answer(event, client);
   };
-  locks_.on_step = [this](Env& client, std::string_view step) {
+  starvation().uses_inferred_locks = parts_->deployment.infers_holds;
+  lock_watch().on_release = [this](sim::Node& client) { starvation().on_idle(client); };
+  lock_watch().on_step = [this](Env& client, std::string_view step) {
     active_.insert(client.id());
     note_activity(client.id());
     const bool is_about_lock = step == "acquiring" || step == "granted" || step == "releasing";
@@ -256,10 +235,10 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
   locks::InferredLocks inferred;
-  if (tracks) inferred = locks::track_grants(event_log, record, now(), locks_.plain_keys);
+  if (tracks) inferred = locks::track_grants(event_log, record, now(), lock_watch().plain_keys);
   event_log.grants = inferred.grants;
   add_statements(inferred, event_log, log);
-  if (stuck_.empty()) stuck_ = locks_.stuck_attempts(event_log, record.healed_at, now());
+  if (stuck_.empty()) stuck_ = lock_watch().stuck_attempts(event_log, record.healed_at, now());
   const auto is_plain = [&](const std::string& key) {
     return !tracks || inferred.plain_keys.contains(without_ids(key));
   };

@@ -57,7 +57,6 @@ class DeploymentCluster final : public Launcher {
   events::NodeRole role_of(NodeId node) const override;
 
   void watch_wire();
-  void watch_waits_in(const Event& event, Env& client);
   void start_own_nodes();
   std::string traffic_pattern() const;
   /// Whether the scenario is one of `lockstep test`.
@@ -83,7 +82,6 @@ class DeploymentCluster final : public Launcher {
   void note_leaked_lock(const EventLog& log);
 
   std::unique_ptr<Parts> parts_;
-  locks::LockWatch locks_;
   locks::InferredLocks inferred_;
   std::set<NodeId> launched_;
   std::set<NodeId> active_;  // have had a reply from a service, or printed a hold

@@ -56,11 +56,11 @@ bool DeploymentCluster::await_recovery(WorldTime healed, Duration liveness_bound
   LoadGenerator& load = parts_->load;
   const bool had_faults = !host().record.faults.empty();
   if (!has_load_ended && had_faults) load.expect_recovery();
-  const auto stuck = [&] { return locks_.stuck_attempts(recorder().log(), healed, now()); };
+  const auto stuck = [&] { return lock_watch().stuck_attempts(recorder().log(), healed, now()); };
   const auto awaits_lock = [&] {
     if (has_load_ended || has_protocol_holds()) return false;
     return !stuck().empty() || (is_in_test() && had_faults && !load.is_finished() &&
-                                locks_.has_abandoned_lock(healed, now()));
+                                lock_watch().has_abandoned_lock(healed, now()));
   };
   const auto is_recovering = [&] {
     const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
@@ -71,7 +71,7 @@ bool DeploymentCluster::await_recovery(WorldTime healed, Duration liveness_bound
   if (!run_while(is_recovering, liveness_bound + 1ms)) return false;
   recovery_ = load.recovery();
   if (now() - healed < liveness_bound) return true;
-  if (!run_while(awaits_lock, locks_.time_for_slow_waiters())) return false;
+  if (!run_while(awaits_lock, lock_watch().time_for_slow_waiters())) return false;
   stuck_ = stuck();
   if (const LoadRequest* request = load.failing_since(healed + liveness_bound / 3))
     stalled_request_ = *request;

@@ -1,9 +1,11 @@
 #pragma once
-// Watches an application's locks while it runs: the steps that faults can wait for, and the
-// attempts that have had no success.
+// Follows the holders and waiters of all locks while the programs run, from their requests and from
+// their own reports. It also names the steps that faults can wait for.
 
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,15 +23,60 @@ struct LockAttempt {
   Duration lease;
 };
 
+/// The current state of one lock.
+struct WatchedLock {
+  struct Waiter {
+    WorldTime since{};
+    WorldTime last_attempt{};
+    bool is_in_attempt = false;
+  };
+
+  void on_attempt(sim::Node& client);
+  void on_refusal(const sim::Node& client);
+  void on_grant(const sim::Node& client);
+  void on_release(sim::Node& client);
+
+  std::map<NodeId, Waiter> waiters;
+  std::set<NodeId> users;                 // that have held it
+  std::optional<WorldTime> wanted_since;  // the first attempt since the last grant
+  std::string last_holder;
+  WorldTime last_release{};
+  bool is_free = false;  // since that release
+
+  // Only requests show the rest.
+  std::vector<LockAttempt> attempts;  // since it was last granted or renewed
+  WorldTime expiry{};                 // of the current grant; zero if there is none
+  const sim::Node* holder = nullptr;
+  std::uint64_t incarnation = 0;                  // of the holder's process
+  std::map<std::string, WorldTime> last_answers;  // to each client's attempts
+  std::vector<Duration> gaps;                     // the latest ones between a client's attempts
+  Duration period{};                              // of those attempts; zero if it is short
+};
+
 class LockWatch {
  public:
+  struct Name {
+    std::optional<std::string> database;  // none for a lock that the programs report
+    std::string lock;
+    auto operator<=>(const Name&) const = default;
+  };
+
   /// Called with a step such as "granted" when a client reaches it.
   std::function<void(Env& client, std::string_view step)> on_step;
+  /// Called when a request has released a lock that could keep a client waiting for ever.
+  std::function<void(sim::Node& client)> on_release;
   KeyShapes plain_keys;  // Nobody waits for these.
 
   void on_request(const Event& event, Env& client);
   void on_answer(const Event& event, Env& client);
+  /// The client's process has ended, or it starts a new one.
+  void on_exit(const sim::Node& client);
+  WatchedLock& reported(const std::string& lock) { return locks_[{std::nullopt, lock}]; }
 
+  const std::map<Name, WatchedLock>& locks() const { return locks_; }
+  bool is_in_attempt(const sim::Node& client) const;
+  /// Whether nobody has got a reported lock that was wanted by then.
+  bool has_unserved_report(WorldTime time) const;
   /// The attempts since `healed` at locks that nobody has got since then, if they still go on and
   /// no lease will end the wait.
   std::vector<LockAttempt> stuck_attempts(const EventLog& log, WorldTime healed,
@@ -41,31 +88,13 @@ class LockWatch {
   Duration time_for_slow_waiters() const;
 
  private:
-  /// The attempts at one lock since it was last granted or renewed.
-  struct Waiters {
-    std::vector<LockAttempt> attempts;
-    WorldTime expiry{};  // of the current grant; zero if it has none, or if nobody holds it
-    const sim::Node* holder = nullptr;
-    std::uint64_t incarnation = 0;  // of the holder's process
-  };
-  using LockName = std::pair<std::string, std::string>;  // the database and the lock
-
-  /// How often each client asks for one lock.
-  struct Rhythm {
-    std::map<std::string, WorldTime> last_attempts;  // by client
-    std::vector<Duration> gaps;                      // the latest ones
-    Duration period{};                               // zero if it is short
-  };
-
   bool can_be_stuck(const LockOperation& lock) const;
-  void note_rhythm(const Event& event, Rhythm& rhythm);
-  Duration period_of(const LockName& lock) const;
   void note_success(const Event& event, const LockOperation& lock, Env& client);
+  void note_turn(const LockOperation& operation, WatchedLock& lock, sim::Node& client) const;
 
-  std::map<LockName, Waiters> waiters_;
-  std::map<LockName, Rhythm> rhythms_;
+  std::map<Name, WatchedLock> locks_;
   /// The locks that each unanswered event is known to ask for.
-  std::map<std::size_t, std::vector<LockName>> requested_;
+  std::map<std::size_t, std::vector<Name>> requested_;
 };
 
 }  // namespace lockstep::locks

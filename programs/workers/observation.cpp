@@ -120,21 +120,22 @@ void WorkerCluster::complete_record(Record& record, EventLog& log) {
 void WorkerCluster::watch_waits(Client& client, const ProtocolMessage& message) {
   using Kind = ProtocolMessage::Kind;
   sim::Node& node = world_->node(client.seen.node);
+  locks::WatchedLock& lock = locks_.reported(message.lock);
   const bool holds_nothing = client.session->open_holds().empty();
   if (message.kind == Kind::wants) {
-    if (holds_nothing && !starvation_.has_open_attempt(node) && starvation_.holds_back(node)) {
+    if (holds_nothing && starvation_.holds_back(node) && !locks_.is_in_attempt(node)) {
       programs_.holds_back_writer = [this, &node] { return starvation_.holds_back(node); };
       return;
     }
-    starvation_.on_attempt(node, message.lock);
+    lock.on_attempt(node);
   } else if (message.kind == Kind::holds) {
-    starvation_.on_grant(node, message.lock);
+    lock.on_grant(node);
   } else if (message.kind == Kind::failed || message.kind == Kind::unsure) {
-    starvation_.on_refusal(node, message.lock);
+    lock.on_refusal(node);
   } else if (std::ranges::none_of(host_->record.beliefs, [&](const Belief& hold) {
                return hold.to == never && hold.lock == message.lock;
              })) {
-    starvation_.on_release(node, message.lock);
+    lock.on_release(node);
   }
 }
 

@@ -130,13 +130,13 @@ Task<bool> WorkerCluster::play(Env& env, std::int64_t process) {
   tails_.erase(env.id());
   client.started = now();
   failures_.started(env.name(), now());
-  starvation_.on_exit(world_->node(env.id()));
+  locks_.on_exit(world_->node(env.id()));
   programs::Program program = program_for(env);
   program.environment.push_back("LOCKSTEP_NODE=" + env.name());
   program.environment.push_back("LOCKSTEP_RESOURCE=http://resource");
   const auto ended = co_await programs::run_program(env, programs_, std::move(program));
   const std::unique_ptr<WorkerSession> session = std::move(client.session);
-  starvation_.on_exit(world_->node(env.id()));
+  locks_.on_exit(world_->node(env.id()));
   client.finished = ended && ended->status == 0 && ended->signal == 0;
   const std::vector<std::uint64_t> left = session->end(client.finished);
   abandoned_.insert(abandoned_.end(), left.begin(), left.end());
@@ -227,10 +227,9 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
     return world_->stop();
   }
   kinds_seen_.insert(message.kind);
-  if (message.kind == ProtocolMessage::Kind::wants) unserved_.try_emplace(message.lock, now());
   if (message.kind == ProtocolMessage::Kind::holds) {
     last_holds_line_ = now();
-    unserved_.erase(message.lock);
+    starvation_.uses_inferred_locks = false;
   }
   const std::vector<OpenHold> holds = client.session->open_holds();
   cpu_times_.sample(client.session->process(), programs_.activity_of(client.seen.node).cpu_time,
@@ -302,8 +301,7 @@ bool WorkerCluster::has_unserved_waiter() const {
   if (has_crashed_in_test()) return false;
   const WorldTime healed = host_->record.healed_at;
   // A client that prints `wants` and `failed` in turns is between two attempts most of the time.
-  const auto is_old = [healed](const auto& want) { return want.second <= healed; };
-  if (std::ranges::any_of(unserved_, is_old) && !unfinished_clients().empty()) return true;
+  if (locks_.has_unserved_report(healed) && !unfinished_clients().empty()) return true;
   const Duration lease = host_->scenario.lock_settings.duration("lease");
   return !suspected_waits(lock_keys(), now() - lease).empty();
 }

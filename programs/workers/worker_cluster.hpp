@@ -12,7 +12,7 @@
 #include "programs/events/point_watch.hpp"
 #include "programs/events/recorder.hpp"
 #include "programs/locks/redis_watch.hpp"
-#include "programs/locks/starvation_watch.hpp"
+#include "programs/locks/starvation_check.hpp"
 #include "programs/locks/waiters.hpp"
 #include "programs/program.hpp"
 #include "programs/workers/cpu_time_watch.hpp"
@@ -79,7 +79,8 @@ class WorkerCluster : public Guests {
   bool has_crashed_in_test() const;
   /// When the programs that have failed will have been started again.
   WorldTime last_restart() const { return last_restart_; }
-  locks::StarvationWatch& starvation() { return starvation_; }
+  locks::LockWatch& lock_watch() { return locks_; }
+  locks::StarvationCheck& starvation() { return starvation_; }
   bool ends_in_stack_trace(NodeId node) { return tails_[node].ends_in_stack_trace(); }
 
  private:
@@ -119,7 +120,8 @@ class WorkerCluster : public Guests {
   sim::World* world_ = nullptr;  // known once the first node has started
   std::map<NodeId, Client> clients_;
   std::map<NodeId, Client> holding_servers_;
-  locks::StarvationWatch starvation_;
+  locks::LockWatch locks_;
+  locks::StarvationCheck starvation_{locks_};
   std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
   std::map<std::string, std::string> logs_;  // by node
@@ -132,7 +134,6 @@ class WorkerCluster : public Guests {
   std::vector<std::uint64_t> unwound_;                // those of them that failed or got SIGTERM
   std::vector<NodeSpan> restarts_;                    // of programs that failed
   std::map<std::uint64_t, WorldTime> released_late_;  // see WorkerSession::released_late
-  std::map<std::string, WorldTime> unserved_;  // locks, and their first `wants` since a `holds`
   std::set<ProtocolMessage::Kind> kinds_seen_;
   std::map<ProtocolMessage::Kind, std::string> lookalikes_;  // the first of each kind
   WorldTime last_holds_line_{};
