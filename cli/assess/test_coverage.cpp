@@ -98,7 +98,7 @@ MissingEvidence missing_precondition(const assess::TestEvidence& evidence) {
   return {"the data that the invariants read never changed",
           fmt::format("No change to {} was committed. Check that the application commits its work, "
                       "and that an invariant reads what it writes.",
-                      data.empty() ? "any data" : reports::listed(data))};
+                      data.empty() ? "what they read" : reports::listed(data))};
 }
 
 /// The faults for which the plan has no trial. A cluster's recipes are faults of its servers.

@@ -90,8 +90,10 @@ class Round {
       TrialRun made = run_trial(trial, options_.bounds, is_first_ && index == 0);
       if (CancellationScope::is_cancelled()) return;
       TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
+      const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
+                                   result.symptom->kind == FindingKind::bug;
       for (Trial& next : plan_.follow_up(trial, made, result.is_conclusive)) {
-        lane.steps.push_back({std::move(next)});
+        if (!ends_quick_test) lane.steps.push_back({std::move(next)});
       }
       if (trial.is_probe) lane.probe = made.outcome;
       if (result.symptom && type_.is_program)

@@ -17,7 +17,7 @@ constexpr std::size_t most_remembered_attempts = 64;
 struct KeyUse {
   const Event* first_grant = nullptr;
   int releases = 0;       // by a request or client that had asked for the key
-  int invalidations = 0;  // by any other
+  int invalidations = 0;  // by any other, or of a key that its holder had left behind on purpose
   bool is_deleted = false;
   bool has_lease = false;
   bool has_refusal = false;
@@ -32,14 +32,25 @@ struct KeyUse {
   }
 };
 
+/// Two fields of one hash are different work.
+std::string work_of(const Event& event) {
+  std::string work = event.shape;
+  for (const DataAccess& access : event.accesses) {
+    for (const Field& field : access.where) work += " " + without_ids(field.name);
+  }
+  return work;
+}
+
 class KeyUseReader {
  public:
+  explicit KeyUseReader(const EventLog& log) : log_(log) {}
+
   void read(const Event& event) {
     if (event.unit && (event.action == Event::Action::write || !is_data_store(event.protocol))) {
       for (const auto& [key, state] : units_[*event.unit]) {
         if (std::ranges::count(event.locks, key, &LockOperation::lock) > 0) continue;
         KeyUse& use = uses[without_ids(key)];
-        (state == State::granted ? use.guarded_work : use.refused_work).insert(event.shape);
+        (state == State::granted ? use.guarded_work : use.refused_work).insert(work_of(event));
       }
     }
     for (const LockOperation& lock : event.locks) {
@@ -75,6 +86,7 @@ class KeyUseReader {
     if (!event.result.is_ok()) return;
     if (lock.succeeded && use.first_grant == nullptr) use.first_grant = &event;
     use.has_refusal |= !lock.succeeded;
+    if (lock.succeeded) grants_[lock.lock] = &event;
     if (!event.unit) return;
     use.has_known_holder |= lock.succeeded;
     State& state = units_[*event.unit][lock.lock];
@@ -82,10 +94,23 @@ class KeyUseReader {
     state = lock.succeeded ? State::granted : State::refused;
   }
 
+  /// Whether the request that set the key has succeeded without deleting it.
+  bool was_left_behind(const std::string& key, WorldTime by) {
+    const Event* const grant = grants_[key];
+    if (grant == nullptr || !grant->unit || grant->attribution != Attribution::thread) return false;
+    const Event& request = log_.events[*grant->unit];
+    return request.protocol == Protocol::http && request.replied < by &&
+           request.result.code.starts_with('2') && units_[*grant->unit].contains(key);
+  }
+
   void note_deletion(const Event& event, const LockOperation& lock, KeyUse& use) {
     use.is_deleted = true;
     if (event.unit) units_[*event.unit].erase(lock.lock);
     const bool names_owner = lock.kind == LockOperation::Kind::release;
+    if (!names_owner && lock.succeeded && event.unit && was_left_behind(lock.lock, event.sent)) {
+      ++use.invalidations;
+      return;
+    }
     const auto known = attempts_.find({event.client, lock.lock});
     // A program may clear its lock when it starts.
     if (known == attempts_.end()) return;
@@ -97,6 +122,8 @@ class KeyUseReader {
       known->second.erase(own);
   }
 
+  const EventLog& log_;
+  std::map<std::string, const Event*> grants_;                 // the latest of each key
   std::map<std::size_t, std::map<std::string, State>> units_;  // with the state of each key
   /// By client and key, those that no deletion has followed.
   std::map<std::pair<std::string, std::string>, std::vector<const Event*>> attempts_;
@@ -124,7 +151,7 @@ bool is_used_as_lock(const KeyUse& use, const EventLog& log, const Record& recor
 }  // namespace
 
 KeyShapes find_plain_keys(const EventLog& log, const Record& record) {
-  KeyUseReader reader;
+  KeyUseReader reader(log);
   for (const Event& event : log.events) {
     if (log.is_from_application(event)) reader.read(event);
   }

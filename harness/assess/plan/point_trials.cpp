@@ -136,6 +136,11 @@ Attempts attempts_for(const PointRule& rule, const Observation& seen, const Prof
     }
     if (!profile.has_invariants || rule.is_tried_last == nullptr || !rule.is_tried_last(point))
       continue;
+    // A load that ends with the faults has no bursts, and may never reach this point.
+    if (seen.scenario.lock_settings.text(traffic_setting) == traffic::bursts) {
+      ++attempts.skipped;
+      continue;
+    }
     Attempt& last = attempts.last.emplace_back(attempt_at(point, faults.front(), rule.condition));
     last.placement = Placement::last;
     last.not_before = point.last;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "backends/backend.hpp"
+#include "core/cut.hpp"
 #include "core/program_settings.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/guided_search.hpp"
@@ -168,7 +169,7 @@ class ProgramPlan final : public Plan {
 
   std::vector<std::string> left_out() const override {
     std::vector<std::string> names{"code that these runs did not reach"};
-    if (!is_complete_) names.insert(names.begin(), "all faults");
+    if (!is_complete_ && selection_.is_all) names.insert(names.begin(), "all faults");
     if (is_cluster_ && observed_ && observed_->record.leaders.empty()) {
       names.emplace_back("faults that target the leader (no server reported that it leads)");
     }
@@ -176,6 +177,14 @@ class ProgramPlan final : public Plan {
       names.emplace_back(runs_deployment(options_.base)
                              ? "the data (no invariant is stated)"
                              : "the data (the program uses no resource)");
+    }
+    if (observed_ && !is_cluster_ && observed_->scenario.clients == 1)
+      names.emplace_back("several replicas");
+    constexpr int most_named_keys = 3;
+    for (int count = 0; const auto& [key, is_lock] : is_lock_) {
+      if (!is_lock && !profile_.reports_holds && ++count <= most_named_keys)
+        names.push_back(
+            fmt::format("{} as a lock (it is used like a cache or a marker)", cut(key, 60)));
     }
     if (profile_.type.lease > longest_tested_lease) {
       names.push_back(fmt::format("other faults than pauses that outlast the lease of {}",

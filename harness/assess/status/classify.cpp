@@ -76,7 +76,7 @@ class Classifier {
       return bug_named(starves ? "starvation" : rule.id, rule.property);
     }
     if (type_.is_program && violated("belief-exclusion") != nullptr &&
-        has_avoidable_overlap(outcome_, type_)) {
+        has_avoidable_overlap(record_, type_)) {
       return bug_named("two-holders", "belief-exclusion");
     }
     if (type_.is_program && has_program_failed()) {

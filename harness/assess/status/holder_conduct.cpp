@@ -13,10 +13,9 @@ constexpr Duration time_to_react = 100ms;
 /// Examines a hold during which other clients held its lock from `first_rival` to `last_rival`.
 class HolderConduct {
  public:
-  HolderConduct(const Outcome& outcome, const Belief& hold, WorldTime first_rival,
+  HolderConduct(const Record& record, const Belief& hold, WorldTime first_rival,
                 WorldTime last_rival)
-      : outcome_(outcome),
-        record_(outcome.record),
+      : record_(record),
         log_(*record_.events),
         holder_(record_.processes.at(static_cast<std::size_t>(hold.process))),
         grant_(grant_of(hold, record_)),
@@ -77,18 +76,14 @@ class HolderConduct {
   /// When the fault, and each request of the holder that it hit, was over.
   WorldTime end_of(const FaultSpan& fault) const {
     const WorldTime end = std::min(fault.to, record_.healed_at);
-    if (fault.kind == "delay") {
-      const WorldTime delivered = end + delay_of(outcome_, fault);
-      const bool slows_only_work =
-          grant_ != nullptr && fault.targets.front() != log_.events[grant_->hold.acquire].server;
-      return slows_only_work && renewed_during(fault.from, delivered) ? end : delivered;
-    }
     WorldTime last = end;
     for (const Event& event : log_.events) {
       if (event.client == holder_ && event.sent >= fault.from && event.sent <= end)
         last = std::max(last, std::min(finished_at(event, log_), record_.ended_at));
     }
-    return last;
+    const bool slows_only_work = fault.kind == "delay" && grant_ != nullptr &&
+                                 fault.targets.front() != log_.events[grant_->hold.acquire].server;
+    return slows_only_work && renewed_during(end, last) ? end : last;
   }
 
   /// The end of the first period of this length since then that has no fault.
@@ -99,7 +94,6 @@ class HolderConduct {
     return since + length;
   }
 
-  const Outcome& outcome_;
   const Record& record_;
   const EventLog& log_;
   const std::string& holder_;
@@ -126,8 +120,7 @@ Duration renewal_interval_of(const Record& record) {
   return longest;
 }
 
-bool has_avoidable_overlap(const Outcome& outcome, const LockType& type) {
-  const Record& record = outcome.record;
+bool has_avoidable_overlap(const Record& record, const LockType& type) {
   // Only a program can say what it believes. A cluster may be unavailable long after a fault.
   if (!record.events || !reports_holds(record) || !record.cluster.groups.empty()) return false;
   const Duration interval = renewal_interval_of(record);
@@ -141,7 +134,7 @@ bool has_avoidable_overlap(const Outcome& outcome, const LockType& type) {
       last_rival = std::max(last_rival, other->to);
     }
     if (first_rival == never) continue;
-    const HolderConduct conduct(outcome, *hold, first_rival, last_rival);
+    const HolderConduct conduct(record, *hold, first_rival, last_rival);
     if (conduct.ended_own_grant() || conduct.stopped_renewing(interval) ||
         (renews && conduct.never_noticed(type.lease)))
       return true;

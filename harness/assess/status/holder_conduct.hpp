@@ -10,6 +10,6 @@ namespace lockstep::assess {
 Duration renewal_interval_of(const Record& record);
 
 /// Whether two reported holds overlap, and one of the holders did less than a correct lock does.
-bool has_avoidable_overlap(const Outcome& outcome, const LockType& type);
+bool has_avoidable_overlap(const Record& record, const LockType& type);
 
 }  // namespace lockstep::assess

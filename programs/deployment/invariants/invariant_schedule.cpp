@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "programs/deployment/text.hpp"
+
 namespace lockstep::deployment {
 namespace {
 
@@ -28,6 +30,7 @@ void InvariantSchedule::note_reads(const Env& env, std::size_t first_event, Stat
     evidence.objects.insert(deployment_.find(probe.service)->node_name(1));
   for (const Event& event : log_.events | std::views::drop(first_event)) {
     if (event.client != env.name()) continue;
+    state.has_sent_request = true;
     evidence.reads_other_data |= !is_data_store(event.protocol) ||
                                  (event.protocol == Protocol::redis &&
                                   event.action == Event::Action::read && event.accesses.empty());
@@ -168,8 +171,14 @@ std::vector<InvariantResult> InvariantSchedule::results() const {
 
 std::vector<InvariantEvidence> InvariantSchedule::evidence() const {
   std::vector<InvariantEvidence> all;
+  all.reserve(states_.size());
+  const bool may_use_files = deployment_.services.empty() ||
+                             std::ranges::count(log_.events, Protocol::file, &Event::protocol) > 0;
   for (const State& state : states_) {
-    all.emplace_back(state.evidence).reads_other_data |= state.evidence.objects.empty();
+    // A command that sends no request can read only shared files and the counts of requests.
+    const bool can_read = state.has_sent_request || may_use_files ||
+                          has_part(in_upper_case(state.result.queries), "SUCCEEDED");
+    all.emplace_back(state.evidence).reads_other_data |= state.evidence.objects.empty() && can_read;
   }
   return all;
 }

@@ -34,6 +34,7 @@ class InvariantSchedule {
     InvariantEvidence evidence{};
     std::size_t checked_at = 0;  // the size of the log before its latest check at the end
     bool is_final = false;
+    bool has_sent_request = false;
     std::map<std::string, std::optional<Rows>> first_rows{};  // of its tables
   };
 

@@ -101,6 +101,19 @@ TEST_F(StatusEvidence, AMarkerIsNoStuckLock) {
               AllOf(StartsWith("PASS"), Not(HasSubstr("Inferred"))));
 }
 
+TEST_F(StatusEvidence, AKeyThatALaterRequestClearsIsNoLock) {
+  const std::string debounces = counts + R"py(; debounce(n)
+def debounce(n):
+  if call('SET', 'pending', 1, 'NX', 'EX', 2): call('RPUSH', 'jobs', n)
+  if n % 3 == 0 and call('LPOP', 'jobs'): call('DEL', 'pending'))py";
+  EXPECT_THAT(result(app(debounces, none_lost)),
+              AllOf(StartsWith("PASS"), HasSubstr("pending as a lock")));
+}
+
+TEST_F(StatusEvidence, ACommandThatReadsNothingCannotPass) {
+  EXPECT_THAT(result(app(races, "[[invariant]]\ncommand = \"true\"")), StartsWith("UNKNOWN"));
+}
+
 TEST_F(StatusEvidence, RequestsThatWaitForAForgottenLockAreABug) {
   const std::string forgets =
       "def handle(n):\n  while not call('SET', 'lock', n, 'NX'): time.sleep(.5)\n  call('INCR', "

@@ -10,7 +10,7 @@ class RenewingHolder : public Deployments {
   std::string status(const std::string& on_error, const std::string& on_refusal,
                      const std::string& faults) const {
     const std::string worker = file("worker.py", R"py(
-import os, socket, time
+import os, socket, time, urllib.request
 def call(*words):
   with socket.create_connection(("redis", 6379)) as wire:
     wire.sendall(b"*%d\r\n" % len(words) + b"".join(
@@ -22,6 +22,7 @@ def if_owner(command):
 def release(): if_owner("'DEL', KEYS[1]")
 def work(renews=True):
   for _ in range(12):
+    urllib.request.urlopen("http://resource/counter").read()
     time.sleep(.4)
     try:
       if renews and not if_owner("'PEXPIRE', KEYS[1], 1500"): )py" +
@@ -45,7 +46,7 @@ while True:
 };
 
 TEST_F(RenewingHolder, ThatRetriesAndStopsWhenItIsRefusedHasOnlyARisk) {
-  EXPECT_EQ(status("pass", "return", "connection-reset,pause"), "risk");
+  EXPECT_EQ(status("pass", "return", "connection-reset,pause,long-work"), "risk");
 }
 
 TEST_F(RenewingHolder, ThatStopsRenewingAfterAnErrorHasABug) {
