@@ -178,7 +178,7 @@ class TestRun {
                                                    assess::Reduction& reduction) {
     if (!finding.run || finding.symptom.property != "invariants") return std::nullopt;
     const CancellationScope scope([this] { return has_used(explain_percent); });
-    const auto check = assess::check_that_never_passes(
+    auto check = assess::check_that_never_passes(
         finding.run->outcome, evidence.passed_invariants,
         [&](const Scenario& control) { return reduction.outcome_of(control); });
     if (!check || !CancellationScope::is_cancelled()) return check;
