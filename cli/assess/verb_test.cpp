@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "backends/backend.hpp"
 #include "cli/assess/dry_run.hpp"
 #include "cli/assess/saved_findings.hpp"
 #include "cli/assess/test_files.hpp"
@@ -34,9 +35,21 @@ std::string directory_name_for(const TestJob& job, std::size_t index) {
   return fmt::format("{}-{}", index + 1, name.substr(0, longest_name));
 }
 
+/// The name of a lock wins over a directory of findings with that name.
+std::vector<std::string> targets_of(const TestRequest& request) {
+  if (request.targets.empty()) return expand_targets({});
+  std::vector<std::string> all;
+  for (const std::string& target : request.targets) {
+    const std::vector<std::string> one{target};
+    std::ranges::copy(find_backend(target) != nullptr ? one : expand_targets(one),
+                      std::back_inserter(all));
+  }
+  return all;
+}
+
 /// Checks all targets and their output directories before the first test starts.
 Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& shard) {
-  const std::vector<std::string> targets = expand_targets(request.targets);
+  const std::vector<std::string> targets = targets_of(request);
   if (targets.size() > 1 && (request.dry_run || shard.count > 1))
     return wrong_usage("this option needs a single target",
                        request.dry_run ? "--dry-run" : "--shard");

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "backends/backend.hpp"
 #include "cli/input/deployment_source.hpp"
 #include "core/fault_table.hpp"
 #include "formats/history/detect.hpp"
@@ -137,8 +136,7 @@ std::vector<std::string> expand_targets(const std::vector<std::string>& targets)
   std::vector<std::string> all;
   for (const std::string& target : targets) {
     std::vector<std::string> findings;
-    if (find_backend(target) == nullptr && !names_deployment(target))
-      findings = findings_in(target);
+    if (!names_deployment(target)) findings = findings_in(target);
     if (findings.empty()) findings = {target};
     all.insert(all.end(), findings.begin(), findings.end());
   }

@@ -168,7 +168,7 @@ void DeploymentCluster::start_own_nodes() {
 /// them.
 Task<void> DeploymentCluster::check_from_start(Env& env) {
   const bool has_load = !parts_->deployment.loads.empty();
-  while (has_load ? !parts_->load.has_begun() : is_starting(true)) co_await env.sleep_for(1ms);
+  while (is_starting(true) || (has_load && !parts_->load.has_begun())) co_await env.sleep_for(1ms);
   co_await parts_->invariants.check_between_rounds(env);
 }
 

@@ -111,7 +111,7 @@ Task<void> InvariantSchedule::check_between_rounds(Env& env) {
   load_.end_rounds();
 }
 
-Task<bool> InvariantSchedule::update_results(Env& env, std::function<bool(const State&)> is_due) {
+Task<bool> InvariantSchedule::update_results(Env& env, Filter is_due) {
   bool is_open = false;
   for (State& state : states_) {
     if (state.is_final || !is_due(state)) continue;
@@ -141,7 +141,8 @@ Task<void> InvariantSchedule::check_at_end(Env& env, bool allows_no_items) {
   for (Duration wait = 500ms; env.steady_now() < settled; wait *= 4) {
     const bool is_open = co_await update_results(env, fails);
     if (!is_open && has_final_failure()) break;
-    co_await env.sleep_until(is_open ? std::min(settled, env.steady_now() + wait) : settled);
+    const SteadyTime next = is_open ? std::min(settled, env.steady_now() + wait) : settled;
+    co_await env.sleep_until(next);
   }
   if (allows_no_items) checker_.accept_no_items();
   const auto is_due = [&](const State& state) { return fails(state) || may_be_outdated(state); };

@@ -38,12 +38,14 @@ class InvariantSchedule {
     std::map<std::string, std::optional<Rows>> first_rows{};  // of its tables
   };
 
+  using Filter = std::function<bool(const State&)>;
+
   Task<InvariantResult> check(Env& env, State& state);
   void note_reads(const Env& env, std::size_t first_event, State& state) const;
   /// Returns whether an invariant that has passed before fails now.
   Task<bool> finds_damage(Env& env);
   /// Returns whether one of them still does not hold.
-  Task<bool> update_results(Env& env, std::function<bool(const State&)> is_due);
+  Task<bool> update_results(Env& env, Filter is_due);
   bool may_be_outdated(const State& state) const;
   Task<void> compare_tables(Env& env);
 

@@ -25,6 +25,9 @@ TEST(RedisCommandTable, HasTheKeysAndWritesOfTheRealServer) {
   RealServer real;
   for (const std::string_view view : protocols::redis_command_names()) {
     const std::string name(view);
+    // These came with Redis 8.4 and Valkey 9.
+    const bool is_recent = name == "DELEX" || name == "DELIFEQ" || name == "DIGEST";
+    if (is_recent && real.call({"COMMAND", "INFO", name}).elements.at(0).is_nil()) continue;
     bool has_keys = false;
     for (Words words : sample_arguments) {
       words.insert(words.begin(), name);

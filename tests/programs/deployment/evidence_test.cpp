@@ -178,6 +178,16 @@ TEST_F(StatusEvidence, APowerLossEmptiesAServerThatDoesNotSync) {
               AllOf(StartsWith("RISK"), HasSubstr("state-loss")));
 }
 
+TEST_F(StatusEvidence, TheNameOfALockWinsOverItsOutputDirectory) {
+  const std::string command =
+      fmt::format("cd '{}' && '{}' test redlock --quick --faults pause -o redlock >said", path(""),
+                  LOCKSTEP_PROGRAM);
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_NE(std::system(command.c_str()), -1);
+    EXPECT_THAT(content(path("said")), StartsWith("RISK  redlock: "));
+  }
+}
+
 TEST_F(StatusEvidence, FindingsThatAreTheInputSurviveInTheOutputDirectory) {
   said_by({"test", "redlock", "--quick", "--faults", "pause,partition", "-o", path("out")});
   const std::string finding = content(path("out/finding.pause.toml"));
