@@ -1,5 +1,5 @@
 #pragma once
-// Every report is made from an outcome, so its secrets are hidden once, when it has been judged.
+// Every report is made from an outcome, so its secrets are hidden once, after the checks.
 
 #include "core/outcome.hpp"
 #include "programs/workers/secret_mask.hpp"
