@@ -42,6 +42,13 @@ std::string without_numbers(const std::string& printed) {
   return std::regex_replace(std::regex_replace(printed, run, "run\n\n"), number, "#");
 }
 
+/// Only a slow machine prints these lines.
+std::string without_progress(const std::string& printed) {
+  static const std::regex line("^([0-9,]+ runs?, [0-9]+ bugs?, |shrinking and explaining).*\n",
+                               std::regex::ECMAScript | std::regex::multiline);
+  return std::regex_replace(printed, line, "");
+}
+
 class OneFile : public ScratchFolder {
  protected:
   std::string shell(const std::string& command) const {
@@ -50,7 +57,7 @@ class OneFile : public ScratchFolder {
     std::string printed;
     for (int letter = 0; (letter = std::fgetc(out)) != EOF;) printed += static_cast<char>(letter);
     ::pclose(out);
-    return printed;
+    return without_progress(printed);
   }
 };
 
