@@ -173,8 +173,8 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
                                  bool is_program, const SearchEnd& end) {
   if (const auto& check = end.doubtful_check) {
     return {fmt::format("the invariant \"{}\" never passed", check->name),
-            fmt::format("Check the invariant itself. It also fails at the start, and without any "
-                        "concurrency: {}",
+            fmt::format("Check the invariant itself. It did not pass at the start either, nor "
+                        "without concurrency: {}",
                         check->values),
             true};
   }

@@ -69,6 +69,22 @@ class PreconditionCheck {
     });
   }
 
+  /// The nodes that have not exited for good by that time.
+  std::set<std::string> running_after(WorldTime at) const {
+    std::set<std::string> nodes;
+    for (const ObservedConnection& connection : log_.connections) {
+      if (connection.closed > at) nodes.insert(connection.client);
+    }
+    for (const Event* event : requests_) {
+      if (event->protocol == Protocol::output ? event->sent > at : finished_at(*event, log_) > at)
+        nodes.insert(event->client);
+    }
+    for (const PointVisit& visit : log_.visits) {
+      if (visit.at > at) nodes.insert(visit.client);
+    }
+    return nodes;
+  }
+
   /// Whether a rival had asked for the lock since its last hold. It may wait for a notification.
   bool had_silent_waiter(const std::string& client, WorldTime at) const {
     constexpr Duration time_to_release = 20ms;
@@ -76,8 +92,9 @@ class PreconditionCheck {
     for (const Belief& hold : record_.beliefs) {
       if (hold.from <= at) released[holder_of(hold)] = std::min(hold.to, at);
     }
+    const std::set<std::string> running = running_after(at);
     const auto asked = [&](const std::string& node, WorldTime time) {
-      return node != client && time <= at && time >= released[node];
+      return node != client && running.contains(node) && time <= at && time >= released[node];
     };
     return std::ranges::any_of(requests_,
                                [&](const Event* event) {

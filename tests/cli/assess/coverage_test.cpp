@@ -25,6 +25,16 @@ TEST(TestCoverage, ARiskOfAPairCountsForTheFaultThatItIsNamedAfter) {
   EXPECT_THAT(findings.failures, testing::ElementsAre(testing::Key("pauses between commands")));
 }
 
+TEST(TestCoverage, AServersAbortIsABugThatDoesNotEndTheSearch) {
+  const Trial trial{.scenario = {}, .conditions = {conditions::server_restart}};
+  Findings findings;
+  findings.add(trial, {.symptom = Symptom{FindingKind::bug, "server-failure", "servers-survive"}});
+  EXPECT_TRUE(findings.has_bug());
+  EXPECT_FALSE(findings.has_bug_beyond_one_server());
+  findings.add(trial, {.symptom = Symptom{FindingKind::bug, "two-holders", "belief-exclusion"}});
+  EXPECT_TRUE(findings.has_bug_beyond_one_server());
+}
+
 TEST(TestCoverage, EachConditionHasOneSummaryOfItsOwn) {
   for (const Backend& backend : all_backends()) {
     std::vector<Condition> all{conditions::contention, conditions::simultaneous_starts};
