@@ -10,6 +10,7 @@ namespace lockstep::programs::calls {
 namespace {
 
 std::optional<Reply> create_entry(Kernel& kernel, Thread& thread, const FileName& name) {
+  if (is_jvm_counter_file(name.path)) return failed(EROFS);
   if (!kernel.has_disk()) return refuse_change_without_disk(kernel, thread, name);
   Location entry = locate(kernel, thread, name);
   if (kernel.must_wait_for(thread, entry)) return std::nullopt;

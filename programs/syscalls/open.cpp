@@ -89,7 +89,7 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
     const std::optional<std::string> content = simulated_system_file(kernel, thread, path);
     if (content) return give_text(kernel, thread, *content);
   }
-  if (!kernel.has_disk() && path.starts_with("/tmp/hsperfdata_")) return failed(EROFS);
+  if (is_jvm_counter_file(path)) return failed(EROFS);
   Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
   if (kernel.must_wait_for(thread, file)) return std::nullopt;
   if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {

@@ -44,8 +44,7 @@ Location locate(Kernel& kernel, const Thread& thread, const FileName& name) {
 }
 
 Reply refuse_change_without_disk(Kernel& kernel, const Thread& thread, const FileName& name) {
-  // A JVM keeps counters for jps and jstat there, and works without them if it cannot.
-  if (name.path.starts_with("/tmp/hsperfdata_")) return failed(EROFS);
+  if (is_jvm_counter_file(name.path)) return failed(EROFS);
   const std::string path = name.path.empty() ? absolute_path(kernel, thread, name) : name.path;
   kernel.give_up(thread, fmt::format("writes to {}, but nodes have no private disk here "
                                      "({}); {}",

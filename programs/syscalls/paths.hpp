@@ -30,6 +30,12 @@ bool follows_symlink(const Thread& thread, int flags);
 std::string absolute_path(Kernel& kernel, const Thread& thread, const FileName& name);
 Location locate(Kernel& kernel, const Thread& thread, const FileName& name);
 
+/// A JVM keeps counters for jps and jstat there, and works without them if it cannot. It would also
+/// list those of the host's JVMs, which come and go between two runs.
+inline bool is_jvm_counter_file(const std::string& path) {
+  return path.starts_with("/tmp/hsperfdata_");
+}
+
 /// The answer to a call that would change `name` on a node without a private disk. The change must
 /// not reach the host, and a program that is refused would behave differently than in production,
 /// so this ends the run as inconclusive.

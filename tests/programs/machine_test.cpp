@@ -42,6 +42,14 @@ for path in "/usr", "/dev/shm/shared":
               ElementsAre("32", "32"));
 }
 
+TEST_F(SimulatedMachine, HasNoDirectoryInWhichAJvmCouldSeeThoseOfTheHost) {
+  EXPECT_THAT(run_python(R"(
+for call in os.listdir, os.mkdir:
+    try: call("/tmp/hsperfdata_root")
+    except OSError as error: print(error.strerror))"),
+              ElementsAre("Read-only file system", "Read-only file system"));
+}
+
 TEST_F(SimulatedMachine, ListsNoProcessButItsOwn) {
   const std::string code = R"(
 time.sleep(1)
