@@ -11,6 +11,7 @@
 #include <optional>
 #include <sstream>
 
+#include "core/spinning.hpp"
 #include "programs/arch/arch.hpp"
 #include "programs/kernel/symbols.hpp"
 
@@ -87,8 +88,8 @@ std::string StallDetector::explain(int spinning_seconds, bool has_other_threads)
   if (seconds >= spinning_seconds) {
     const std::optional<arch::Registers> sample = sample_registers(tid_);
     return "computes for " + std::to_string(spinning_seconds) + " s without a syscall" +
-           (sample ? ", in " + describe_address(tid_, sample->instruction_pointer()) : "") +
-           ": it may be waiting for another thread to change memory";
+           (sample ? ", in " + describe_address(tid_, sample->instruction_pointer()) : "") + ": " +
+           may_wait_for_thread;
   }
   if (state == "T") return "was stopped by a signal from outside the simulation";
   sleeping_ = state == "S" ? sleeping_ + 1 : 0;

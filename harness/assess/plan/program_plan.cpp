@@ -9,6 +9,7 @@
 #include "backends/backend.hpp"
 #include "core/cut.hpp"
 #include "core/program_settings.hpp"
+#include "core/spinning.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/plan/guided_search.hpp"
 #include "harness/assess/plan/plan.hpp"
@@ -108,7 +109,9 @@ class ProgramPlan final : public Plan {
       return guided_->next_round();
     }
     if (stage_ == Stage::faults || (stage_ == Stage::observation && !observed_)) {
-      const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster : 1);
+      const bool may_start_again = starts_ < (is_cluster_ ? most_starts_of_cluster
+                                              : has_spun_ ? 2
+                                                          : 1);
       if (stage_ == Stage::observation && !may_start_again) return {};
       stage_ = Stage::observation;
       return observations();
@@ -127,6 +130,7 @@ class ProgramPlan final : public Plan {
     if (stage_ == Stage::guided) return guided_->learn(outcome);
     if (stage_ == Stage::lease) return learn_lease(outcome);
     if (stage_ == Stage::faults) return;
+    has_spun_ |= outcome.gave_up.ends_with(may_wait_for_thread);
     if (!outcome.gave_up.empty() || !outcome.failure.empty() || !did_work(outcome)) return;
     if (!observed_) observed_ = std::make_unique<Outcome>(outcome);
     if (outcome.record.events) learn_from_events(*outcome.record.events);
@@ -362,6 +366,7 @@ class ProgramPlan final : public Plan {
   std::vector<std::string> inferred_;
   std::map<std::string, bool> is_lock_;  // by key, in any run without faults
   bool has_pooled_sessions_ = false;
+  bool has_spun_ = false;
   Stage stage_ = Stage::observation;
   int starts_ = 0;
   bool is_cluster_ = false;
