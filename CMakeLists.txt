@@ -84,6 +84,7 @@ lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/les
 lockstep_embed(lockstep_formats log_format_files lockstep::log_format_files data/logs/*.toml)
 
 lockstep_library(reports DEPENDS lockstep::core lockstep::checker lockstep::formats)
+lockstep_uses_headers(lockstep_reports Boost::headers)
 target_include_directories(lockstep_reports SYSTEM PRIVATE ${MUSTACHE_INCLUDE_DIR})
 lockstep_embed(lockstep_reports reports_embedded lockstep::reports::embedded ${report_assets})
 

@@ -105,9 +105,9 @@ lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds e
   html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
   html/picture/steps html/picture/transfer_values html/picture/waits text/summary)
 lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_steps
-  diagnosis/cause/cause_words diagnosis/cause/conflicts diagnosis/cause/damage
+  diagnosis/cause/cause_words diagnosis/cause/dependencies diagnosis/cause/damage
   diagnosis/cause/interruption diagnosis/cause/lock_gap diagnosis/cause/two_holders
-  diagnosis/cause/units diagnosis/cause/waiting)
+  diagnosis/cause/race diagnosis/cause/units diagnosis/cause/waiting)
 lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)
@@ -188,3 +188,6 @@ lockstep_compile_alone(cli command_line browse/folder_server)
 
 # It defines TOML_IMPLEMENTATION, which must precede every include of toml++.
 lockstep_compile_alone(formats syntax/toml_parser)
+lockstep_unity_group(harness/directed orders data_comparison interleavings load_shrinking
+  serial_oracle window_search)
+lockstep_unity_group(programs/deployment/directed conductor change_queries changed_data job_turns)

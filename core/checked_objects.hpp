@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/events.hpp"
+#include "core/order.hpp"
 
 namespace lockstep {
 
@@ -13,7 +14,8 @@ inline std::set<std::string> checked_objects(const EventLog& log) {
   std::set<std::string> objects;
   for (const Event& event : log.events) {
     if (!is_data_store(event.protocol) || event.action != Event::Action::read) continue;
-    if (log.connections[event.connection.value_or(0)].origin != ObservedConnection::Origin::tool) {
+    if (log.connections[event.connection.value_or(0)].origin != ObservedConnection::Origin::tool ||
+        event.client == conductor_node) {
       continue;
     }
     for (const DataAccess& access : event.accesses) objects.insert(access.object);

@@ -273,6 +273,8 @@ struct InvariantEvidence {
   bool saw_change = false;          // Its tables had other rows at the end than at the start.
 };
 
+struct UnitLog;
+
 struct EventLog {
   std::deque<Event> events{};  // in the order in which they were sent
   std::deque<ObservedConnection> connections{};
@@ -286,6 +288,7 @@ struct EventLog {
   std::vector<InvariantEvidence> invariants{};  // one for each of ApplicationLog::invariants
   std::set<WorldTime> refused_exits{};          // Programs exited because their lock was taken.
   std::set<WorldTime> failed_disk_calls{};      // by a fault
+  std::shared_ptr<UnitLog> units{};             // null without a deployment
 
   /// Whether the program under test did it.
   bool is_from_application(const Event& event) const {

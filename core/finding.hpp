@@ -17,6 +17,10 @@ constexpr std::string_view name_of(FindingKind kind) {
   return kind == FindingKind::bug ? "bug" : kind == FindingKind::risk ? "risk" : "note";
 }
 
+/// The only risk that is named after no fault.
+constexpr std::string_view not_serializable_risk = "not-serializable";
+constexpr std::string_view not_serializable_when = "two requests or jobs overlap";
+
 /// The faults at one point of a program: how many were planned, and how many of them were injected
 /// in a run that had a result.
 struct PointCoverage {

@@ -64,6 +64,7 @@ struct Inspection {
   std::vector<WantedStack> senders{};
   std::map<std::size_t, CallStack> stacks{};  // the result, by Event::index
   std::optional<Freeze> freeze{};
+  bool may_disturb = false;  // A JVM is then made to print its threads.
 };
 
 }  // namespace lockstep

@@ -72,6 +72,8 @@ struct Onset {
   WorldTime by{};     // It fails in a run whose programs have written nothing since.
 };
 
+struct Experiment;
+
 struct Outcome {
   Scenario scenario;
   Record record;
@@ -91,8 +93,9 @@ struct Outcome {
   std::vector<std::string> program_warnings{};  // other problems with real programs, one each
   Nondeterminism nondeterminism{};              // only with RunOptions::find_nondeterminism
   std::vector<NodeLog> logs{};                  // of real programs; only with a trace
-  std::optional<Onset> onset{};                 // empty unless asked for
+  std::optional<Onset> onset{};                 // always empty; `experiment` replaces it
   std::map<std::size_t, CallStack> stacks{};    // by Event::index; empty unless asked for
+  std::shared_ptr<const Experiment> experiment{};  // null unless asked for
 };
 
 }  // namespace lockstep

@@ -23,6 +23,11 @@ constexpr std::string_view request_of_point(std::string_view point) {
   return point.substr(0, point.find(before_history));
 }
 
+/// "app" for "app-2".
+inline std::string group_of_node(const std::string& node) {
+  return node.substr(0, node.rfind('-'));
+}
+
 inline bool has_fault_at_point(const Scenario& scenario) {
   return std::ranges::any_of(scenario.faults,
                              [](const Fault& fault) { return is_point(fault.when.step); });

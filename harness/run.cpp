@@ -19,6 +19,7 @@
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
 #include "workloads/workload.hpp"
+#include "core/order.hpp"
 
 namespace lockstep {
 namespace {
@@ -176,7 +177,7 @@ class Run {
                       std::move(clients),
                       reached,
                       options_.fresh_start};
-    if (options_.director != nullptr || has_fault_at_point(scenario_)) {
+    if (options_.director != nullptr || has_fault_at_point(scenario_) || is_directed(scenario_)) {
       host.reached_point = [this](Env& client, const std::string& point) {
         return reach_point(world_.node(client.id()), point);
       };

@@ -84,6 +84,8 @@ class Tap {
   /// With Run::previews_calls, a thread is about to write these bytes. Returns true to make it
   /// yield first, so that a fault which is scheduled for now comes before the write.
   virtual bool before_send(std::string_view /*bytes*/) { return false; }
+  /// While this is true, what the program writes stays in the socket.
+  virtual bool delays_bytes() { return false; }
   /// Returns the text that the trace shows for these bytes. A fault may change them, unless the
   /// peer is simulated.
   virtual std::string sent(std::string& bytes, const ThreadId& thread) = 0;
@@ -165,7 +167,8 @@ class Run {
   std::function<void(Env& env, Event call)> on_shared_file_call;
   /// Called before each such call, which has no result yet. The program then yields.
   std::function<void(Env& env, const Event& call)> before_shared_file_call;
-  bool previews_calls = false;  // see Tap::before_send
+  bool previews_calls = false;    // see Tap::before_send
+  bool may_dump_threads = false;  // once, when the stack of a JVM is read
   /// Called before a sync of a node's own file. The program then yields.
   std::function<void(Env& env)> before_sync;
   /// Called when a fault makes a write or a sync fail.

@@ -7,6 +7,7 @@
 #include <set>
 #include <thread>
 
+#include "cli/assess/serial_test.hpp"
 #include "cli/output/explained_run.hpp"
 #include "core/events.hpp"
 #include "core/program_settings.hpp"
@@ -14,6 +15,7 @@
 #include "formats/syntax/json_writer.hpp"
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/plan.hpp"
+#include "harness/assess/plan/profile.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
@@ -252,6 +254,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
     problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
   if (problem.empty() && !plan->is_complete())
     problem = "the programs did no work that could be tested";
+  if (lacks_only_a_check(outcome) && assess::did_work(outcome)) problem.clear();
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
       violation != nullptr ? reports::violation_label(violation->property) + " without any fault"

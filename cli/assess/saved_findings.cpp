@@ -66,10 +66,12 @@ reports::SavedFindingResult result_of_saved(const SavedRunOfTest& saved,
   const std::string since = changes.empty() ? "" : fmt::format(" ({})", changes);
   if (!result.was_hit) {
     return {saved.path, SavedStatus::missed,
-            "tests nothing any more, because the run does not reach its fault" + since};
+            "is retired, because the programs no longer reach its fault" + since};
   }
   return {saved.path, SavedStatus::passes,
-          fmt::format("passes with {}{}", reports::counted(result.runs, "seed"), since)};
+          result.was_moved
+              ? "passes at each statement that it can hit" + since
+              : fmt::format("passes with {}{}", reports::counted(result.runs, "seed"), since)};
 }
 
 /// Returns the finding's directory. Throws std::system_error if it cannot be written.
@@ -151,7 +153,9 @@ Checked<void> add_saved_finding(TestJob& job, const std::string& path) {
     // Its clients may start at once, and a program may then give up waiting for the lock.
     trial.conditions = {assess::conditions::simultaneous_starts};
   }
-  job.saved.push_back({path, std::move(*notes), std::move(trial)});
+  const bool is_comparison = notes->id == not_serializable_risk;
+  (is_comparison ? job.saved_comparisons : job.saved)
+      .push_back({path, std::move(*notes), std::move(trial)});
   return {};
 }
 
@@ -164,6 +168,7 @@ void add_saved_findings(TestJob& job) {
       job.warnings.push_back(fmt::format("{} was not tried: {}", path, added.error().what));
       continue;
     }
+    if (notes->id == not_serializable_risk) continue;
     SavedRunOfTest& saved = job.saved.back();
     const auto is_selected = [&](const Fault& fault) {
       return job.selection.kinds.contains(fault.kind);
@@ -186,12 +191,9 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
     const bool is_open = one.result == SavedStatus::missed || one.result == SavedStatus::not_tried;
     if (job.has_only_saved_runs && is_open && report.unknown.empty()) {
       report.unknown = "the saved run " + one.text;
-      report.remedy = "Run the whole test. If it passes, delete this finding.";
+      report.remedy = "Run the whole test, which tries that fault at today's points.";
     }
     if (saved.notes.id.empty()) continue;  // A scenario's own run is no finding.
-    if (one.result == SavedStatus::missed && !job.has_only_saved_runs)
-      report.warnings.push_back(
-          fmt::format("{} {}. If this test does not find it again, delete it", one.path, one.text));
     report.saved.push_back(one);
     for (reports::TestFinding& finding : report.findings) {
       const bool shows_it =

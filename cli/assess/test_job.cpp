@@ -6,6 +6,7 @@
 
 #include "backends/backend.hpp"
 #include "cli/assess/saved_findings.hpp"
+#include "cli/assess/serial_test.hpp"
 #include "cli/input/aliases.hpp"
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/fault_names.hpp"
@@ -32,16 +33,18 @@ constexpr std::string_view saved_faults = "saved";
 
 /// The names of --faults also work in --accept.
 bool names_risk(const std::string& word, const std::string& risk) {
-  return std::ranges::count(faults_named(word), risk, &FaultType::name) > 0;
+  return word == risk || std::ranges::count(faults_named(word), risk, &FaultType::name) > 0;
 }
 
 Checked<void> check_accepted(const std::vector<std::string>& accepted) {
   std::vector<std::string> known{std::string(all_risks)};
   for (const FaultType& type : fault_table) known.emplace_back(type.name);
+  known.emplace_back(not_serializable_risk);
   for (const std::string& id : accepted) {
     const auto matches = [&](const std::string& risk) { return names_risk(id, risk); };
-    if (id == all_risks || std::ranges::any_of(known, matches)) continue;
-    const std::string near = did_you_mean(id, known);
+    if (id == all_risks || !accepted_data_in(id).empty() || std::ranges::any_of(known, matches))
+      continue;
+    const std::string near = did_you_mean(id.substr(0, id.find(':')), known);
     return wrong_usage(
         fmt::format("\"{}\" is not the identifier of a risk; bugs cannot be accepted", id),
         "--accept " + id,
@@ -99,6 +102,7 @@ Checked<void> apply_project(TestJob& job, const ProjectFile& project) {
       return complain(
           {ExitCode::bad_file, known.error().what, project.path, {}, known.error().advice});
   }
+  request.serializable |= project.test.serializable;
   if (!request.budget) request.budget = project.test.budget;
   if (!request.runs) request.runs = project.test.runs;
   if (request.scenario.faults.empty() && !job.has_only_saved_runs)
@@ -208,6 +212,7 @@ std::string test_command(const TestRequest& request, Duration budget) {
     command +=
         fmt::format(" --budget {}s", std::chrono::ceil<std::chrono::seconds>(budget).count());
   }
+  if (request.serializable) command += " --serializable";
   if (request.runs)
     command += request.runs == 1 ? " --quick" : fmt::format(" --runs {}", *request.runs);
   return command;

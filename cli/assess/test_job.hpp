@@ -45,6 +45,7 @@ struct TestJob {
   std::string findings_directory{};  // empty if the test uses none
   bool saves_findings = false;
   std::vector<std::string> warnings{};
+  std::vector<SavedRunOfTest> saved_comparisons{};  // the findings of the serial oracle
 };
 
 /// The target is `request.scenario.lock`.

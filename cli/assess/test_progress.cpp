@@ -92,6 +92,11 @@ void TestProgress::show_explaining() {
   if (display_.due()) display_.show("shrinking and explaining the findings");
 }
 
+void TestProgress::show_comparing(std::uint64_t runs) {
+  if (display_.due())
+    display_.show(reports::counted(runs, "run") + ", comparing with serial orders");
+}
+
 std::pair<Duration, Duration> TestProgress::time_to(const assess::Symptom& symptom) const {
   return found_.at({symptom.kind, symptom.id});
 }

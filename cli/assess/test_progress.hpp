@@ -20,6 +20,7 @@ class TestProgress {
   void update(const assess::SearchProgress& progress,
               const std::optional<assess::Symptom>& symptom);
   void show_explaining();
+  void show_comparing(std::uint64_t runs);
 
   /// The time that the whole search needs; zero if that is not known yet.
   Duration estimate() const { return estimate_; }

@@ -5,13 +5,16 @@
 #include <filesystem>
 #include <tuple>
 
+#include <fmt/core.h>
 #include "cli/assess/saved_findings.hpp"
+#include "cli/assess/serial_test.hpp"
 #include "cli/assess/test_coverage.hpp"
 #include "cli/assess/test_progress.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "core/cancellation.hpp"
+#include "formats/text/shell_word.hpp"
 #include "harness/analysis/counterfactual.hpp"
 #include "harness/analysis/source_lines.hpp"
 #include "harness/assess/experiments/controls.hpp"
@@ -41,15 +44,6 @@ std::unique_ptr<assess::NarrowedPlan> plan_for(const TestJob& job) {
                                                               : assess::plan_for_programs;
   return std::make_unique<assess::NarrowedPlan>(make(job.options, job.selection), job.selection,
                                                 std::move(saved));
-}
-
-/// What shrinking must keep. A smaller run that breaks an invariant in another way, for example
-/// because it is too short for any work, would also fail once the program is fixed.
-std::string cause_of_run(const Outcome& outcome) {
-  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
-  const auto broken = std::ranges::find(results, Status::violated, &InvariantResult::status);
-  const auto diagnosis = broken == results.end() ? std::nullopt : reports::diagnose(outcome);
-  return diagnosis ? broken->name + ": " + diagnosis->anomaly : "";
 }
 
 /// A finding that has been shrunk and explained.
@@ -87,6 +81,8 @@ class TestRun {
       explained.erase(explained.begin() + static_cast<std::ptrdiff_t>(i));
       list.erase(list.begin() + static_cast<std::ptrdiff_t>(i));
     }
+    SerialTest serial(job_, findings);
+    if (std::optional<Explained> found = compare(serial)) explained.push_back(std::move(*found));
     FinishedTest finished{coverage_report(*plan_, findings, job_, end), {}};
     reports::TestReport& report = finished.report;
     std::vector<reports::TestFinding> all;
@@ -96,9 +92,11 @@ class TestRun {
     for (const std::size_t i : reports::order_of(all, is_cluster)) {
       report.findings.push_back(std::move(all[i]));
       finished.runs.push_back(std::move(explained[i].run));
-      finished.conditions.push_back(list[i].trial.conditions);
+      finished.conditions.push_back(i < list.size() ? list[i].trial.conditions
+                                                    : std::vector<assess::Condition>());
     }
     report_saved_runs(job_, plan_->results(), report);
+    serial.complete(report);
     for (const auto& [fault, symptom] : findings.failures) {
       reports::FaultResult& result = report.failures[fault] = {symptom.kind, symptom.id};
       // Shrinking may have renamed the finding.
@@ -137,6 +135,30 @@ class TestRun {
                                           progress_.update(progress, symptom);
                                         }};
     return assess::search(*plan_, options, pool_);
+  }
+
+  std::optional<Explained> compare(SerialTest& serial) {
+    const CancellationScope scope([this] { return has_used(search_percent); });
+    serial.run(plan_->type(), [this](std::uint64_t runs) { progress_.show_comparing(runs); });
+    const std::optional<Outcome>& run = serial.failure();
+    if (!run) return std::nullopt;
+    const std::string id(not_serializable_risk);
+    const std::optional<std::string> reason = acceptance_of(job_, id);
+    reports::Diagnosis diagnosis = reports::diagnose(*run).value_or(reports::Diagnosis());
+    if (!diagnosis.differences.empty()) {
+      diagnosis.fix.text +=
+          fmt::format("{}If the difference is harmless, add --accept {}.",
+                      diagnosis.fix.text.empty() ? "" : " ",
+                      shell_word(id + ":" + diagnosis.differences.front().object));
+    }
+    return Explained{{.id = id,
+                      .kind = FindingKind::risk,
+                      .accepted = reason.has_value(),
+                      .runs = 1,
+                      .diagnosis = std::move(diagnosis),
+                      .seed = run->scenario.seed,
+                      .reason = reason.value_or("")},
+                     *run};
   }
 
   /// Without a budget, only the search has a limit.
@@ -198,7 +220,7 @@ class TestRun {
                                     known_bug_of(finding.trial.scenario) != nullptr);
     if (!is_note && !is_small) {
       const CancellationScope scope([this] { return has_used(shrink_percent); });
-      reduction.shrink(cause_of_run);
+      reduction.shrink();
       if (CancellationScope::is_cancelled()) was_hurried_ = true;
     }
     const assess::Symptom& symptom = reduction.symptom();

@@ -11,6 +11,7 @@
 #include "checker/property.hpp"
 #include "cli/input/saved_scenarios.hpp"
 #include "core/fault_table.hpp"
+#include "core/finding.hpp"
 #include "core/resource_alias.hpp"
 #include "formats/logs/known_programs.hpp"
 #include "harness/matrix/columns.hpp"
@@ -151,6 +152,7 @@ std::vector<Entry> risk_entries() {
   std::vector<Entry> entries;
   for (const FaultType& risk : fault_table)
     entries.push_back({std::string(risk.name), std::string(risk.when)});
+  entries.push_back({std::string(not_serializable_risk), std::string(not_serializable_when)});
   return entries;
 }
 

@@ -19,6 +19,8 @@ OptionGroups bind_test(Request& request) {
        {
            Option{"--quick", "", &test.quick,
                   "Go through the plan once, and stop at the first bug"},
+           Option{"--serializable", "", &test.serializable,
+                  "Also compare overlapping requests with their serial orders"},
            Option{"-f,--faults", "FAULTS", &test.scenario.faults,
                   "Try only these faults (see `lockstep list risks`), or `none`. `saved` repeats "
                   "only a scenario's own run"}

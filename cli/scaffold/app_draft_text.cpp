@@ -63,7 +63,8 @@ std::string program_table(const DraftProgram& program, const std::string& table)
 
 std::string example_invariant(const AppDraft& draft) {
   return fmt::format(
-      "\n{} no invariant was found. Add one like this:\n# [[invariant]]\n# name = \"no "
+      "\n{} to test crashes and other faults, add an invariant like this:\n# [[invariant]]\n# name "
+      "= \"no "
       "order is lost\"\n# {}\n# at_least = \"{{succeeded}}\"\n",
       guess_mark,
       draft.has_sql ? R"(sql = "SELECT count(*) FROM orders")" : R"(redis = "LLEN orders")");
@@ -113,7 +114,8 @@ std::string text_of_draft(const AppDraft& draft) {
       })) {
     text +=
         "\n[[load]]\n" +
-        toml_line("get", "\"/\"", "name a request that changes data, such as post = \"/orders\"");
+        toml_line("get", "\"/\"", "name a request that changes data, such as post = \"/orders\"") +
+        "\n[test]\nserializable = true  # compares overlapping requests with their serial orders\n";
   }
   return text + example_invariant(draft);
 }

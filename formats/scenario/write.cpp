@@ -2,6 +2,9 @@
 
 #include <fmt/core.h>
 
+#include <sstream>
+
+#include "core/order.hpp"
 #include "formats/scenario/fields.hpp"
 #include "formats/scenario/toml.hpp"
 
@@ -23,6 +26,17 @@ std::string toml_string(std::string_view text) {
     }
   }
   return out + "\"";
+}
+
+/// A string of whole lines, for a setting that people read and edit.
+std::string toml_block(const std::string& text) {
+  std::string out = "\"\"\"\n";
+  std::istringstream in(text);
+  for (std::string line; std::getline(in, line);) {
+    const std::string quoted = toml_string(line);
+    out += quoted.substr(1, quoted.size() - 2) + "\n";
+  }
+  return out + "\"\"\"";
 }
 
 /// The value of one field as TOML.
@@ -74,6 +88,10 @@ std::string lines(std::string_view section, const Settings& settings) {
     const bool bare = std::holds_alternative<bool>(entry.value) ||
                       std::holds_alternative<std::int64_t>(entry.value);
     const std::string text = to_text(entry.value);
+    if (entry.name == order_setting && text.ends_with('\n')) {
+      out += fmt::format("{} = {}\n", entry.name, toml_block(text));
+      continue;
+    }
     out += fmt::format("{} = {}\n", entry.name, bare ? text : toml_string(text));
   }
   return out;

@@ -10,8 +10,8 @@
 
 #include "backends/backend.hpp"
 #include "core/program_settings.hpp"
-#include "harness/analysis/onset.hpp"
 #include "harness/contained.hpp"
+#include "harness/directed/window_search.hpp"
 #include "harness/run.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/diagnosis/reason.hpp"
@@ -242,7 +242,7 @@ void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scen
   outcome.counterfactuals.clear();
   const std::optional<reports::Failure> failure = reports::failure_to_explain(outcome);
   if (failure) outcome.counterfactuals = FaultReduction(outcome, *failure, run).reduce();
-  find_onset(outcome, run);
+  directed::test_cause(outcome, run);
 }
 
 void try_fixes(Outcome& outcome, const std::optional<KnownFix>& known, const std::string& again) {

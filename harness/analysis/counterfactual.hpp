@@ -19,7 +19,7 @@ struct KnownFix {
 
 /// Reduces the faults to a set that still causes the explained failure, and adds a counterfactual
 /// for each fault that it decided. Needs at most about 12 runs of real programs, or 50 others.
-/// It then looks for the onset of a broken invariant.
+/// It then tests the cause of a broken invariant.
 void find_needed_faults(Outcome& outcome);
 /// The same, for a caller that has some of those runs already.
 void find_needed_faults(Outcome& outcome, const std::function<Outcome(const Scenario&)>& run);

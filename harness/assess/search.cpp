@@ -138,6 +138,8 @@ class Round {
                            !step.trial.is_probe && !step.trial.saved && !step.trial.is_optional;
       if (type_.is_program && is_lost) ++findings_.missing_runs;
     }
+    if (lane.probe && !findings_.first_run)
+      findings_.first_run = std::make_shared<const Outcome>(*lane.probe);
     if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);
     if (type_.is_program && has_final_bug(findings_, options_))
       limit_ = std::min(limit_, added_ + 1);

@@ -6,7 +6,9 @@
 #include <fstream>
 #include <sstream>
 
+#include <csignal>
 #include "programs/debug/interruption.hpp"
+#include "programs/debug/php_stack.hpp"
 #include "programs/debug/stack_formats.hpp"
 
 namespace lockstep::programs {
@@ -36,8 +38,7 @@ const StackTool* tool_for(const fs::path& executable) {
   const std::string name = executable.filename();
   const StackTool* const tool = std::ranges::find_if(
       stack_tools, [&](const StackTool& one) { return name.starts_with(one.runtime); });
-  const bool is_foreign = executable.string().starts_with("/usr/") || name == "node" ||
-                          name == "java" || name.starts_with("php");
+  const bool is_foreign = executable.string().starts_with("/usr/");
   return tool->runtime.empty() && is_foreign ? nullptr : tool;
 }
 
@@ -47,6 +48,25 @@ bool is_in_library(const std::string& file) {
                                               "/.cargo/",   "/go/src/",    "/rustc/"};
   return std::ranges::any_of(
       directories, [&](std::string_view part) { return file.find(part) != std::string::npos; });
+}
+
+/// The name of the installed package that has the file; empty for any other file.
+std::string package_of(const std::string& file) {
+  for (const std::string_view directory : {"-packages/", "/gems/", "/vendor/", "/pkg/mod/"}) {
+    const std::size_t at = file.rfind(directory);
+    if (at == std::string::npos) continue;
+    const std::string rest = file.substr(at + directory.size());
+    const std::string name = rest.substr(0, rest.find(directory == "/pkg/mod/" ? '@' : '/'));
+    return name.ends_with(".py") ? name.substr(0, name.size() - 3) : name;
+  }
+  return "";
+}
+
+/// The script that pip writes for a package's command has none of the application's code.
+bool is_launcher(const fs::path& file) {
+  std::error_code absent;
+  return fs::exists(file.parent_path().parent_path() / "pyvenv.cfg", absent) &&
+         file.parent_path().filename() == "bin";
 }
 
 std::string line_of_file(const std::string& file, int number) {
@@ -75,18 +95,46 @@ std::vector<std::string> own_directories(int pid, const fs::path& directory) {
 /// Native code may have been compiled anywhere, so it has no own directories.
 bool is_own_frame(const SourceLine& frame, const std::vector<std::string>& directories) {
   std::error_code absent;
-  if (frame.line <= 0 || is_in_library(frame.file) || !fs::is_regular_file(frame.file, absent))
+  if (frame.line <= 0 || is_in_library(frame.file) || is_launcher(frame.file) ||
+      !fs::is_regular_file(frame.file, absent))
     return false;
   if (directories.empty()) return !frame.file.starts_with("/usr/");
   return std::ranges::any_of(directories,
                              [&](const std::string& one) { return frame.file.starts_with(one); });
 }
 
-CallStack stack_of(Kernel& kernel, const Thread& thread) {
+CallStack sorted_frames(std::vector<SourceLine> frames, const fs::path& directory,
+                        const std::vector<std::string>& directories, bool has_exact_lines) {
+  CallStack stack;
+  for (SourceLine& frame : frames) {
+    frame.file = (directory / frame.file).lexically_normal();
+    frame.library = package_of(frame.file);
+    const bool is_own = is_own_frame(frame, directories);
+    if (!is_own && frame.library.empty()) continue;
+    if (has_exact_lines) frame.text = line_of_file(frame.file, frame.line);
+    if (is_own && stack.frames.empty() && !stack.installed.empty())
+      frame.library = stack.installed.back().library;
+    (is_own ? stack.frames : stack.installed).push_back(std::move(frame));
+  }
+  return stack;
+}
+
+CallStack stack_of(Kernel& kernel, Thread& thread) {
   const Process& process = *thread.process;
-  const auto link = [&](std::string_view name) {
+  const auto link = [&](std::string_view name) -> fs::path {
     return kernel.files().paths().read_proc_link(fmt::format("/proc/{}/{}", process.pid, name));
   };
+  const std::string name = link("exe").filename();
+  if (name == "java" && std::exchange(kernel.shared_run().may_dump_threads, false)) {
+    thread.stall = 1s;  // It stays in this statement until the dump is complete.
+    thread.progress.must_yield = true;
+    ::kill(process.pid, SIGQUIT);
+    kernel.signal_sent();
+  }
+  if (name == "java" || name == "node") return {.runtime = name, .thread = node_pid_of(thread.tid)};
+  const fs::path directory = link("cwd");
+  std::vector<std::string> directories = own_directories(process.pid, directory);
+  if (name.starts_with("php")) return sorted_frames(frames_of_php(thread), directory, {}, true);
   const StackTool* const tool = tool_for(link("exe"));
   if (tool == nullptr) return {};
   std::vector<std::string> command;
@@ -95,17 +143,9 @@ CallStack stack_of(Kernel& kernel, const Thread& thread) {
   command.push_back(std::to_string(tool->runtime.empty() ? thread.tid : process.pid));
   const std::optional<std::string> output = run_beside(kernel, process, std::move(command));
   if (!output) return {.help = std::string(tool->help)};
-  const fs::path directory = link("cwd");
-  const std::vector<std::string> directories =
-      tool->runtime.empty() ? std::vector<std::string>() : own_directories(process.pid, directory);
-  CallStack stack;
-  for (SourceLine& frame : tool->frames_of(*output, {thread.tid, node_pid_of(thread.tid)})) {
-    frame.file = (directory / frame.file).lexically_normal();
-    if (!is_own_frame(frame, directories)) continue;
-    if (tool->has_exact_lines) frame.text = line_of_file(frame.file, frame.line);
-    stack.frames.push_back(std::move(frame));
-  }
-  return stack;
+  if (tool->runtime.empty()) directories.clear();
+  return sorted_frames(tool->frames_of(*output, {thread.tid, node_pid_of(thread.tid)}), directory,
+                       directories, tool->has_exact_lines);
 }
 
 }  // namespace

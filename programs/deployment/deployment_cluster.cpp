@@ -83,6 +83,27 @@ void DeploymentCluster::introduce_services() {
   };
 }
 
+void DeploymentCluster::add_conductor() {
+  Result<Order> order = checked_order(parts_->deployment, host());
+  if (!order) return give_up("the order cannot be followed: " + order.error().text);
+  // A few requests may leave nothing that an invariant reads.
+  parts_->checker.accept_no_items();
+  parts_->checker.probes().accept_missing_keys();
+  const EventLog& log = recorder().log();
+  parts_->conductor = std::make_unique<Conductor>(
+      std::move(*order), host(), parts_->deployment, parts_->nodes, parts_->load, log,
+      ChangedData(parts_->deployment, parts_->checker.probes(), parts_->load, log, stubs()));
+  world().add(
+      std::string(conductor_node), [this](Env& env) { return parts_->conductor->run(env); },
+      start_date().value_or(0s));
+}
+
+bool DeploymentCluster::on_point(Env& client, const std::string& point) {
+  const bool has_fault = WorkerCluster::on_point(client, point);
+  return (parts_->conductor && parts_->conductor->on_point(world().node(client.id()), point)) ||
+         has_fault;
+}
+
 std::string DeploymentCluster::traffic_pattern() const {
   const Settings& settings = host().scenario.lock_settings;
   return settings.contains(traffic_setting) ? settings.text(traffic_setting)
@@ -142,6 +163,7 @@ Task<void> DeploymentCluster::wait_for_turn(Env& env) {
 }
 
 void DeploymentCluster::start_own_nodes() {
+  if (is_directed(host().scenario)) add_conductor();
   parts_->load.start(world(), start_date().value_or(0s), traffic_pattern(),
                      has_flag(host().scenario.lock_settings, ensure_rivals_setting));
   if (std::ranges::count(host().scenario.faults, "membership", &Fault::kind) > 0) {
@@ -225,6 +247,10 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
   log.invariants = parts_->invariants.results();
   event_log.invariants = parts_->invariants.evidence();
   event_log.loads = parts_->load.evidence();
+  event_log.units = std::make_shared<UnitLog>(
+      parts_->conductor ? parts_->conductor->complete(event_log) : UnitLog());
+  for (const LoadGenerator::Origin& origin : parts_->load.origins())
+    event_log.units->requests.push_back(origin.unit);
   const std::string page = parts_->load.redirected_page();
   if (!page.empty() && !changed_checked_data(event_log, log.requests.front().sent)) {
     useless_redirect_ = fmt::format(
@@ -262,7 +288,7 @@ Guests::Problems DeploymentCluster::problems() const {
   if (!parts_) return problems;
   const std::vector<LoadRequest>& requests = parts_->load.requests();
   const bool none_succeeded =
-      !requests.empty() &&
+      !requests.empty() && (!parts_->conductor || host().record.faults.empty()) &&
       std::ranges::count(requests, RequestResult::succeeded, &LoadRequest::result) == 0;
   if (none_succeeded && recovery_.broken_replica.empty()) {
     const LoadRequest& first = requests.front();
@@ -284,6 +310,7 @@ Guests::Problems DeploymentCluster::problems() const {
     problems.warnings.push_back(
         fmt::format("{} runs another image than in the saved run, which had {}", group, digest));
   }
+  if (parts_->conductor) parts_->conductor->add_problems(problems);
   if (!useless_redirect_.empty()) problems.distrust = useless_redirect_;
   if (!inferred_.undecided.empty()) problems.distrust = inferred_.undecided;
   problems.warnings.insert(problems.warnings.end(), inferred_.left_out.begin(),

@@ -10,6 +10,7 @@
 #include "programs/deployment/cluster/membership_changes.hpp"
 #include "programs/deployment/cluster/reported_grants.hpp"
 #include "programs/deployment/cluster/server_watch.hpp"
+#include "programs/deployment/directed/conductor.hpp"
 #include "programs/deployment/invariants/invariant_schedule.hpp"
 #include "programs/deployment/load/load_generator.hpp"
 #include "programs/deployment/services/launcher.hpp"
@@ -44,6 +45,7 @@ class DeploymentCluster final : public Launcher {
     ReportedGrants grants;
     MembershipChanges membership;
     LogPatterns log_patterns;
+    std::unique_ptr<Conductor> conductor;  // of a directed run
   };
 
   void introduce_services() override;
@@ -55,8 +57,13 @@ class DeploymentCluster final : public Launcher {
   bool has_checked_cluster(const Record& record) const override;
   void complete_record(Record& record, EventLog& event_log) override;
   events::NodeRole role_of(NodeId node) const override;
+  bool on_point(Env& client, const std::string& point) override;
+  bool is_delayed(std::size_t visit) const override {
+    return parts_->conductor && parts_->conductor->is_delayed(visit);
+  }
 
   void watch_wire();
+  void add_conductor();
   void start_own_nodes();
   std::string traffic_pattern() const;
   /// Whether the scenario is one of `lockstep test`.

@@ -120,8 +120,9 @@ void add_deployment_lock() {
        {ensure_rivals_setting, false,
         "give a command several senders, and send no request to a partitioned replica"},
        {preemption_setting, false, "stall some threads after a read, so that others overtake them"},
+       {order_setting, std::string(), "the requests and jobs of a directed run, one per line"},
        {plain_keys_setting, std::string(), "the Redis keys that are no locks, one per line"}});
-  lock.steps = {"committing"};
+  lock.steps = {"committing", stop_step};
   lock.client_names = program_nodes;
   lock.server_groups = clusters_in;
   lock.interpret = nullptr;

@@ -63,7 +63,8 @@ bool DeploymentCluster::await_recovery(WorldTime healed, Duration liveness_bound
                                 lock_watch().has_abandoned_lock(healed, now()));
   };
   const auto is_recovering = [&] {
-    const bool awaits_first_request = !parts_->deployment.loads.empty() && load.requests().empty();
+    const bool awaits_first_request =
+        !parts_->deployment.loads.empty() && load.requests().empty() && !load.is_finished();
     return awaits_first_request || load.awaits_recovery() || has_unserved_waiter() ||
            awaits_cluster_progress(healed) || parts_->servers.is_undecided(now()) ||
            awaits_lock() || (is_in_test() && !has_load_ended && load.hangs_since(healed - 1s));
@@ -82,7 +83,7 @@ void DeploymentCluster::settle() {
   const Deployment& deployment = parts_->deployment;
   if (deployment.invariants.empty()) {
     const auto is_held = [this] {
-      return std::ranges::count(host().record.beliefs, never, &Belief::to) > 0;
+      return parts_->conductor || std::ranges::count(host().record.beliefs, never, &Belief::to) > 0;
     };
     if (!deployment.loads.empty()) run_while(is_held, deployment.settle);
     return;
@@ -120,6 +121,9 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   if (!run_while([&] { return !load.is_finished(); }, timeout)) return true;
   load.abandon();
   settle();
+  if (!parts_->conductor) return true;
+  parts_->conductor->finish();
+  run_while([this] { return !parts_->conductor->is_finished(); }, longest_check);
   return true;
 }
 

@@ -83,10 +83,13 @@ class PointWatch::PointTap final : public programs::Tap {
     if (next == nullptr) return false;
     std::string name = fmt::format("sends {} to {}{}", watch_.bounded_shape(server_, *next),
                                    server_, previous == nullptr ? "" : watch_.after(*previous));
+    if (!delays_bytes()) visit_ = watch_.visits_.size();
     return watch_.visit(client_,
                         {.point = std::move(name), .is_first_on_connection = previous == nullptr},
                         next->shape);
   }
+
+  bool delays_bytes() override { return visit_ && watch_.is_delayed && watch_.is_delayed(*visit_); }
 
   std::string sent(std::string& bytes, const ThreadId& thread) override {
     return tap_->sent(bytes, thread);
@@ -109,6 +112,7 @@ class PointWatch::PointTap final : public programs::Tap {
   protocols::EventList decoded_;
   protocols::Conversation conversation_{decoded_};
   const Event* previous_ = nullptr;
+  std::optional<std::size_t> visit_;
   bool has_request_ = false;
 };
 
@@ -174,10 +178,6 @@ void PointWatch::complete(EventLog& log) {
     }
   }
   log.visits = std::exchange(visits_, {});
-}
-
-std::string group_of_node(const std::string& node) {
-  return node.substr(0, node.rfind('-'));
 }
 
 }  // namespace lockstep::events

@@ -18,11 +18,14 @@ class PointWatch {
  public:
   using Listener = std::function<bool(Env& client, const std::string& point)>;
 
-  /// Both must outlive this object.
-  PointWatch(const Listener& listener, const EventLog& log) : listener_(listener), log_(log) {}
+  /// The log must outlive this object.
+  PointWatch(Listener listener, const EventLog& log) : listener_(std::move(listener)), log_(log) {}
 
   /// An event's shape without secrets, because scenarios and reports contain the names of points.
   std::function<std::string(const Event& event)> public_shape = &Event::shape;
+
+  /// Whether the request of this visit must wait in its socket, while its program runs on.
+  std::function<bool(std::size_t visit)> is_delayed;
 
   /// Watches the requests on a client's connection, and passes everything on to `tap`. `server` is
   /// the peer's name in points.
@@ -49,7 +52,7 @@ class PointWatch {
   std::string after(const Event& previous) const;
   std::string bounded_shape(const std::string& server, const Event& event);
 
-  const Listener& listener_;
+  Listener listener_;
   const EventLog& log_;
   std::vector<PointVisit> visits_;
   std::vector<std::string> shapes_;                         // of each visit's event
@@ -57,8 +60,5 @@ class PointWatch {
   std::map<NodeId, int> syncs_;                             // since the node last got a request
   std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
 };
-
-/// "app" for "app-2".
-std::string group_of_node(const std::string& node);
 
 }  // namespace lockstep::events

@@ -68,4 +68,26 @@ std::string describe_address(int pid, std::uint64_t address) {
   return fmt::format("generated code at {:#x}", address);
 }
 
+std::uint64_t address_of_symbol(int pid, const std::string& name) {
+  std::ifstream file(fmt::format("/proc/{}/exe", pid), std::ios::binary);
+  std::ifstream vector(fmt::format("/proc/{}/auxv", pid), std::ios::binary);
+  const auto header = read_table<Elf64_Ehdr>(file, 0, 1);
+  const auto values = read_table<Elf64_auxv_t>(vector, 0, 64);
+  const auto entry = std::ranges::find(values, std::uint64_t{AT_ENTRY}, &Elf64_auxv_t::a_type);
+  if (header.empty() || entry == values.end()) return 0;
+  const auto sections = read_table<Elf64_Shdr>(file, header[0].e_shoff, header[0].e_shnum);
+  for (const Elf64_Shdr& table : sections) {
+    if (table.sh_type != SHT_DYNSYM || table.sh_link >= sections.size()) continue;
+    std::vector<char> names =
+        read_table<char>(file, sections[table.sh_link].sh_offset, sections[table.sh_link].sh_size);
+    names.push_back('\0');
+    for (const Elf64_Sym& symbol :
+         read_table<Elf64_Sym>(file, table.sh_offset, table.sh_size / sizeof(Elf64_Sym))) {
+      if (symbol.st_name < names.size() && name == &names[symbol.st_name])
+        return entry->a_un.a_val - header[0].e_entry + symbol.st_value;
+    }
+  }
+  return 0;
+}
+
 }  // namespace lockstep::programs

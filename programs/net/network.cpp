@@ -425,6 +425,11 @@ void Network::send_written(Socket& socket, bool ended) {
   if (is_refused && socket.task.frame().done()) break_connection(socket, 0);
 }
 
+Task<void> Network::send_later(Socket& socket) {
+  while (socket.tap && socket.tap->delays_bytes()) co_await kernel_.env().sleep_for(1ms);
+  send_written(socket, false);
+}
+
 void Network::watch_output(int pipe) {
   epoll_event event{EPOLLIN | EPOLLET, {.ptr = nullptr}};
   ::epoll_ctl(wires_.number(), EPOLL_CTL_ADD, pipe, &event);
@@ -461,6 +466,10 @@ void Network::carry_stream(Socket& socket) {
   }
   const bool ended = got == 0 && !socket.is_closed;
   if (ended) watch_socket(wires_, socket, 0);
+  if (!ended && !socket.is_closed && socket.tap && socket.tap->delays_bytes()) {
+    socket.delayed = send_later(socket);
+    return socket.delayed.frame().resume();
+  }
   send_written(socket, ended);
 }
 

@@ -65,6 +65,7 @@ class Network {
   Task<void> welcome(std::uint16_t port);
   Task<void> dial(Socket& socket, NodeId to);
   Task<void> pump(Socket& socket);
+  Task<void> send_later(Socket& socket);
   Task<void> receive_datagrams();
   void report_message(NodeId to) const;
   void deliver(Socket& socket, Address from, const std::string& bytes);

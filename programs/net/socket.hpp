@@ -55,7 +55,8 @@ struct Socket {
   std::unique_ptr<Codec> codec;
   std::unique_ptr<Tap> tap;
   ConnectionPtr connection;
-  Task<void> task{nullptr};  // reads `connection`, so it must be destroyed first
+  Task<void> task{nullptr};     // reads `connection`, so it must be destroyed first
+  Task<void> delayed{nullptr};  // sends `written` when the tap allows it
 };
 
 }  // namespace lockstep::programs

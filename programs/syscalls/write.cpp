@@ -224,6 +224,7 @@ std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteReq
     if (socket && socket->error != 0) return failed(socket->take_error(file.base));
     if (socket && must_yield_before(kernel, thread, request, *socket)) return std::nullopt;
     if (socket && socket->tap) kernel.announce_request(thread);
+    if (thread.progress.must_yield) return std::nullopt;
     if (socket) socket->writer = {thread.process->node_pid, thread.serial};
     if (socket && socket->codec) socket->codec->set_sender(thread.serial);
     if (socket && !socket->datagrams && socket->peer.port == 0) return failed(EPIPE);
@@ -246,7 +247,9 @@ Task<Reply> answer_with(Reply reply) {
 Task<Reply> await_write(Kernel& kernel, Thread& thread);
 
 Task<Reply> yield_and_write(Kernel& kernel, Thread& thread) {
-  co_await kernel.env().sleep_for(1us);
+  const bool is_inspected = static_cast<bool>(kernel.shared_run().before_request);
+  const Duration dump = is_inspected ? std::exchange(thread.stall, 0s) : 0s;
+  co_await kernel.env().sleep_for(1us + dump);
   thread.progress.must_yield = false;
   const Reply reply = co_await await_write(kernel, thread);
   co_return reply;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/unit_log.hpp"
+
 namespace lockstep::workers {
 namespace {
 
@@ -46,9 +48,15 @@ class OutcomeMasker {
     for (Datum& word : one.parameters)
       word.bytes = mask_.in_text(login + word.bytes).substr(login.size());
   }
+  void visit(DataItem& one) const {
+    hide(one.object);
+    for (const auto& [name, value] : std::exchange(one.fields, {}))
+      one.fields[mask_.in_text(name)] = mask_.in_text(value);
+  }
   void visit(EventLog& log) const {
     for (Event& event : log.events) visit(event);
     hide(log.grants, log.loads, log.invariants);
+    if (log.units) hide(log.units->data, log.units->data_error);
   }
 
   void visit(Op& one) const { hide(one.key, one.owner, one.error); }

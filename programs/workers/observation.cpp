@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "core/cut.hpp"
+#include "core/point.hpp"
 #include "core/program_settings.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
@@ -25,7 +26,10 @@ void WorkerCluster::record_events() {
   };
   programs_.on_disk_error = [this] { failed_disk_calls_.insert(now()); };
   if (!host_->reached_point) return;
-  points_ = std::make_unique<events::PointWatch>(host_->reached_point, events_.log());
+  points_ = std::make_unique<events::PointWatch>(
+      [this](Env& client, const std::string& point) { return on_point(client, point); },
+      events_.log());
+  points_->is_delayed = [this](std::size_t visit) { return is_delayed(visit); };
   programs_.previews_calls = true;
   points_->public_shape = [this](const Event& event) {
     mask_.reveal_names_in(event);
@@ -44,6 +48,7 @@ void WorkerCluster::record_events() {
 void WorkerCluster::read_stacks(Inspection& inspection) {
   // A tool that cannot read a program may take seconds to say so.
   constexpr int most_failures = 2;
+  programs_.may_dump_threads = inspection.may_disturb;
   programs_.before_request = [&, this, failures = std::map<NodeId, int>()](
                                  Env& env, const ThreadId& thread, const auto& read) mutable {
     std::optional<CallStack> stack;
@@ -53,7 +58,8 @@ void WorkerCluster::read_stacks(Inspection& inspection) {
       if (!is_next || failures[env.id()] >= most_failures) continue;
       if (!stack) {
         stack = read();
-        if (stack->frames.empty()) ++failures[env.id()];
+        if (stack->frames.empty() && stack->installed.empty() && stack->runtime.empty())
+          ++failures[env.id()];
       }
       inspection.stacks[wanted.event] = *stack;
     }
@@ -79,11 +85,10 @@ std::unique_ptr<programs::Tap> WorkerCluster::watch_points(Env& env,
                                                            std::unique_ptr<programs::Tap> tap) {
   if (!points_ || !tap || !clients_.contains(env.id())) return tap;
   const std::string& peer = world_->node(end.peer).name();
-  if (events::group_of_node(peer) == events::group_of_node(env.name())) return tap;
+  if (group_of_node(peer) == group_of_node(env.name())) return tap;
   if (end.is_server) return points_->watch_answers(env, std::move(tap));
   const bool is_one_of_many = clients_.contains(end.peer) || !role_of(end.peer).cluster.empty();
-  return points_->watch_requests(env, is_one_of_many ? events::group_of_node(peer) : peer,
-                                 std::move(tap));
+  return points_->watch_requests(env, is_one_of_many ? group_of_node(peer) : peer, std::move(tap));
 }
 
 events::NodeRole WorkerCluster::role_of(NodeId node) const {

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "core/cut.hpp"
+#include "core/order.hpp"
 #include "core/program_error.hpp"
+#include "core/program_settings.hpp"
 #include "core/signal.hpp"
 #include "core/sorting.hpp"
 #include "formats/protocols/output_line.hpp"
@@ -362,7 +364,8 @@ void WorkerCluster::collect_problems(const Record& record) {
   }
   const ApplicationLog& application = record.application;
   const bool nothing_happened = record.beliefs.empty() && record.resource.empty() &&
-                                application.invariants.empty() && !has_checked_cluster(record);
+                                application.invariants.empty() && !has_checked_cluster(record) &&
+                                !is_directed(host_->scenario);
   problems_.errors = failures_.errors(record, now(), nothing_happened);
   // Clients that ask for a lock and never get it have shown something: the lock is stuck.
   const bool is_stuck =
@@ -370,8 +373,7 @@ void WorkerCluster::collect_problems(const Record& record) {
       (application.is_deployment && !record.history.empty());
   if (nothing_happened && !is_stuck) {
     problems_.distrust = application.is_deployment
-                             ? "no lock was seen and no invariant is defined: add an "
-                               "[[invariant]], or log patterns under [holds]"
+                             ? nothing_to_check
                              : "no worker reported holding a lock, and none used the resource. See "
                                "docs/workers.md for the lines to print";
   }

@@ -53,6 +53,11 @@ class WorkerCluster : public Guests {
   /// Adds what was observed besides the protocol lines, before the run's problems are collected.
   virtual void complete_record(Record& record, EventLog& log);
   virtual events::NodeRole role_of(NodeId node) const;
+  /// See PointWatch::Listener and PointWatch::is_delayed.
+  virtual bool on_point(Env& client, const std::string& point) {
+    return host_->reached_point(client, point);
+  }
+  virtual bool is_delayed(std::size_t /*visit*/) const { return false; }
 
   /// Empty for a real server, whose bytes need no translation.
   decltype(programs::Host::codec) server_codec(bool is_simulated);

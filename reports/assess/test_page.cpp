@@ -31,6 +31,8 @@ TemplateData finding_section(const TestFinding& finding, bool is_first) {
           {"fix", printable(fix_of(finding))},
           {"fix_command", diagnosis.fix.command},
           {"diagram_html", is_first ? evidence_diagram(diagnosis) : ""},
+          // A single run cannot show that it matches no serial order.
+          {"verb", finding.id == not_serializable_risk ? "test" : "explain"},
           {"timeline", timeline_file_of(finding)},
           {"scenario", scenario_file_of(finding)}};
 }

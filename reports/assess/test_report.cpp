@@ -14,6 +14,7 @@ namespace lockstep::reports {
 namespace {
 
 std::string_view when_of(const TestFinding& finding) {
+  if (finding.id == not_serializable_risk) return not_serializable_when;
   const FaultType* const type = find_fault_type(finding.id);
   return type == nullptr ? finding.id : type->when;
 }
@@ -42,10 +43,10 @@ std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool
     const bool is_bug = one.kind == FindingKind::bug;
     // The first bug names the result, so it must be one that damages data if there is any. Whoever
     // tests a cluster asks about its failover first.
-    return std::tuple(one.kind, one.accepted,
-                      is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
-                      !is_cluster || one.id != name_of(FaultId::failover),
-                      std::ranges::find(fault_table, one.id, &FaultType::name));
+    return std::tuple(
+        one.kind, one.accepted, is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
+        one.id != not_serializable_risk, !is_cluster || one.id != name_of(FaultId::failover),
+        std::ranges::find(fault_table, one.id, &FaultType::name));
   });
   const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
   std::set<std::string> seen;

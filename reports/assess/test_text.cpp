@@ -159,7 +159,9 @@ class TestText {
       text += help_line(fmt::format("commit {}, and later tests try these findings first",
                                     report_.new_findings_in));
     }
-    if (status_ == TestStatus::risk && report_.can_accept_risks) {
+    // The fix of a difference names the data to accept, which is less than the whole risk.
+    if (status_ == TestStatus::risk && report_.can_accept_risks &&
+        report_.findings.front().id != not_serializable_risk) {
       const std::string& risk = report_.findings.front().id;
       text += help_line(
           report_.file.ends_with("lockstep.toml")

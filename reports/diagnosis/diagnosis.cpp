@@ -211,7 +211,9 @@ std::optional<Diagnosis> diagnose(const Outcome& outcome) {
                       .protection = story ? story->harm : "",
                       .needs_no_fault = blame.needs_no_fault(),
                       .anomaly = reason.anomaly,
-                      .mechanism = reason.mechanism};
+                      .mechanism = reason.mechanism,
+                      .window = reason.window};
+  if (outcome.experiment) diagnosis.differences = outcome.experiment->differences;
   std::vector<StoryStep> steps =
       story && reason.is_whole_story ? std::vector<StoryStep>() : reason.steps;
   for (const FaultSpan* fault : blame.faults_to_name(reason.decisive)) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/experiment.hpp"
 #include "core/outcome.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
@@ -41,6 +42,9 @@ struct Diagnosis {
   /// The evidence, and all other events of its units of work. Reports number them from 1.
   std::vector<StoryStep> steps{};
   std::string source_help{};  // a sentence if a tool for source lines is missing
+  /// The statements that open and close the window; empty without an experiment.
+  std::vector<StoryStep> window{};
+  std::vector<DataDifference> differences{};  // from the control run
 };
 
 /// The step's unit of work, or else its node.

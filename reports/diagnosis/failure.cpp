@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/experiment.hpp"
 #include "core/violation.hpp"
 #include "reports/diagnosis/incident_facts.hpp"
 #include "reports/diagnosis/severity.hpp"
@@ -22,7 +23,8 @@ bool is_noticed_later(const Record& record, const Verdict& verdict) {
 
 std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& verdict) {
   // These are checked at the end of a run, so the holds at that time say nothing about them.
-  if (verdict.property == "invariants" || verdict.property == "replicas-recover")
+  if (verdict.property == "invariants" || verdict.property == "replicas-recover" ||
+      verdict.property == serializable_property)
     return std::nullopt;
   // These are not about holds.
   if (verdict.property == "single-leader" || verdict.property == "servers-survive" ||
@@ -30,6 +32,10 @@ std::optional<Incident> incident_behind(const Outcome& outcome, const Verdict& v
     return std::nullopt;
   }
   auto incident = find_incident(outcome.record, verdict);
+  // That two holds overlapped does not explain why a program gave them one token.
+  if (incident && verdict.property == "token-order" && outcome.record.events &&
+      outcome.record.cluster.groups.empty() && outcome.record.service.empty())
+    return std::nullopt;
   if (incident || !is_noticed_later(outcome.record, verdict)) return incident;
   for (const Verdict& other : outcome.verdicts) {
     const bool may_be_cause = other.at <= verdict.at || verdict.property == "linearizable";

@@ -47,6 +47,7 @@ constexpr PropertyWords property_words[] = {
     {"bounded-wait", "the lock is granted out of order", "the lock was granted out of order"},
     {"no-starved-writer", "readers keep a writer waiting", "readers kept a writer waiting"},
     {"invariants", "an invariant fails", "an invariant failed"},
+    {"serializable", "the data matches no serial order", "the data matched no serial order"},
     {"replicas-recover", "a replica does not recover", "a replica did not recover"},
     {"single-leader", "two servers lead the cluster", "two servers led the cluster"},
     {"no-database-deadlock", "a request fails with a database deadlock",

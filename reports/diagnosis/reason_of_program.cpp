@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/experiment.hpp"
 #include "reports/diagnosis/cause/cause.hpp"
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/severity.hpp"
@@ -82,18 +83,8 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
                             : fmt::format("{} exited with the error \"{}\"", error->node,
                                           shortened(error->text, longest_error)),
               .title = "Program exited with an error"};
-  } else if (failure.property == "invariants") {
-    cause = cause_of_damage(run);
-    reason = unknown_reason(outcome.onset
-                                ? "the evidence shows what ran when the invariant first failed"
-                                : "the evidence shows the work that is closest to the failure");
-    const auto is_unreadable = [&](const ObservedConnection& one) {
-      return !one.is_readable && one.origin == ObservedConnection::Origin::application;
-    };
-    const auto unreadable = std::ranges::find_if(run.log().connections, is_unreadable);
-    if (unreadable != run.log().connections.end()) {
-      reason.clause += ". Lockstep cannot read the protocol of " + unreadable->server;
-    }
+  } else if (failure.property == "invariants" || failure.property == serializable_property) {
+    return damage_reason(run);
   } else if (failure.property == "no-database-deadlock") {
     cause = cause_of_database_deadlock(run);
     reason = unknown_reason(reason.clause);

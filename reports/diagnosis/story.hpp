@@ -66,6 +66,7 @@ struct StepDetail {
   bool writes = false;
   bool is_uncertain = false;  // that it belongs to this unit
   SourceLine code{};
+  std::string meaning{};  // of a request that is hard to read: "releases the lock job"
 };
 
 struct StoryStep {
@@ -95,7 +96,8 @@ struct Reason {
   // The identifiers of a cause that was derived from the events of real programs.
   std::string anomaly{};
   std::string mechanism{};
-  bool is_whole_story = false;  // Only the faults are missing from `steps`.
+  bool is_whole_story = false;      // Only the faults are missing from `steps`.
+  std::vector<StoryStep> window{};  // see Diagnosis::window
 };
 
 struct Story {

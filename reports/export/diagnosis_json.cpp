@@ -6,30 +6,57 @@ namespace lockstep::reports {
 namespace {
 
 constexpr std::pair<const char*, std::string StepDetail::*> detail_texts[] = {
-    {"unit", &StepDetail::lane},    {"request", &StepDetail::request},
-    {"reply", &StepDetail::reply},  {"context", &StepDetail::context},
-    {"lock", &StepDetail::lock},    {"holder", &StepDetail::holder},
-    {"object", &StepDetail::object}};
+    {"unit", &StepDetail::lane},     {"request", &StepDetail::request},
+    {"reply", &StepDetail::reply},   {"context", &StepDetail::context},
+    {"lock", &StepDetail::lock},     {"holder", &StepDetail::holder},
+    {"object", &StepDetail::object}, {"meaning", &StepDetail::meaning}};
 
 constexpr std::pair<const char*, bool StepDetail::*> detail_flags[] = {
     {"acquires", &StepDetail::acquires},
     {"writes", &StepDetail::writes},
     {"uncertain", &StepDetail::is_uncertain}};
 
-}  // namespace
-
-void write_cause_data(JsonWriter& json, const Diagnosis& diagnosis) {
-  json.field("anomaly", diagnosis.anomaly).field("mechanism", diagnosis.mechanism);
-  json.key("steps").array();
-  for (const StoryStep& step : diagnosis.steps) {
+void write_steps(JsonWriter& json, const char* key, const std::vector<StoryStep>& steps) {
+  json.key(key).array();
+  for (const StoryStep& step : steps) {
     json.object().field("at_ns", nanos(step.at)).field("node", step.who).field("text", step.text);
     json.field("mark", step.mark).field("deciding", step.importance != Importance::context);
     for (const auto& [name, member] : detail_texts) json.field(name, step.detail.*member);
     for (const auto& [name, member] : detail_flags) json.field(name, step.detail.*member);
     const SourceLine& code = step.detail.code;
     json.field("file", code.file).field("line", code.line).field("function", code.function);
-    json.field("code", code.text).end();
+    json.field("code", code.text).field("library", code.library).end();
   }
+  json.end();
+}
+
+StoryStep step_in(const nlohmann::json& one) {
+  StoryStep step{.at = WorldTime(Duration(one.at("at_ns").get<std::int64_t>())),
+                 .who = one.at("node"),
+                 .text = one.at("text"),
+                 .mark = one.at("mark"),
+                 .importance = one.at("deciding") ? Importance::essential : Importance::context};
+  for (const auto& [name, member] : detail_texts) step.detail.*member = one.value(name, "");
+  for (const auto& [name, member] : detail_flags) step.detail.*member = one.at(name);
+  step.detail.code = {one.at("file"), one.at("line"), one.at("function"), one.at("code"),
+                      one.value("library", "")};
+  return step;
+}
+
+}  // namespace
+
+void write_cause_data(JsonWriter& json, const Diagnosis& diagnosis) {
+  json.field("anomaly", diagnosis.anomaly).field("mechanism", diagnosis.mechanism);
+  write_steps(json, "steps", diagnosis.steps);
+  if (diagnosis.window.empty()) return;
+  write_steps(json, "window", diagnosis.window);
+  json.key("differences").array();
+  for (const DataDifference& one : diagnosis.differences)
+    json.object()
+        .field("object", one.object)
+        .field("expected", one.expected)
+        .field("actual", one.actual)
+        .end();
   json.end();
 }
 
@@ -40,19 +67,15 @@ void read_cause_data(const nlohmann::json& json, Diagnosis& diagnosis) {
   diagnosis.mechanism = json.at("mechanism");
   diagnosis.steps.clear();
   for (const nlohmann::json& one : json.at("steps")) {
-    StoryStep step{.at = WorldTime(Duration(one.at("at_ns").get<std::int64_t>())),
-                   .who = one.at("node"),
-                   .text = one.at("text"),
-                   .mark = one.at("mark"),
-                   .importance = one.at("deciding") ? Importance::essential : Importance::context};
-    for (const auto& [name, member] : detail_texts) step.detail.*member = one.at(name);
-    for (const auto& [name, member] : detail_flags) step.detail.*member = one.at(name);
-    step.detail.code = {one.at("file"), one.at("line"), one.at("function"), one.at("code")};
+    const StoryStep& step = diagnosis.steps.emplace_back(step_in(one));
     for (StoryStep& shown : diagnosis.evidence) {
       if (shown.at == step.at && shown.text == step.text) shown.detail = step.detail;
     }
-    diagnosis.steps.push_back(std::move(step));
   }
+  if (!json.contains("window")) return;
+  for (const nlohmann::json& one : json.at("window")) diagnosis.window.push_back(step_in(one));
+  for (const nlohmann::json& one : json.at("differences"))
+    diagnosis.differences.push_back({one.at("object"), one.at("expected"), one.at("actual")});
 }
 
 }  // namespace lockstep::reports

@@ -17,6 +17,39 @@ namespace {
 constexpr std::size_t most_first_rows = 10;
 constexpr std::size_t lane_colors = 4;
 
+std::string short_place_of(const SourceLine& code) {
+  const std::string file =
+      code.file.starts_with('/') ? code.file.substr(code.file.rfind('/') + 1) : code.file;
+  return file.empty() ? "" : brief_text(fmt::format("{}:{}", file, code.line));
+}
+
+const std::string& readable_request(const StoryStep& step) {
+  if (!step.detail.meaning.empty()) return step.detail.meaning;
+  return step.detail.request.empty() ? step.text : step.detail.request;
+}
+
+std::string experiment_tables(const Diagnosis& diagnosis) {
+  std::vector<TemplateData> window;
+  window.reserve(diagnosis.window.size());
+  for (const StoryStep& end : diagnosis.window) {
+    window.push_back({{"end", end.mark},
+                      {"statement", brief_text(readable_request(end), 400)},
+                      {"place", short_place_of(end.detail.code)},
+                      {"code", brief_text(end.detail.code.text, 200)}});
+  }
+  std::vector<TemplateData> differences;
+  differences.reserve(diagnosis.differences.size());
+  for (const DataDifference& one : diagnosis.differences) {
+    differences.push_back({{"object", brief_text(one.object)},
+                           {"expected", brief_text(one.expected, 400)},
+                           {"actual", brief_text(one.actual, 400)}});
+  }
+  return render_template(embedded::experiment_html, {{"has_window", !window.empty()},
+                                                     {"window", window},
+                                                     {"has_differences", !differences.empty()},
+                                                     {"differences", differences}});
+}
+
 class EvidenceDiagram {
  public:
   explicit EvidenceDiagram(const std::vector<StoryStep>& steps)
@@ -36,12 +69,13 @@ class EvidenceDiagram {
     }
   }
 
-  std::string html() const {
+  std::string html(const std::string& experiment) const {
     const std::vector<bool> shown = first_rows();
     const bool is_whole = std::ranges::count(shown, false) == 0;
     return render_template(
         embedded::evidence_html,
-        {{"first_html", table(shown, !is_whole)},
+        {{"experiment_html", experiment},
+         {"first_html", table(shown, !is_whole)},
          {"all_html", is_whole ? "" : table(std::vector(steps_.size(), true), false)},
          {"count", steps_.size()},
          {"uncertainty", brief_text(uncertainty_of(steps_))}});
@@ -108,8 +142,6 @@ class EvidenceDiagram {
           color_of(static_cast<std::size_t>(std::ranges::find(lanes_, holder) - lanes_.begin())));
     }
     const SourceLine& code = detail.code;
-    const std::string file =
-        code.file.starts_with('/') ? code.file.substr(code.file.rfind('/') + 1) : code.file;
     return {{"number", index + 1},
             {"time", to_text(step.at)},
             {"column", is_in_middle ? fmt::format("3 / span {}", middle_columns())
@@ -118,12 +150,13 @@ class EvidenceDiagram {
             {"indent", std::min<std::size_t>(is_in_middle ? 1 : lane * 2, 6)},
             {"is_in_middle", is_in_middle},
             {"actor", brief_text(actor_of(step))},
-            {"request", detail.event ? brief_text(detail.request, longest) : ""},
-            {"text", brief_text(detail.request.empty() ? step.text : detail.request, longest)},
+            {"request",
+             detail.event && detail.meaning.empty() ? brief_text(detail.request, longest) : ""},
+            {"text", brief_text(readable_request(step), longest)},
             {"reply", brief_text(detail.reply, is_brief ? 70 : longest)},
             {"context", shows_context ? brief_text(detail.context) : ""},
             {"mark", brief_text(step.mark)},
-            {"place", file.empty() ? "" : brief_text(fmt::format("{}:{}", file, code.line))},
+            {"place", short_place_of(code)},
             {"code", brief_text(code.text.empty() ? "in " + code.function : code.text, longest)},
             {"has_lock", !lock_.empty()},
             {"ribbons", ribbons},
@@ -169,7 +202,9 @@ class EvidenceDiagram {
 }  // namespace
 
 std::string evidence_diagram(const Diagnosis& diagnosis) {
-  return diagnosis.steps.empty() ? "" : EvidenceDiagram(diagnosis.steps).html();
+  return diagnosis.steps.empty()
+             ? ""
+             : EvidenceDiagram(diagnosis.steps).html(experiment_tables(diagnosis));
 }
 
 }  // namespace lockstep::reports

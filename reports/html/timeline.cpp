@@ -116,9 +116,9 @@ std::string timeline_page(const Outcome& outcome, const Background& background) 
   const bool has_diagram = diagnosis && (!has_picture || !unit_lanes(diagnosis->steps).empty());
   return render_timeline({.title = view.summary().title + ": " + name,
                           .header_html = run_header(outcome, background, view),
-                          .picture_html = (has_picture ? view.picture_section() : "") +
-                                          (has_diagram ? evidence_diagram(*diagnosis) : ""),
-                          .prevention_html = prevention(outcome, view.picture(), !has_diagram),
+                          .picture_html = has_picture ? view.picture_section() : "",
+                          .prevention_html = prevention(outcome, view.picture(), !has_diagram) +
+                                             (has_diagram ? evidence_diagram(*diagnosis) : ""),
                           .text_report = tell(outcome, {}),
                           .data = timeline_data(outcome)});
 }

@@ -149,7 +149,8 @@ std::string evidence_text(std::span<const StoryStep> evidence, bool colour, std:
 
 std::string cause_text(const Diagnosis& diagnosis, bool colour) {
   return labelled(AnsiStyle(colour).bold("Cause"), diagnosis.cause, diagnosis_indent) +
-         labelled("", diagnosis.protection, diagnosis_indent) + code_text(diagnosis, colour);
+         labelled("", diagnosis.protection, diagnosis_indent) +
+         differences_text(diagnosis, colour) + code_text(diagnosis, colour);
 }
 
 std::string full_evidence_text(const Diagnosis& diagnosis, bool colour) {

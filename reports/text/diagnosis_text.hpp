@@ -33,6 +33,8 @@ std::string side_by_side_text(const Diagnosis& diagnosis, bool colour);
 std::string full_evidence_text(const Diagnosis& diagnosis, bool colour);
 /// The Code line, or how to get it. Empty for a built-in lock.
 std::string code_text(const Diagnosis& diagnosis, bool colour);
+/// How the data differs from that of the control run.
+std::string differences_text(const Diagnosis& diagnosis, bool colour);
 
 /// The Cause block, followed by the Code line.
 std::string cause_text(const Diagnosis& diagnosis, bool colour);

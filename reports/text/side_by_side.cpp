@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include <ranges>
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
@@ -57,6 +58,7 @@ std::string side_by_side_text(const Diagnosis& diagnosis, bool colour) {
     };
     const std::string& text = detail.request.empty() ? step.text : detail.request;
     add(has_lane ? text : step.who + " " + text);
+    if (!detail.meaning.empty()) add("(" + detail.meaning + ")");
     if (!detail.reply.empty()) add("-> " + detail.reply);
     if (!detail.context.empty() &&
         std::exchange(contexts[detail.lane], detail.context) != detail.context) {
@@ -69,15 +71,42 @@ std::string side_by_side_text(const Diagnosis& diagnosis, bool colour) {
 }
 
 std::string code_text(const Diagnosis& diagnosis, bool colour) {
-  const std::string label = AnsiStyle(colour).bold("Code");
-  const SourceLine code = main_source_line(diagnosis);
-  if (code.file.empty()) return labelled(label, diagnosis.source_help, diagnosis_indent);
-  const std::string place = place_of(code);
-  const std::size_t room = terminal_columns - diagnosis_indent - 3;
-  const std::string text = columns(place) + 12 > room || code.text.empty()
-                               ? ""
-                               : ": " + shortened(code.text, room - columns(place));
-  return labelled(label, place + text, diagnosis_indent);
+  std::string label = AnsiStyle(colour).bold("Code");
+  std::vector<SourceLine> lines;
+  for (const StoryStep& end : diagnosis.window) {
+    if (!end.detail.code.file.empty() && std::ranges::count(lines, end.detail.code) == 0)
+      lines.push_back(end.detail.code);
+  }
+  if (lines.empty()) lines.push_back(main_source_line(diagnosis));
+  if (lines.front().file.empty()) return labelled(label, diagnosis.source_help, diagnosis_indent);
+  std::string out;
+  for (const SourceLine& code : lines) {
+    const std::string place = place_of(code);
+    const std::size_t room = terminal_columns - diagnosis_indent - 3;
+    const std::string text = columns(place) + 12 > room || code.text.empty()
+                                 ? ""
+                                 : ": " + shortened(code.text, room - columns(place));
+    out += labelled(std::exchange(label, ""), place + text, diagnosis_indent);
+  }
+  // Every statement of a window passes through some driver, which is not at fault.
+  const std::string& library = lines.front().library;
+  if (!diagnosis.window.empty() || library.empty()) return out;
+  return out + labelled("", "The library " + library + " sent this request.", diagnosis_indent);
+}
+
+std::string differences_text(const Diagnosis& diagnosis, bool colour) {
+  constexpr std::size_t most_lines = 3;
+  std::string label = AnsiStyle(colour).bold("Data");
+  std::string out;
+  for (const DataDifference& one : diagnosis.differences | std::views::take(most_lines)) {
+    const std::string text = one.actual.empty() ? "lacks " + one.expected
+                             : one.expected.empty()
+                                 ? "also has " + one.actual
+                                 : fmt::format("{} instead of {}", one.actual, one.expected);
+    out += labelled(std::exchange(label, ""), shortened(one.object + ": " + text, 140),
+                    diagnosis_indent);
+  }
+  return out;
 }
 
 }  // namespace lockstep::reports

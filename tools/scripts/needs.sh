@@ -84,6 +84,7 @@ python3-psycopg      | real    | a Python driver that is compared with PostgreSQ
 ruby-mysql2          | real    | a Ruby driver that is compared with MariaDB's log
 ruby                 | real    | runs it
 nodejs               | real    | runs the driver node-postgres
+php-cli              | real    | runs a script whose source lines are read
 doxygen              | real    | builds the API reference, which must have no warnings
 openmpi-bin          | real    | tests campaigns under mpirun
 parallel             | real    | tests campaigns under GNU parallel

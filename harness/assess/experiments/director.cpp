@@ -214,9 +214,9 @@ TrialRun run_trial(const Trial& trial, const Bounds& bounds, bool is_checked) {
     return made;
   }
   Director director(trial, made);
-  const bool is_directed = trial.is_probe || !trial.attempts.empty();
+  const bool has_director = trial.is_probe || !trial.attempts.empty();
   const RunOptions options{.event_limit = bounds.events,
-                           .director = is_directed ? &director : nullptr};
+                           .director = has_director ? &director : nullptr};
   made.outcome =
       is_checked ? watched_run(trial.scenario, options, bounds) : run(trial.scenario, options);
   made.could_fail = preconditions_met(trial, made);

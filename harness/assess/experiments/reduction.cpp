@@ -9,6 +9,7 @@
 #include "core/violation.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/directed/load_shrinking.hpp"
 #include "harness/shrink.hpp"
 
 namespace lockstep::assess {
@@ -41,6 +42,7 @@ std::shared_ptr<const TrialRun> Reduction::run(const Trial& trial) {
 
 Outcome Reduction::outcome_of(const Scenario& scenario) {
   if (!type_.is_program) return watched_run(scenario);
+  if (CancellationScope::is_cancelled()) return {};
   return run({.scenario = scenario})->outcome;
 }
 
@@ -55,8 +57,6 @@ bool Reduction::keep(const Trial& trial) {
       (symptom->kind == FindingKind::bug ||
        (symptom->kind == symptom_.kind && symptom->property == symptom_.property));
   if (*symptom != symptom_ && !was_misnamed) return false;
-  const bool compares_causes = cause_of_ && best_ && trial.scenario.faults == scenario_.faults;
-  if (compares_causes && cause_of_(made->outcome) != cause_of_(best_->outcome)) return false;
   symptom_ = *symptom;
   scenario_ = made->outcome.scenario;
   best_ = made;
@@ -112,16 +112,29 @@ void Reduction::end_at_failure() {
   if (shorter != scenario_) keep(std::move(shorter));
 }
 
-/// A control that fails too shows that the failure needs no fault, or no concurrent requests.
+/// A control that fails too shows that the failure needs no fault.
 void Reduction::try_controls() {
   constexpr std::uint64_t seeds_for_a_bug = 3;
   for (Scenario& control :
        without_faults(scenario_, symptom_.kind == FindingKind::bug ? seeds_for_a_bug : 1)) {
     if (!scenario_.faults.empty()) keep(std::move(control));
   }
-  const bool has_load = !best_->outcome.record.application.requests.empty();
-  if (scenario_.faults.empty() && symptom_.property == "invariants" && has_load)
-    keep(one_at_a_time(best_->outcome));
+}
+
+bool Reduction::shrink_load() {
+  if (symptom_.property != "invariants") return false;
+  const std::optional<Scenario> directed = directed::shrink_load(
+      best_->outcome, {type_.tolerated_delay, symptom_.kind != FindingKind::bug},
+      [this](const Scenario& scenario) { return outcome_of(scenario); });
+  if (!directed || CancellationScope::is_cancelled()) return false;
+  // It breaks the same invariant, even if it also shows two holders, which would name the finding.
+  const std::shared_ptr<const TrialRun> made = run({.scenario = *directed});
+  const std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
+  if (!symptom || symptom->kind != symptom_.kind) return false;
+  if (symptom->property == symptom_.property) symptom_ = *symptom;
+  scenario_ = *directed;
+  best_ = made;
+  return true;
 }
 
 /// Versions that lack something, with those that save the most first.
@@ -136,6 +149,8 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
   const std::string operations = "operations";
   const std::int64_t count = scenario_.workload_settings.number(operations);
   for (Scenario& one : smaller_by_one(scenario_)) {
+    // A run that is too short for its work would also break an invariant once the program is fixed.
+    if (symptom_.property == "invariants" && one.faults == scenario_.faults) continue;
     // With a single replica, a fix that only works within one process would pass the saved case.
     const bool keeps_rivals =
         !type_.is_program || one.clients == scenario_.clients || one.clients > 1;
@@ -151,13 +166,15 @@ std::vector<Scenario> Reduction::smaller_scenarios() const {
   return smaller;
 }
 
-void Reduction::shrink(const std::function<std::string(const Outcome&)>& cause_of) {
+void Reduction::shrink() {
   if (finding_.run) {
     isolate_attempt();
     end_at_failure();
+    // A directed run has its own controls, but only the busy ones can turn a risk into a bug.
+    if (symptom_.kind == FindingKind::bug && shrink_load()) return;
     try_controls();
+    if (shrink_load()) return;
   }
-  if (type_.is_program) cause_of_ = cause_of;
   for (bool has_shrunk = true; has_shrunk;) {
     has_shrunk =
         std::ranges::any_of(smaller_scenarios(), [this](const Scenario& one) { return keep(one); });

@@ -1,7 +1,6 @@
 #pragma once
 // Shrinks a finding to the faults that it needs, which decide whether it is a bug or a risk.
 
-#include <functional>
 #include <memory>
 #include <vector>
 
@@ -16,8 +15,7 @@ class Reduction {
  public:
   Reduction(const Finding& finding, const LockType& type, const Bounds& bounds);
 
-  /// Once the faults are minimal, a smaller case must also have the same `cause_of`.
-  void shrink(const std::function<std::string(const Outcome&)>& cause_of = {});
+  void shrink();
   const Scenario& scenario() const { return scenario_; }
   /// It differs from the finding's if the failure needs other faults than those that it was named
   /// after, or none.
@@ -35,6 +33,7 @@ class Reduction {
   void isolate_attempt();
   void end_at_failure();
   void try_controls();
+  bool shrink_load();
   std::vector<Scenario> smaller_scenarios() const;
 
   const Finding& finding_;
@@ -43,7 +42,6 @@ class Reduction {
   Symptom symptom_;
   Scenario scenario_;
   std::shared_ptr<const TrialRun> best_;
-  std::function<std::string(const Outcome&)> cause_of_;
   std::vector<std::shared_ptr<const TrialRun>> runs_;  // of real programs
 };
 

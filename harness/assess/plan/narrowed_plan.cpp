@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/point.hpp"
+#include "harness/directed/orders.hpp"
+
 namespace lockstep::assess {
 namespace {
 
@@ -11,7 +14,39 @@ bool had_all_faults(const Outcome& outcome) {
   for (std::size_t i = 0; i < outcome.scenario.faults.size(); ++i) {
     if (std::ranges::count(spans, i, &FaultSpan::fault) == 0) return false;
   }
-  return true;
+  return !order_in(outcome.scenario).has_stop() || directed::unit_log_of(outcome).stop.has_value();
+}
+
+/// An edit may have moved the window, so a directed run is repeated at each of today's statements.
+/// A busy run costs more, and its fault moves only to the statement of the same name.
+std::vector<Scenario> at_todays_statements(const Outcome& outcome) {
+  constexpr std::size_t most_statements = 32;
+  const Scenario& scenario = outcome.scenario;
+  std::vector<Scenario> moved;
+  if (!outcome.record.events) return moved;
+  const EventLog& log = *outcome.record.events;
+  const std::vector<UnitRun>& units = directed::unit_log_of(outcome).units;
+  if (Order order = order_in(scenario); order.has_stop() && !units.empty()) {
+    for (const UnitStatement& stop : directed::statements_of(log, units[order.stopped].visits)) {
+      order.stop = stop;
+      moved.push_back(with_order(scenario, order));
+    }
+  } else if (!scenario.faults.empty() && is_point(scenario.faults.front().when.step)) {
+    const std::string saved = statement_at(scenario.faults.front().when.step);
+    std::set<std::string> seen;
+    for (std::size_t i = 0; i < log.visits.size(); ++i) {
+      const PointVisit& visit = log.visits[i];
+      const bool fits = units.empty()
+                            ? statement_at(visit.point) == saved && !had_all_faults(outcome)
+                            : visit.at >= units.front().from &&
+                                  saved.starts_with(group_of_node(visit.client) + " ");
+      if (fits && seen.insert(visit.point).second)
+        moved.push_back(directed::with_fault_at(scenario, directed::trigger_at(log, i)));
+    }
+  }
+  std::erase(moved, scenario);
+  moved.resize(std::min(moved.size(), most_statements));
+  return moved;
 }
 
 }  // namespace
@@ -40,11 +75,21 @@ std::vector<Trial> NarrowedPlan::follow_up(const Trial& trial, const TrialRun& r
   result.was_hit |= is_conclusive && had_all_faults(run.outcome);
   const std::optional<Symptom> symptom = classify(run.outcome, trial, type());
   if (symptom && symptom->kind != FindingKind::note) result.symptom = symptom;
-  if (++result.runs == saved_.at(*trial.saved).seeds || result.symptom || !is_conclusive) return {};
-
-  // A point that two runs did not reach is gone, and waiting for it takes long.
-  if (result.runs >= 2 && !result.was_hit) return {};
+  const std::uint64_t seeds = saved_.at(*trial.saved).seeds;
+  if (++result.runs == 1 && seeds > 1) {
+    result.untried = at_todays_statements(run.outcome);
+    result.was_moved = !result.untried.empty() || is_directed(trial.scenario);
+  }
+  if (result.symptom) return {};
   Trial next = trial;
+  if (!result.untried.empty()) {
+    next.scenario = result.untried.front();
+    result.untried.erase(result.untried.begin());
+    return {next};
+  }
+  // A point that two runs did not reach is gone, and waiting for it takes long.
+  const bool is_gone = result.runs >= 2 && !result.was_hit;
+  if (result.runs >= seeds || !is_conclusive || is_gone || is_directed(trial.scenario)) return {};
   ++next.scenario.seed;
   return {next};
 }

@@ -27,6 +27,8 @@ struct SavedResult {
   std::optional<Symptom> symptom{};
   bool was_checked = false;  // A run had a result.
   bool was_hit = false;      // Such a run had all of its faults.
+  bool was_moved = false;    // to other statements
+  std::vector<Scenario> untried{};
 };
 
 class NarrowedPlan final : public Plan {

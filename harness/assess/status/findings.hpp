@@ -65,6 +65,7 @@ struct Findings {
   std::uint64_t missing_runs = 0;
   std::uint64_t skipped_attempts = 0;  // by a limit, or because no rival could be arranged
   TestEvidence evidence;
+  std::shared_ptr<const Outcome> first_run;  // of real programs, which has no fault
   // The first of each.
   std::string obstacle;
   std::string divergence;

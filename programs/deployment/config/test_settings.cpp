@@ -18,7 +18,7 @@ std::optional<std::string> option_in(const Fields& test, std::string_view key) {
 void read_test_table(const toml::table& file, const toml::node& node, TestSettings& settings) {
   const Fields test(node, "[test]",
                     {"target", "service", "plugin", "faults", "set", "workload", "resource",
-                     "clients", "duration", "seed", "budget", "runs", "findings"});
+                     "clients", "duration", "seed", "budget", "runs", "findings", "serializable"});
   settings = {.target = test.text("target"),
               .services = test.texts("service"),
               .plugins = test.texts("plugin"),
@@ -30,6 +30,7 @@ void read_test_table(const toml::table& file, const toml::node& node, TestSettin
               .seed = option_in(test, "seed"),
               .budget = option_in(test, "budget"),
               .findings = option_in(test, "findings")};
+  settings.serializable = test.flag("serializable", false);
   if (test.has("runs")) settings.runs = test.number("runs", 1, 1'000'000'000'000, 1);
   for (const auto& [name, value] : test.variables("set"))
     settings.settings.push_back(fmt::format("{}={}", name, value));

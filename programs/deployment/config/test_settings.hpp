@@ -27,6 +27,7 @@ struct TestSettings {
   std::optional<std::string> findings{};
   std::optional<std::uint64_t> runs{};
   std::map<std::string, std::string> accepted{};  // the reason for each risk
+  bool serializable = false;
 };
 
 FileResult<TestSettings> read_test_settings(std::string_view text);

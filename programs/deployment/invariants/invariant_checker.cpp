@@ -167,9 +167,11 @@ Task<InvariantResult> InvariantChecker::check_truth(Env& env, Invariant invarian
   const Result<Rows> pairs = co_await probes_.rows_of(env, both, values);
   if (pairs && pairs->size() == rows->size() && pairs->front().size() == 2) {
     const Row& pair = (*pairs)[static_cast<std::size_t>(wrong - rows->begin())];
-    text =
-        fmt::format("{} is {}, but {} is {}", cut(sides->left, longest_value), shown_row({pair[0]}),
-                    cut(sides->right, longest_value), shown_row({pair[1]}));
+    text = fmt::format("{} is {}", cut(sides->left, longest_value), shown_row({pair[0]}));
+    text +=
+        sides->right == pair[1].bytes
+            ? ", but it is checked against " + sides->right
+            : fmt::format(", but {} is {}", cut(sides->right, longest_value), shown_row({pair[1]}));
   }
   co_return found(Status::violated, text);
 }
@@ -209,7 +211,8 @@ Rows InvariantChecker::numbers_of_succeeded_requests() const {
     const Load& load = deployment_.loads[origin.load];
     if (load_.requests()[i].result != RequestResult::succeeded || rank(load) != highest) continue;
     const bool has_id = !load.ids.empty() && !sends(load, "{n}");
-    numbers.push_back({protocols::string_value(has_id ? origin.id : std::to_string(i + 1))});
+    numbers.push_back(
+        {protocols::string_value(has_id ? origin.id : std::to_string(origin.unit.request))});
   }
   return numbers;
 }

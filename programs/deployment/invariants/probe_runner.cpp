@@ -161,6 +161,8 @@ Task<Result<Rows>> ProbeRunner::rows_of(Env& env, Probe probe, Variables counts)
     const std::vector<std::string> databases = databases_of(probe);
     if (databases.size() > 1) co_return fail(ErrorCode::invalid, ask_for_database(probe));
     service.access.database = databases.front();
+  } else if (!probe.database.empty()) {
+    service.access.database = probe.database;
   }
   const Variables query{{"query", text}};
   programs::Program client =

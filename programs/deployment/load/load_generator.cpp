@@ -76,28 +76,70 @@ Task<void> LoadGenerator::run_sender(Env& env, std::size_t number, std::int64_t 
     co_await env.sleep_for(20ms);
   } while (!is_stopped_ && !have_programs_started());
   has_begun_ = true;
+  const OrderedUnit own{.load = number + 1, .sender = static_cast<std::size_t>(sender_number)};
+  Task<void> requests = directed_ ? follow_orders(sender, own) : send_at_intervals(sender, own);
+  co_await std::move(requests);
+  if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+Task<void> LoadGenerator::send_at_intervals(Sender& sender, OrderedUnit own) {
+  const Load& load = sender.load;
+  Env& env = sender.env;
   for (;;) {
     if (!sender.is_set_up) co_await set_up(sender);
     co_await env.sleep_for(time_to_next_request(env, load));
     if (has_rounds_ || is_serial_) co_await wait_for_round(env);
-    Progress& progress = progress_[number];
-    if (is_stopped_ || (load.requests > 0 && progress.sent == load.requests)) break;
-    ++progress.sent;
-    progress.has_overlapped |= ++progress.open > 1;
-    const std::size_t index = requests_.size();
-    requests_.push_back({.sent = world_->now()});
-    origins_.push_back({number, load.ids.empty() ? "" : env.random().pick(load.ids)});
-    Variables values;
-    values.emplace_back("n", std::to_string(index + 1));
-    values.emplace_back("uuid", fmt::format("00000000-0000-4000-8000-{:012}", index + 1));
-    if (!load.ids.empty()) values.emplace_back("id", origins_.back().id);
-    set_variables(sender.values, values);
-    Task<void> request =
-        load.command.empty() ? send_request(sender, index) : run_command(sender, index);
-    co_await std::move(request);
-    note_end(index, progress);
+    if (is_stopped_ || (load.requests > 0 && progress_[own.load - 1].sent == load.requests)) break;
+    own.request = requests_.size() + 1;
+    if (!load.ids.empty()) {
+      const std::string id = env.random().pick(load.ids);
+      own.id = static_cast<std::size_t>(std::ranges::find(load.ids, id) - load.ids.begin()) + 1;
+    }
+    co_await make_request(sender, own);
   }
-  if (--senders_ == 0 && !is_stopped_) world_->stop();
+}
+
+Task<void> LoadGenerator::follow_orders(Sender& sender, OrderedUnit own) {
+  const auto is_own = [&own](const OrderedUnit& unit) {
+    return unit.load == own.load && unit.sender == own.sender;
+  };
+  const bool is_used = directed_ && std::ranges::any_of(*directed_, is_own);
+  if (is_used) {
+    while (std::exchange(is_setting_up_, true)) co_await sender.env.sleep_for(5ms);
+    co_await set_up(sender);
+    is_setting_up_ = false;
+  }
+  ++waiting_;
+  const Duration tick = is_used ? 2ms : 50ms;
+  while (has_orders_ && !is_stopped_) {
+    co_await sender.env.sleep_for(tick);
+    const auto next = std::ranges::find_if(ordered_, is_own);
+    if (next == ordered_.end()) continue;
+    const OrderedUnit unit = *next;
+    ordered_.erase(next);
+    sender.replica = unit.node;
+    co_await make_request(sender, unit);
+  }
+}
+
+Task<void> LoadGenerator::make_request(Sender& sender, OrderedUnit unit) {
+  const Load& load = sender.load;
+  Progress& progress = progress_[unit.load - 1];
+  ++progress.sent;
+  progress.has_overlapped |= ++progress.open > 1;
+  const std::size_t index = requests_.size();
+  requests_.push_back({.sent = world_->now()});
+  origins_.push_back(
+      {unit.load - 1, load.ids.empty() ? "" : load.ids[(unit.id - 1) % load.ids.size()], unit});
+  Variables values;
+  values.emplace_back("n", std::to_string(unit.request));
+  values.emplace_back("uuid", fmt::format("00000000-0000-4000-8000-{:012}", unit.request));
+  if (!load.ids.empty()) values.emplace_back("id", origins_.back().id);
+  set_variables(sender.values, values);
+  Task<void> request =
+      load.command.empty() ? send_request(sender, index) : run_command(sender, index);
+  co_await std::move(request);
+  note_end(index, progress);
 }
 
 Task<void> LoadGenerator::wait_for_round(Env& env) {
@@ -118,6 +160,7 @@ void LoadGenerator::note_end(std::size_t index, Progress& progress) {
   const LoadRequest& request = requests_[index];
   const WorldTime now = world_->now();
   --progress.open;
+  origins_[index].has_ended = true;
   progress.last_end = now;
   progress.last_request = index;
   if (request.result == RequestResult::succeeded) progress.last_success = now;
@@ -129,7 +172,7 @@ void LoadGenerator::note_end(std::size_t index, Progress& progress) {
 Task<void> LoadGenerator::set_up(Sender& sender) {
   for (const HttpStep& step : sender.load.setup) {
     for (std::int64_t retries = 0; !is_stopped_; ++retries) {
-      const HttpAnswer answer = co_await send_step(sender, step, next_replica(sender.load));
+      const HttpAnswer answer = co_await send_step(sender, step, next_replica(sender));
       if (answer.result == RequestResult::succeeded) break;
       setup_error_ = fmt::format("{} {} got \"{}\"", step.method, step.path, answer.text);
       co_await wait_before_retry(sender.env, retries);
@@ -170,9 +213,12 @@ Duration LoadGenerator::time_to_next_request(Env& env, const Load& load) {
 
 /// As a load balancer does, it skips replicas that are down. Only one with health checks knows
 /// which are paused. Without those, all senders soon wait for the paused replica.
-NodeId LoadGenerator::next_replica(const Load& load) {
+NodeId LoadGenerator::next_replica(const Sender& sender) {
+  const Load& load = sender.load;
   const std::vector<NodeId> replicas = nodes_.of_group(load.group);
   const std::uint16_t port = deployment_.find(load.group)->ready.port;
+  const sim::Node* const chosen = sender.replica.empty() ? nullptr : world_->find(sender.replica);
+  if (chosen != nullptr && (port == 0 || chosen->listens_on(port))) return chosen->id();
   for (std::size_t tries = 1;; ++tries) {
     const NodeId replica = replicas[turn_++ % replicas.size()];
     const sim::Node& node = world_->node(replica);
@@ -218,8 +264,8 @@ Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
   HttpAnswer answer;
   for (const HttpStep& step : load.steps) {
     for (std::int64_t retries = 0;; ++retries) {
-      const NodeId replica = next_replica(load);
-      requests_[index].replica = world_->node(replica).name();
+      const NodeId replica = next_replica(sender);
+      origins_[index].unit.node = requests_[index].replica = world_->node(replica).name();
       requests_[index].text =
           step.method + " " + http_call_of(step, sender.values, replica, 0).target;
       answer = co_await send_step(sender, step, replica);
@@ -230,6 +276,10 @@ Task<void> LoadGenerator::send_request(Sender& sender, std::size_t index) {
       co_await wait_before_retry(sender.env, retries);
     }
     if (answer.result != RequestResult::succeeded) break;
+  }
+  if (directed_ && !answer.responses.empty()) {
+    origins_[index].status = std::to_string(answer.responses.back().status);
+    origins_[index].body = answer.responses.back().body;
   }
   if (!answer.responses.empty() && answer.responses.back().status == unauthorized)
     sender.is_set_up = false;
@@ -247,7 +297,8 @@ Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
     if (retries > 0) co_await wait_before_retry(sender.env, retries - 1);
     Variables values = sender.values;
     for (auto& [name, value] : values) value = shell_word(value);
-    values.emplace_back("host", world_->node(next_replica(sender.load)).name());
+    origins_[index].unit.node = world_->node(next_replica(sender)).name();
+    values.emplace_back("host", origins_[index].unit.node);
     values.emplace_back("port", std::to_string(group.ready.port));
     const std::string command = fill_in(sender.load.command, values);
     requests_[index].text = command;
@@ -256,6 +307,7 @@ Task<void> LoadGenerator::run_command(Sender& sender, std::size_t index) {
     const Result<ToolResult> result = co_await tools_.run(sender.env, std::move(program));
     if (!result) break;
     requests_[index].reply = result->describe();
+    origins_[index].status = result->ending.describe();
     const bool has_failed = result->ending.status == exit_code_of_failure;
     if (result->succeeded()) requests_[index].result = RequestResult::succeeded;
     if (has_failed && retries == 0) requests_[index].result = RequestResult::failed;

@@ -8,6 +8,7 @@
 
 #include "core/application_log.hpp"
 #include "core/events.hpp"
+#include "core/order.hpp"
 #include "programs/deployment/load/http_client.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/tool_runner.hpp"
@@ -22,6 +23,10 @@ class LoadGenerator {
   struct Origin {
     std::size_t load = 0;  // its index
     std::string id{};
+    OrderedUnit unit{};
+    bool has_ended = false;
+    std::string status{};  // of the last response, or how the command ended
+    std::string body{};    // only in a directed run
   };
 
   LoadGenerator(const Deployment& deployment, Nodes& nodes, programs::Run& run, ToolRunner& tools)
@@ -37,6 +42,11 @@ class LoadGenerator {
   /// Adds the senders. They begin when all programs have started. `pattern` is a value of
   /// traffic_setting.
   void start(sim::World& world, Duration start_date, std::string_view pattern, bool ensures_rivals);
+  /// Before `start`, this makes the senders wait for `send`. Only those of these units are set up.
+  void direct(std::vector<OrderedUnit> units) { directed_ = std::move(units); }
+  bool awaits_orders() const { return waiting_ == senders_; }
+  void send(const OrderedUnit& request) { ordered_.push_back(request); }
+  void end_orders() { has_orders_ = false; }
   /// In rounds, the senders wait for this call before each request.
   void begin_round() { ++round_; }
   void end_rounds() { has_rounds_ = false; }
@@ -93,10 +103,14 @@ class LoadGenerator {
     Variables values{};  // of the placeholders
     Variables cookies{};
     bool is_set_up = false;
+    std::string replica{};  // that an order has chosen
   };
 
   Task<void> run_sender(Env& env, std::size_t number, std::int64_t sender_number);
   Task<void> wait_for_round(Env& env);
+  Task<void> send_at_intervals(Sender& sender, OrderedUnit own);
+  Task<void> follow_orders(Sender& sender, OrderedUnit own);
+  Task<void> make_request(Sender& sender, OrderedUnit unit);
   void note_end(std::size_t index, Progress& progress);
   Task<void> set_up(Sender& sender);
   Task<void> send_request(Sender& sender, std::size_t index);
@@ -105,7 +119,7 @@ class LoadGenerator {
   Task<void> wait_before_retry(Env& env, std::int64_t retries);
   Duration time_to_next_request(Env& env, const Load& load);
   bool is_stalled(NodeId node) const;
-  NodeId next_replica(const Load& load);
+  NodeId next_replica(const Sender& sender);
   bool have_programs_started();
 
   const Deployment& deployment_;
@@ -117,6 +131,11 @@ class LoadGenerator {
   std::vector<Progress> progress_;  // of each load
   std::vector<LoadRequest> requests_;
   std::vector<Origin> origins_;
+  std::optional<std::vector<OrderedUnit>> directed_;
+  std::vector<OrderedUnit> ordered_;  // and not yet sent
+  std::int64_t waiting_ = 0;          // senders that are ready for orders
+  bool is_setting_up_ = false;
+  bool has_orders_ = true;
   std::string setup_error_;
   std::map<NodeId, Unrecovered> unrecovered_;
   WorldTime healed_ = WorldTime::max();

@@ -12,7 +12,7 @@
 
 namespace lockstep::reports {
 
-/// What went wrong. Among the races, an earlier one is the more specific explanation.
+/// What went wrong.
 enum class Anomaly : std::uint8_t {
   unknown,
   lost_update,
@@ -22,6 +22,7 @@ enum class Anomaly : std::uint8_t {
   check_then_act,
   write_order,
   read_skew,
+  dependency_cycle,
   interrupted_job,
   repeated_side_effect,
   unknown_outcome,
@@ -40,6 +41,7 @@ enum class Mechanism : std::uint8_t {
   one_lock,
   refused,
   no_grant,
+  never_asked,
   statement_lock,
   shared_mode,
   different_locks,
@@ -54,6 +56,7 @@ enum class Mechanism : std::uint8_t {
   taken_over,
   renewal_failed,
   renewal_stopped,
+  own_release,
   foreign_release,
   release_after_expiry,
   replaced,
@@ -65,7 +68,6 @@ enum class Mechanism : std::uint8_t {
   outside_transaction,
   unrecorded,
   failed_call,
-  lock_does_not_remember,
   // A client cannot get a lock.
   never_released,
   holder_died,
@@ -74,15 +76,13 @@ enum class Mechanism : std::uint8_t {
   release_in_failed_transaction,
   release_on_other_connection,
   same_error,
-  stopped_asking,
-  same_reply
+  stopped_asking
 };
 
 /// Where the accesses went, as far as that decides which fix works.
 enum class Stores : std::uint8_t {
   other,
   sql_row,  // one SQL database, and a row that the read found
-  sql_key,  // one SQL database, and a read that selects only by equalities
   sql,      // one SQL database
   redis,    // one Redis database
   http,
@@ -101,8 +101,10 @@ struct Cause {
   const Unit* holder = nullptr;
   std::map<std::string, std::string> facts{};   // the other placeholders, such as {object}
   std::map<const Event*, std::string> marks{};  // the deciding events; a mark may be empty
-  std::vector<const Event*> omitted{};  // what the first unit never did, as another one did it
-  std::vector<StoryStep> steps{};       // what no event shows, such as an expiry
+  std::vector<const Event*>
+      omitted{};                   // what the first unit never did, as it did it in the control
+  std::vector<StoryStep> steps{};  // what no event shows, such as an expiry
+  bool has_specific_fix = true;
 };
 
 /// What the search for a cause looks at.
@@ -111,12 +113,11 @@ struct Investigation {
   const Failure& failure;
   std::vector<Unit> units = units_of(outcome.record);
   Blame blame{outcome, failure};
-  std::set<std::string> checked = objects_that_matter(log());
-  std::set<std::string> read_objects = objects_read_by(units);
+  std::set<std::string> checked = damaged_objects(outcome);
 
-  /// Whether an invariant reads the object, or may do so in a way that cannot be seen.
+  /// Whether the damage is in this object, or may be so in a way that cannot be seen.
   bool is_checked(const Touch& touch) const {
-    return checked.empty() || checked.contains(touch.object());
+    return checked.empty() || checked.contains(data_name_of(touch));
   }
 
   const Record& record() const { return outcome.record; }
@@ -125,22 +126,25 @@ struct Investigation {
 
 // Each of these returns Anomaly::unknown if the events do not establish a cause.
 
-/// Why an invariant failed. Even an unknown cause has units to show.
-Cause cause_of_damage(const Investigation& run);
+/// These two name what Outcome::experiment has established. Without a name, the units remain.
+Cause cause_of_race(const Investigation& run);
+Cause cause_of_interruption(const Investigation& run);
 /// Why two clients held a lock. `recorded` is what the simulated service's own record says.
 Cause cause_of_two_holders(const Investigation& run, const Reason& recorded);
 /// Why a client never got a lock, or never served a request again.
 Cause cause_of_waiting(const Investigation& run);
 Cause cause_of_database_deadlock(const Investigation& run);
-/// A unit that a fault cut short, or the work that it made another unit repeat.
-Cause interruption_by(const Investigation& run, const FaultSpan& fault);
-/// The same side effect twice, of which the second came within [from, to].
-Cause repetition_in(const Investigation& run, WorldTime from, WorldTime to);
+
+/// Why data was damaged, with the window and the evidence. Only an experiment gives a cause.
+Reason damage_reason(const Investigation& run);
 
 /// The name of a unit in sentences: its node, with a letter if the cause has several units there.
 std::string label_of(const Cause& cause, const Unit* unit);
 /// Sets the clause, title, fix, anomaly and assumption.
 void put_into_words(const Cause& cause, Reason& reason);
 std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome);
+StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome);
+/// "UPDATE on orders", "POST /charges" or "release of the lock job".
+std::string statement_name(const Event& event, const EventLog& log);
 
 }  // namespace lockstep::reports

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/experiment.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
@@ -82,48 +83,31 @@ SourceLine code_of(const Event& event, const Outcome& outcome) {
     const bool is_shared = std::ranges::any_of(outcome.stacks, [&](const auto& other) {
       const std::vector<SourceLine>& frames = other.second.frames;
       const Event& sibling = outcome.record.events->events[other.first];
-      return sibling.shape != event.shape && sibling.sent != event.sent && !frames.empty() &&
-             frames.front() == frame && frames != stack->second.frames;
+      return sibling.shape != event.shape && sibling.sent != event.sent &&
+             std::ranges::count(frames, frame) > 0 && frames != stack->second.frames;
     });
     if (!is_shared) return frame;
   }
   return stack->second.frames.front();
 }
 
-StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome) {
-  constexpr std::size_t longest_reply = 22;
-  const std::string reply = shortened(event.result.text, longest_reply);
-  StoryStep step{.at = time_of(event),
-                 .kind = StepKind::sent,
-                 .who = event.client,
-                 .text = compact_request(event, line_columns - 10 - columns(reply)) +
-                         (reply.empty() ? "" : " -> " + reply),
-                 .detail = {.lane = lane,
-                            .event = event.index,
-                            .request = request_of(event),
-                            .reply = whole_reply(event),
-                            .context = context_of(event),
-                            .code = code_of(event, outcome)}};
-  StepDetail& detail = step.detail;
-  const LockOperation* const acquire = operation_of(event, LockOperation::Kind::acquire);
-  const LockOperation* const release = release_of(event, {});
-  const auto is_lock = [&](const LockOperation* one) {
-    return one != nullptr && one->succeeded &&
-           (one->scope != LockOperation::Scope::key ||
-            std::ranges::count(outcome.record.events->grants, one->lock, &ObservedGrant::key) > 0);
-  };
-  if (is_lock(release) || is_lock(acquire)) {
-    detail.lock = (is_lock(acquire) ? acquire : release)->lock;
-    detail.holder = is_lock(release) && release->kind == LockOperation::Kind::remove ? "*" : lane;
-    detail.acquires = is_lock(acquire) && !is_lock(release);
-  }
-  const bool is_data = detail.lock.empty() || (is_sql(event.protocol) && acquire != nullptr);
-  if (is_data && !event.accesses.empty() && (acquire == nullptr || acquire->succeeded)) {
-    const DataAccess& access = event.accesses.front();
-    detail.object = access.object;
-    detail.writes = access.writes();
-  }
-  return step;
+/// The operation if the event only acquires, renews or releases a lock; else null.
+const LockOperation* lock_call_of(const Event& event, const EventLog& log) {
+  const auto call = std::ranges::find_if(event.locks, [&](const LockOperation& one) {
+    const auto is_its_grant = [&](const ObservedGrant& grant) {
+      return grant.key == one.lock && grant.origin != HoldOrigin::guessed_key;
+    };
+    return one.kind != LockOperation::Kind::check && !one.lock.empty() &&
+           (event.action == Event::Action::lock || (one.scope == LockOperation::Scope::key &&
+                                                    std::ranges::any_of(log.grants, is_its_grant)));
+  });
+  return call == event.locks.end() ? nullptr : &*call;
+}
+
+std::string_view verb_of(const LockOperation& call) {
+  return call.kind == LockOperation::Kind::acquire ? "acquire"
+         : call.kind == LockOperation::Kind::renew ? "renew"
+                                                   : "release";
 }
 
 /// The unit's events, or of a long unit those that are closest to a deciding one.
@@ -177,6 +161,59 @@ void add_ends_of_connections(const EventLog& log, std::vector<StoryStep>& steps)
 
 }  // namespace
 
+StoryStep step_of(const Event& event, const std::string& lane, const Outcome& outcome) {
+  constexpr std::size_t longest_reply = 22;
+  const std::string reply = shortened(event.result.text, longest_reply);
+  StoryStep step{.at = time_of(event),
+                 .kind = StepKind::sent,
+                 .who = event.client,
+                 .text = compact_request(event, line_columns - 10 - columns(reply)) +
+                         (reply.empty() ? "" : " -> " + reply),
+                 .detail = {.lane = lane,
+                            .event = event.index,
+                            .request = request_of(event),
+                            .reply = whole_reply(event),
+                            .context = context_of(event),
+                            .code = code_of(event, outcome)}};
+  StepDetail& detail = step.detail;
+  // A script's text or hash tells a reader nothing.
+  const LockOperation* const call = lock_call_of(event, *outcome.record.events);
+  if (call != nullptr && !event.script.empty()) {
+    detail.meaning = call->succeeded
+                         ? fmt::format("{}s the lock {}", verb_of(*call), call->lock)
+                         : fmt::format("fails to {} the lock {}", verb_of(*call), call->lock);
+    step.text = shortened(detail.meaning, line_columns);
+  }
+  const LockOperation* const acquire = operation_of(event, LockOperation::Kind::acquire);
+  const LockOperation* const release = release_of(event, {});
+  const auto is_lock = [&](const LockOperation* one) {
+    return one != nullptr && one->succeeded &&
+           (one->scope != LockOperation::Scope::key ||
+            std::ranges::count(outcome.record.events->grants, one->lock, &ObservedGrant::key) > 0);
+  };
+  if (is_lock(release) || is_lock(acquire)) {
+    detail.lock = (is_lock(acquire) ? acquire : release)->lock;
+    detail.holder = is_lock(release) && release->kind == LockOperation::Kind::remove ? "*" : lane;
+    detail.acquires = is_lock(acquire) && !is_lock(release);
+  }
+  const bool is_data = detail.lock.empty() || (is_sql(event.protocol) && acquire != nullptr);
+  if (is_data && !event.accesses.empty() && (acquire == nullptr || acquire->succeeded)) {
+    const DataAccess& access = event.accesses.front();
+    detail.object = access.object;
+    detail.writes = access.writes();
+  }
+  return step;
+}
+
+std::string statement_name(const Event& event, const EventLog& log) {
+  if (const LockOperation* const call = lock_call_of(event, log))
+    return fmt::format("call to {} {}", verb_of(*call), call->lock);
+  if (event.protocol == Protocol::unknown) return "message to " + event.server;
+  if (event.accesses.empty()) return event.name;
+  return event.name + (event.protocol == Protocol::http ? " " : " on ") +
+         event.accesses.front().object;
+}
+
 std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
   std::vector<StoryStep> steps = cause.steps;
   std::map<const Event*, std::string> unshown = cause.marks;
@@ -214,18 +251,22 @@ std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
   for (const Event* event : cause.omitted) {
     const Unit& unit = *cause.units.front();
     // It failed or was rolled back, which the unit's own events show.
-    if (std::ranges::count(unit.events, event->shape, &Event::shape) > 0) continue;
-    StoryStep step = step_of(*event, label_of(cause, &unit), outcome);
+    const auto sent = std::ranges::find_if(steps.rbegin(), steps.rend(), [&](const StoryStep& one) {
+      return one.detail.event && one.detail.lane == label_of(cause, &unit) &&
+             outcome.record.events->events[*one.detail.event].shape == event->shape;
+    });
+    if (sent != steps.rend()) {
+      sent->importance = std::max(sent->importance, Importance::important);
+      continue;
+    }
+    StoryStep step = step_of(*event, label_of(cause, &unit), outcome.experiment->control);
     const WorldTime death = death_between(outcome.record, unit.node, unit.from);
     step.at = (death == never ? unit.to : std::max(death, unit.to)) + 1ns;
     step.who = unit.node;
     step.text = shortened(event->shape, line_columns - 10);
     step.mark = "never sent";
     step.importance = Importance::essential;
-    step.detail = {.lane = step.detail.lane,
-                   .event = event->index,
-                   .request = event->shape,
-                   .code = step.detail.code};
+    step.detail = {.lane = step.detail.lane, .request = event->shape, .code = step.detail.code};
     steps.push_back(std::move(step));
   }
   add_ends_of_connections(*outcome.record.events, steps);

@@ -32,11 +32,12 @@ constexpr AnomalyWords anomaly_words[] = {
     {Anomaly::write_order, "write-order", "Writes in opposite orders",
      "{a} came before {b} at {object}, but overwrote {target} after it"},
     {Anomaly::read_skew, "read-skew", "Read skew",
-     "{a} saw {b}'s write to {target}, but not its write to {object}"},
+     "one read of {a} saw {b}'s change of {target}, but another missed its change of {object}"},
+    {Anomaly::dependency_cycle, "dependency-cycle", "Dependency cycle", "{cycle}"},
     {Anomaly::interrupted_job, "interrupted-job", "Interrupted job",
      "{a}'s {done} took effect, but its {omitted} never did"},
     {Anomaly::repeated_side_effect, "repeated-side-effect", "Repeated side effect",
-     "{a}'s {effect} took effect, and {b} did it again for the same job"},
+     "{a}'s {effect} took effect, and {b} did it again"},
     {Anomaly::unknown_outcome, "unknown-outcome", "Unknown outcome",
      "{a}'s {effect} took effect, but {a} got no confirmation, and continued with {next}"},
     {Anomaly::false_success, "false-success", "False success",
@@ -70,6 +71,9 @@ constexpr MechanismWords mechanism_words[] = {
      Assumption::granted_first},
     {Mechanism::no_grant, "no-grant",
      "{holder} acted as the holder, although it had not acquired {lock}", "",
+     Assumption::granted_first},
+    {Mechanism::never_asked, "never-asked",
+     "{client} acted as the holder, although it never sent a request to a server", "",
      Assumption::granted_first},
     {Mechanism::statement_lock, "statement-lock",
      "{holder} locked {lock} outside a transaction, so the lock ended with that statement",
@@ -111,6 +115,11 @@ constexpr MechanismWords mechanism_words[] = {
      "{holder} stopped renewing its lease while it continued to work",
      "Keep renewing the lease until the work has ended, also during shutdown and after errors.",
      Assumption::holder_learns_in_time},
+    {Mechanism::own_release, "own-release",
+     "{holder} itself released {lock} before the lease had ended, but it continued to act as the "
+     "holder",
+     "Send no release while the lock is in use, or stop the work first.",
+     Assumption::holder_learns_in_time},
     {Mechanism::foreign_release, "foreign-release",
      "{remover} deleted {lock} while {holder} held it", owner_check_fix,
      Assumption::release_of_its_own},
@@ -137,8 +146,6 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::unrecorded, "unrecorded", "{a}'s {omitted} never took effect"},
     {Mechanism::failed_call, "failed-call",
      "{a} got no confirmation, although its call had arrived"},
-    {Mechanism::lock_does_not_remember, "lock-does-not-remember",
-     "{b} acquired {lock} after {a} had released it, and a lock does not record finished work"},
     {Mechanism::never_released, "never-released",
      "{holder} acquired {lock} and never released it, so {a} could not get it",
      "Release the lock on every path, also after an error, for example in a finally block.",
@@ -167,13 +174,11 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::stopped_asking, "stopped-asking",
      "{a} kept failing to acquire the lock, but it had stopped sending requests", "",
      Assumption::somebody_succeeds},
-    {Mechanism::same_reply, "same-reply", "after that, each attempt's {request} got \"{reply}\""},
 };
 
 constexpr std::string_view stale_holder_fix =
     "Make each write depend on what was read, or on a fencing token, so that a stale holder "
-    "changes "
-    "nothing.";
+    "changes nothing.";
 
 struct FixRow {
   std::vector<Anomaly> anomalies;
@@ -186,23 +191,11 @@ struct FixRow {
 const std::vector<FixRow>& fix_rows() {
   using enum Anomaly;
   static const std::vector<FixRow> rows = {
-      {{lost_update, check_then_act},
+      {{lost_update},
        {Stores::sql_row},
-       "Read the row of {object} with SELECT ... FOR UPDATE, in the same transaction as the "
-       "write."},
-      {{double_insert},
-       {Stores::sql_key},
-       "Add a unique index on {object} ({columns}), and handle the error of a second insert."},
-      {{lost_update, check_then_act, double_insert, write_skew, write_order},
-       {Stores::sql, Stores::sql_row},
-       "Read and write in one SERIALIZABLE transaction, and retry it if the database aborts it."},
-      {{lost_update, check_then_act, write_skew},
-       {Stores::redis},
-       "Read and write in one Lua script. Otherwise, WATCH {object} before the read, write in "
-       "MULTI, and retry if EXEC fails."},
-      {{write_order, interrupted_job},
-       {Stores::redis},
-       "Send both writes in one MULTI or one Lua script."},
+       "Read the row of {object} with SELECT ... FOR UPDATE, in the same transaction as the write.",
+       Mechanism::no_lock},
+      {{interrupted_job}, {Stores::redis}, "Send these writes in one MULTI or one Lua script."},
       {{read_skew}, {Stores::message_then_sql}, "Write to {target} only after the commit."},
       {{read_skew},
        {Stores::sql},
@@ -210,7 +203,8 @@ const std::vector<FixRow>& fix_rows() {
       {{deadlock}, {Stores::sql}, "Retry the whole transaction if it fails with a deadlock."},
       {{interrupted_job},
        {Stores::sql},
-       "Make all of these writes in one transaction, so that an interruption undoes them."},
+       "Make all writes of this request or job in one transaction, so that an interruption undoes "
+       "them."},
       {{interrupted_job},
        {Stores::queue},
        "Move the job to a processing list with BLMOVE, and remove it after the work. Requeue what "
@@ -228,7 +222,8 @@ const std::vector<FixRow>& fix_rows() {
       {{repeated_side_effect},
        {Stores::http},
        "Send an idempotency key that is the same in every attempt at one job, so that the receiver "
-       "can ignore the repetition."},
+       "can ignore the repetition. It must support that, as a stub does with "
+       "`idempotency_header`."},
       {{repeated_side_effect},
        {Stores::sql},
        "Insert the job's ID under a unique key, in the same transaction as the {effect}. Skip the "
@@ -295,16 +290,13 @@ void put_into_words(const Cause& cause, Reason& reason) {
            std::ranges::count(one.stores, cause.stores) > 0 &&
            (one.only_for == Mechanism::none || one.only_for == cause.mechanism);
   });
-  // If data was damaged under a lease, only the store can protect it from a stale holder.
-  const bool store_comes_first =
-      cause.mechanism >= Mechanism::expired || cause.mechanism == Mechanism::different_locks;
-  const bool uses_row = row != fix_rows().end() && (why.fix.empty() || store_comes_first);
-  reason.fix = filled(uses_row ? row->fix : why.fix, cause);
-  const bool is_stale_holder =
-      cause.anomaly == Anomaly::two_holders &&
-      (cause.mechanism == Mechanism::expired || cause.mechanism == Mechanism::taken_over ||
-       cause.mechanism >= Mechanism::disconnected);
-  if (reason.fix.empty() && is_stale_holder) reason.fix = stale_holder_fix;
+  constexpr Mechanism lost_grants[] = {Mechanism::expired, Mechanism::taken_over,
+                                       Mechanism::disconnected, Mechanism::forgotten};
+  std::string_view fix = why.fix;
+  if (row != fix_rows().end() && (fix.empty() || cause.anomaly == Anomaly::starvation))
+    fix = row->fix;
+  if (std::ranges::count(lost_grants, cause.mechanism) > 0) fix = stale_holder_fix;
+  if (cause.has_specific_fix) reason.fix = filled(fix, cause);
   reason.fix_kind = FixKind::none;
   reason.anomaly = what.id;
   reason.mechanism = why.id;

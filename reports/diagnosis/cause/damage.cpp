@@ -1,240 +1,191 @@
-// Chooses the incident that broke an invariant, among the races, interruptions and repetitions.
-#include <algorithm>
-#include <set>
-#include <tuple>
+// Says what an experiment has shown about damaged data: its window, its name, and the general fix.
+#include <fmt/core.h>
 
-#include "core/sorting.hpp"
-#include "reports/diagnosis/cause/conflicts.hpp"
-#include "reports/diagnosis/cause/lock_gap.hpp"
+#include <algorithm>
+
+#include <ranges>
+#include "core/program_settings.hpp"
+#include "core/unit_log.hpp"
+#include "reports/diagnosis/cause/window.hpp"
+#include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-constexpr std::size_t most_shown_units = 2;
+using ExperimentKind = Experiment::Kind;
 
-class DamageSearch {
- public:
-  DamageSearch(const Investigation& run, Onset onset) : run_(run), onset_(onset) {
-    for (const FaultSpan& fault : run.record().faults) {
-      if (!run.blame.is_cleared(fault)) faults_.push_back(&fault);
-    }
-    find_duplicate_writers();
+/// The step's text names the statement.
+StoryStep end_of_window(const Experiment& experiment, std::size_t position, std::string mark) {
+  const EventLog& log = *experiment.control.record.events;
+  StoryStep step;
+  if (const Event* const event = control_event(experiment, position)) {
+    step = step_of(*event, "", experiment.control);
+    step.text = statement_name(*event, log);
+  } else if (position >= experiment.visits.size()) {
+    step.text = "start";
+  } else {
+    step.text = log.visits[experiment.visits[position]].kind == PointVisit::Kind::answer
+                    ? "answer"
+                    : "file call";
   }
+  step.mark = std::move(mark);
+  return step;
+}
 
-  Cause find() const {
-    Cause race = best_race();
-    if (race.mechanism >= Mechanism::expired) return race;
-    for (const FaultSpan* fault : faults_) {
-      Cause cause = lost_write(*fault);
-      if (cause.anomaly == Anomaly::unknown) cause = interruption_by(run_, *fault);
-      if (cause.anomaly != Anomaly::unknown) return cause;
-    }
-    if (race.anomaly != Anomaly::unknown) return race;
-    const Cause repetition = repetition_in(run_, onset_.after, onset_.by);
-    return repetition.anomaly != Anomaly::unknown ? repetition : evidence_without_cause();
+std::string name_with_line(const StoryStep& step) {
+  const SourceLine& code = step.detail.code;
+  return code.file.empty() ? step.text : fmt::format("{} (line {})", step.text, code.line);
+}
+
+std::string between_ends(const std::vector<StoryStep>& window) {
+  const std::string first = name_with_line(window.front());
+  const std::string last = name_with_line(window.back());
+  return fmt::format("{} and its {}{}", first, first == last ? "next " : "", last);
+}
+
+/// The rivals pass before and after the window, so a lock that keeps them out of it is enough.
+std::string general_fix(const Investigation& run, const Cause& cause, const Unit& stopped,
+                        const std::vector<StoryStep>& window) {
+  const Experiment& experiment = *run.outcome.experiment;
+  const Event* const opening = same_event_in(stopped, experiment, opening_of(experiment));
+  if (opening == nullptr)
+    return "Hold one lock, which all replicas share, around all statements of these requests or "
+           "jobs.";
+  const Event& first = **std::ranges::find_if(stopped.events, [&](const Event* one) {
+    return one == opening || cause.marks.contains(one);
+  });
+  const Event* const closing = same_event_in(stopped, experiment, experiment.last);
+  std::string last = name_with_line(window.back());
+  if (last == name_with_line(window.front())) last.insert(0, "next ");
+  for (const Event* one : stopped.events) {
+    const Event& commit = run.log().events[one->committed_by.value_or(one->index)];
+    if (closing != nullptr && commit.index > closing->index && cause.marks.contains(one))
+      last = statement_name(commit, run.log());
   }
+  const bool is_in_transaction =
+      is_sql(first.protocol) && first.transaction && first.committed_by != first.index;
+  return fmt::format(
+      "Hold one lock, which all replicas share, from before {}the {} until after the {}. The other "
+      "requests or jobs in the evidence must hold it too.",
+      is_in_transaction ? "the transaction with " : "",
+      &first == opening ? name_with_line(window.front()) : statement_name(first, run.log()), last);
+}
 
- private:
-  bool is_checked(const Touch& touch) const { return run_.is_checked(touch); }
-
-  /// If an invariant has found a value twice, only the units that wrote it can be to blame.
-  void find_duplicate_writers() {
-    const std::vector<InvariantResult>& results = run_.record().application.invariants;
-    const auto broken = std::ranges::find(results, Status::violated, &InvariantResult::status);
-    if (broken == results.end() || broken->duplicate.empty()) return;
-    const auto has_duplicate = [&](const Touch& write) {
-      return is_checked(write) &&
-             std::ranges::any_of(write.access->values, [&](const Field& field) {
-               return field.value.bytes == broken->duplicate;
-             });
-    };
-    for (const Unit& unit : run_.units) {
-      if (std::ranges::any_of(unit.writes, has_duplicate)) writers_.insert(&unit);
-    }
-    if (writers_.size() < 2) writers_.clear();
+std::string race_sentence(const Investigation& run, const Cause& cause, const Unit* stopped,
+                          const std::vector<StoryStep>& window) {
+  std::vector<std::string> rivals;
+  for (const Unit* unit : cause.units) {
+    if (unit != stopped && unit->position) rivals.push_back(label_of(cause, unit));
   }
+  const bool shares_node = cause.units.size() == 2 && cause.units[0]->node == cause.units[1]->node;
+  std::string overlap = fmt::format(
+      "{} {}{} between {}'s {}", rivals.empty() ? "the second" : listed(rivals),
+      rivals.size() > 1 ? "run" : "runs", shares_node ? " on the same replica" : "",
+      stopped == nullptr ? "the first one" : label_of(cause, stopped), between_ends(window));
+  if (run.outcome.experiment->kind == ExperimentKind::overlap)
+    overlap = "two of them overlap on one replica";
+  if (run.failure.property == serializable_property)
+    return "no serial order leaves the data that remains if " + overlap;
+  return fmt::format("one after the other, {} pass. They fail if {}",
+                     cause.anomaly == Anomaly::unknown ? "these requests or jobs" : "they",
+                     overlap);
+}
 
-  bool may_be_to_blame(const Unit* unit) const {
-    return writers_.empty() || writers_.contains(unit);
+std::string fault_sentence(const Experiment& experiment, const std::vector<StoryStep>& window) {
+  const std::string& node =
+      experiment.control.record.events->visits[experiment.visits[experiment.shown]].client;
+  const std::string start = "the run passes without this fault, and fails if it";
+  if (experiment.kind == ExperimentKind::fault && experiment.first == 0) {
+    return fmt::format(
+        "{} comes just before {}'s first {}{}", start, node, end_of_window(experiment, 0, "").text,
+        experiment.last == 0 ? "" : ", or later up to its " + name_with_line(window.back()));
   }
+  if (experiment.kind == ExperimentKind::fault)
+    return fmt::format("{} comes between {}'s {}", start, node, between_ends(window));
+  return fmt::format("{} hits {}'s {}{}", start, node, name_with_line(window.front()),
+                     experiment.first == experiment.last
+                         ? ""
+                         : ", or a later call up to its " + name_with_line(window.back()));
+}
 
-  bool has_checked_write(const Unit& unit, WorldTime since) const {
-    return std::ranges::any_of(
-        unit.writes, [&](const Touch& write) { return write.at >= since && is_checked(write); });
-  }
-
-  bool needs_fault() const { return !faults_.empty() && !run_.outcome.counterfactuals.empty(); }
-
-  /// Whether a fault held up one of the two units, or its store, while the race was open.
-  bool is_hit(const Conflict& conflict) const {
-    return std::ranges::any_of(faults_, [&](const FaultSpan* fault) {
-      const auto targets = [&](const std::string& node) {
-        const bool dies = death_between(run_.record(), node, fault->from, fault->to) != never;
-        return std::ranges::count(fault->targets, node) > 0 &&
-               (!dies || node == conflict.a_first->event->server);
-      };
-      const WorldTime from = std::min(conflict.a->from, conflict.b->from);
-      return fault->from <= conflict.end() && fault->to >= from &&
-             (targets(conflict.a->node) || targets(conflict.b->node) ||
-              targets(conflict.a_first->event->server));
-    });
-  }
-
-  static auto kind_of(const Conflict& one) {
-    return std::tie(one.a_first->event->shape, one.b_write->event->shape, one.a_last->event->shape);
-  }
-
-  /// A race on other data counts only if it can have led to the damage, and was not seen before
-  /// without doing any.
-  bool is_relevant(const Conflict& conflict, const std::vector<Conflict>& all) const {
-    if (!may_be_to_blame(conflict.a) && !may_be_to_blame(conflict.b)) return false;
-    const bool both_insert = conflict.a_last->access->kind == DataAccess::Kind::create &&
-                             conflict.b_write->access->kind == DataAccess::Kind::create;
-    if (both_insert && (!may_be_to_blame(conflict.a) || !may_be_to_blame(conflict.b))) return false;
-    const WorldTime begin = std::max(conflict.a->from, conflict.b->from);
-    if (conflict.end() <= onset_.after || begin > onset_.by) return false;
-    if (needs_fault() && !run_.outcome.onset && conflict.end() < faults_.front()->from)
-      return false;
-    if (conflict.anomaly == Anomaly::read_skew && !run_.outcome.onset && !is_hit(conflict))
-      return false;
-    if (is_checked(*conflict.a_last) || is_checked(*conflict.b_write)) return true;
-    // A job that finds no row for its message usually ends without doing its work.
-    if (conflict.a_last->access->kind == DataAccess::Kind::take &&
-        !has_checked_write(*conflict.a, {}))
-      return true;
-    const WorldTime safe = needs_fault() ? faults_.front()->from : onset_.after;
-    const bool was_harmless = std::ranges::any_of(all, [&](const Conflict& other) {
-      return other.end() <= safe && kind_of(other) == kind_of(conflict);
-    });
-    return !was_harmless &&
-           (is_hit(conflict) || has_checked_write(*conflict.a, conflict.a_first->at));
-  }
-
-  Cause explain(const Conflict& race) const {
-    Cause cause = cause_of(race);
-    if (race.anomaly == Anomaly::read_skew) return cause;
-    const Touch* b_first = race.b_write;
-    for (const Touch& read : race.b->reads) {
-      if (read.event->index <= race.b_write->event->index && may_meet(read, *race.b_write))
-        b_first = &read;
-    }
-    find_lock_gap(
-        run_, {race.a, race.a_first->at, race.a_last->at, race.a_first->event, race.a_last->event},
-        {race.b, b_first->at, race.b_write->at, b_first->event, race.b_write->event}, cause);
-    return cause;
-  }
-
-  /// If the failure needs a fault, so must the race: the fault held it open, or ended a grant.
-  Cause best_race() const {
-    constexpr std::size_t most_candidates = 200;
-    std::vector<Conflict> all = conflicts_among(run_.units, false);
-    sort_stably_by(all, [&](const Conflict& one) {
-      return std::tuple(!is_hit(one), !is_checked(*one.a_last) && !is_checked(*one.b_write),
-                        std::max(one.a->from, one.b->from) <= onset_.after,
-                        one.a_first->object() != one.a_last->object(), one.anomaly,
-                        !is_checked(*one.a_last), one.b_write->event->result.changed_rows == 0,
-                        one.a_last->at < one.b_write->at, one.end(), one.end() - one.a_first->at);
-    });
-    std::size_t candidates = 0;
-    for (const Conflict& race : all) {
-      if (!is_relevant(race, all)) continue;
-      Cause cause = explain(race);
-      if (!needs_fault() || is_hit(race) || cause.mechanism >= Mechanism::expired) return cause;
-      if (++candidates == most_candidates) break;
-    }
-    return {};
-  }
-
-  /// A key that had a value before its server died has none afterwards.
-  Cause lost_write(const FaultSpan& fault) const {
-    std::map<std::string, const Event*> written;  // by key
-    const std::string& server = fault.targets.front();
-    const WorldTime death = death_between(run_.record(), server, fault.from, fault.to);
-    for (const Event& event : run_.log().events) {
-      if (death == never) break;
-      if (event.server != server || event.protocol != Protocol::redis) continue;
-      for (const DataAccess& access : event.accesses) {
-        const bool fills = access.kind == DataAccess::Kind::overwrite && access.ttl == 0s;
-        const auto before = written.find(access.object);
-        if (event.sent < death && fills && event.result.is_ok()) {
-          written[access.object] = &event;
-        } else if (before != written.end() && access.writes()) {
-          written.erase(before);
-        } else if (before != written.end() && event.sent > death && event.result.is_ok() &&
-                   !access.has_effect && access.where.empty()) {
-          const Event& write = *before->second;
-          Cause cause{.anomaly = Anomaly::lost_write,
-                      .facts = {{"server", server}, {"object", access.object}},
-                      .marks = {{&write, ""}, {&event, "gone"}}};
-          for (const Event* one : {&write, &event}) {
-            if (const Unit* unit = unit_with(run_.units, *one)) cause.units.push_back(unit);
-          }
-          return cause;
-        }
-      }
-    }
-    return {};
-  }
-
-  /// The units that a needed fault hit, or else those that ran when the invariant first broke.
-  Cause evidence_without_cause() const {
-    const WorldTime at =
-        !run_.outcome.onset && !faults_.empty() ? faults_.front()->from : onset_.after;
-    std::vector<const Unit*> units;
-    for (const Unit& unit : run_.units) units.push_back(&unit);
-    const auto rank = [&](const Unit* unit) {
-      const bool is_target = !faults_.empty() && faults_.front()->targets.front() == unit->node;
-      const Duration distance = std::max({unit->from - at, at - unit->to, 0ns});
-      return std::tuple(!is_target, !may_be_to_blame(unit), unit->to < at && !is_target,
-                        !is_target && !has_checked_write(*unit, {}), distance);
-    };
-    Cause cause;
-    while (cause.units.size() < most_shown_units && !units.empty()) {
-      const auto next = std::ranges::min_element(units, {}, rank);
-      cause.units.push_back(*next);
-      for (const Touch& write : (*next)->writes) cause.marks[write.event];
-      units.erase(next);
-    }
-    mark_contrast(cause);
-    return cause;
-  }
-
-  /// Marks the first request and result that the passing run never has.
-  void mark_contrast(Cause& cause) const {
-    const auto kind = [](const Event& one) { return std::pair(one.shape, one.result.code); };
-    for (const Counterfactual& other : run_.outcome.counterfactuals) {
-      if (!other.calm || !other.events || other.prevented.empty()) continue;
-      std::set<std::pair<std::string, std::string>> usual;
-      for (const Event& event : other.events->events) usual.insert(kind(event));
-      for (const Unit& unit : run_.units) {
-        const auto novel = std::ranges::find_if(unit.events, [&](const Event* event) {
-          return event->protocol != Protocol::unknown && !usual.contains(kind(*event));
-        });
-        if (novel == unit.events.end()) continue;
-        if (std::ranges::count(cause.units, &unit) == 0) cause.units.back() = &unit;
-        cause.marks[*novel] = "not in a passing run";
-        return;
-      }
+Reason serial_reason(const Investigation& run) {
+  const Order order = order_in(run.outcome.scenario);
+  Cause cause;
+  if (const Unit* const last = unit_at(run.units, order.units.size() - 1)) {
+    cause.units = {last};
+    for (const Touch& write : last->writes) {
+      if (run.is_checked(write)) cause.marks[write.event];
     }
   }
+  return {
+      .clause = fmt::format(
+          "no two requests overlap. The invariant holds before request {} ({}), and fails after it",
+          order.units.back().request, shortened(run.record().application.requests.back().text, 60)),
+      .title = "Failure without concurrent requests",
+      .steps = steps_of(cause, run.outcome),
+      .fix_kind = FixKind::none,
+      .is_whole_story = !cause.units.empty()};
+}
 
-  const Investigation& run_;
-  Onset onset_;
-  std::vector<const FaultSpan*> faults_;  // that may be needed
-  std::set<const Unit*> writers_;         // of the duplicate; empty if they are not known
-};
+Reason untested_reason(const Investigation& run) {
+  const bool is_test = has_flag(run.outcome.scenario.lock_settings, all_waiters_setting);
+  Reason reason{
+      .clause = is_test
+                    ? "the cause is not known: no experiment has isolated it"
+                    : "the cause is not known: `lockstep test` runs the experiments that find it",
+      .title = "Cause not known",
+      .fix_kind = FixKind::none};
+  if (!run.record().faults.empty() && !run.blame.needs_no_fault())
+    reason.clause += ". A fault may only have shifted the timing";
+  // The evidence claims nothing. It shows how the last two units changed the data.
+  Cause last;
+  for (const Unit& unit : std::views::reverse(run.units)) {
+    const auto write =
+        std::ranges::find_if(unit.writes, [&](const Touch& one) { return run.is_checked(one); });
+    if (write != unit.writes.end() && last.units.size() < 2) last.units.push_back(&unit);
+  }
+  reason.steps = steps_of(last, run.outcome);
+  reason.is_whole_story = !last.units.empty();
+  if (reason.is_whole_story)
+    reason.clause += ". The evidence shows only the last changes of the data";
+  const auto unreadable =
+      std::ranges::find_if(run.log().connections, [](const ObservedConnection& one) {
+        return !one.is_readable && one.origin == ObservedConnection::Origin::application;
+      });
+  if (unreadable != run.log().connections.end())
+    reason.clause += ". Lockstep cannot read the protocol of " + unreadable->server;
+  return reason;
+}
 
 }  // namespace
 
-Cause cause_of_damage(const Investigation& run) {
-  const Onset whole_run{{}, never};
-  const Onset onset = run.outcome.onset.value_or(whole_run);
-  Cause cause = DamageSearch(run, onset).find();
-  if (cause.anomaly != Anomaly::unknown || onset.after != WorldTime{}) return cause;
-  // If no shorter run has passed, those runs may have failed only because the work was not done.
-  Cause later = DamageSearch(run, whole_run).find();
-  if (later.anomaly != Anomaly::unknown) return later;
-  return cause;
+Reason damage_reason(const Investigation& run) {
+  if (!run.outcome.experiment) return untested_reason(run);
+  const Experiment& experiment = *run.outcome.experiment;
+  if (experiment.kind == ExperimentKind::serial) return serial_reason(run);
+  const bool is_race =
+      experiment.kind == ExperimentKind::race || experiment.kind == ExperimentKind::overlap;
+  Cause cause = is_race ? cause_of_race(run) : cause_of_interruption(run);
+  Reason reason{.title = is_race ? "Race" : "Damage by a fault", .fix_kind = FixKind::none};
+  if (cause.anomaly != Anomaly::unknown) put_into_words(cause, reason);
+  reason.window = {end_of_window(experiment, opening_of(experiment), "opens"),
+                   end_of_window(experiment, experiment.last, "closes")};
+  const Unit* subject = cause.units.empty() ? nullptr : cause.units.front();
+  if (is_race) subject = unit_at(run.units, order_in(run.outcome.scenario).stopped);
+  const std::string tested = is_race ? race_sentence(run, cause, subject, reason.window)
+                                     : fault_sentence(experiment, reason.window);
+  reason.clause += reason.clause.empty() ? tested : ". " + sentence_case(tested);
+  if (subject == nullptr) return reason;
+  if (is_race && reason.fix.empty() && run.record().faults.empty())
+    reason.fix = general_fix(run, cause, *subject, reason.window);
+  for (const std::size_t end : {opening_of(experiment), experiment.last}) {
+    if (const Event* const event = same_event_in(*subject, experiment, end))
+      cause.marks.try_emplace(event);
+  }
+  reason.steps = steps_of(cause, run.outcome);
+  reason.is_whole_story = true;
+  return reason;
 }
 
 }  // namespace lockstep::reports

@@ -1,12 +1,11 @@
-// Compares a unit of work that a fault hit with one that ran to its end, and finds work that was
-// done twice.
+// Compares the unit that a fault hit with the same unit in the control run, which has no fault.
 #include <algorithm>
 #include <tuple>
 
+#include "core/order.hpp"
+#include "core/point.hpp"
 #include "core/sorting.hpp"
-#include "core/without_ids.hpp"
-#include "formats/protocols/values.hpp"
-#include "reports/diagnosis/cause/lock_gap.hpp"
+#include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
@@ -14,34 +13,28 @@ namespace {
 
 using Effects = std::vector<const Touch*>;
 
-/// What the unit has changed for others, with one entry for each event. A key that nobody reads,
-/// such as a statistic, cannot matter.
-Effects effects_of(const Investigation& run, const Unit& unit) {
+/// What the unit has changed for others, with one entry for each event. What another program did
+/// on its behalf is the effect of the call to that program.
+Effects effects_of(const Unit& unit, const std::string& group) {
   Effects effects;
-  for (const Touch& write : unit.writes) {
-    const DataAccess::Kind kind = write.access->kind;
-    const bool is_unread = write.event->protocol == Protocol::redis &&
-                           kind != DataAccess::Kind::take && kind != DataAccess::Kind::create &&
-                           !run.is_checked(write) && !run.read_objects.contains(write.object());
-    const bool is_new = effects.empty() || effects.back()->event != write.event;
-    if (is_new && !write.is_locking && !is_unread) effects.push_back(&write);
-  }
-  for (const Touch& expiry : unit.expiries) {
-    const bool is_own_call = std::ranges::count(effects, expiry.event, &Touch::event) == 0;
-    if (is_own_call && !expiry.is_locking && run.is_checked(expiry)) effects.push_back(&expiry);
+  for (const std::vector<Touch>* touches : {&unit.writes, &unit.expiries}) {
+    for (const Touch& touch : *touches) {
+      if (!touch.is_locking && group_of_node(touch.event->client) == group &&
+          std::ranges::count(effects, touch.event, &Touch::event) == 0)
+        effects.push_back(&touch);
+    }
   }
   sort_stably_by(effects, [](const Touch* effect) { return effect->event->index; });
   return effects;
 }
 
-/// "INSERT on orders", or "POST /charges". The IDs in another unit's keys would mislead.
-std::string effect_names(const Effects& effects, bool are_of_other_unit = false) {
+/// "INSERT on orders", or "POST /charges".
+std::string effect_names(const Effects& effects) {
   std::vector<std::string> names;
   for (const Touch* effect : effects) {
     const Event& event = *effect->event;
-    const bool hides_ids = are_of_other_unit && !is_sql(event.protocol);
-    std::string name = event.name + (event.protocol == Protocol::http ? " " : " on ") +
-                       (hides_ids ? without_ids(effect->object()) : effect->object());
+    std::string name =
+        event.name + (event.protocol == Protocol::http ? " " : " on ") + effect->object();
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
   return listed(names);
@@ -61,160 +54,6 @@ bool has_failed(const Event* event) {
   return event->answered == never || (event->result.is_error() && !is_refusal);
 }
 
-bool has_same_request(const Event& one, const Event& other) {
-  return std::tie(one.shape, one.statement, one.parameters, one.server) ==
-         std::tie(other.shape, other.statement, other.parameters, other.server);
-}
-
-/// The first effect of the unit that has this shape; null if there is none.
-const Touch* effect_like(const Unit& unit, const Touch& effect) {
-  const auto found = std::ranges::find_if(unit.writes, [&](const Touch& one) {
-    return one.event != effect.event && one.event->shape == effect.event->shape;
-  });
-  return found == unit.writes.end() ? nullptr : &*found;
-}
-
-/// Whether two units worked on the same job: they share a request and its result, which nearly all
-/// other units with this effect lack. That request must have delivered the job, or be its effect.
-bool have_same_job(const std::vector<Unit>& units, const Unit& one, const Unit& other,
-                   const Touch& effect) {
-  const auto delivers_job = [&](const Event* event) {
-    return event->index < effect.event->index &&
-           (event->protocol == Protocol::http || !event->result.rows.empty());
-  };
-  // Two clients may well ask for the same change, so equal increments prove nothing for them.
-  if (one.request != nullptr && other.request != nullptr &&
-      effect.access->kind == DataAccess::Kind::adjust &&
-      !has_same_request(*one.request, *other.request)) {
-    return false;
-  }
-  std::vector<const Event*> signs{effect.event};
-  if (one.request != nullptr) signs.push_back(one.request);
-  std::ranges::copy_if(one.events, std::back_inserter(signs), delivers_job);
-  return std::ranges::any_of(signs, [&](const Event* sign) {
-    const auto matches = [&](const Event* event) {
-      return event != nullptr && has_same_request(*event, *sign) &&
-             (sign->protocol == Protocol::http || sign == effect.event ||
-              event->result.rows == sign->result.rows);
-    };
-    const auto has_sign = [&](const Unit& unit) {
-      return matches(unit.request) || std::ranges::any_of(unit.events, matches);
-    };
-    if (!has_sign(other)) return false;
-    constexpr std::ptrdiff_t most_attempts = 4;
-    std::ptrdiff_t with_sign = 0;
-    std::ptrdiff_t without = 0;
-    for (const Unit& unit : units) {
-      if (effect_like(unit, effect) != nullptr) ++(has_sign(unit) ? with_sign : without);
-    }
-    const bool is_only_repeat = with_sign == 1 && sign == effect.event;
-    return is_only_repeat || (with_sign < most_attempts && without > with_sign);
-  });
-}
-
-/// The first repetition of one of the unit's effects that comes within [from, to].
-Cause repetition_of(const Investigation& run, const Unit& unit, WorldTime from, WorldTime to) {
-  // Doing something twice does not explain why an item is missing.
-  const std::vector<InvariantResult>& invariants = run.record().application.invariants;
-  const auto broken = std::ranges::find(invariants, Status::violated, &InvariantResult::status);
-  if (broken != invariants.end() && broken->lacks_items) return {};
-
-  for (const Touch* effect : effects_of(run, unit)) {
-    const bool is_call = effect->event->protocol == Protocol::http;
-    if (!accumulates(*effect)) continue;
-    if (!is_call && !run.is_checked(*effect)) continue;
-    for (const Unit& other : run.units) {
-      const Touch* const again = other.to < from ? nullptr : effect_like(other, *effect);
-      if (again == nullptr || again->at <= effect->at || again->at < from || again->at > to)
-        continue;
-      // The retry of a call may have another body, for example with a timestamp.
-      const bool is_retry = is_call && has_failed(effect->event) &&
-                            again->event->statement == effect->event->statement;
-      const bool is_repeat = &other == &unit
-                                 ? is_retry || has_same_request(*again->event, *effect->event)
-                                 : have_same_job(run.units, unit, other, *effect);
-      if (!is_repeat) continue;
-      Cause cause{.anomaly = Anomaly::repeated_side_effect,
-                  .stores = is_call                           ? Stores::http
-                            : is_sql(effect->event->protocol) ? Stores::sql
-                                                              : Stores::redis,
-                  .units = {&unit},
-                  .holder = &unit,
-                  .facts = {{"effect", effect_names({effect})}},
-                  .marks = {{effect->event, ""}, {again->event, "again"}}};
-      if (&other != &unit) cause.units.push_back(&other);
-      return cause;
-    }
-  }
-  return {};
-}
-
-/// Whether the unit was open when its node died, or had a call fail during the fault.
-bool is_hit(const Investigation& run, const Unit& unit, const FaultSpan& fault) {
-  constexpr Duration longest_aftermath = 1s;
-  const WorldTime end = fault.to == never ? never : fault.to + longest_aftermath;
-  const auto targets = [&](const std::string& node) {
-    return std::ranges::count(fault.targets, node) > 0;
-  };
-  const WorldTime death =
-      targets(unit.node) ? death_between(run.record(), unit.node, fault.from, end) : never;
-  if (death != never && unit.from <= death) {
-    if (unit.request != nullptr)
-      return unit.request->replied >= death && unit.request->read <= death;
-    return std::ranges::none_of(run.units, [&](const Unit& next) {
-      return next.node == unit.node && next.from > unit.from && next.from <= death &&
-             next.events.front()->sender == unit.events.back()->sender;
-    });
-  }
-  return std::ranges::any_of(unit.events, [&](const Event* event) {
-    return has_failed(event) && event->sent <= end &&
-           event->sent >= fault.from - longest_aftermath &&
-           (targets(event->client) || targets(event->server));
-  });
-}
-
-/// The effects that the closest complete unit has beyond those that were `done`. It is empty if
-/// some complete unit has stopped where this one did.
-Effects omitted_effects(const Investigation& run, const Unit& unit, const Effects& done) {
-  const auto shape = [](const Touch* effect) -> const std::string& { return effect->event->shape; };
-  const auto shape_of_event = [](const Event* event) -> const std::string& { return event->shape; };
-  Effects best;
-  bool best_has_same_replies = false;
-  for (const Unit& other : run.units) {
-    const bool is_complete = &other != &unit && std::ranges::none_of(other.events, has_failed) &&
-                             std::ranges::none_of(run.record().faults, [&](const FaultSpan& fault) {
-                               return is_hit(run, other, fault);
-                             });
-    const bool is_alike = unit.request == nullptr ||
-                          (other.request != nullptr && other.request->shape == unit.request->shape);
-    if (!is_complete || !is_alike) continue;
-    if (std::ranges::equal(other.events, unit.events, {}, shape_of_event, shape_of_event) &&
-        std::ranges::none_of(unit.events, has_failed) &&
-        effects_of(run, other).size() == done.size()) {
-      return {};
-    }
-    Effects rest = effects_of(run, other);
-    const bool has_all = std::ranges::all_of(done, [&](const Touch* effect) {
-      const auto same = std::ranges::find(rest, shape(effect), shape);
-      if (same == rest.end()) return false;
-      rest.erase(same);
-      return true;
-    });
-    // A unit that got the same replies has taken the same branches.
-    const auto has_same_reply = [](const Event* one, const Event* like) {
-      return one->shape == like->shape && one->result.rows == like->result.rows;
-    };
-    const bool has_same_replies =
-        std::ranges::mismatch(unit.events, other.events, has_same_reply).in1 == unit.events.end();
-    const bool is_closer =
-        has_same_replies != best_has_same_replies ? has_same_replies : other.from < unit.from;
-    if (!has_all || rest.empty() || (!best.empty() && !is_closer)) continue;
-    best = std::move(rest);
-    best_has_same_replies = has_same_replies;
-  }
-  return best;
-}
-
 Stores stores_of(const Effects& done, const Effects& omitted) {
   const Touch& first = *done.front();
   const auto is_local = [&](const Touch* effect) { return effect->store == first.store; };
@@ -224,7 +63,8 @@ Stores stores_of(const Effects& done, const Effects& omitted) {
   };
   const DataAccess::Kind kind = first.access->kind;
   if (kind == DataAccess::Kind::take) {
-    const bool keeps_copy = first.event->accesses.size() > 1 || first.event->name.starts_with('X');
+    const bool keeps_copy = first.event->accesses.size() > 1 || !first.event->script.empty() ||
+                            first.event->name.starts_with('X');
     return keeps_copy ? Stores::other : Stores::queue;
   }
   if (!std::ranges::all_of(done, is_local)) return Stores::other;
@@ -247,101 +87,234 @@ const Event* lost_transaction_of(const Unit& unit, const Effects& done) {
                            !event->committed_by && event->transaction != event->index;
     return is_undone && std::ranges::any_of(done, [&](const Touch* later) {
              return later->event->index > event->index && later->event->server == event->server &&
+                    later->event->client == event->client &&
                     later->event->connection != event->connection;
            });
   });
   return lost == unit.events.end() ? nullptr : *lost;
 }
 
-/// What a unit that a fault hit did wrong, if nobody repeated its work.
-Cause unfinished_work(const Investigation& run, const Unit& unit, const Effects& done,
-                      const Effects& omitted) {
-  Cause cause{.anomaly = Anomaly::interrupted_job, .units = {&unit}};
-  for (const Touch* effect : done) cause.marks[effect->event];
-  const auto unconfirmed = std::ranges::find_if(done, has_failed, &Touch::event);
-  const auto is_checked = [&](const Touch* effect) {
-    return effect->event->protocol == Protocol::http || run.is_checked(*effect);
-  };
-  if (unconfirmed != done.end() && unconfirmed + 1 != done.end()) {
-    cause.anomaly = Anomaly::unknown_outcome;
-    cause.facts = {{"effect", effect_names({*unconfirmed})},
-                   {"next", effect_names({unconfirmed + 1, done.end()})}};
-    return cause;
+/// The unit that was about to make this visit. Both runs are equal until then.
+const Unit* unit_before(const std::vector<Unit>& units, const EventLog& log,
+                        const Experiment& experiment) {
+  for (std::size_t i = 0; i <= experiment.shown; ++i) {
+    const std::optional<std::size_t> event = log.visits.at(experiment.visits[i]).event;
+    if (const Unit* const unit = event ? unit_with(units, log.events[*event]) : nullptr)
+      return unit;
   }
-  if (omitted.empty() ||
-      (std::ranges::none_of(done, is_checked) && std::ranges::none_of(omitted, is_checked)))
-    return {};
-  const bool was_confirmed = unit.request != nullptr && unit.request->result.code.starts_with('2');
-  if (const Event* const lost = lost_transaction_of(unit, done)) {
-    const WorldTime closed = run.log().connections[lost->connection.value_or(0)].closed;
-    const bool has_reconnected =
-        std::ranges::any_of(done, [&](const Touch* one) { return one->event->sent >= closed; });
-    cause.mechanism = has_reconnected ? Mechanism::reconnected : Mechanism::outside_transaction;
-    cause.marks[lost] = "rolled back";
-  } else if (!done.empty()) {
-    cause.stores = stores_of(done, omitted);
-  } else if (was_confirmed) {
-    cause.anomaly = Anomaly::false_success;
-    cause.facts["reply"] = unit.request->result.text;
-  } else {
-    return {};
+  return nullptr;
+}
+
+class InterruptionAnalysis {
+ public:
+  InterruptionAnalysis(const Investigation& run, const Unit& unit, const Effects& elsewhere,
+                       const std::vector<Unit>& controls, const Unit& control)
+      : run_(run),
+        experiment_(*run.outcome.experiment),
+        unit_(unit),
+        controls_(controls),
+        done_(effects_of(unit, group_)),
+        omitted_(effects_of(control, group_)) {
+    done_.insert(done_.end(), elsewhere.begin(), elsewhere.end());
+    for (const Touch* effect : done_) {
+      const auto same = std::ranges::find_if(
+          omitted_, [&](const Touch* one) { return one->event->shape == effect->event->shape; });
+      same == omitted_.end() ? extra_.push_back(effect) : void(omitted_.erase(same));
+    }
   }
-  return cause;
+
+  Cause cause() && {
+    if (!explain_repetition() && !explain_unknown_outcome()) explain_omission();
+    keep_effects_in_window();
+    cause_.facts["omitted"] = effect_names(omitted_);
+    for (const Touch* effect : omitted_) cause_.omitted.push_back(effect->event);
+    const auto failed = std::ranges::find_if(unit_.events, [&](const Event* one) {
+      return has_failed(one) && one->sent >= run_.record().faults.front().from;
+    });
+    if (failed != unit_.events.end())
+      cause_.marks[*failed] = (*failed)->answered == never ? "no reply" : "fails";
+    return std::move(cause_);
+  }
+
+ private:
+  /// A directed run has the same work as its control. Programs without a load may get further.
+  std::vector<std::pair<const Unit*, const Touch*>> occurrences(const std::vector<Unit>& units,
+                                                                const Touch& effect) const {
+    const bool has_same_work = is_directed(run_.outcome.scenario);
+    std::vector<std::pair<const Unit*, const Touch*>> found;
+    for (const Unit& unit : units) {
+      for (const Touch* other : effects_of(unit, group_)) {
+        if (other->event->shape == effect.event->shape &&
+            (has_same_work || other->event->text == effect.event->text))
+          found.emplace_back(&unit, other);
+      }
+    }
+    return found;
+  }
+
+  bool explain_repetition() {
+    const std::vector<InvariantResult>& results = run_.record().application.invariants;
+    const auto broken = std::ranges::find(results, Status::violated, &InvariantResult::status);
+    if (broken != results.end() && broken->lacks_items) return false;
+    const Event* const opening = same_event_in(unit_, experiment_, opening_of(experiment_));
+    for (const Touch* effect : done_) {
+      const bool is_call = effect->event->protocol == Protocol::http;
+      const bool matters = run_.checked.contains(data_name_of(*effect)) ||
+                           (effect->event == opening && (is_call || run_.checked.empty()));
+      const auto all = occurrences(run_.units, *effect);
+      const std::size_t usual = occurrences(controls_, *effect).size();
+      if (!accumulates(*effect) || !matters || usual == 0 || all.size() <= usual) continue;
+      auto again = std::ranges::find_if(all, [&](const auto& one) {
+        return one.second->at > effect->at && (one.first == &unit_ || usual == 1 ||
+                                               one.second->event->text == effect->event->text);
+      });
+      if (again == all.end()) continue;
+      cause_.anomaly = Anomaly::repeated_side_effect;
+      cause_.mechanism = has_failed(effect->event) ? Mechanism::failed_call
+                         : omitted_.empty()        ? Mechanism::none
+                                                   : Mechanism::unrecorded;
+      cause_.stores = is_call                           ? Stores::http
+                      : is_sql(effect->event->protocol) ? Stores::sql
+                                                        : Stores::redis;
+      // The work was repeated because it was incomplete, so skipping it would not help.
+      if (cause_.mechanism == Mechanism::none && !is_call &&
+          std::ranges::any_of(unit_.events,
+                              [](const Event* one) { return one->result.is_error(); }))
+        cause_.stores = Stores::other;
+      cause_.facts["effect"] = effect_names({effect});
+      cause_.marks = {{effect->event, ""}, {again->second->event, "again"}};
+      if (again->first != &unit_) cause_.units.push_back(again->first);
+      return true;
+    }
+    return false;
+  }
+
+  bool explain_unknown_outcome() {
+    const auto unconfirmed = std::ranges::find_if(done_, has_failed, &Touch::event);
+    if (unconfirmed == done_.end() || unconfirmed + 1 == done_.end()) return false;
+    const Effects next = extra_.empty() ? Effects(unconfirmed + 1, done_.end()) : extra_;
+    cause_.anomaly = Anomaly::unknown_outcome;
+    cause_.facts = {{"effect", effect_names({*unconfirmed})}, {"next", effect_names(next)}};
+    for (const Touch* effect : next) cause_.marks[effect->event];
+    return true;
+  }
+
+  /// What took effect before the window opened, or was due after it closed, does no harm alone.
+  void keep_effects_in_window() {
+    const Event* const opening = control_event(experiment_, opening_of(experiment_));
+    const Event* const closing = control_event(experiment_, experiment_.last);
+    const auto is_early = [&](const Touch* effect) {
+      return opening != nullptr && effect->at < opening->sent;
+    };
+    const auto is_late = [&](const Touch* effect) {
+      return closing != nullptr && effect->event->sent > closing->sent;
+    };
+    const auto is_unchecked = [&](const Touch* effect) { return !run_.is_checked(*effect); };
+    const auto is_incidental = [&](const Touch* effect) {
+      return opening != nullptr && effect->event->sent > opening->sent && is_unchecked(effect);
+    };
+    const auto drop = [](Effects& effects, const auto& is_needless) {
+      if (!std::ranges::all_of(effects, is_needless)) std::erase_if(effects, is_needless);
+    };
+    // A retry of the request begins anew.
+    const WorldTime death = death_between(run_.record(), unit_.node, unit_.from);
+    drop(done_, [death](const Touch* effect) { return effect->event->sent > death; });
+    drop(done_, is_early);
+    drop(done_, is_incidental);
+    drop(omitted_, is_late);
+    drop(omitted_, [&](const Touch* effect) {
+      return closing != nullptr && effect->at < closing->sent && is_unchecked(effect);
+    });
+    drop(omitted_,
+         [&](const Touch* effect) { return effect->event != closing && is_unchecked(effect); });
+  }
+
+  void explain_omission() {
+    const bool was_made_up =
+        is_directed(run_.outcome.scenario) &&
+        std::ranges::all_of(omitted_, [&](const Touch* effect) {
+          return occurrences(run_.units, *effect).size() >= occurrences(controls_, *effect).size();
+        });
+    keep_effects_in_window();
+    for (const Touch* effect : done_) cause_.marks[effect->event];
+    if (omitted_.empty() || was_made_up) return;
+    cause_.facts["done"] = effect_names(done_);
+    if (const Event* const lost = lost_transaction_of(unit_, done_)) {
+      const WorldTime closed = run_.log().connections[lost->connection.value_or(0)].closed;
+      const bool has_reconnected =
+          std::ranges::any_of(done_, [&](const Touch* one) { return one->event->sent >= closed; });
+      cause_.anomaly = Anomaly::interrupted_job;
+      cause_.mechanism = has_reconnected ? Mechanism::reconnected : Mechanism::outside_transaction;
+      cause_.marks[lost] = "rolled back";
+    } else if (!done_.empty()) {
+      cause_.anomaly = Anomaly::interrupted_job;
+      // A program that commits after the fault has a transaction already, or would commit it too.
+      if (done_.back()->at <= run_.record().faults.front().from)
+        cause_.stores = stores_of(done_, omitted_);
+    } else if (unit_.request != nullptr && unit_.request->result.code.starts_with('2')) {
+      cause_.anomaly = Anomaly::false_success;
+      cause_.facts["reply"] = unit_.request->result.text;
+    }
+  }
+
+  const Investigation& run_;
+  const Experiment& experiment_;
+  const Unit& unit_;
+  const std::vector<Unit>& controls_;
+  const std::string group_ =
+      group_of_node(run_.log().visits[experiment_.visits[experiment_.shown]].client);
+  Effects done_;
+  Effects omitted_;  // in the control
+  Effects extra_;
+  Cause cause_{.units = {&unit_}, .holder = &unit_};
+};
+
+/// A server that restarts without a key's value has lost the write, whatever the unit did.
+bool explain_lost_write(const Investigation& run, Cause& cause) {
+  const Experiment& experiment = *run.outcome.experiment;
+  for (const FaultSpan& fault : run.record().faults) {
+    const std::string& server = fault.targets.front();
+    const WorldTime death = death_between(run.record(), server, fault.from, fault.to);
+    for (const Touch& write : cause.units.front()->writes) {
+      const bool is_gone =
+          std::ranges::any_of(experiment.differences, [&](const DataDifference& one) {
+            return one.object == data_name_of(write) && one.actual.empty();
+          });
+      if (death == never || write.event->server != server || write.event->answered > death ||
+          !is_gone || !run.is_checked(write) || is_sql(write.event->protocol))
+        continue;
+      cause.anomaly = Anomaly::lost_write;
+      cause.facts = {{"server", server}, {"object", write.object()}};
+      cause.marks[write.event] = "gone";
+      return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
 
-Cause interruption_by(const Investigation& run, const FaultSpan& fault) {
-  for (const Unit& unit : run.units) {
-    if (!is_hit(run, unit, fault)) continue;
-    const Effects done = effects_of(run, unit);
-    const Effects omitted = omitted_effects(run, unit, done);
-    Cause cause = repetition_of(run, unit, fault.from, never);
-    if (cause.anomaly == Anomaly::unknown) {
-      cause = unfinished_work(run, unit, done, omitted);
-      if (cause.anomaly == Anomaly::unknown) continue;
-    } else {
-      const bool call_failed = std::ranges::any_of(cause.marks, [](const auto& mark) {
-        return mark.second.empty() && has_failed(mark.first);
-      });
-      cause.mechanism = call_failed       ? Mechanism::failed_call
-                        : omitted.empty() ? Mechanism::none
-                                          : Mechanism::unrecorded;
+Cause cause_of_interruption(const Investigation& run) {
+  const Experiment& experiment = *run.outcome.experiment;
+  const std::vector<Unit> controls = units_of(experiment.control.record);
+  const Unit* const unit = unit_before(run.units, run.log(), experiment);
+  const Unit* const control = unit_before(controls, *experiment.control.record.events, experiment);
+  if (unit == nullptr || control == nullptr) return {};
+  if (Cause cause{.units = {unit}}; explain_lost_write(run, cause)) return cause;
+  // Until the fault, the unit has all that it has in the control, also the calls of its other
+  // threads.
+  Effects elsewhere;
+  for (const Unit& other : run.units) {
+    for (const Touch& write : other.writes) {
+      const auto is_same = [&](const Event* one) {
+        return one->sent == write.event->sent && one->shape == write.event->shape;
+      };
+      if (&other != unit && write.event->sent <= run.record().faults.front().from + 1ms &&
+          write.event->client == unit->node && std::ranges::any_of(control->events, is_same))
+        elsewhere.push_back(&write);
     }
-    cause.facts["done"] = effect_names(done);
-    cause.facts["omitted"] = effect_names(omitted, true);
-    for (const Touch* effect : omitted) cause.omitted.push_back(effect->event);
-    const auto failed = std::ranges::find_if(unit.events, has_failed);
-    if (failed != unit.events.end()) {
-      cause.marks[*failed] = (*failed)->answered == never ? "no reply" : "fails";
-    }
-    return cause;
   }
-  return {};
-}
-
-Cause repetition_in(const Investigation& run, WorldTime from, WorldTime to) {
-  for (const Unit& unit : run.units) {
-    if (unit.from > to) break;
-    Cause cause = repetition_of(run, unit, from, to);
-    if (cause.anomaly == Anomaly::unknown) continue;
-    for (const Event* event : unit.events) {
-      const LockOperation* const lock = operation_of(*event, LockOperation::Kind::acquire);
-      const Event* const release = lock != nullptr ? release_in(unit, *event, lock->lock) : nullptr;
-      if (release == nullptr || cause.units.size() < 2) continue;
-      for (const Event* next : cause.units[1]->events) {
-        if (next->answered < release->sent ||
-            operation_of(*next, LockOperation::Kind::acquire, lock->lock) == nullptr) {
-          continue;
-        }
-        cause.mechanism = Mechanism::lock_does_not_remember;
-        cause.facts["lock"] = lock->lock;
-        cause.marks.insert({{release, ""}, {next, ""}});
-      }
-    }
-    return cause;
-  }
-  return {};
+  return InterruptionAnalysis(run, *unit, elsewhere, controls, *control).cause();
 }
 
 }  // namespace lockstep::reports

@@ -1,7 +1,7 @@
 // Finds why two real programs held one lock, from the calls with which they acquired it.
 #include <algorithm>
 
-#include "reports/diagnosis/cause/conflicts.hpp"
+#include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
 namespace lockstep::reports {
@@ -45,17 +45,18 @@ bool leads_to_hold(const Investigation& run, const Event& write, const Belief& h
 /// Both read the lock before either wrote it.
 bool explain_race_for_lock(const Investigation& run, const Incident& incident, Cause& cause) {
   const WorldTime end = incident.second->from;
-  for (const Conflict& conflict : conflicts_between(*cause.units[0], *cause.units[1], true)) {
-    const bool is_on_lock = conflict.end() <= end && is_lock_traffic(*conflict.a_first->event) &&
-                            conflict.a_first->event->action != Event::Action::lock;
+  for (const Conflict& conflict : conflicts_in(dependencies_among(cause.units, true))) {
+    const bool is_on_lock = std::max(conflict.back.later->at, conflict.out.later->at) <= end &&
+                            is_lock_traffic(*conflict.out.earlier->event) &&
+                            conflict.out.earlier->event->action != Event::Action::lock;
     const bool is_blind =
-        conflict.anomaly == Anomaly::lost_update ||
-        (conflict.anomaly == Anomaly::double_insert && is_sql(conflict.a_last->event->protocol));
+        conflict.anomaly == Anomaly::lost_update || (conflict.anomaly == Anomaly::double_insert &&
+                                                     is_sql(conflict.back.later->event->protocol));
     // A script acts on what it has read at once, so its read is no check before a later write.
-    if (!conflict.a_first->event->script.empty()) continue;
-    const bool a_is_first = conflict.a == cause.units[0];
-    const Event& first_write = *(a_is_first ? conflict.a_last : conflict.b_write)->event;
-    const Event& second_write = *(a_is_first ? conflict.b_write : conflict.a_last)->event;
+    if (!conflict.out.earlier->event->script.empty()) continue;
+    const bool a_is_first = conflict.out.from == cause.units[0];
+    const Event& first_write = *(a_is_first ? conflict.back.later : conflict.out.later)->event;
+    const Event& second_write = *(a_is_first ? conflict.out.later : conflict.back.later)->event;
     if (!is_on_lock || !is_blind || first_write.sent > incident.first->from) continue;
     if (!leads_to_hold(run, first_write, *incident.first) ||
         !leads_to_hold(run, second_write, *incident.second))
@@ -64,7 +65,7 @@ bool explain_race_for_lock(const Investigation& run, const Incident& incident, C
     cause.anomaly = Anomaly::two_holders;
     cause.mechanism = Mechanism::not_atomic;
     std::erase_if(cause.marks, [end](const auto& mark) { return mark.first->sent > end; });
-    cause.marks[conflict.a_last->event] = "again";
+    cause.marks[conflict.back.later->event] = "again";
     return true;
   }
   return false;
@@ -178,6 +179,44 @@ Cause release_after_expiry(const Investigation& run) {
   return {};
 }
 
+/// One of the two has sent no request and made no file call at all, although the other one has.
+Cause holder_that_never_asked(const Investigation& run, const Belief& hold, const Unit& other) {
+  const std::string client = client_name(run.record(), hold.process);
+  const bool has_asked = std::ranges::any_of(run.log().events, [&](const Event& event) {
+    return event.client == client && event.sent <= hold.from &&
+           event.protocol != Protocol::output && event.server != "resource" && !is_preamble(event);
+  });
+  if (has_asked || !run.record().cluster.groups.empty()) return {};
+  return {.anomaly = Anomaly::two_holders,
+          .mechanism = Mechanism::never_asked,
+          .units = {&other},
+          .facts = {{"client", client}}};
+}
+
+/// The thread or node of a reported hold ended the grant behind it.
+bool explain_own_release(const Investigation& run, const Incident& incident, Cause& cause) {
+  const Belief& hold = *incident.first;
+  const ServiceEvent* const end = incident.ended;
+  if (end == nullptr || end->change != GrantChange::released || end->by != end->holder ||
+      hold.to <= incident.second->from)
+    return false;
+  const std::string& node = cause.units.front()->node;
+  const auto release = std::ranges::find_if(run.log().events, [&](const Event& event) {
+    return event.client == node && event.sent > hold.from && event.sent <= end->at &&
+           event.replied >= end->at && release_of(event, {}) != nullptr;
+  });
+  // Another task of that node may have failed to get the lock, and then cleaned up.
+  const bool has_other_tasks = std::ranges::any_of(run.record().beliefs, [&](const Belief& one) {
+    return one.process != hold.process && client_name(run.record(), one.process) == node;
+  });
+  if (release == run.log().events.end() || has_other_tasks) return false;
+  cause.mechanism = Mechanism::own_release;
+  cause.holder = cause.units.front();
+  cause.facts["lock"] = hold.lock;
+  cause.marks[&*release] = "still in use";
+  return true;
+}
+
 }  // namespace
 
 Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
@@ -188,8 +227,11 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   const Belief& second = *incident.second;
   const Unit* const a = unit_of_hold(run, first);
   const Unit* const b = unit_of_hold(run, second);
-  if (a == nullptr || b == nullptr || a == b) return {};
+  if (a == b) return {};
+  if (a == nullptr) return holder_that_never_asked(run, first, *b);
+  if (b == nullptr) return holder_that_never_asked(run, second, *a);
   Cause cause{.anomaly = Anomaly::two_holders, .units = {a, b}};
+  if (explain_own_release(run, incident, cause)) return cause;
   // A simulated service knows how it ended a grant, but not what a client's own protocol means.
   const std::optional<Assumption> assumed = recorded.assumption;
   const bool is_recorded =
@@ -209,7 +251,14 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
                            assumed == Assumption::work_fits_the_lease ||
                            assumed == Assumption::holder_learns_in_time;
   if (has_expired) explain_renewals(run, first, second.from, cause);
-  if (cause.mechanism == Mechanism::none) cause.anomaly = Anomaly::unknown;
+  if (cause.mechanism != Mechanism::none) return cause;
+  cause.anomaly = Anomaly::unknown;
+  for (const Unit* unit : cause.units) {
+    for (const Event* event : unit->events) {
+      const LockOperation* const acquire = operation_of(*event, LockOperation::Kind::acquire);
+      if (!is_recorded && acquire != nullptr && acquire->succeeded) cause.marks[event];
+    }
+  }
   return cause;
 }
 

@@ -5,8 +5,11 @@
 #include <set>
 #include <tuple>
 
-#include "core/checked_objects.hpp"
+#include <utility>
+#include "core/experiment.hpp"
 #include "core/sorting.hpp"
+#include "core/unit_log.hpp"
+#include "core/without_ids.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -67,12 +70,13 @@ class UnitBuilder {
 
   std::vector<Unit> build() && {
     learn_from_attributed_events();
+    const std::set<std::size_t> directed = add_directed_units();
     for (const Event& event : log_.events) {
       const Process server{event.server, event.reader.process};
       if (event.read != never && !has_thread_per_request_.contains(server)) {
         open_[server].push_back(unit_of_root(event));
       }
-      if (!is_work(log_, event)) continue;
+      if (!is_work(log_, event) || directed.contains(event.index)) continue;
       const std::size_t unit = event.unit ? unit_of_root(log_.events[*event.unit]) : infer(event);
       units_[unit].events.push_back(&event);
       if (!event.unit) join_with_read(unit, event);
@@ -83,6 +87,24 @@ class UnitBuilder {
 
  private:
   using Process = std::pair<std::string, int>;
+
+  /// Returns their events. A job that had found no work yet shares its events with a later one.
+  std::set<std::size_t> add_directed_units() {
+    std::set<std::size_t> taken;
+    for (std::size_t position = log_.units ? log_.units->units.size() : 0; position-- > 0;) {
+      const UnitRun& run = log_.units->units[position];
+      Unit& unit = units_.emplace_back(Unit{.node = run.node, .position = position});
+      for (const std::size_t index : run.events) {
+        const Event& event = log_.events[index];
+        if (!is_work(log_, event) || !taken.insert(index).second) continue;
+        if (unit.events.empty()) unit.node = event.client;
+        unit.events.push_back(&event);
+        if (event.unit && !log_.is_from_application(log_.events[*event.unit]))
+          unit.request = &log_.events[*event.unit];
+      }
+    }
+    return taken;
+  }
 
   void learn_from_attributed_events() {
     std::map<std::size_t, const Event*> previous;  // by unit
@@ -294,6 +316,23 @@ void add_touches(Unit& unit, const Event& event, const EventLog& log,
   }
 }
 
+/// A single request gives a worker one job, so what its other threads do meanwhile is a part of it.
+void merge_nested_units(std::vector<Unit>& units) {
+  std::map<std::string, Unit*> latest;  // by node
+  sort_stably_by(units, [](const Unit& unit) { return unit.events.front()->index; });
+  for (Unit& unit : units) {
+    if (unit.position || unit.request != nullptr) continue;
+    Unit*& outer = latest[unit.node];
+    if (outer == nullptr || outer->events.back()->index < unit.events.back()->index) {
+      outer = &unit;
+      continue;
+    }
+    std::ranges::copy(std::exchange(unit.events, {}), std::back_inserter(outer->events));
+    sort_stably_by(outer->events, &Event::index);
+  }
+  std::erase_if(units, [](const Unit& unit) { return unit.events.empty(); });
+}
+
 }  // namespace
 
 std::vector<Unit> units_of(const Record& record) {
@@ -305,8 +344,10 @@ std::vector<Unit> units_of(const Record& record) {
     if (grant.hold.release) lock_keys.insert(grant.key);
   }
   std::vector<Unit> units = UnitBuilder(record, lock_keys).build();
+  if (log.units && log.units->units.size() == 1) merge_nested_units(units);
   for (Unit& unit : units) {
-    unit.from = unit.request != nullptr ? unit.request->sent : unit.events.front()->sent;
+    unit.from =
+        std::min(unit.request != nullptr ? unit.request->sent : never, unit.events.front()->sent);
     for (const Event* event : unit.events) {
       unit.to = std::max(unit.to, time_of(*event));
       add_touches(unit, *event, log, lock_keys);
@@ -316,23 +357,39 @@ std::vector<Unit> units_of(const Record& record) {
   return units;
 }
 
-std::set<std::string> objects_that_matter(const EventLog& log) {
-  const std::set<std::string> objects = checked_objects(log);
-  const auto is_checked = [&objects](const DataAccess& access) {
-    return objects.contains(access.object);
-  };
-  const bool is_used = std::ranges::any_of(log.events, [&](const Event& event) {
-    return log.is_from_application(event) && std::ranges::any_of(event.accesses, is_checked);
+std::string data_name_of(const Touch& touch) {
+  return without_ids(touch.event->protocol == Protocol::http ? touch.event->server
+                                                             : touch.object());
+}
+
+std::set<std::string> damaged_objects(const Outcome& outcome) {
+  const EventLog& log = *outcome.record.events;
+  const std::vector<InvariantResult>& results = outcome.record.application.invariants;
+  const auto broken = static_cast<std::size_t>(
+      std::ranges::find(results, Status::violated, &InvariantResult::status) - results.begin());
+  std::set<std::string> objects;
+  if (broken < log.invariants.size()) {
+    for (const std::string& object : log.invariants[broken].objects)
+      objects.insert(without_ids(object));
+  } else if (outcome.experiment) {
+    for (const DataDifference& one : outcome.experiment->differences)
+      objects.insert(without_ids(one.object));
+  }
+  const EventLog& complete = outcome.experiment && outcome.experiment->control.record.events
+                                 ? *outcome.experiment->control.record.events
+                                 : log;
+  const bool is_used = std::ranges::any_of(complete.events, [&](const Event& event) {
+    return complete.is_from_application(event) &&
+           std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
+             return objects.contains(data_name_of({&event, &access}));
+           });
   });
   return is_used ? objects : std::set<std::string>();
 }
 
-std::set<std::string> objects_read_by(const std::vector<Unit>& units) {
-  std::set<std::string> objects;
-  for (const Unit& unit : units) {
-    for (const Touch& read : unit.reads) objects.insert(read.object());
-  }
-  return objects;
+const Unit* unit_at(const std::vector<Unit>& units, std::size_t position) {
+  const auto found = std::ranges::find(units, std::optional(position), &Unit::position);
+  return found == units.end() ? nullptr : &*found;
 }
 
 const Unit* unit_with(const std::vector<Unit>& units, const Event& event) {

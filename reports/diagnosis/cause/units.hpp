@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/events.hpp"
+#include "core/outcome.hpp"
 
 namespace lockstep::reports {
 
@@ -32,15 +33,20 @@ struct Unit {
   std::vector<Touch> expiries{};
   WorldTime from{};
   WorldTime to{};
+  std::optional<std::size_t> position{};  // in UnitLog::units
 };
 
 /// In the order of their beginnings. They point into the record's events.
 std::vector<Unit> units_of(const Record& record);
 
-/// What the invariants read. It is empty if the application uses none of that, as with a view.
-std::set<std::string> objects_that_matter(const EventLog& log);
-std::set<std::string> objects_read_by(const std::vector<Unit>& units);
+/// The table, the key without its IDs, or the server of an HTTP call.
+std::string data_name_of(const Touch& touch);
+/// The names of what the failed invariant reads, or of what differs from the serial orders. It is
+/// empty if the application uses none of that, as with a view.
+std::set<std::string> damaged_objects(const Outcome& outcome);
 
+/// The unit at this position of a directed run; null if it sent nothing.
+const Unit* unit_at(const std::vector<Unit>& units, std::size_t position);
 /// The unit that has the event; null if there is none.
 const Unit* unit_with(const std::vector<Unit>& units, const Event& event);
 

@@ -1,7 +1,7 @@
 // Finds what a stuck client waits for: its last request, the lock's holder, and what that one does.
 #include <algorithm>
 
-#include "reports/diagnosis/cause/conflicts.hpp"
+#include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -18,6 +18,11 @@ constexpr Duration in_flight = 1s;
 const LockOperation* denied_lock(const Event& event) {
   const LockOperation* const lock = operation_of(event, WaitKind::acquire);
   return lock != nullptr && !lock->succeeded ? lock : nullptr;
+}
+
+/// A server fails a statement at once, unless it has waited for a lock.
+bool has_timed_out(const Event& event) {
+  return is_sql(event.protocol) && event.result.is_error() && event.replied - event.sent > 50ms;
 }
 
 bool renews(const Event& event, const std::string& lock) {
@@ -38,8 +43,7 @@ class WaitSearch {
               .units = {waiter},
               .facts = {{"server", last->server}, {"request", last->name}},
               .marks = {{last, last->answered == never ? "no reply" : "last request"}}};
-    if (!explain_silence(*last) && !explain_holder(*last) && !explain_same_error(*last) &&
-        !explain_state(*waiter, *last)) {
+    if (!explain_silence(*last) && !explain_holder(*last) && !explain_same_error(*last)) {
       cause_.anomaly = Anomaly::unknown;
     }
     return std::move(cause_);
@@ -74,8 +78,9 @@ class WaitSearch {
 
       const bool hangs = is_open(event) && record_.ended_at - event.sent > in_flight;
       const bool is_recent = hangs || event.sent >= since;
-      const bool is_denied = denied_lock(event) != nullptr &&
-                             (hangs || event.result.is_ok() || event.protocol == Protocol::file);
+      const bool is_denied =
+          denied_lock(event) != nullptr && (hangs || event.result.is_ok() || has_timed_out(event) ||
+                                            event.protocol == Protocol::file);
       const bool is_after_faults = event.sent >= record_.healed_at;
       const bool waits = is_recent && is_denied;
       return std::tuple(
@@ -222,26 +227,6 @@ class WaitSearch {
          .mark = "sends nothing",
          .importance = Importance::essential});
     return true;
-  }
-
-  /// The rows that every attempt uses were inserted twice.
-  bool explain_state(const Unit& waiter, const Event& last) {
-    for (const Conflict& conflict : conflicts_among(run_.units, true)) {
-      const auto is_used = [&](const Event* event) {
-        return std::ranges::count(event->accesses, conflict.a_last->object(), &DataAccess::object) >
-               0;
-      };
-      if (conflict.anomaly != Anomaly::double_insert || !is_sql(last.protocol)) continue;
-      const auto use = std::ranges::find_if(waiter.events.rbegin(), waiter.events.rend(), is_used);
-      if (use == waiter.events.rend()) continue;
-      cause_ = cause_of(conflict);
-      cause_.mechanism = Mechanism::same_reply;
-      cause_.facts["reply"] = shortened((*use)->result.text, longest_quote);
-      cause_.facts["request"] = (*use)->name;
-      cause_.marks[*use] = counted(repeats_of(**use).size(), "time");
-      return true;
-    }
-    return false;
   }
 
   const Investigation& run_;

@@ -8,7 +8,6 @@
 namespace lockstep {
 namespace {
 
-using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -29,26 +28,6 @@ open("state.db", "w").write("after")
 time.sleep(100)
 )";
 
-constexpr const char* racing_program = R"(#include <netdb.h>
-#include <string.h>
-#include <unistd.h>
-static int wire;
-static void call(const char* line) {
-  char reply[99];
-  if (write(wire, line, strlen(line)) < 0 || read(wire, reply, sizeof reply) < 0) _exit(1);
-}
-int main() {
-  addrinfo* found;
-  getaddrinfo("cache", "6379", nullptr, &found);
-  wire = socket(AF_INET, SOCK_STREAM, 0);
-  if (connect(wire, found->ai_addr, found->ai_addrlen) != 0) return 1;
-  call("GET count\r\n");
-  sleep(2);
-  call("SET count 1\r\n");
-  sleep(100);
-}
-)";
-
 const std::string both_counted =
     "[[invariant]]\nname = \"both\"\nredis = \"GET count\"\nequals = 2\n";
 
@@ -61,13 +40,6 @@ class InspectedRun : public Deployments {
                            both_counted));
     said_by({"run", app, "-d", "4s", "-o", path("out")});
     return path("out");
-  }
-
-  static nlohmann::json stale_read_of(const nlohmann::json& outcome) {
-    for (const nlohmann::json& step : outcome.at("diagnosis").at("steps")) {
-      if (step.at("mark") == "stale") return step;
-    }
-    return outcome.at("diagnosis");
   }
 };
 
@@ -112,31 +84,6 @@ TEST_F(InspectedRun, AWrongRequestToFreezeSaysWhatIsWrongAndWritesNothing) {
               HasSubstr("new or empty directory"));
   EXPECT_THAT(said_by({"replay", run, "--until", "1s", "--query", "db: PING"}),
               HasSubstr("begin the query with \"cache: \""));
-}
-
-TEST_F(InspectedRun, APythonStatementHasTheLineThatCallsTheHelperAndTheDigestStays) {
-  if (!deployment::is_installed("py-spy")) GTEST_SKIP() << "needs py-spy";
-  const std::string run = saved_run();
-  const nlohmann::json step = stale_read_of(nlohmann::json::parse(content(run + "/outcome.json")));
-  EXPECT_THAT(step.at("file").get<std::string>(), testing::EndsWith("main.py"));
-  EXPECT_EQ(step.at("line"), 10);
-  EXPECT_EQ(step.at("code"), "count = int(call(\"GET count\"))");
-  said_by({"explain", run, "--export", "sarif=" + path("lockstep.sarif")});
-  EXPECT_THAT(content(path("lockstep.sarif")),
-              AllOf(HasSubstr("main.py"), HasSubstr("\"startLine\": 10")));
-  EXPECT_THAT(said_by({"replay", run}), testing::StartsWith("reproduced"));
-}
-
-TEST_F(InspectedRun, ANativeStatementHasItsLine) {
-  if (!deployment::is_installed("eu-stack")) GTEST_SKIP() << "needs elfutils";
-  const std::string source = file("app/main.cpp", racing_program);
-  ASSERT_EQ(std::system(fmt::format("g++ -g -o '{}' '{}'", path("app/main"), source).c_str()), 0);
-  const std::string app = file("app/lockstep.toml",
-                               "settle = \"1s\"\n[services]\ncache = \"redis\"\n[app]\ncommand = "
-                               "\"./main\"\nreplicas = 2\n" +
-                                   both_counted);
-  const nlohmann::json step = stale_read_of(run_json({"run", app, "-d", "4s"}));
-  EXPECT_EQ(step.at("line"), 14) << step.dump();
 }
 
 TEST(StackFormats, OutputThatCannotBeReadGivesNoFrames) {

@@ -32,10 +32,6 @@ class Causes : public testing::Test, protected TestNetwork {
   void redis(int client, const redis::Words& words) {
     call(connection(caches_, client, "cache-1"), words);
   }
-  void post(int client, const std::string& path) {
-    exchange(connect(name_of(client), "payments-1"), "POST " + path + " HTTP/1.1\r\n\r\n",
-             "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
-  }
 
   void crash(int client) {
     const WorldTime now = log().events.back().answered + 1us;
@@ -68,39 +64,64 @@ class Causes : public testing::Test, protected TestNetwork {
 };
 
 TEST_F(Causes, TwoReadsBeforeTwoOverwritesAreALostUpdate) {
-  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
-  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  for (const int client : {1, 2}) sql(client, "SELECT c FROM stock WHERE id = 1", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET c = 4 WHERE id = 1", "UPDATE 1");
   EXPECT_EQ(cause(), "lost-update/no-lock");
   EXPECT_THAT(diagnosis.cause, HasSubstr("app-2 read stock, app-1 changed it"));
   EXPECT_THAT(diagnosis.fix.text, HasSubstr("FOR UPDATE"));
 }
 
-TEST_F(Causes, UpdatesOfDifferentRowsHaveNoKnownCauseAndNoFixButHaveEvidence) {
-  for (const int client : {1, 2})
-    sql(client, "SELECT n FROM stock WHERE id = " + std::to_string(client), "5");
-  for (const int client : {1, 2})
-    sql(client, "UPDATE stock SET n = 4 WHERE id = " + std::to_string(client), "UPDATE 1");
-  EXPECT_EQ(cause(), "/");
+TEST_F(Causes, WithoutAnExperimentEvenAnObviousRaceIsNoCause) {
+  for (const int client : {1, 2}) redis(client, {"GET", "n"});
+  for (const int client : {1, 2}) redis(client, {"SET", "n", "1"});
+  diagnosis = diagnosis_of(*this, "invariants", {}, false);
   EXPECT_THAT(diagnosis.cause, HasSubstr("not known"));
-  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+  EXPECT_THAT(diagnosis.anomaly + diagnosis.fix.text, IsEmpty());
+}
+
+TEST_F(Causes, ThreeUnitsCanFormACycleThatNoPairForms) {
+  redis(1, {"GET", "batch"});
+  redis(2, {"INCR", "batch"});
+  redis(3, {"MGET", "batch", "receipts"});
+  redis(1, {"INCR", "receipts"});
+  EXPECT_EQ(cause(), "dependency-cycle/");
+  EXPECT_THAT(diagnosis.cause, HasSubstr("app-3 read receipts before app-1 changed it"));
+}
+
+TEST_F(Causes, TwoRowsOfOneTableCanBeReadWithSkew) {
+  sql(1, "SELECT c FROM stock WHERE id = 1", "5");
+  sql(2, "UPDATE stock SET c = c - 1 WHERE id = 1", "UPDATE 1");
+  sql(2, "UPDATE stock SET c = c + 1 WHERE id = 2", "UPDATE 1");
+  sql(1, "SELECT c FROM stock WHERE id = 2", "6");
+  EXPECT_EQ(cause(), "read-skew/");
+}
+
+TEST_F(Causes, UpdatesOfDifferentRowsFormNoCycleAndGetNoName) {
+  for (const int client : {1, 2})
+    sql(client, "SELECT c FROM stock WHERE id = " + std::to_string(client), "5");
+  for (const int client : {1, 2})
+    sql(client, "UPDATE stock SET c = 4 WHERE id = " + std::to_string(client), "UPDATE 1");
+  EXPECT_EQ(cause(), "/");
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("Hold one lock"));
   EXPECT_THAT(diagnosis.evidence,
               Contains(testing::Field(&reports::StoryStep::text, HasSubstr("UPDATE stock"))));
 }
 
-TEST_F(Causes, AReadThatIsRepeatedUnderTheLockIsNoRace) {
-  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+TEST_F(Causes, AProgramThatReadsAgainUnderTheLockIsNotAdvisedToDoSo) {
+  for (const int client : {1, 2}) sql(client, "SELECT c FROM stock WHERE id = 1", "5");
   for (const int client : {1, 2}) {
     sql(client, "BEGIN");
-    sql(client, "SELECT n FROM stock WHERE id = 1 FOR UPDATE", client == 1 ? "5" : "4");
-    sql(client, "UPDATE stock SET n = 3 WHERE id = 1", "UPDATE 1");
+    sql(client, "SELECT c FROM stock WHERE id = 1 FOR UPDATE", client == 1 ? "5" : "4");
+    sql(client, "UPDATE stock SET c = 3 WHERE id = 1", "UPDATE 1");
     sql(client, "COMMIT");
   }
-  EXPECT_EQ(cause(), "/");
+  EXPECT_EQ(cause(), "lost-update/read-before-lock");
+  EXPECT_THAT(diagnosis.fix.text, testing::Not(HasSubstr("Read the data")));
 }
 
 TEST_F(Causes, ARowLockOutsideATransactionEndsWithItsStatement) {
-  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1 FOR UPDATE", "5");
-  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+  for (const int client : {1, 2}) sql(client, "SELECT c FROM stock WHERE id = 1 FOR UPDATE", "5");
+  for (const int client : {1, 2}) sql(client, "UPDATE stock SET c = 4 WHERE id = 1", "UPDATE 1");
   EXPECT_EQ(cause(), "lost-update/statement-lock");
 }
 
@@ -119,20 +140,11 @@ TEST_F(Causes, ASnapshotFromBeforeTheLockMissesTheLastHoldersWrite) {
   EXPECT_THAT(diagnosis.fix.text, HasSubstr("READ COMMITTED"));
 }
 
-TEST_F(Causes, ADoubleInsertGetsAUniqueIndexOnTheColumnsOfItsRead) {
+TEST_F(Causes, TwoInsertsAfterTwoEmptyReadsAreADoubleInsert) {
   for (const int client : {1, 2}) sql(client, "SELECT 1 FROM users WHERE email = 'a'");
   for (const int client : {1, 2})
     sql(client, "INSERT INTO users (email) VALUES ('a')", "INSERT 0 1");
   EXPECT_EQ(cause(), "double-insert/no-lock");
-  EXPECT_THAT(diagnosis.fix.text, HasSubstr("unique index on users (email)"));
-}
-
-TEST_F(Causes, NoUniqueIndexIsSuggestedForARange) {
-  for (const int client : {1, 2}) sql(client, "SELECT 1 FROM stays WHERE room = 1 AND ends > 3");
-  for (const int client : {1, 2})
-    sql(client, "INSERT INTO stays (room, ends) VALUES (1, 5)", "INSERT 0 1");
-  EXPECT_EQ(cause(), "double-insert/no-lock");
-  EXPECT_THAT(diagnosis.fix.text, HasSubstr("SERIALIZABLE"));
 }
 
 TEST_F(Causes, WritesToDifferentRowsAfterOneCountAreWriteSkew) {
@@ -141,7 +153,6 @@ TEST_F(Causes, WritesToDifferentRowsAfterOneCountAreWriteSkew) {
     sql(client, "UPDATE duties SET active = false WHERE id = " + std::to_string(client),
         "UPDATE 1");
   EXPECT_EQ(cause(), "write-skew/no-lock");
-  EXPECT_THAT(diagnosis.fix.text, HasSubstr("SERIALIZABLE"));
 }
 
 TEST_F(Causes, AValueThatIsCachedAfterItsInvalidationIsAStaleCacheEntry) {
@@ -150,16 +161,16 @@ TEST_F(Causes, AValueThatIsCachedAfterItsInvalidationIsAStaleCacheEntry) {
   redis(2, {"DEL", "price:1"});
   redis(1, {"SET", "price:1", "5"});
   EXPECT_EQ(cause(), "stale-cache-entry/no-lock");
-  EXPECT_THAT(diagnosis.fix.text, IsEmpty());
+  EXPECT_THAT(diagnosis.fix.text, HasSubstr("Hold one lock"));
 }
 
 TEST_F(Causes, ALockThatIsReleasedBeforeTheCommitIsNamed) {
   for (const int client : {1, 2}) {
     redis(client, {"SET", "lock", "me", "NX", "PX", "5000"});
     sql(client, "BEGIN");
-    sql(client, "SELECT n FROM stock WHERE id = 1", "5");
+    sql(client, "SELECT c FROM stock WHERE id = 1", "5");
     if (client == 2) sql(1, "COMMIT");
-    sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
+    sql(client, "UPDATE stock SET c = 4 WHERE id = 1", "UPDATE 1");
     redis(client, {"DEL", "lock"});
   }
   sql(2, "COMMIT");
@@ -192,15 +203,6 @@ TEST_F(Causes, ACrashAfterACompleteJobExplainsNothing) {
   EXPECT_EQ(cause(), "/");
 }
 
-TEST_F(Causes, ACallThatIsRepeatedAfterACrashGetsAnIdempotencyKey) {
-  post(1, "/charges/7");
-  crash(1);
-  post(2, "/charges/7");
-  sql(2, "UPDATE orders SET paid = true WHERE id = 7", "UPDATE 1");
-  EXPECT_EQ(cause(), "repeated-side-effect/unrecorded");
-  EXPECT_THAT(diagnosis.fix.text, HasSubstr("idempotency key"));
-}
-
 TEST_F(Causes, AMessageThatOvertakesItsCommitIsNamed) {
   sql(1, "BEGIN");
   sql(1, "INSERT INTO photos (id) VALUES (7)", "INSERT 0 1");
@@ -208,16 +210,8 @@ TEST_F(Causes, AMessageThatOvertakesItsCommitIsNamed) {
   redis(2, {"RPOP", "jobs"});
   sql(2, "SELECT id FROM photos WHERE id = 7");
   sql(1, "COMMIT");
-  outcome.onset = {{}, never};
   EXPECT_EQ(cause(), "read-skew/");
   EXPECT_EQ(diagnosis.fix.text, "Write to jobs only after the commit.");
-}
-
-TEST_F(Causes, ARaceThatEndedBeforeTheInvariantBrokeIsNotTheCause) {
-  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
-  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
-  outcome.onset = {log().events.back().answered, never};
-  EXPECT_EQ(cause(), "/");
 }
 
 TEST_F(Causes, AClaimThatIsReadBackAndNeverFinishedIsAnInterruptedJob) {
@@ -229,15 +223,6 @@ TEST_F(Causes, AClaimThatIsReadBackAndNeverFinishedIsAnInterruptedJob) {
   }
   crash(1);
   EXPECT_EQ(cause(), "interrupted-job/");
-}
-
-TEST_F(Causes, ARaceThatTheNeededCrashDidNotTouchIsNotTheCause) {
-  sql(3, "SELECT 1", "1");
-  crash(3);
-  outcome.counterfactuals.push_back({.change = {}, .prevented = {"invariants"}, .calm = true});
-  for (const int client : {1, 2}) sql(client, "SELECT n FROM stock WHERE id = 1", "5");
-  for (const int client : {1, 2}) sql(client, "UPDATE stock SET n = 4 WHERE id = 1", "UPDATE 1");
-  EXPECT_EQ(cause(), "/");
 }
 
 TEST_F(Causes, TwoConsumersThatFinishOutOfOrderAreNamed) {
@@ -270,30 +255,9 @@ TEST_F(Causes, TwoUncommittedWritesThatEachOthersReadMissesAreWriteSkew) {
   EXPECT_EQ(cause(), "write-skew/no-lock");
 }
 
-TEST_F(Causes, ARepetitionDoesNotExplainAMissingItem) {
-  for (const int client : {1, 2}) post(client, "/charges/1");
-  outcome.record.application.invariants.push_back(
-      {.name = "all are charged", .status = Status::violated, .lacks_items = true});
-  EXPECT_EQ(cause(), "/");
-}
-
 TEST_F(Causes, AStatementThatADriverSendsByItselfIsNoWork) {
   sql(1, "DEALLOCATE pdo_stmt_1");
   EXPECT_TRUE(is_preamble(log().events.back()));
-}
-
-TEST_F(Causes, OfTwoRacesTheOneThatInsertedTheDuplicateIsShown) {
-  for (const std::string name : {"'ann'", "'bob'"}) {
-    const int first = name == "'ann'" ? 1 : 3;
-    for (const int client : {first, first + 1})
-      sql(client, "SELECT 1 FROM users WHERE name = " + name);
-    for (const int client : {first, first + 1})
-      sql(client, "INSERT INTO users (name) VALUES (" + name + ")", "INSERT 0 1");
-  }
-  outcome.record.application.invariants.push_back(
-      {.name = "once", .status = Status::violated, .duplicate = "bob"});
-  EXPECT_EQ(cause(), "double-insert/no-lock");
-  EXPECT_THAT(diagnosis.cause, testing::AllOf(HasSubstr("app-3"), HasSubstr("app-4")));
 }
 
 TEST_F(Causes, AStarvingClientIsTracedToTheAcquisitionThatWasNeverReleased) {

@@ -1,0 +1,173 @@
+#include "cli/assess/serial_test.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <deque>
+#include <ranges>
+
+#include "core/cancellation.hpp"
+#include "core/program_settings.hpp"
+#include "harness/analysis/source_lines.hpp"
+#include "harness/assess/experiments/director.hpp"
+#include "reports/wording/plain.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr const char* overlapping_requests = "overlapping requests against their serial orders";
+constexpr std::size_t most_named_fields = 6;
+
+std::vector<std::string> accepted_data_of(const TestJob& job) {
+  std::vector<std::string> patterns;
+  std::ranges::transform(job.request.accepted, std::back_inserter(patterns), accepted_data_in);
+  std::ranges::transform(std::views::keys(job.reasons), std::back_inserter(patterns),
+                         accepted_data_in);
+  std::erase(patterns, "");
+  return patterns;
+}
+
+std::string uncompared_data(const std::set<std::string>& ignored) {
+  std::vector<std::string> names(ignored.begin(), ignored.end());
+  if (names.size() > most_named_fields) {
+    names.resize(most_named_fields);
+    names.push_back(fmt::format("{} more", ignored.size() - most_named_fields));
+  }
+  return fmt::format("data that varies between serial runs ({})", reports::listed(names));
+}
+
+}  // namespace
+
+std::string accepted_data_in(const std::string& id) {
+  const std::string prefix = fmt::format("{}:", not_serializable_risk);
+  return id.starts_with(prefix) ? id.substr(prefix.size()) : "";
+}
+
+bool lacks_only_a_check(const Outcome& run) {
+  const ApplicationLog& application = run.record.application;
+  return run.gave_up == nothing_to_check && !application.requests.empty();
+}
+
+SerialTest::SerialTest(const TestJob& job, const assess::Findings& findings)
+    : job_(job), findings_(findings) {
+  const bool lacks_rivals =
+      !findings.evidence.has_invariants && !findings.saw_contention && findings.obstacle.empty();
+  is_only_check_ = findings.first_run &&
+                   (lacks_only_a_check(*findings.first_run) || lacks_rivals) &&
+                   findings.list.empty();
+}
+
+bool SerialTest::is_due() const {
+  if (!findings_.first_run || findings_.has_bug() || !findings_.divergence.empty()) return false;
+  const Outcome& busy = *findings_.first_run;
+  if (directed::unit_log_of(busy).requests.empty() || !busy.record.cluster.groups.empty())
+    return false;
+  if (!busy.gave_up.empty() && !is_only_check_) return false;
+  if (job_.has_only_saved_runs) return !job_.saved_comparisons.empty();
+  return is_only_check_ || (job_.shard.index == 0 && job_.request.serializable);
+}
+
+void SerialTest::run(const assess::LockType& type,
+                     const std::function<void(std::uint64_t runs)>& on_progress) {
+  has_run_ = is_due();
+  if (!has_run_) return;
+  directed::OracleOptions options{
+      .longest_stop = type.tolerated_delay > 0s ? type.tolerated_delay : Order().longest_stop,
+      .accepted = accepted_data_of(job_),
+      .has_only_saved = job_.has_only_saved_runs};
+  for (const SavedRunOfTest& saved : job_.saved_comparisons)
+    options.saved.push_back(saved.trial.scenario);
+  std::deque<Outcome> known;
+  result_ = directed::compare_with_serial_orders(
+      *findings_.first_run, options, [&](const Scenario& scenario) {
+        const auto found = std::ranges::find(known, scenario, &Outcome::scenario);
+        if (found != known.end()) return *found;
+        if (CancellationScope::is_cancelled()) return Outcome();
+        on_progress(++runs_);
+        return known.emplace_back(assess::run_trial({.scenario = scenario}, job_.bounds).outcome);
+      });
+  if (!result_.failure) {
+    if (CancellationScope::is_cancelled())
+      result_.obstacle = "the test ended too early. Give it more time";
+    return;
+  }
+  Outcome outcome = assess::run_traced(*result_.failure, job_.bounds);
+  if (CancellationScope::is_cancelled())
+    outcome = *std::ranges::find(known, *result_.failure, &Outcome::scenario);
+  outcome.kept_for = {serializable_property};
+  Verdict& verdict = outcome.verdicts.emplace_back();
+  verdict.property = serializable_property;
+  verdict.status = Status::violated;
+  verdict.explanation = "the data matched no serial order";
+  verdict.at = outcome.record.ended_at;
+  if (result_.experiment)
+    outcome.experiment = std::make_shared<const Experiment>(*result_.experiment);
+  if (!CancellationScope::is_cancelled()) find_source_lines(outcome, job_.bounds);
+  failure_ = std::move(outcome);
+}
+
+/// Nothing can show the effect of a fault, so a test that asks for one stays UNKNOWN.
+void SerialTest::replace_missing_check(reports::TestReport& report) const {
+  const bool asks_for_faults = std::ranges::any_of(
+      job_.selection.risks, [](FaultId id) { return id != FaultId::contention; });
+  const auto load =
+      std::ranges::find(findings_.evidence.loads, false, &LoadEvidence::has_succeeded);
+  if (load != findings_.evidence.loads.end()) {
+    report.unknown = fmt::format("the load {} never succeeded", load->name);
+    report.remedy = fmt::format(
+        "Its first request got \"{}\". Correct the request, or list its status in `accept`.",
+        load->first_reply);
+  } else if (!asks_for_faults) {
+    report.unknown = report.remedy = "";
+  }
+  if (job_.has_only_saved_runs) return;
+  report.not_tested = {"crashes and all other faults (add an [[invariant]] to test them)",
+                       "code that these runs did not reach"};
+}
+
+void SerialTest::complete(reports::TestReport& report) const {
+  if (!has_run_) {
+    if (job_.request.serializable && job_.shard.index == 0 && !job_.has_only_saved_runs)
+      report.not_tested.emplace_back(overlapping_requests);
+    if (job_.has_only_saved_runs && !job_.saved_comparisons.empty() && report.unknown.empty())
+      report.unknown = "the saved run was not checked";
+    return;
+  }
+  report.runs += runs_;
+  if (is_only_check_) replace_missing_check(report);
+  if (!result_.obstacle.empty() && report.unknown.empty()) {
+    report.unknown = "the requests could not be compared with their serial orders";
+    report.remedy =
+        fmt::format("Fix this problem{}: {}.", is_only_check_ ? ", or add an [[invariant]]" : "",
+                    result_.obstacle);
+  }
+  (result_.obstacle.empty() ? report.tested : report.not_tested).emplace_back(overlapping_requests);
+  if (result_.skipped > 0)
+    report.not_tested.push_back(
+        fmt::format("{} of {}", result_.skipped,
+                    reports::counted(result_.skipped + result_.compared, "interleaving")));
+  if (!result_.ignored.empty()) report.not_tested.push_back(uncompared_data(result_.ignored));
+  for (const std::string& pattern : accepted_data_of(job_))
+    report.not_tested.push_back(pattern + " (its differences are accepted)");
+  if (failure_)
+    report.failures[overlapping_requests] = {FindingKind::risk, std::string(not_serializable_risk)};
+  using Result = reports::SavedFindingResult::Result;
+  const auto finding =
+      std::ranges::find(report.findings, not_serializable_risk, &reports::TestFinding::id);
+  for (std::size_t i = 0; i < result_.saved.size(); ++i) {
+    const std::string& path = job_.saved_comparisons[i].path;
+    if (result_.saved[i] == Status::violated && finding != report.findings.end()) {
+      finding->saved = path;
+      report.saved.push_back({path, Result::fails, "still fails"});
+    } else if (result_.saved[i] == Status::holds) {
+      report.saved.push_back({path, Result::passes,
+                              accepted_data_of(job_).empty()
+                                  ? "passes at each statement"
+                                  : "passes, apart from the accepted data"});
+    } else {
+      report.saved.push_back({path, Result::not_tried, "was not checked"});
+    }
+  }
+}
+
+}  // namespace lockstep

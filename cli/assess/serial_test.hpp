@@ -1,0 +1,46 @@
+#pragma once
+// The part of `lockstep test` that compares overlapping requests with their serial orders.
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "cli/assess/test_job.hpp"
+#include "harness/assess/status/findings.hpp"
+#include "harness/directed/serial_oracle.hpp"
+#include "reports/assess/test_report.hpp"
+
+namespace lockstep {
+
+/// "stats.hits" for "not-serializable:stats.hits"; empty for any other identifier.
+std::string accepted_data_in(const std::string& id);
+
+/// Whether the load has succeeded, but the run had neither an invariant nor a lock to check.
+bool lacks_only_a_check(const Outcome& run);
+
+class SerialTest {
+ public:
+  SerialTest(const TestJob& job, const assess::Findings& findings);
+
+  /// Does nothing unless the comparison was asked for, or the test has no other check.
+  void run(const assess::LockType& type,
+           const std::function<void(std::uint64_t runs)>& on_progress);
+  /// The interleaving that matches no serial order, with its trace and its experiment.
+  const std::optional<Outcome>& failure() const { return failure_; }
+  /// Adds the coverage and the saved findings. The report must have its findings.
+  void complete(reports::TestReport& report) const;
+
+ private:
+  bool is_due() const;
+  void replace_missing_check(reports::TestReport& report) const;
+
+  const TestJob& job_;
+  const assess::Findings& findings_;
+  bool is_only_check_ = false;
+  bool has_run_ = false;
+  directed::OracleResult result_;
+  std::optional<Outcome> failure_;
+  std::uint64_t runs_ = 0;
+};
+
+}  // namespace lockstep

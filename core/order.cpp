@@ -1,0 +1,128 @@
+#include "core/order.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <sstream>
+
+#include "core/point.hpp"
+#include "core/program_settings.hpp"
+
+namespace lockstep {
+namespace {
+
+constexpr std::size_t most_ordered_units = 1000;
+
+/// Reads one line from left to right. Each call returns false if the text does not fit.
+class OrderLine {
+ public:
+  explicit OrderLine(std::string_view text) : rest_(text) { skip(0); }
+
+  bool is_empty() const { return rest_.empty(); }
+  bool take(std::string_view words) { return rest_.starts_with(words) && skip(words.size()); }
+  bool read(std::size_t& number) {
+    const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), number);
+    return error == std::errc() && number > 0 && skip(static_cast<std::size_t>(end - rest_.data()));
+  }
+  bool read(std::string& word, std::string_view ends = " \t\r") {
+    word = rest_.substr(0, rest_.find_first_of(ends));
+    return !word.empty() && skip(word.size());
+  }
+  bool read(Duration& length) {
+    std::string word;
+    return read(word, "\r") && parse_duration(word, length) && length >= 0s && length <= 1h;
+  }
+
+ private:
+  bool skip(std::size_t count) {
+    rest_.remove_prefix(std::min(rest_.find_first_not_of(" \t\r", count), rest_.size()));
+    return true;
+  }
+
+  std::string_view rest_;
+};
+
+bool read_order_line(OrderLine& line, Order& order) {
+  if (line.take("jobs begin where ")) return line.read(order.loops.emplace_back(), "\r");
+  if (line.take("a stop lasts at most ")) return line.read(order.longest_stop);
+  if (line.take("each unit waits ")) return line.read(order.gap);
+  if (line.take("sequences skip ")) return line.read(order.skipped_ids);
+  if (line.take("stops before ")) {
+    if (order.units.empty() || order.has_stop()) return false;
+    order.stopped = order.units.size() - 1;
+    return (!line.take("#") || line.read(order.stop.occurrence)) &&
+           line.read(order.stop.name, "\r");
+  }
+  if (line.take("meanwhile ") &&
+      (!order.has_stop() || order.stopped + ++order.rivals != order.units.size()))
+    return false;
+  OrderedUnit& unit = order.units.emplace_back();
+  if (line.take("job of ")) return line.read(unit.node);
+  return line.take("request ") && line.read(unit.request) && line.take("of load ") &&
+         line.read(unit.load) && line.take("from sender ") && line.read(unit.sender) &&
+         line.take("to ") && line.read(unit.node) && (!line.take("with id ") || line.read(unit.id));
+}
+
+std::string ordered_unit_text(const OrderedUnit& unit) {
+  if (unit.is_job()) return "job of " + unit.node;
+  return fmt::format("request {} of load {} from sender {} to {}{}", unit.request, unit.load,
+                     unit.sender, unit.node,
+                     unit.id == 0 ? "" : fmt::format(" with id {}", unit.id));
+}
+
+}  // namespace
+
+std::string statement_at(std::string_view point) {
+  return std::string(request_of_point(point).substr(point_prefix.size()));
+}
+
+std::string order_text(const Order& order) {
+  std::string text = fmt::format("a stop lasts at most {}ms\n", order.longest_stop / 1ms);
+  if (order.gap > 0s) text += fmt::format("each unit waits {}ms\n", order.gap / 1ms);
+  if (order.skipped_ids > 0) text += fmt::format("sequences skip {}\n", order.skipped_ids);
+  for (const std::string& loop : order.loops) text += fmt::format("jobs begin where {}\n", loop);
+  for (std::size_t i = 0; i < order.units.size(); ++i) {
+    const bool is_rival =
+        order.has_stop() && i > order.stopped && i <= order.stopped + order.rivals;
+    text +=
+        fmt::format("{}{}\n", is_rival ? "  meanwhile " : "", ordered_unit_text(order.units[i]));
+    if (!order.has_stop() || i != order.stopped) continue;
+    const std::size_t count = order.stop.occurrence;
+    text += fmt::format("  stops before {}{}\n", count == 1 ? "" : fmt::format("#{} ", count),
+                        order.stop.name);
+  }
+  return text;
+}
+
+Result<Order> parse_order(const std::string& text) {
+  Order order;
+  std::istringstream lines(text);
+  for (std::string one; std::getline(lines, one);) {
+    OrderLine line(one);
+    if (!line.is_empty() && (!read_order_line(line, order) || !line.is_empty()))
+      return fail(ErrorCode::invalid,
+                  fmt::format("the line \"{}\" is not valid here. See docs/directed-runs.md", one));
+    if (order.units.size() > most_ordered_units)
+      return fail(ErrorCode::invalid, fmt::format("it has more than {} units", most_ordered_units));
+  }
+  return order;
+}
+
+bool is_directed(const Scenario& scenario) {
+  const Settings& settings = scenario.lock_settings;
+  return scenario.lock == deployment_lock_name && settings.contains(order_setting) &&
+         !settings.text(order_setting).empty();
+}
+
+Order order_in(const Scenario& scenario) {
+  if (!is_directed(scenario)) return {};
+  return parse_order(scenario.lock_settings.text(order_setting)).value_or(Order());
+}
+
+Scenario with_order(Scenario scenario, const Order& order) {
+  scenario.lock_settings.put(order_setting, order_text(order));
+  return scenario;
+}
+
+}  // namespace lockstep

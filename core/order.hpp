@@ -1,0 +1,66 @@
+#pragma once
+// The order of a directed run: a few units of work that run one after the other, of which one may
+// stop before a statement while the next ones run. docs/directed-runs.md describes its text.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/result.hpp"
+#include "core/scenario.hpp"
+
+namespace lockstep {
+
+constexpr std::string_view order_setting = "order";
+/// The step that a unit reaches when it stops. A fault can wait for it.
+constexpr std::string_view stop_step = "stop";
+/// The node that follows the order, and reads the data afterward.
+constexpr std::string_view conductor_node = "conductor";
+
+/// A request of a load, or one turn of a worker's loop. All numbers count from 1.
+struct OrderedUnit {
+  std::string node{};       // the replica of a request, or the group of a job
+  std::size_t request = 0;  // the value of {n}; 0 for a job
+  std::size_t load = 0;
+  std::size_t sender = 0;
+  std::size_t id = 0;  // which of the load's `ids` it has; 0 for none
+
+  bool is_job() const { return request == 0; }
+  bool operator==(const OrderedUnit&) const = default;
+};
+
+/// A place in a unit. It has no literal and no time, so it survives edits of other statements.
+struct UnitStatement {
+  std::string name{};  // "app sends COMMIT to db-1"
+  std::size_t occurrence = 1;
+
+  bool operator==(const UnitStatement&) const = default;
+};
+
+struct Order {
+  /// For each group of workers that take turns, the statement with which a job begins.
+  std::vector<std::string> loops{};
+  std::vector<OrderedUnit> units{};
+  std::size_t stopped = 0;  // index into `units`
+  UnitStatement stop{};     // Without a name, the order is serial.
+  std::size_t rivals = 0;   // how many of the following units run during the stop
+  Duration longest_stop = 2s;
+  Duration gap{};               // before each unit that is no rival
+  std::size_t skipped_ids = 0;  // by which every sequence of a database advances first
+
+  bool has_stop() const { return !stop.name.empty(); }
+  bool operator==(const Order&) const = default;
+};
+
+/// The name of a point without its prefix and without the program's previous request.
+std::string statement_at(std::string_view point);
+
+std::string order_text(const Order& order);
+Result<Order> parse_order(const std::string& text);
+
+bool is_directed(const Scenario& scenario);
+/// It has no units unless the scenario has a valid order.
+Order order_in(const Scenario& scenario);
+Scenario with_order(Scenario scenario, const Order& order);
+
+}  // namespace lockstep

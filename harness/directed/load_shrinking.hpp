@@ -1,0 +1,23 @@
+#pragma once
+// Searches for a directed run of a few units that breaks the same invariant as a busy run.
+
+#include <optional>
+
+#include "harness/directed/window_search.hpp"
+
+namespace lockstep::directed {
+
+struct ShrinkingOptions {
+  Duration longest_stop{};  // that no lease or timeout notices
+  /// The failure is excused by its faults, so no search without them is worthwhile.
+  bool needs_faults = false;
+};
+
+/// The result fails, and its controls pass.
+std::optional<Scenario> shrink_load(const Outcome& busy, const ShrinkingOptions& options,
+                                    const Runner& run);
+
+/// Removes units before the stopped one, as long as the order `fails`.
+Order without_needless_units(Order order, const std::function<bool(const Order&)>& fails);
+
+}  // namespace lockstep::directed

@@ -1,0 +1,196 @@
+#include "harness/directed/orders.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+
+#include <utility>
+#include "core/point.hpp"
+#include "core/program_settings.hpp"
+#include "reports/diagnosis/cause/units.hpp"
+
+namespace lockstep::directed {
+namespace {
+
+constexpr std::size_t most_serial_requests = 40;
+constexpr std::size_t jobs_without_load = 6;
+/// The end of the order ends a run that has a load.
+constexpr Duration time_for_order = 30min;
+
+/// Such a worker, for example a leader, would lose its lock while it waits for its turn.
+bool holds_lock_between_jobs(const Record& record, const std::string& loop) {
+  return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+    const std::string& holder = record.processes.at(static_cast<std::size_t>(hold.process));
+    return std::ranges::count_if(record.events->visits, [&](const PointVisit& visit) {
+             return visit.at > hold.from && visit.at < hold.to && visit.client == holder &&
+                    statement_at(visit.point) == loop;
+           }) > 1;
+  });
+}
+
+/// The groups of programs that serve no requests.
+std::set<std::string> worker_groups_in(const EventLog& log) {
+  std::set<std::string> groups;
+  for (const ObservedConnection& one : log.connections) {
+    if (one.origin == ObservedConnection::Origin::application)
+      groups.insert(group_of_node(one.client));
+  }
+  for (const ObservedConnection& one : log.connections) {
+    if (one.client != one.server) groups.erase(group_of_node(one.server));
+  }
+  return groups;
+}
+
+/// For each such group, the statement with which most of its units begin.
+std::map<std::string, std::string> loops_in(const Record& record) {
+  if (!record.events) return {};
+  const EventLog& log = *record.events;
+  std::set<std::size_t> first_events;
+  for (const reports::Unit& unit : reports::units_of(record))
+    first_events.insert(unit.events.front()->index);
+  std::map<std::string, std::map<std::string, int>> counts;
+  for (const PointVisit& visit : log.visits) {
+    if (visit.event && first_events.contains(*visit.event))
+      ++counts[group_of_node(visit.client)][statement_at(visit.point)];
+  }
+  const std::set<std::string> workers = worker_groups_in(log);
+  std::map<std::string, std::string> loops;
+  for (const auto& [group, statements] : counts) {
+    const auto& [loop, count] =
+        *std::ranges::max_element(statements, {}, [](const auto& one) { return one.second; });
+    if (workers.contains(group) && count > 1 && !holds_lock_between_jobs(record, loop))
+      loops[group] = loop;
+  }
+  return loops;
+}
+
+}  // namespace
+
+const UnitLog& unit_log_of(const Outcome& outcome) {
+  static const UnitLog none;
+  const std::shared_ptr<const EventLog>& log = outcome.record.events;
+  return log && log->units ? *log->units : none;
+}
+
+Scenario directed_setup(const Outcome& busy) {
+  Scenario setup = busy.scenario;
+  setup.faults.clear();
+  setup.lock_settings.put(traffic_setting, std::string(traffic::steady));
+  setup.lock_settings.put(preemption_setting, false);
+  setup.duration = unit_log_of(busy).requests.empty()
+                       ? std::min<Duration>(setup.duration, 1min) + 10s
+                       : time_for_order;
+  return setup;
+}
+
+Scenario fault_free(Scenario scenario) {
+  scenario.faults.clear();
+  if (is_directed(scenario)) return scenario;
+  Fault& unreached = scenario.faults.emplace_back();
+  unreached.kind = "gc-pause";
+  unreached.targets = {"self"};
+  unreached.when.step = point_prefix;
+  return scenario;
+}
+
+Order serial_order_of(const Outcome& busy, const Runner& run, Duration longest_stop) {
+  const bool needs_visits =
+      busy.record.events->visits.empty() && !worker_groups_in(*busy.record.events).empty();
+  const auto loops = loops_in(needs_visits ? run(fault_free(busy.scenario)).record : busy.record);
+  Order order{.longest_stop = longest_stop};
+  std::ranges::copy(std::views::values(loops), std::back_inserter(order.loops));
+  const std::vector<OrderedUnit>& requests = unit_log_of(busy).requests;
+  const std::size_t count =
+      requests.empty() ? jobs_without_load : std::min(requests.size(), most_serial_requests);
+  for (std::size_t i = 0; i < count; ++i) {
+    if (!requests.empty()) order.units.push_back(requests[i]);
+    for (const std::string& group : std::views::keys(loops)) order.units.push_back({group});
+  }
+  return order;
+}
+
+Order without_stop(Order order) {
+  order.stop = {};
+  return order;
+}
+
+Order with_rivals_first(Order order) {
+  const auto stopped = order.units.begin() + static_cast<std::ptrdiff_t>(order.stopped);
+  std::rotate(stopped, stopped + 1, stopped + 1 + static_cast<std::ptrdiff_t>(order.rivals));
+  return without_stop(std::move(order));
+}
+
+Scenario with_equal_delay(const Outcome& interleaved) {
+  const UnitLog& log = unit_log_of(interleaved);
+  Order order = order_in(interleaved.scenario);
+  order.rivals = 0;
+  if (log.stop)
+    order.longest_stop =
+        std::min(order.longest_stop, log.resumed - interleaved.record.events->visits[*log.stop].at);
+  return with_order(interleaved.scenario, order);
+}
+
+bool could_rival_start(const Outcome& interleaved) {
+  const UnitLog& log = unit_log_of(interleaved);
+  if (!log.stop) return true;
+  const WorldTime began = log.units.at(order_in(interleaved.scenario).stopped + 1).from;
+  return std::ranges::any_of(interleaved.record.events->events, [&](const Event& one) {
+    return one.sent >= began && one.read < log.resumed;
+  });
+}
+
+bool has_overlapping_requests(const Outcome& serial) {
+  const EventLog& log = *serial.record.events;
+  WorldTime busy_until{};
+  for (const Event& event : log.events) {
+    if (event.protocol != Protocol::http || !event.client.starts_with("load-") ||
+        event.replied == never || log.is_from_application(event))
+      continue;
+    if (event.sent < std::exchange(busy_until, std::min(event.replied, finished_at(event, log))))
+      return true;
+  }
+  return false;
+}
+
+bool has_own_concurrency(const Outcome& serial) {
+  if (has_overlapping_requests(serial)) return true;
+  const EventLog& log = *serial.record.events;
+  std::set<std::size_t> ordered;
+  for (const UnitRun& unit : log.units->units)
+    ordered.insert(unit.events.begin(), unit.events.end());
+  return std::ranges::any_of(log.events, [&](const Event& event) {
+    return !ordered.empty() && event.index > *ordered.begin() && !ordered.contains(event.index) &&
+           log.is_from_application(event) &&
+           std::ranges::any_of(event.accesses, [](const DataAccess& one) {
+             return one.writes() && one.has_effect;
+           });
+  });
+}
+
+std::vector<UnitStatement> statements_of(const EventLog& log,
+                                         const std::vector<std::size_t>& visits) {
+  std::vector<UnitStatement> statements;
+  std::map<std::string, std::size_t> counts;
+  for (const std::size_t visit : visits) {
+    const std::string name = statement_at(log.visits[visit].point);
+    statements.push_back({name, ++counts[name]});
+  }
+  return statements;
+}
+
+Trigger trigger_at(const EventLog& log, std::size_t visit) {
+  const std::string& point = log.visits[visit].point;
+  const auto count =
+      std::ranges::count(log.visits | std::views::take(visit + 1), point, &PointVisit::point);
+  return {.step = point, .occurrence = static_cast<std::uint32_t>(count)};
+}
+
+Scenario with_fault_at(Scenario scenario, const Trigger& trigger) {
+  const Trigger old = scenario.faults.front().when;
+  for (Fault& fault : scenario.faults) {
+    if (fault.when == old) fault.when = trigger;
+  }
+  return scenario;
+}
+
+}  // namespace lockstep::directed

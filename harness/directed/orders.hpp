@@ -1,0 +1,49 @@
+#pragma once
+// Derives directed runs from a busy run, and from each other.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "core/events.hpp"
+#include "core/outcome.hpp"
+#include "core/unit_log.hpp"
+
+namespace lockstep::directed {
+
+/// It should remember its outcomes, because experiments share their control runs.
+using Runner = std::function<Outcome(const Scenario&)>;
+
+/// Empty if the run did not start.
+const UnitLog& unit_log_of(const Outcome& outcome);
+
+/// The same programs and seed, without faults and with the time that an order needs.
+Scenario directed_setup(const Outcome& busy);
+/// The same run up to its first fault, which it lacks. It still notes the points.
+Scenario fault_free(Scenario scenario);
+
+/// The first requests of the run, one after the other. After each, every group of workers has a
+/// job.
+Order serial_order_of(const Outcome& busy, const Runner& run, Duration longest_stop);
+/// The rivals run after the stopped unit.
+Order without_stop(Order order);
+/// The rivals run before it.
+Order with_rivals_first(Order order);
+/// The unit stops for as long as in this run, but its rivals wait until it has ended.
+Scenario with_equal_delay(const Outcome& interleaved);
+/// False if the rival's replica was busy with the stopped request, as one with a single thread is.
+bool could_rival_start(const Outcome& interleaved);
+/// Whether requests overlap despite a serial order, because one command sends several at once.
+bool has_overlapping_requests(const Outcome& serial);
+/// Whether they do, or a worker or a background thread changes data beside them.
+bool has_own_concurrency(const Outcome& serial);
+
+/// The places at which a unit with these visits can stop.
+std::vector<UnitStatement> statements_of(const EventLog& log,
+                                         const std::vector<std::size_t>& visits);
+/// Makes a fault wait for this visit, in any run that is equal up to it.
+Trigger trigger_at(const EventLog& log, std::size_t visit);
+/// Moves the first fault, and those that come at the same moment.
+Scenario with_fault_at(Scenario scenario, const Trigger& trigger);
+
+}  // namespace lockstep::directed

@@ -1,0 +1,187 @@
+// Directed runs, the serial oracle, and the experiments behind a cause.
+#include "core/order.hpp"
+#include "tests/programs/deployment/deployments.hpp"
+#include "tests/programs/deployment/web_server.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+class DirectedRuns : public Deployments {
+ protected:
+  std::string app(const std::string& handler, const std::string& more = "") const {
+    return deploy(
+        "cache = \"redis\"",
+        web_server("def add(key): call('SET', key, int(call('GET', key) or 0) + 1)\n" + handler),
+        requests + more);
+  }
+  /// `sql` runs one statement in its own transaction.
+  std::string sql_app(const std::string& schema, const std::string& handler) const {
+    file("app/schema.sql", schema);
+    return deploy(R"(db = { kind = "postgres", init = "schema.sql" })",
+                  web_server(R"(import psycopg2
+db = psycopg2.connect(os.environ['DATABASE_URL']); db.autocommit = True
+def sql(text): rows = db.cursor(); rows.execute(text); return rows
+)" + handler),
+                  "env.DATABASE_URL = \"postgres://app@db/app\"\n" + requests);
+  }
+  static std::string result(const std::string& target, const std::string& faults = "none") {
+    return said_by(
+        {"test", target, "--quick", "-q", "-j1", "--faults", faults, "--findings", "none"});
+  }
+  static nlohmann::json finding(const std::string& target, const std::string& faults = "none") {
+    return run_json({"test", target, "--quick", "-j1", "--faults", faults, "--findings", "none"})
+        .at("findings")
+        .at(0);
+  }
+
+  const std::string requests =
+      "ready.port = 8000\n[[load]]\npost = \"/{n}\"\ninterval = \"500ms\"\n";
+  const std::string counted = "[[invariant]]\nredis = \"GET sum\"\nat_least = \"{succeeded}\"\n";
+  const std::string first = "request 1 of load 1 from sender 1 to app-1\n";
+  const std::string second = "request 2 of load 1 from sender 2 to app-2\n";
+};
+
+TEST(OrderText, IsReadBackUnchanged) {
+  const Order order{{"worker sends LPOP jobs to cache-1"},
+                    {{"app-1", 7, 2, 3, 4}, {"worker"}, {"app-2", 8, 1, 1}, {"worker"}},
+                    1,
+                    {"worker sends COMMIT to db-1", 2},
+                    1,
+                    1500ms,
+                    1s,
+                    1000};
+  EXPECT_TRUE(parse_order(order_text(order)).value() == order);
+}
+
+TEST(OrderText, AnErrorQuotesTheLineThatIsOutOfPlace) {
+  for (const char* line : {"stops before x", "meanwhile job of a", "job of a b",
+                           "request 0 of load 1", "each unit waits long"})
+    EXPECT_THAT(parse_order(line).error().text, HasSubstr(line));
+}
+
+TEST_F(DirectedRuns, AnOrderDecidesTheResultAndReplays) {
+  const std::string target = app("def handle(n): add('sum')", counted);
+  EXPECT_THAT(said_by({"run", target, "--set", "order=" + first + second}), StartsWith("PASS"));
+  const std::string race =
+      "order=" + first + "stops before app sends SET sum to cache-1\nmeanwhile " + second;
+  EXPECT_THAT(said_by({"run", target, "--set", race, "-o", path("out")}),
+              AllOf(StartsWith("FAIL"), HasSubstr("Lost update")));
+  EXPECT_THAT(said_by({"replay", path("out")}), StartsWith("reproduced"));
+}
+
+TEST_F(DirectedRuns, AnOrderThatIsNotFollowedCannotPass) {
+  const std::string target = app("def handle(n): add('sum')", counted);
+  EXPECT_THAT(said_by({"run", target, "--set", "order=request 1 of load 2 from sender 1 to app-1"}),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("load that does not exist")));
+  EXPECT_THAT(said_by({"run", target, "--set", "order=" + first + "each unit waits 5m"}),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("before its order")));
+  EXPECT_THAT(said_by({"run", target, "--set",
+                       "order=" + first + "stops before app sends DEL\nmeanwhile " + second}),
+              AllOf(StartsWith("UNKNOWN"), HasSubstr("app sends SET sum to cache-1")));
+}
+
+TEST_F(DirectedRuns, TheWindowLeavesOutAHarmlessRaceAroundTheBug) {
+  const nlohmann::json found =
+      finding(app("def handle(n): old = int(call('GET', 'hits') or 0); add('sum'); call('SET', "
+                  "'hits', old + 1)",
+                  counted));
+  EXPECT_THAT(field_of_each(found.at("window"), "text"), ElementsAre("GET on sum", "SET on sum"));
+  EXPECT_THAT(found.at("cause").get<std::string>(),
+              AllOf(StartsWith("Lost update"), Not(HasSubstr("hits"))));
+  EXPECT_EQ(found.at("differences").at(0).at("expected"), "(value = 2)");
+}
+
+TEST_F(DirectedRuns, DamageThatTheDelayDoesAloneIsNoRace) {
+  const nlohmann::json found = finding(app(R"py(
+def handle(n):
+  began = time.monotonic(); call('GET', 'sum'); add('hits')
+  if time.monotonic() - began < .015: call('INCR', 'sum'))py",
+                                           counted),
+                                       "pause");
+  EXPECT_THAT(found.at("cause").get<std::string>(),
+              AllOf(HasSubstr("paused"), Not(HasSubstr("after the other"))));
+}
+
+TEST_F(DirectedRuns, ACrashGetsTheWindowInWhichItDoesHarm) {
+  const nlohmann::json found =
+      finding(app("def handle(n):\n  for key in 'hits', 'debits', 'log', 'credits', 'ends': "
+                  "call('INCR', key)",
+                  "[[invariant]]\nredis = \"GET debits\"\nequals = { redis = \"GET credits\" }\n"),
+              "client-crash");
+  EXPECT_THAT(field_of_each(found.at("window"), "text"),
+              ElementsAre("INCR on debits", "INCR on credits"));
+  EXPECT_THAT(found.at("cause").get<std::string>(),
+              HasSubstr("INCR on debits took effect, but its INCR on credits never did"));
+}
+
+TEST_F(DirectedRuns, ASavedRaceFailsAfterItsStatementsAreRewrittenAndPassesAfterAFix) {
+  for (const auto& [check, id, status] : {std::tuple(counted, "data-damage", "BUG"),
+                                          std::tuple(std::string(), "not-serializable", "RISK")}) {
+    said_by({"test", app("def handle(n): add('sum')", check), "--quick", "--findings",
+             path("app/found")});
+    const std::string saved = path("app/found/") + id;
+    app("def handle(n): call('GETSET', 'sum', int(call('INCRBY', 'sum', 0)) + 1)", check);
+    EXPECT_THAT(said_by({"test", saved}), StartsWith(status));
+    app("def handle(n): call('INCR', 'sum')", check);
+    EXPECT_THAT(said_by({"test", saved}), StartsWith("PASS"));
+  }
+}
+
+TEST_F(DirectedRuns, WithoutAnInvariantALostUpdateIsARiskThatCanBeAcceptedForItsKey) {
+  const std::string handler = "def handle(n): add('hits'); add('sum')";
+  const std::string accepted = "[accept]\n'not-serializable:hits' = 'a statistic'\n";
+  const nlohmann::json found = finding(app(handler, accepted));
+  EXPECT_EQ(found.at("id"), "not-serializable");
+  EXPECT_THAT(field_of_each(found.at("differences"), "object"), ElementsAre("sum"));
+  EXPECT_THAT(result(app("def handle(n): add('hits'); call('INCR', 'sum')", accepted)),
+              StartsWith("PASS"));
+}
+
+TEST_F(DirectedRuns, APassingConfigurationIsComparedOnlyOnRequest) {
+  const std::string handler = "def handle(n): add('hits'); call('INCR', 'sum')";
+  EXPECT_THAT(result(app(handler, counted)), StartsWith("PASS"));
+  EXPECT_THAT(result(app(handler, counted + "[test]\nserializable = true\n")), StartsWith("RISK"));
+}
+
+TEST_F(DirectedRuns, AComparisonThatCouldNotFailIsNoPass) {
+  EXPECT_THAT(result(app("def handle(n): call('GET', 'a'); call('GET', 'b')")),
+              StartsWith("UNKNOWN"));
+  EXPECT_THAT(result(app("def handle(n): add('sum')", "concurrency = 1")), StartsWith("UNKNOWN"));
+  EXPECT_THAT(result(app("def handle(n): call('INCR', 'sum')"), "client-crash"),
+              StartsWith("UNKNOWN"));
+  EXPECT_THAT(
+      result(
+          app("def handle(n): call('SET', 'sum', float(call('GET', 'sum') or 0) + time.time())")),
+      StartsWith("UNKNOWN"));
+}
+
+TEST_F(DirectedRuns, GeneratedIdsTimesAndRefusalsAreNoDifference) {
+  EXPECT_THAT(result(sql_app("CREATE TABLE log (id serial, n int, at timestamp DEFAULT now()); "
+                             "CREATE TABLE stock AS SELECT 0 AS sold;",
+                             R"py(
+def handle(n):
+  sql(f'INSERT INTO log (n) VALUES ({n})')
+  [(old,)] = sql('SELECT sold FROM stock')
+  if not sql(f'UPDATE stock SET sold = {old + 1} WHERE sold = {old}').rowcount: return 409
+  sql(f'INSERT INTO log (n) VALUES (-{n})'))py")),
+              StartsWith("PASS"));
+}
+
+TEST_F(DirectedRuns, ARaceInsideAStoredFunctionHasAWindowButNoName) {
+  const nlohmann::json found =
+      finding(sql_app("CREATE TABLE seats (n int); CREATE FUNCTION sell() RETURNS void LANGUAGE "
+                      "sql AS 'INSERT INTO seats SELECT count(*) FROM seats';",
+                      "def handle(n): sql('BEGIN'); sql('SELECT sell()'); sql('COMMIT')"));
+  EXPECT_THAT(field_of_each(found.at("window"), "request"), ElementsAre("SELECT sell()", "COMMIT"));
+  EXPECT_EQ(found.at("anomaly"), "");
+  EXPECT_EQ(found.at("differences").at(0).at("object"), "seats");
+}
+
+}  // namespace
+}  // namespace lockstep
