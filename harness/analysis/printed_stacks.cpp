@@ -59,7 +59,7 @@ SourceLine with_source_text(SourceLine frame) {
   std::ifstream in(frame.file);
   for (int i = 1; i < frame.line; ++i) in.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
   std::getline(in >> std::ws, frame.text);
-  if (frame.text.ends_with('\r')) frame.text.pop_back();
+  if (frame.text.ends_with('\r')) frame.text.pop_back();  // house: a source file's line
   return frame;
 }
 
@@ -80,8 +80,8 @@ std::vector<std::string> lines_before(const Event& wanted, const EventLog& log) 
   std::string last;
   for (const Event& event : log.events) {
     if (event.client != wanted.client) continue;
-    if (event.protocol == Protocol::output && event.text.starts_with(printed_stack_prefix))
-      last = event.text.substr(printed_stack_prefix.size());
+    if (event.protocol == Protocol::output && event.shape.starts_with(printed_stack_prefix))
+      last = event.shape.substr(printed_stack_prefix.size());
     if (event.protocol == wanted.protocol && event.shape == wanted.shape) lines.push_back(last);
   }
   return lines;

@@ -108,8 +108,8 @@ bool DataComparison::is_between(const std::vector<Data>& others, const Data& act
   for (const Data& other : others) {
     for (const auto& [object, items] : surplus_of(actual, other)) {
       for (const auto& [fields, count] : items) {
-        if (std::abs(votes[object][fields] += count > 0 ? 1 : -1) == std::ssize(others))
-          return false;
+        votes[object][fields] += count > 0 ? 1 : -1;
+        if (std::abs(votes[object][fields]) == std::ssize(others)) return false;
       }
     }
   }

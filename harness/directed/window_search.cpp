@@ -120,8 +120,11 @@ std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck&
   const bool hits_call = fault.kind.ends_with("-error") || fault.kind == "connection-reset";
   if (!is_one_moment && (!hits_call || !hit_one_node || scenario.faults.size() > 2))
     return std::nullopt;
-  Experiment experiment{hits_call ? Experiment::Kind::failed_call : Experiment::Kind::fault,
-                        run(fault_free(scenario))};
+  // A pause begins when the program has prepared its call, and may have started its timeout.
+  const bool delays_call = scenario.faults.back().kind == "gc-pause";
+  Experiment experiment{
+      hits_call || delays_call ? Experiment::Kind::failed_call : Experiment::Kind::fault,
+      run(fault_free(scenario))};
   if (check(experiment.control) != Status::holds) return std::nullopt;
   const EventLog& log = *experiment.control.record.events;
   std::size_t visit = 0;
@@ -131,6 +134,9 @@ std::optional<Experiment> fault_window(const Outcome& failed, const DamageCheck&
   if (visit >= std::min(log.visits.size(), failed.record.events->visits.size()))
     return std::nullopt;
   experiment.visits = visits_around(experiment.control, visit);
+  std::erase_if(experiment.visits, [&](std::size_t one) {
+    return log.visits[one].client != log.visits[visit].client;
+  });
   experiment.shown = static_cast<std::size_t>(std::ranges::find(experiment.visits, visit) -
                                               experiment.visits.begin());
   if (experiment.shown == experiment.visits.size()) return std::nullopt;
@@ -169,8 +175,10 @@ std::vector<DataDifference> differences_from(const Outcome& control, const Outco
   comparison.ignore_differences(expected.data, unit_log_of(again).data, true);
   std::vector<DataDifference> found = comparison.differences(expected.data, actual.data);
   const std::set<std::string> damaged = reports::damaged_objects(failed);
-  sort_stably_by(
-      found, [&](const DataDifference& one) { return !damaged.contains(without_ids(one.object)); });
+  sort_stably_by(found, [&](const DataDifference& one) {
+    const std::string name = without_ids(one.object);
+    return !damaged.contains(name) && !damaged.contains(name + "-?");  // a stub's node
+  });
   return found;
 }
 

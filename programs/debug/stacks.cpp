@@ -130,6 +130,7 @@ CallStack stack_of(Kernel& kernel, Thread& thread) {
     thread.progress.must_yield = true;
     ::kill(process.pid, SIGQUIT);
     kernel.signal_sent();
+    kernel.wake_ready_threads();
   }
   if (name == "java" || name == "node") return {.runtime = name, .thread = node_pid_of(thread.tid)};
   const fs::path directory = link("cwd");

@@ -26,7 +26,8 @@ TemplateData finding_section(const TestFinding& finding, bool is_first) {
           {"kind_html", kind_badge(finding.kind, finding.accepted)},
           {"finding_summary", has_summary ? printable(summary_of(finding)) : ""},
           {"is_explained", finding.kind != FindingKind::note},
-          {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding)},
+          {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding) &&
+                               finding.id != not_serializable_risk},
           {"cause", printable(diagnosis.cause)},
           {"fix", printable(fix_of(finding))},
           {"fix_command", diagnosis.fix.command},

@@ -1,7 +1,6 @@
 #include "programs/deployment/directed/changed_data.hpp"
 
 #include <nlohmann/json.hpp>
-#include <ranges>
 #include <set>
 
 #include "core/point.hpp"
@@ -80,13 +79,12 @@ Task<Result<void>> ChangedData::begin(Env& env, std::size_t skipped_ids) {
       if (!done) co_return fail(done.error());
     }
   }
-  first_event_ = log_.events.size();
   co_return Result<void>();
 }
 
 std::vector<Probe> ChangedData::queries_for_keys() const {
   std::map<std::pair<std::string, std::string>, std::set<std::string>> written;
-  for (const Event& event : log_.events | std::views::drop(first_event_)) {
+  for (const Event& event : log_.events) {
     if (event.protocol != Protocol::redis || !log_.is_from_application(event)) continue;
     const NodeGroup* const service = deployment_.find(group_of_node(event.server));
     if (service == nullptr || service->kind == nullptr) continue;

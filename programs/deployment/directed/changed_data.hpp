@@ -30,7 +30,6 @@ class ChangedData {
   const LoadGenerator& load_;
   const EventLog& log_;
   const HttpStubs& stubs_;
-  std::size_t first_event_ = 0;
 };
 
 }  // namespace lockstep::deployment

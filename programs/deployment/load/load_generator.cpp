@@ -115,7 +115,7 @@ Task<void> LoadGenerator::follow_orders(Sender& sender, OrderedUnit own) {
     co_await sender.env.sleep_for(tick);
     const auto next = std::ranges::find_if(ordered_, is_own);
     if (next == ordered_.end()) continue;
-    const OrderedUnit unit = *next;
+    const OrderedUnit unit = std::move(*next);
     ordered_.erase(next);
     sender.replica = unit.node;
     co_await make_request(sender, unit);

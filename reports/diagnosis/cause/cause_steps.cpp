@@ -178,7 +178,7 @@ StoryStep step_of(const Event& event, const std::string& lane, const Outcome& ou
   StepDetail& detail = step.detail;
   // A script's text or hash tells a reader nothing.
   const LockOperation* const call = lock_call_of(event, *outcome.record.events);
-  if (call != nullptr && !event.script.empty()) {
+  if (call != nullptr && !event.script.empty() && event.result.is_ok()) {
     detail.meaning = call->succeeded
                          ? fmt::format("{}s the lock {}", verb_of(*call), call->lock)
                          : fmt::format("fails to {} the lock {}", verb_of(*call), call->lock);

@@ -255,6 +255,11 @@ Cause cause_of(const Conflict& conflict) {
   for (const Touch& read : conflict.out.to->reads) {
     if (read.event->shape == first.event->shape && may_meet(read, first)) cause.marks[read.event];
   }
+  for (const Touch& read : conflict.out.from->reads) {
+    if (read.at > first.at && read.at < conflict.out.later->at &&
+        may_meet(read, *conflict.out.later))
+      cause.marks[read.event];
+  }
   for (const Touch* touch : {conflict.out.later, conflict.back.earlier}) cause.marks[touch->event];
   cause.marks[first.event] = first.access->writes() ? "" : "stale";
   cause.marks[last.event] = conflict.anomaly == Anomaly::lost_update     ? "update lost"

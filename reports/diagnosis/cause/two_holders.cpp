@@ -142,8 +142,8 @@ void explain_renewals(const Investigation& run, const Belief& hold, WorldTime un
   if (own.empty() && !others_renew) return;
   const bool has_failed = !own.empty() && own.back()->result.is_error();
   const bool was_held_up = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
-    return fault.kind != "sigterm" && fault.from <= until && fault.to >= hold.from &&
-           !run.blame.is_cleared(fault);
+    return fault.kind != "sigterm" && fault.kind != "connection-reset" && fault.from <= until &&
+           fault.to >= hold.from && !run.blame.is_cleared(fault);
   });
   if (!has_failed && was_held_up) return;
   cause.mechanism = has_failed ? Mechanism::renewal_failed : Mechanism::renewal_stopped;

@@ -224,7 +224,7 @@ sql(b"COMMIT")
   const nlohmann::json result = run_json({"test", "/usr/bin/python3 -S " + worker, "--service",
                                           database, "--budget", "1h", "--runs", "1"});
   expect_bug(result, "deadlock");
-  EXPECT_THAT(causes_of(result), Contains(HasSubstr("both found no row in locks")));
+  EXPECT_THAT(causes_of(result), Contains(HasSubstr("already locked")));
 }
 
 TEST_F(TestOfProgram, AProgramThatReportsNoHoldIsUnknownAndSaysWhatToPrint) {

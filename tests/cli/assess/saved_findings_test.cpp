@@ -111,7 +111,7 @@ TEST_F(SavedFindings, SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) 
   const nlohmann::json alone = run_json({"test", "lockstep-findings/deadlock"});
   EXPECT_EQ(alone.at("status"), "unknown");
   EXPECT_THAT(alone.at("unknown").get<std::string>(),
-              testing::AllOf(HasSubstr("does not reach its fault"), HasSubstr("was 0.0.1")));
+              testing::AllOf(HasSubstr("no longer reach its fault"), HasSubstr("was 0.0.1")));
 }
 
 TEST_F(SavedFindings, OfAProjectUseItsFileFromAnyDirectory) {

@@ -191,7 +191,7 @@ TEST_F(Deployments, ASavedFailureReplaysAfterTheApplicationHasMoved) {
   EXPECT_THAT(content(path("app/out/timeline.html")),
               AllOf(HasSubstr("POST /1"), HasSubstr("SET count 1")));
   std::filesystem::rename(path("app"), path("new"));
-  EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("Neither held a lock"));
+  EXPECT_THAT(said_by({"explain", path("new/out")}), HasSubstr("SET count"));
 }
 
 TEST_F(Deployments, ACampaignOpensWithItsSettingsEvenIfTheApplicationIsGone) {

@@ -91,7 +91,9 @@ TEST(OutcomeJson, HasEveryKeyOfItsSchemaAndNoOther) {
   EXPECT_THAT(differences, testing::IsEmpty());
   std::vector<std::string> missing;
   unused(root, root, document, "", missing);
-  EXPECT_THAT(missing, testing::UnorderedElementsAre(".verb", ".status")) << "--json adds these";
+  EXPECT_THAT(missing, testing::UnorderedElementsAre(".verb", ".status", ".diagnosis.window",
+                                                     ".diagnosis.differences"))
+      << "--json and experiments add these";
 }
 
 TEST(OutcomeJson, SaysWhatHappened) {
