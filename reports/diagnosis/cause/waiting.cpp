@@ -77,7 +77,8 @@ class WaitSearch {
       constexpr int fewest_heartbeats = 20;
 
       const bool hangs = is_open(event) && record_.ended_at - event.sent > in_flight;
-      const bool is_recent = hangs || event.sent >= since;
+      const bool is_recent =
+          hangs || event.sent >= since || (has_timed_out(event) && event.sent >= record_.healed_at);
       const bool is_denied =
           denied_lock(event) != nullptr && (hangs || event.result.is_ok() || has_timed_out(event) ||
                                             event.protocol == Protocol::file);
@@ -198,7 +199,9 @@ class WaitSearch {
 
   bool explain_same_error(const Event& last) {
     const std::vector<const Event*> errors = repeats_of(last);
-    if (!last.result.is_error() || last.protocol == Protocol::file || errors.size() < 2)
+    // PostgreSQL's in_failed_sql_transaction only follows from another error.
+    if (!last.result.is_error() || last.result.code == "25P02" || last.protocol == Protocol::file ||
+        errors.size() < 2)
       return false;
     cause_.mechanism = Mechanism::same_error;
     cause_.facts["error"] = shortened(last.result.text, longest_quote);
