@@ -42,13 +42,19 @@ std::vector<Dependency> edges_at_window(const Investigation& run, const Cause& c
   narrow_to(
       out, [&](const Dependency& edge) { return takes_place_at(*edge.earlier, opening, stopped); });
   narrow_to(out, is_checked);
-  narrow_to(back,
-            [&](const Dependency& edge) { return takes_place_at(*edge.later, closing, stopped); });
-  narrow_to(back, [&](const Dependency& edge) {
+  const auto is_on_same_data = [&](const Dependency& edge) {
     return std::ranges::any_of(out, [&](const Dependency& one) {
       return one.to == edge.from && one.later->object() == edge.later->object();
     });
+  };
+  // The row lock of an unrelated write can close the window before the damaging write.
+  narrow_to(back, [&](const Dependency& edge) {
+    return edge.later->access->writes() && is_on_same_data(edge) &&
+           run.checked.contains(data_name_of(*edge.later));
   });
+  narrow_to(back,
+            [&](const Dependency& edge) { return takes_place_at(*edge.later, closing, stopped); });
+  narrow_to(back, is_on_same_data);
   narrow_to(back, is_checked);
   // A rival that had to wait writes last, which reverses the order of the same two writes.
   std::ranges::copy_if(all_out, std::back_inserter(edges), [&](const Dependency& edge) {
