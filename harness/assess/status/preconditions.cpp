@@ -69,7 +69,7 @@ class PreconditionCheck {
     });
   }
 
-  /// The nodes that have not exited for good by that time.
+  /// The nodes that are still active after that time.
   std::set<std::string> running_after(WorldTime at) const {
     std::set<std::string> nodes;
     for (const ObservedConnection& connection : log_.connections) {

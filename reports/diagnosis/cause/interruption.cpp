@@ -216,7 +216,7 @@ class InterruptionAnalysis {
     const auto drop = [](Effects& effects, const auto& is_needless) {
       if (!std::ranges::all_of(effects, is_needless)) std::erase_if(effects, is_needless);
     };
-    // A retry of the request begins anew.
+    // What follows the crash belongs to a retry of the request.
     const WorldTime death = death_between(run_.record(), unit_.node, unit_.from);
     drop(done_, [death](const Touch* effect) { return effect->event->sent > death; });
     drop(done_, is_early);
