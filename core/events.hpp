@@ -243,6 +243,7 @@ struct ObservedGrant {
   HoldOrigin origin = HoldOrigin::lock_key;
   WorldTime expires = never;            // at the earliest, with all its renewals
   std::vector<std::size_t> renewals{};  // the holder's attempts, with or without success
+  bool is_shared = false;
 };
 
 /// A program has reached a point (core/point.hpp).

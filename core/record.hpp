@@ -50,6 +50,7 @@ struct Belief {
   /// holders are rivals, even if the service knows them under the same owner.
   std::string holder{};
   bool has_deadline = false;  // the client stops by its own clock
+  std::int64_t permits = 0;   // of a real program's semaphore; zero stands for Claims::permits
 };
 
 enum class GrantChange : std::uint8_t {
@@ -123,6 +124,16 @@ struct Starvation {
   bool kept_trying = false;  // Otherwise one attempt never returned.
 };
 
+/// After all faults, a real program's semaphore admitted fewer holders than it has permits.
+struct PermitLeak {
+  std::string lock;
+  std::int64_t permits = 0;
+  std::int64_t held = 0;  // by the clients that were paused in their holds
+  std::string waiter;
+  WorldTime since{};  // from when it should have got a permit
+  WorldTime until{};
+};
+
 /// A fault, from when to when it was in force.
 struct FaultSpan {
   std::size_t fault = 0;             // index into Scenario::faults
@@ -184,6 +195,8 @@ struct Record {
   ClusterLog cluster{};
   std::shared_ptr<const EventLog> events{};  // what real programs did; null if the run has none
   std::optional<Starvation> starvation{};
+  std::optional<PermitLeak> permit_leak{};
+  bool were_permits_counted = false;  // All permits of a real program were held after the faults.
 };
 
 }  // namespace lockstep
