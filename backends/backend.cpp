@@ -47,8 +47,9 @@ std::vector<std::string> server_names(const Backend& backend, const Settings& se
 
 Claims claims_of(const Backend& backend, const Settings& settings) {
   Claims claims = backend.claims;
-  if (settings.contains("permits")) claims.permits = settings.number("permits");
-  claims.semaphore |= settings.contains("permits") || claims.permits > 1;
+  const bool has_permits = settings.contains("permits") && settings.number("permits") > 0;
+  if (has_permits) claims.permits = settings.number("permits");
+  claims.semaphore |= has_permits || claims.permits > 1;
   if (settings.contains("lock_delay")) {
     const Duration set = settings.duration("lock_delay");
     claims.lock_delay = set > Duration::zero() ? set : settings.duration(backend.lease) / 2;

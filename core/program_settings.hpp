@@ -18,6 +18,10 @@ inline bool runs_deployment(const Scenario& scenario) {
 /// The setting that makes each client that waits when the faults end show that it can get the lock.
 constexpr std::string_view all_waiters_setting = "all_waiters";
 
+/// The setting that makes each reported lock a semaphore, and its largest value.
+constexpr std::string_view permits_setting = "permits";
+constexpr std::int64_t most_permits = 1'000'000;
+
 /// The setting that says how a deployment's load is sent, and its values.
 constexpr std::string_view traffic_setting = "traffic";
 namespace traffic {

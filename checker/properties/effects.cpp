@@ -84,7 +84,9 @@ std::optional<Interleaving> first_interleaving(const Record& record, std::int64_
       if (reads && reader(one)) return false;
       return one.access.resource == events[span.first].access.resource;
     };
-    if (std::count_if(open.begin(), open.end(), at_same_resource) >= permits) {
+    const Belief* const hold = open.empty() ? nullptr : belief_of(record, first.section);
+    const std::int64_t limit = hold != nullptr && hold->permits > 0 ? hold->permits : permits;
+    if (std::count_if(open.begin(), open.end(), at_same_resource) >= limit) {
       const Span& other = **std::find_if(open.begin(), open.end(), at_same_resource);
       const auto after =
           std::find_if(events.begin() + static_cast<std::ptrdiff_t>(span.first) + 1, events.end(),

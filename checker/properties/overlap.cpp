@@ -6,6 +6,7 @@
 #include <cassert>
 
 #include "checker/properties/verdicts.hpp"
+#include "core/holders.hpp"
 #include "core/sorting.hpp"
 
 namespace lockstep {
@@ -32,21 +33,20 @@ std::vector<const Belief*> beliefs_that_count(const Case& judged) {
 /// An owner may believe twice: it may enter a lock again. Without a name it can't. Readers bear
 /// each other.
 bool rivals(const Belief& a, const Belief& b) {
-  if (a.shared && b.shared) return false;
-  if (a.lock != b.lock) return false;
+  if (!compete(a, b)) return false;
   return a.process != b.process || a.owner != b.owner || a.owner.empty() || a.holder != b.holder;
 }
 
 /// The first belief, in the order of `from`, that begins while too many rivals have theirs; those
 /// rivals are left in `active`. Null when there is none.
-const Belief* first_too_many(const std::vector<const Belief*>& beliefs, std::int64_t permits,
+const Belief* first_too_many(const std::vector<const Belief*>& beliefs, const Claims& claims,
                              std::vector<const Belief*>& active) {
   for (const Belief* belief : beliefs) {
     if (belief->to <= belief->from) continue;
     std::erase_if(active, [&](const Belief* other) { return other->to <= belief->from; });
     const auto count = std::count_if(active.begin(), active.end(),
                                      [&](const Belief* other) { return rivals(*other, *belief); });
-    if (count >= permits) {
+    if (count >= permits_for(*belief, claims)) {
       std::erase_if(active, [&](const Belief* other) { return !rivals(*other, *belief); });
       return belief;
     }
@@ -58,7 +58,7 @@ const Belief* first_too_many(const std::vector<const Belief*>& beliefs, std::int
 /// Later instants at which too many begin to believe though no fault is in force any more: what was
 /// done to the lock is over, and the lock is still broken.
 std::vector<WorldTime> breaks_again(const Record& record, const std::vector<const Belief*>& beliefs,
-                                    std::int64_t permits, WorldTime first) {
+                                    const Claims& claims, WorldTime first) {
   std::vector<WorldTime> again;
   std::vector<const Belief*> active;
   WorldTime over{};  // of all faults so far
@@ -69,7 +69,7 @@ std::vector<WorldTime> breaks_again(const Record& record, const std::vector<cons
     std::erase_if(active, [&](const Belief* other) { return other->to <= belief->from; });
     const auto met =
         std::ranges::count_if(active, [&](const Belief* other) { return rivals(*other, *belief); });
-    if (met >= permits && belief->from > first) again.push_back(belief->from);
+    if (met >= permits_for(*belief, claims) && belief->from > first) again.push_back(belief->from);
     active.push_back(belief);
   }
   return again;
@@ -97,10 +97,10 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
   const auto earlier = [](const Belief* a, const Belief* b) { return a->from < b->from; };
   sort_stably(beliefs, earlier);
   std::vector<const Belief*> active;
-  const Belief* late = first_too_many(beliefs, judged.claims.permits, active);
+  const Belief* late = first_too_many(beliefs, judged.claims, active);
   if (late == nullptr) return std::nullopt;
 
-  assert(std::ssize(active) >= judged.claims.permits);
+  assert(std::ssize(active) >= permits_for(*late, judged.claims));
   assert(std::ranges::all_of(active, [late](const Belief* other) {
     return other->lock == late->lock && other->from <= late->from && late->from < other->to;
   }));
@@ -133,7 +133,7 @@ std::optional<Verdict> too_many_believe(const Case& judged) {
         both_until == never ? "until the end of the run" : "until " + at_text(both_until));
   }
   what = explained(std::move(what), how) +
-         told_again(record, breaks_again(record, beliefs, judged.claims.permits, late->from));
+         told_again(record, breaks_again(record, beliefs, judged.claims, late->from));
   return violated(claimed, late->from, std::move(what), std::move(story),
                   two_holds(record, first, *late));
 }

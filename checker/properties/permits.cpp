@@ -12,6 +12,7 @@
 #include "checker/properties/overlap.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/holders.hpp"
 
 namespace lockstep {
 namespace {
@@ -139,9 +140,31 @@ Verdict leaked(const Case& judged, const Permits& permits, const Operation& atte
   return violated(claimed, attempt.completed->time, std::move(what), std::move(story));
 }
 
+/// A real program's permits were counted at the end of its run.
+Verdict result_of_count(const Record& record) {
+  if (!record.permit_leak) {
+    return record.were_permits_counted
+               ? holds(true, "all permits could be held after the faults, and never more")
+               : not_tested(true, "the permits could not be counted after the faults");
+  }
+  const PermitLeak& leak = *record.permit_leak;
+  Verdict verdict = holds(
+      true, fmt::format("{} waited {} for {}, although only {} of its {} permits {} held",
+                        leak.waiter, length_text(leak.until - leak.since), leak.lock, leak.held,
+                        leak.permits, leak.held == 1 ? "was" : "were"));
+  verdict.status = Status::violated;
+  verdict.at = leak.until;
+  verdict.witness = {{leak.since, leak.waiter, "asks for " + leak.lock},
+                     {leak.until, leak.waiter, "still has no permit"}};
+  verdict.breach.kind = BreachKind::leaked_permits;
+  return verdict;
+}
+
 Verdict judge(const Case& judged) {
   const bool claimed = judged.claims.exclusion;
+  if (judged.record.permit_leak) return result_of_count(judged.record);
   if (auto found = too_many_believe(judged)) return std::move(*found);
+  if (declared_permits(judged.record) > 0) return result_of_count(judged.record);
   const auto operations = operations_of(judged.record.history);
   if (!operations) return unknown(claimed, "invalid history: " + operations.error().text);
   const Permits permits(judged, *operations);
@@ -156,7 +179,8 @@ Verdict judge(const Case& judged) {
 }
 
 bool applies(const Case& judged) {
-  return judged.claims.permits > 1 || judged.scenario.workload == "throttled";
+  return judged.claims.permits > 1 || judged.scenario.workload == "throttled" ||
+         declared_permits(judged.record) > 0;
 }
 
 }  // namespace

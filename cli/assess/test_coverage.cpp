@@ -212,6 +212,10 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
     return {"no two clients used the same lock",
             "Use at least two clients, and give all of them the same lock name."};
   }
+  if (!findings.reached_limit) {
+    return {"the lock never had to keep a client out",
+            "A semaphore needs more busy clients than permits (--clients), and a read-write lock needs a writer.", true};
+  }
   if (is_complete && !job.selection.is_all && job.shard.count == 1)
     return without_selected_fault(findings, job);
   const bool needs_points =

@@ -148,8 +148,10 @@ class LockFinder {
                        .method = "SELECT ... FOR UPDATE",
                        .succeeded = result_.is_ok(),
                        .is_shared = strength.ends_with("SHARE")};
+    if (lock.is_shared)
+      lock.method = strength.ends_with("KEYSHARE") ? "SELECT ... FOR KEY SHARE" : "SELECT ... FOR SHARE";
     if (clause["waitPolicy"].text == "LockWaitSkip") {
-      lock.method = "SKIP LOCKED";
+      if (!lock.is_shared) lock.method = "SKIP LOCKED";
       for (std::size_t i = 0; i < result_.rows.size() && !result_.columns.empty(); ++i) {
         lock.lock = fmt::format("{} WHERE {} = {}", table, result_.columns.front(),
                                 sql_literal(result_.rows[i].at(0)));

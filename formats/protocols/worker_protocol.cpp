@@ -7,6 +7,8 @@
 #include <cmath>
 #include <utility>
 
+#include "core/program_settings.hpp"
+
 namespace lockstep::protocols {
 namespace {
 
@@ -70,6 +72,13 @@ std::string read_hold_fields(const Json& object, ProtocolMessage& message) {
     if (!at->is_number() || at->get<double>() < 0) return "\"for\" must be a number of seconds";
     message.lasts = Duration(std::llround(std::min(at->get<double>(), longest_seconds) * 1e9));
   }
+  if (const auto at = object.find("permits"); at != object.end()) {
+    if (!at->is_number_unsigned() || *at < 1 || *at > most_permits)
+      return "\"permits\" must be an integer from 1 to " + std::to_string(most_permits);
+    message.permits = at->get<std::int64_t>();
+  }
+  if (!object.value("shared", Json(false)).is_boolean()) return "\"shared\" must be true or false";
+  if (message.is_shared && message.permits > 1) return "a permit cannot be \"shared\"";
   return {};
 }
 
@@ -82,6 +91,7 @@ std::optional<ProtocolMessage> message_in(const Json& object) {
     if (const auto at = object.find("holder"); at != object.end() && !at->is_null()) {
       message.holder = at->is_string() ? at->get<std::string>() : at->dump();
     }
+    message.is_shared = object.value("shared", Json()) == Json(true);
     if (message.kind == MessageKind::holds) message.error = read_hold_fields(object, message);
     return message;
   }

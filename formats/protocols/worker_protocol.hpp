@@ -24,6 +24,8 @@ struct ProtocolMessage {
   std::uint64_t token = 0;
   std::optional<Duration> lasts{};
   std::string error{};  // the object and what is wrong with one of its fields; empty if nothing
+  std::int64_t permits = 0;  // zero unless the lock is a semaphore
+  bool is_shared = false;
 };
 
 struct OutputLine {

@@ -5,6 +5,7 @@
 #include <deque>
 
 #include "core/random.hpp"
+#include "backends/backend.hpp"
 #include "harness/shrink/shrinking.hpp"
 
 namespace lockstep {
@@ -18,7 +19,8 @@ constexpr std::size_t few_faults = 3;
 Scenario with_clients(Scenario scenario, std::int64_t left, Random& random) {
   Settings& lock = scenario.lock_settings;
   const std::int64_t gone = scenario.clients - left;
-  if (lock.contains("permits") && random.below(2) == 0) {
+  const bool is_model = find_backend(scenario.lock)->guests == nullptr;
+  if (is_model && lock.contains("permits") && random.below(2) == 0) {
     lock.put("permits", std::max<std::int64_t>(1, lock.number("permits") - gone));
   }
   while (scenario.clients > left) {

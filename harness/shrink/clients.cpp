@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/scenario.hpp"
+#include "backends/backend.hpp"
 #include "harness/shrink/shrinking.hpp"
 
 namespace lockstep {
@@ -40,6 +41,7 @@ Scenario with_first_occurrences(Scenario scenario) {
 bool lower_permits(Scenario& scenario) {
   Settings& lock = scenario.lock_settings;
   if (!lock.contains("permits") || lock.number("permits") <= 1) return false;
+  if (find_backend(scenario.lock)->guests != nullptr) return false;  // A program has its own.
   lock.put("permits", lock.number("permits") - 1);
   return true;
 }

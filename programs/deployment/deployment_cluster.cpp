@@ -10,6 +10,7 @@
 #include "core/without_ids.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/deployment/inferred_holds.hpp"
+#include "programs/deployment/logged_holds.hpp"
 #include "programs/deployment/services/group_images.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/statement_view.hpp"
@@ -208,19 +209,12 @@ void DeploymentCluster::handle_line(const programs::Line& line) {
 }
 
 std::vector<protocols::ProtocolMessage> DeploymentCluster::translate(const programs::Line& line) {
-  using Kind = protocols::ProtocolMessage::Kind;
-  for (const LinePattern& pattern : parts_->deployment.hold_patterns) {
-    const auto parsed = pattern.read({line.text, {}});
-    if (!parsed) continue;
-    const LockEvent& event = parsed->event;
-    if (event.act == LockAct::ignored || event.act == LockAct::holding) return {};
-    const Kind kind = event.act == LockAct::requested  ? Kind::wants
-                      : event.act == LockAct::acquired ? Kind::holds
-                      : event.act == LockAct::refused  ? Kind::failed
-                                                       : Kind::releases;
-    return {{kind, event.key.empty() ? "lock" : event.key, event.who, event.token}};
-  }
-  return {};
+  return messages_in_log_line(parts_->deployment, line.text);
+}
+
+std::int64_t DeploymentCluster::permits_of(const std::string& lock) const {
+  const std::int64_t given = WorkerCluster::permits_of(lock);
+  return given > 0 ? given : configured_permits(parts_->deployment, lock);
 }
 
 /// A program that fails again before anything has happened would only fill the run with restarts.

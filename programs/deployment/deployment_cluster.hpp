@@ -51,6 +51,7 @@ class DeploymentCluster final : public Launcher {
   void introduce_services() override;
   Task<void> wait_for_turn(Env& env) override;
   std::vector<protocols::ProtocolMessage> translate(const programs::Line& line) override;
+  std::int64_t permits_of(const std::string& lock) const override;
   void handle_line(const programs::Line& line) override;
   void note_failure(const Env& env, const programs::ExitStatus& ending) override;
   bool on_server_exit(Env& server, const programs::ExitStatus& ending) override;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/cut.hpp"
+#include "core/holders.hpp"
 #include "core/program_settings.hpp"
 #include "programs/deployment/deployment_cluster.hpp"
 #include "programs/deployment/text.hpp"
@@ -113,7 +114,14 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   if (ends_load) load.stop();
   if (!await_recovery(healed, liveness_bound, ends_load)) return true;
   load.avoid_paused_replicas();
-  if (!ends_load && !load.is_finished()) check_for_starvation(liveness_bound);
+  if (!ends_load && !load.is_finished()) find_starved_client(liveness_bound);
+  // The count stops holders in the middle of their work, which an invariant would notice.
+  if (declared_permits(host().record) > 0 && parts_->deployment.invariants.empty() && !parts_->conductor) {
+    count_permits(liveness_bound);
+    load.stop();
+    load.abandon();
+    return true;
+  }
   load.stop();
   Duration timeout{};
   for (const Load& one : parts_->deployment.loads)

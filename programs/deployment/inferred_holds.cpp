@@ -34,7 +34,8 @@ class HoldWriter {
                                .from = grant.from,
                                .to = grant.to,
                                .end = grant.end,
-                               .holder = owner});
+                               .shared = grant.is_shared,
+ .holder = holder_of(grant, owner)});
     record_.application.holds.push_back(hold_in_statements(grant.hold, log_));
     Op op{
         .time = grant.from, .process = process, .f = "acquire", .key = grant.lock, .owner = owner};
@@ -92,6 +93,12 @@ class HoldWriter {
   }
 
  private:
+  /// A session may hold its lock in both modes.
+  std::string holder_of(const Grant& grant, const std::string& owner) const {
+    const Event& acquire = log_.events[grant.hold.acquire];
+    return has_readers_ && is_sql(acquire.protocol) ? fmt::format("connection {}", acquire.connection.value_or(0)) : owner;
+  }
+
   /// The threads of a client overlap, so each operation takes no time.
   void add_operation(Op op, OpType result) {
     record_.history.push_back(op);
@@ -122,6 +129,7 @@ class HoldWriter {
 
   const EventLog& log_;
   Record& record_;
+  const bool has_readers_ = std::ranges::any_of(log_.grants, &Grant::is_shared);
   std::map<std::string, std::int64_t> processes_;
   std::map<std::string, std::size_t> beliefs_;                        // by owner
   std::map<std::pair<std::string, std::string>, std::string> names_;  // by database and key

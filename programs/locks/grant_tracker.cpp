@@ -35,7 +35,9 @@ class GrantTracker {
         events, [](const Event* one) { return one->replied == never ? one->sent : one->replied; });
     for (const Event* event : events) {
       for (const LockOperation& operation : event->locks) {
-        if (!operation.is_shared && operation.is_identified) apply(*event, operation);
+        // FOR KEY SHARE also admits most writers, so it is no read lock.
+        const bool is_weak = operation.is_shared && operation.method.ends_with("KEY SHARE");
+        if (!is_weak && operation.is_identified) apply(*event, operation);
       }
     }
     std::map<LockId, std::vector<TrackedGrant>> grants;
@@ -106,6 +108,7 @@ class GrantTracker {
   static int fit(const TrackedGrant& grant, const Event& event, const LockOperation& operation) {
     const bool same_connection = grant.acquire->connection == event.connection;
     if (ends_with_connection(operation.scope) && grant.scope != operation.scope) return 0;
+    if (grant.is_shared != operation.is_shared) return 0;
     // A pool may send the release of a session lock on the wrong connection, but it is still meant.
     if (ends_with_connection(grant.scope) && same_connection) return 8;
     if (grant.scope == LockScope::transaction) return 0;
@@ -173,6 +176,7 @@ class GrantTracker {
           &event,
           &operation});
       grant->hold.acquire = event.index;
+      grant->is_shared = operation.is_shared;
       extend(*grant, event, operation);
     }
     grant->stores.insert(store_of(event));

@@ -7,6 +7,7 @@
 #include <cassert>
 
 #include "core/cut.hpp"
+#include "core/holders.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
@@ -32,7 +33,13 @@ class HoldFinisher {
       std::erase_if(grants, [](const TrackedGrant& one) { return !is_hold(one); });
       sort_stably_by(grants, &TrackedGrant::from);
     }
-    std::erase_if(locks, [](const auto& lock) { return lock.second.empty(); });
+    // One key stands for all holders of a reported semaphore or read-write lock.
+    const bool has_shared_keys = std::ranges::any_of(record_.beliefs, allows_several_holders);
+    std::erase_if(locks, [&](const auto& lock) {
+      // Readers alone exclude nobody.
+      return std::ranges::all_of(lock.second, &TrackedGrant::is_shared) ||
+             (has_shared_keys && !is_sql(lock.second.front().acquire->protocol));
+    });
     for (auto lock = locks.begin(); lock != locks.end(); ++lock) {
       const std::string name = name_of(lock, locks);
       const HoldOrigin origin = origin_for(lock->second.front());
@@ -187,15 +194,20 @@ class HoldFinisher {
   /// Looks at each grant that was made while an earlier one had no known end. Returns false if the
   /// lock was misread.
   bool explain_overlaps(Grants& grants) {
-    TrackedGrant* live = nullptr;
+    std::vector<TrackedGrant*> live;
     for (TrackedGrant& grant : grants) {
-      const bool overlaps = live != nullptr && live->to > grant.from &&
-                            (live->hold.loss == GrantLoss::none || live->hold.lost_at > grant.from);
-      if (overlaps && !explain_overlap(*live, grant)) return false;
-      if (live == nullptr || overlaps || live->to <= grant.to ||
-          live->hold.loss != GrantLoss::none) {
-        live = &grant;
+      std::erase_if(live, [&](const TrackedGrant* one) {
+        return one->to <= grant.from || (one->hold.loss != GrantLoss::none && one->hold.lost_at <= grant.from);
+      });
+      // A session never conflicts with its own lock in the other mode.
+      const auto conflicts = [&](const TrackedGrant* one) {
+        return one->is_shared == grant.is_shared ? !grant.is_shared : one->acquire->connection != grant.acquire->connection;
+      };
+      for (TrackedGrant* const earlier : live) {
+        if (conflicts(earlier) && !explain_overlap(*earlier, grant)) return false;
       }
+      std::erase_if(live, conflicts);
+      live.push_back(&grant);
     }
     return true;
   }

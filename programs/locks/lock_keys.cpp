@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/holders.hpp"
+
 namespace lockstep::locks {
 namespace {
 
@@ -65,6 +67,20 @@ KeySet keys_that_ended(const Record& record) {
   return ended;
 }
 
+/// A key that gains a second member keeps its first, so its value names no single owner.
+KeySet keys_with_several_members(const Record& record) {
+  KeySet keys;
+  for (std::size_t i = 1; i < record.service.size(); ++i) {
+    const ServiceEvent& old = record.service[i - 1];
+    const ServiceEvent& next = record.service[i];
+    const bool is_replaced = old.change == GrantChange::expired && old.by >= 0 && next.change == GrantChange::granted && next.lock == old.lock;
+    if (is_replaced && old.owner.size() > 2 && next.owner.find(", ") != std::string::npos &&
+        next.owner.find(old.owner.substr(1, old.owner.size() - 2)) != std::string::npos)
+      keys.insert(old.lock);
+  }
+  return keys;
+}
+
 /// With nested locks, the outer lock's key also precedes each hold of the inner lock.
 void remove_keys_of_other_locks(KeysByLock& candidates) {
   for (bool changed = true; changed;) {
@@ -88,6 +104,10 @@ LockKeys::LockKeys(const Record& record,
   KeysByLock candidates = keys_of_all_holds(record, created);
   for (const auto& [lock, keys] : candidates) possible_.insert(keys.begin(), keys.end());
   remove_keys_of_other_locks(candidates);
+  for (const Belief& belief : record.beliefs) {
+    if (allows_several_holders(belief)) candidates.erase(belief.lock);
+  }
+  const KeySet collections = keys_with_several_members(record);
   const KeySet ended = keys_that_ended(record);
   std::map<std::string, std::vector<std::string>> claims;  // locks, by key
   for (auto& [lock, keys] : candidates) {
@@ -95,7 +115,7 @@ LockKeys::LockKeys(const Record& record,
     if (keys.size() == 1) claims[*keys.begin()].push_back(lock);
   }
   for (const auto& [key, locks] : claims) {
-    if (locks.size() == 1) locks_[key] = locks.front();
+    if (locks.size() == 1 && !collections.contains(key)) locks_[key] = locks.front();
   }
   for (std::size_t i = 0; i < created.size(); ++i) {
     const Belief& belief = record.beliefs[i];

@@ -176,7 +176,17 @@ void WorkerCluster::hide_secrets(Outcome& outcome) {
   if (finished_log_) hide_secrets_in(outcome, *finished_log_, mask_);
 }
 
-void WorkerCluster::check_for_starvation(Duration liveness_bound) {
+std::int64_t WorkerCluster::permits_of(const std::string&) const {
+  const Settings& settings = host_->scenario.lock_settings;
+  return settings.contains(permits_setting) ? settings.number(permits_setting) : 0;
+}
+
+void WorkerCluster::count_permits(Duration liveness_bound) {
+  if (world_ == nullptr || has_crashed_in_test() || starved_) return;
+  permit_count_.count(*world_, host_->record, liveness_bound, [this] { return undecided().empty(); });
+}
+
+void WorkerCluster::find_starved_client(Duration liveness_bound) {
   const Scenario& scenario = host_->scenario;
   const Settings& settings = scenario.lock_settings;
   const bool checks_all = has_flag(settings, all_waiters_setting);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/cut.hpp"
+#include "core/holders.hpp"
 #include "core/order.hpp"
 #include "core/program_error.hpp"
 #include "core/program_settings.hpp"
@@ -52,6 +53,16 @@ WorldTime last_change_of_state(const Record& record, const std::string& node) {
   const auto last = std::find_if(record.nodes.rbegin(), record.nodes.rend(),
                                  [&node](const NodeSpan& span) { return span.node == node; });
   return last == record.nodes.rend() ? WorldTime{} : last->from;
+}
+
+void claim_what_holds_declare(Record& record) {
+  Claims& claims = record.claims;
+  claims.readers = std::ranges::any_of(record.beliefs, &Belief::shared);
+  const std::int64_t permits = declared_permits(record);
+  if (permits == 0) return;
+  claims.semaphore = true;
+  const bool is_uniform = std::ranges::count(record.beliefs, permits, &Belief::permits) == std::ssize(record.beliefs);
+  claims.permits = is_uniform ? permits : 1;
 }
 
 }  // namespace
@@ -212,6 +223,7 @@ void WorkerCluster::handle_line(const programs::Line& line) {
     events_.add(line.env, protocols::output_event(line.text, !messages.empty()));
   }
   for (std::size_t i = 0; has_session && i < messages.size(); ++i) {
+    if (messages[i].permits == 0 && !messages[i].is_shared) messages[i].permits = permits_of(messages[i].lock);
     apply(*reporter, messages[i], line.pid);
   }
   if (!messages.empty()) return;
@@ -239,6 +251,8 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
   const std::size_t beliefs = host_->record.beliefs.size();
   client.session->apply(message, pid);
   watch_waits(client, message);
+  if (host_->record.beliefs.size() > beliefs && permit_count_.keeps_permit(world_->node(client.seen.node), host_->record))
+    programs_.holds_back_writer = [] { return true; };
   if (points_ && host_->record.beliefs.size() > beliefs && clients_.contains(client.seen.node)) {
     points_->on_hold(world_->node(client.seen.node));
   }
@@ -331,6 +345,7 @@ void WorkerCluster::leave(Record& record) {
   record.events = log;
   record.starvation = starved_;
   complete_record(record, *log);
+  claim_what_holds_declare(record);
   collect_problems(record);
   problems_.cpu_time_as_pauses =
       cpu_times_.equivalent_pauses(record, host_->scenario.lock_settings.duration("lease"));

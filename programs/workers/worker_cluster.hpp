@@ -11,6 +11,7 @@
 #include "formats/protocols/worker_protocol.hpp"
 #include "programs/events/point_watch.hpp"
 #include "programs/events/recorder.hpp"
+#include "programs/locks/permit_count.hpp"
 #include "programs/locks/redis_watch.hpp"
 #include "programs/locks/starvation_check.hpp"
 #include "programs/locks/waiters.hpp"
@@ -34,7 +35,10 @@ class WorkerCluster : public Guests {
   std::optional<Duration> start_date() const override { return start_date_; }
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
-  void check_for_starvation(Duration liveness_bound) override;
+  void check_for_starvation(Duration liveness_bound) override {
+ find_starved_client(liveness_bound);
+ count_permits(liveness_bound);
+ }
   std::vector<NodeLog> logs() const override;
   void hide_secrets(Outcome& outcome) override;
 
@@ -59,6 +63,12 @@ class WorkerCluster : public Guests {
   }
   virtual bool is_delayed(std::size_t /*visit*/) const { return false; }
 
+  /// For a hold whose line states none; zero if the lock is no semaphore.
+  virtual std::int64_t permits_of(const std::string& lock) const;
+
+  void find_starved_client(Duration liveness_bound);
+  /// The run must end after this.
+  void count_permits(Duration liveness_bound);
   /// Empty for a real server, whose bytes need no translation.
   decltype(programs::Host::codec) server_codec(bool is_simulated);
   /// Remembers when a client last sent a request to the real `server`, and when it got a reply.
@@ -127,6 +137,7 @@ class WorkerCluster : public Guests {
   std::map<NodeId, Client> holding_servers_;
   locks::LockWatch locks_;
   locks::StarvationCheck starvation_{locks_};
+  locks::PermitCount permit_count_{locks_};
   std::optional<Starvation> starved_;
   std::map<NodeId, protocols::OutputTail> tails_;
   std::map<std::string, std::string> logs_;  // by node

@@ -44,21 +44,24 @@ void WorkerSession::on_holds(const ProtocolMessage& message) {
   if (message.lasts) until = env_.steady_now() + *message.lasts;
   // A watchdog thread may renew a hold without knowing its holder's name.
   const bool anonymous = message.holder.empty();
-  Hold* const held = anonymous ? hold_ended_by(message) : find_hold(message.lock, message.holder);
-  if (held != nullptr && until) {
+  Hold* const held = anonymous ? hold_ended_by(message) : find_hold(message, message.holder);
+  const bool has_other_mode = held != nullptr && held->is_shared != message.is_shared;
+  if (held != nullptr && until && !has_other_mode) {
     held->until = until;
     tallies_[message.lock].renewed_without_name |= anonymous;
     env_.note(BeliefExtended{held->lock, held->owner, *until});
     return;
   }
   ++tallies_[message.lock].unreleased;
-  if (held == nullptr || anonymous) return begin_hold(message, until);
+  // A semaphore is not reentrant, so its holder takes another permit.
+  if (held == nullptr || anonymous || message.permits > 0) return begin_hold(message, until, "");
+  if (has_other_mode) return begin_hold(message, until, held->owner);
   ++held->depth;
   if (awaited("acquire", message.lock) != nullptr) finish(OpType::ok);
 }
 
-void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until) {
-  const std::string number = "#" + std::to_string(host_.record.beliefs.size() + 1);
+void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until, std::string owner) {
+  const std::string number = owner.empty() ? "#" + std::to_string(host_.record.beliefs.size() + 1) : std::move(owner);
   Op* const begun = awaited("acquire", message.lock);
   Op& op = begun != nullptr ? *begun : begin("acquire", message.lock, nullptr);
   op.owner = number;
@@ -68,9 +71,11 @@ void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<Ste
   lease.owner = number;
   lease.token = message.token;
   lease.until = until;
+  lease.shared = message.is_shared;
   const std::uint64_t section = host_.pen.believe(process_, lease, finish(OpType::ok));
+  host_.record.beliefs.back().permits = message.permits;
   holds_.push_back(
-      {message.lock, message.holder, number, message.token, section, until, 1, speaker_, now()});
+      {message.lock, message.holder, number, message.token, section, until, 1, speaker_, now(), message.is_shared});
   tallies_[message.lock].ended_by_child = 0;
   host_.reached(env_, "granted");
 }
@@ -112,16 +117,20 @@ void WorkerSession::on_lost(const ProtocolMessage& message) {
 }
 
 WorkerSession::Hold* WorkerSession::hold_ended_by(const ProtocolMessage& message) {
-  if (Hold* const named = find_hold(message.lock, message.holder)) return named;
-  if (!message.holder.empty()) return find_hold(message.lock, "");
+  if (Hold* const named = find_hold(message, message.holder)) return named;
+  if (!message.holder.empty()) return find_hold(message, "");
   const auto oldest = std::ranges::find(holds_, message.lock, &Hold::lock);
   return oldest == holds_.end() ? nullptr : &*oldest;
 }
 
-WorkerSession::Hold* WorkerSession::find_hold(const std::string& lock, const std::string& holder) {
-  const auto found = std::ranges::find_if(
-      holds_, [&](const Hold& hold) { return hold.lock == lock && hold.holder == holder; });
-  return found == holds_.end() ? nullptr : &*found;
+WorkerSession::Hold* WorkerSession::find_hold(const ProtocolMessage& message, const std::string& holder) {
+  Hold* found = nullptr;
+  for (Hold& hold : holds_) {
+    if (hold.lock != message.lock || hold.holder != holder) continue;
+    if (hold.is_shared == message.is_shared) return &hold;
+    if (found == nullptr) found = &hold;
+  }
+  return found;
 }
 
 void WorkerSession::forget(const Hold& hold) {

@@ -64,6 +64,7 @@ class WorkerSession {
     std::uint64_t depth = 1;  // of a reentrant hold
     int pid = 0;              // of the process that reported it
     WorldTime since{};
+    bool is_shared = false;
   };
   /// Counts of the messages about one lock.
   struct Tally {
@@ -78,10 +79,12 @@ class WorkerSession {
   void on_releases(const ProtocolMessage& message);
   void on_released(const ProtocolMessage& message);
   void on_lost(const ProtocolMessage& message);
-  void begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until);
+  /// `owner` is that of the same holder's hold in the other mode, or is empty.
+  void begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until, std::string owner);
   /// The hold that a `releases`, `released` or `lost` is about; null if there is none.
   Hold* hold_ended_by(const ProtocolMessage& message);
-  Hold* find_hold(const std::string& lock, const std::string& holder);
+  /// It prefers a hold in the message's mode.
+  Hold* find_hold(const ProtocolMessage& message, const std::string& holder);
   void forget(const Hold& hold);
   WorldTime now() const;
 

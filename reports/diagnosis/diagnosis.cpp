@@ -48,7 +48,10 @@ std::string what_happened(const Outcome& outcome, std::string_view property) {
 /// States both facts that matter: whether data was damaged, and what else was violated.
 std::string result_text(const Outcome& outcome, const Failure& failure) {
   if (failure.property == "invariants") return failure.verdict->explanation;
+  if (failure.property == "permits-conserved" && outcome.record.permit_leak) return "permits leaked";
   const std::string damage = worst_harm(violated_by(outcome));
+  if (damage == "permits-conserved" && outcome.record.events && failure.incident)
+    return what_happened(outcome, "belief-exclusion");
   if (damage.empty()) {
     const auto updates = std::ranges::find(outcome.verdicts, "no-lost-update", &Verdict::property);
     const bool is_intact = updates != outcome.verdicts.end() && updates->status == Status::holds;
@@ -109,6 +112,10 @@ Fix missing_fencing(const Outcome& outcome) {
   }
   if (policy == ResourcePolicy::fence_all) {
     return {.text = has_tokens ? "" : "Use a lock that issues fencing tokens."};
+  }
+  // Several tokens are valid at once, so a resource cannot reject all but the newest.
+  if (!has_tokens && permits_of(outcome) > 1) {
+    return {.text = "Let the resource enforce the limit itself, or make the lease longer than any pause or outage."};
   }
   if (!has_tokens) return {.text = std::string(fencing_fix), .is_fencing = true};
   // Built-in workloads always send their tokens, which says nothing about the user's code.
@@ -191,7 +198,10 @@ SourceLine main_source_line(const Diagnosis& diagnosis) {
     return std::pair(step.detail.code.file.empty(), step.mark.empty());
   };
   const auto step = std::ranges::min_element(diagnosis.evidence, {}, rank);
-  return step == diagnosis.evidence.end() ? SourceLine() : step->detail.code;
+  if (step == diagnosis.evidence.end()) return {};
+  // A pause can hit any line, so a request that merely followed it is not the place of the finding.
+  const bool is_bystander = step->mark.empty() && diagnosis.anomaly.empty() && diagnosis.assumption == Assumption::awake_holder;
+  return is_bystander ? SourceLine() : step->detail.code;
 }
 
 std::optional<Diagnosis> diagnose(const Outcome& outcome) {

@@ -223,6 +223,10 @@ class Reasoner {
     const ServiceEvent* since = facts_.last_extension();
     if (since != nullptr && since->change == GrantChange::renewed && since->by >= 0 &&
         since->by != first_.process) {
+      // A waiter may give a key the expiry that its holder would have given it.
+      const Duration usual = lease_ > Duration::zero() ? lease_ : record_.grant_timeout;
+      const FaultSpan* const pause = suspected_pause_at(ended_->at);
+      if (pause != nullptr && ended_->at - since->at >= usual - usual / 20) return asleep(*pause);
       return {Assumption::lease_as_asked, source(*since),
               fmt::format("{} changed the expiry of {}'s lease, which ended {} later",
                           client_name(record_, since->by), holder_,

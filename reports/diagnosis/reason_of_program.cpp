@@ -7,6 +7,7 @@
 #include "core/experiment.hpp"
 #include "reports/diagnosis/cause/cause.hpp"
 #include "reports/diagnosis/reason.hpp"
+#include "reports/diagnosis/reason_of_leak.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -85,12 +86,17 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
               .title = "Program exited with an error"};
   } else if (failure.property == "invariants" || failure.property == serializable_property) {
     return damage_reason(run);
+  } else if (record.permit_leak && failure.property == "permits-conserved") {
+    return leak_reason(outcome, failure, *record.permit_leak);
   } else if (failure.property == "no-database-deadlock") {
     cause = cause_of_database_deadlock(run);
     reason = unknown_reason(reason.clause);
   } else if (failure.incident) {
     cause = cause_of_two_holders(run, reason);
     if (reason.title.empty() && !reason.assumption) reason = unknown_reason(reason.clause);
+    const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore && !record.claims.readers && record.resource.empty() && record.events->grants_of_holds.empty() && record.cluster.groups.empty();
+    if (may_be_undeclared && reason.fix_kind == FixKind::none && cause.anomaly == Anomaly::unknown)
+      reason.fix = R"(If several may hold this lock, add "permits" or "shared" to the `holds` line.)";
     is_whole_story = is_whole_story && cause.anomaly != Anomaly::unknown && record.resource.empty();
   } else if (blocks_progress(failure.property) || failure.property == "replicas-recover") {
     cause = cause_of_waiting(run);

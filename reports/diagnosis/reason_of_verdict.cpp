@@ -209,7 +209,7 @@ Reason witness_reason(const Outcome& outcome, const Verdict& verdict) {
   const Record& record = outcome.record;
   const std::string& property = verdict.property;
   if (blocks_progress(property)) return stuck_reason(outcome, verdict);
-  if (property == "permits-conserved") {
+  if (property == "permits-conserved" && !record.permit_leak) {
     const auto leak = std::ranges::find(outcome.verdicts, BreachKind::leaked_permits,
                                         [](const Verdict& other) { return other.breach.kind; });
     if (leak != outcome.verdicts.end()) return stuck_reason(outcome, *leak);

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "core/holders.hpp"
 #include "core/point.hpp"
 #include "harness/assess/plan/rivals.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
@@ -308,10 +309,13 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
   const std::vector<Belief>& holds = outcome.record.beliefs;
   // A single client restarts only when the probe ends, so its next hold says nothing.
   if (holds.empty() || outcome.scenario.clients == 1) return {};
-  const auto next =
-      std::ranges::find(holds.begin() + 1, holds.end(), holds.front().lock, &Belief::lock);
+  const auto first = std::ranges::find(holds, BeliefEnd::crashed, &Belief::end);
+  if (first == holds.end()) return {};
+  // The holders of a semaphore's other permits have crashed too.
+  std::int64_t permits = std::max<std::int64_t>(first->permits, 1);
+  const auto next = std::find_if(first, holds.end(), [&](const Belief& one) { return compete(*first, one) && --permits == 0; });
   if (next == holds.end()) return {};
-  const Duration wait = next->from - holds.front().from;
+  const Duration wait = next->from - first->from;
   if (wait < std::max(shortest_measured_lease, retry_interval * 5 / 4)) return {};
   return std::chrono::floor<std::chrono::milliseconds>(wait);
 }

@@ -8,6 +8,7 @@
 
 #include "backends/backend.hpp"
 #include "core/cut.hpp"
+#include "core/holders.hpp"
 #include "core/program_settings.hpp"
 #include "core/spinning.hpp"
 #include "core/without_ids.hpp"
@@ -25,6 +26,7 @@ namespace {
 constexpr Duration usual_lease = 10s;
 constexpr Duration duration_for_plugin = 12s;
 constexpr std::int64_t crowd = 6;
+constexpr std::int64_t most_clients_of_semaphore = 18;
 /// A cluster may fail to start with only some offsets between its servers.
 constexpr int most_starts_of_cluster = 3;
 constexpr std::uint64_t seeds_per_pass = 100;
@@ -54,6 +56,13 @@ Duration tolerated_delay_of(const Profile& profile) {
                          : profile.work < lease / 2                 ? lease / 5
                                                                     : lease / 20;
   return std::chrono::floor<std::chrono::milliseconds>(std::min(delay, spare));
+}
+
+/// Without a `wants` line, an acquire takes no time.
+bool can_find_leaks(const Record& record) {
+  return record.were_permits_counted && std::ranges::any_of(record.history, [&](const Op& op) {
+    return op.f == "acquire" && op.type == OpType::invoke && std::ranges::count(record.beliefs, op.time, &Belief::from) == 0;
+  });
 }
 
 /// A plugin sends no bytes, so the steps of its protocol stand for its points.
@@ -116,6 +125,7 @@ class ProgramPlan final : public Plan {
       stage_ = Stage::observation;
       return observations();
     }
+    if (stage_ == Stage::observation && adds_clients()) return observations();
     const bool needs_lease = profile_.type.hides_grants && !profile_.type.lease_is_known;
     if (needs_lease && !std::exchange(has_measured_lease_, true)) {
       stage_ = Stage::lease;
@@ -184,6 +194,8 @@ class ProgramPlan final : public Plan {
     }
     if (observed_ && !is_cluster_ && observed_->scenario.clients == 1)
       names.emplace_back("several replicas");
+    if (observed_ && declared_permits(observed_->record) > 0 && !can_find_leaks(observed_->record))
+      names.emplace_back("leaked permits (that needs `wants` lines, a replica for each permit, and no invariant)");
     constexpr int most_named_keys = 3;
     for (int count = 0; const auto& [key, is_lock] : is_lock_) {
       if (!is_lock && !profile_.reports_holds && ++count <= most_named_keys)
@@ -220,8 +232,18 @@ class ProgramPlan final : public Plan {
     ++crowded.scenario.seed;
     Settings& settings = crowded.scenario.lock_settings;
     aim::put_if_there(settings, traffic_setting, std::string(traffic::bursts));
-    if (!is_given("clients")) crowded.scenario.clients = crowd;
+    if (!is_given("clients")) crowded.scenario.clients = std::max(crowd, usual.scenario.clients);
     return {usual, crowded};
+  }
+
+  /// While one holder of a semaphore is paused, the others must want more permits than it has.
+  bool adds_clients() {
+    const std::int64_t needed = declared_permits(observed_->record) + 2;
+    if (is_given("clients") || needed <= std::max<std::int64_t>(options_.base.clients, 2) || needed > most_clients_of_semaphore)
+      return false;
+    options_.base.clients = needed;
+    recurring_.clear();
+    return true;
   }
 
   void learn_from_events(const EventLog& log) {
@@ -264,17 +286,24 @@ class ProgramPlan final : public Plan {
     return trials;
   }
 
-  /// The first holder crashes, and the next hold shows how long its grant lasted.
+  /// The first writer crashes, or a holder of each permit. The next hold then shows the lease.
   Trial lease_probe() const {
     Trial probe{.scenario = observed_->scenario,
                 .conditions = {conditions::client_crash},
                 .is_probe = true};
     Fault crash = aim::fault_of("crash", {"self"});
     crash.when.step = "granted";
-    probe.scenario.faults = {crash};
     const Record& record = observed_->record;
+    const std::vector<Belief>& holds = record.beliefs;
+    const auto first = std::ranges::find(holds, false, &Belief::shared);
+    const std::int64_t skipped = first == holds.end() ? 0 : first - holds.begin();
+    const std::int64_t victims = first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
+    for (std::int64_t i = 1; i <= victims; ++i) {
+      crash.when.occurrence = static_cast<std::uint32_t>(skipped + i);
+      probe.scenario.faults.push_back(crash);
+    }
     probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
-        (record.beliefs.empty() ? 0s : record.beliefs.front().from - record.cluster.ready_at) + 1s);
+        (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) + 1s);
     if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
     return probe;
   }

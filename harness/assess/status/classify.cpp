@@ -73,7 +73,8 @@ class Classifier {
         continue;
       if (is_protected_from_long_work(*verdict)) continue;
       const bool starves = verdict->breach.kind == BreachKind::starvation;
-      return bug_named(starves ? "starvation" : rule.id, rule.property);
+      const bool leaks = record_.permit_leak && rule.property == "permits-conserved";
+      return bug_named(starves ? "starvation" : leaks ? "permit-leak" : rule.id, rule.property);
     }
     if (type_.is_program && violated("belief-exclusion") != nullptr &&
         has_avoidable_overlap(record_, type_)) {
@@ -101,7 +102,7 @@ class Classifier {
     }
     for (const BugRule& rule : bug_rules) {
       const Verdict* const verdict = type_.is_program ? violated(rule) : nullptr;
-      if (verdict == nullptr || rule.excused_by != Allowance::anything) continue;
+      if (verdict == nullptr || (rule.excused_by != Allowance::anything && verdict->breach.kind != BreachKind::leaked_permits)) continue;
       return Symptom{FindingKind::risk, risk_of(*verdict), verdict->property};
     }
     if (overlap == nullptr) return std::nullopt;

@@ -121,6 +121,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   // An application competes for its data, whichever locks it takes.
   result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
                                                         : has_competition_for_data(outcome.record);
+  result.reached_limit = has_reached_limit(outcome.record);
   result.evidence = evidence_of(outcome.record);
   if (const Verdict* const overlap = violation_of(outcome, "belief-exclusion"))
     result.rejected_a_write = protection_of(outcome.record, overlap->breach).rejected_a_write;
@@ -158,6 +159,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   ++runs;
   events += result.events;
   saw_contention = saw_contention || result.is_contended;
+  reached_limit |= result.is_contended && result.reached_limit;
   keep_first(obstacle, result.obstacle);
   keep_first(divergence, result.divergence);
   keep_first(unmet, result.unmet);

@@ -31,6 +31,7 @@ struct TrialResult {
   std::string unmet{};  // a required attempt that lacked its precondition twice
   TestEvidence evidence{};
   bool rejected_a_write = false;
+  bool reached_limit = true;  // of holders
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
 };
@@ -59,6 +60,7 @@ struct Findings {
   /// The run of each entry of `failures`; null for a model.
   std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
   bool saw_contention = false;
+  bool reached_limit = false;
   bool was_stopped = false;     // the search ended before its work was done
   bool has_all_rounds = false;  // that a pass needs
   /// Of real programs: trials without attempts that were not made, or had no result.

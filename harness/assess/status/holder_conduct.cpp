@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/holders.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
 namespace lockstep::assess {
@@ -103,6 +104,13 @@ class HolderConduct {
   WorldTime last_rival_;
 };
 
+/// If a semaphore has one holder too many, only the oldest is known to have lost its permit.
+bool has_lost_to(const Belief& hold, const Belief& later, const Record& record) {
+  if (!compete(hold, later)) return false;
+  const auto is_older = [&](const Belief& one) { return one.to > later.from && compete(one, later); };
+  return later.permits <= 1 || (permits_in_use(later, record) >= later.permits && std::none_of(record.beliefs.data(), &hold, is_older));
+}
+
 }  // namespace
 
 Duration renewal_interval_of(const Record& record) {
@@ -129,7 +137,7 @@ bool has_avoidable_overlap(const Record& record, const LockType& type) {
     WorldTime first_rival = never;
     WorldTime last_rival{};
     for (auto other = hold + 1; other != record.beliefs.end() && other->from < hold->to; ++other) {
-      if (other->lock != hold->lock) continue;
+      if (!has_lost_to(*hold, *other, record)) continue;
       first_rival = std::min(first_rival, other->from);
       last_rival = std::max(last_rival, other->to);
     }

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
+#include "core/holders.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
@@ -12,6 +14,13 @@ namespace {
 bool uses_any_of(const Event& event, const std::set<std::string>& data) {
   return std::ranges::any_of(data_of(event),
                              [&](const std::string& one) { return data.contains(one); });
+}
+
+bool has_several_threads(const Record& record) {
+  std::map<std::pair<std::int64_t, std::string>, WorldTime> ends;
+  return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+    return std::exchange(ends[{hold.process, hold.lock}], hold.to) > hold.from;
+  });
 }
 
 class PreconditionCheck {
@@ -148,6 +157,18 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
     met[i] = run.was_made[i] && !spans.empty() && check.is_met(attempt, spans);
   }
   return met;
+}
+
+bool has_reached_limit(const Record& record) {
+  if (!record.events || !reports_holds(record) || std::ranges::none_of(record.beliefs, allows_several_holders)) return true;
+  const bool has_semaphore = declared_permits(record) > 0;
+  const std::set<std::string> nodes(record.processes.begin(), record.processes.end());
+  const bool has_threads = has_several_threads(record);
+  return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
+    if (!has_semaphore) return !hold.shared;
+    const bool has_more_clients = std::ssize(nodes) > hold.permits || has_threads;
+    return hold.permits > 0 && has_more_clients && hold.from <= record.healed_at && permits_in_use(hold, record) + 1 >= hold.permits;
+  });
 }
 
 bool was_met_by_call(const FaultSpan& fault, const Record& record) {

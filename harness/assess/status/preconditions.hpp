@@ -19,4 +19,7 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run);
 /// Whether a call met a fault that makes calls fail. It is true for any other fault.
 bool was_met_by_call(const FaultSpan& fault, const Record& record);
 
+/// False for readers alone, or for too few clients of a semaphore. They cannot break the lock.
+bool has_reached_limit(const Record& record);
+
 }  // namespace lockstep::assess

@@ -11,6 +11,7 @@
 #include <mutex>
 
 #include "core/digest.hpp"
+#include "core/program_settings.hpp"
 #include "core/suggest.hpp"
 #include "programs/deployment/config/read_groups.hpp"
 #include "programs/deployment/config/read_traffic.hpp"
@@ -129,12 +130,31 @@ Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
   return invariant;
 }
 
+std::map<std::string, std::int64_t> read_permits(const Fields& holds) {
+  if (!holds.has("permits")) return {};
+  const toml::table* const table = holds.find("permits")->as_table();
+  if (table == nullptr) return {{"*", holds.number("permits", 1, most_permits, 1)}};
+  std::vector<std::string> locks;
+  for (const auto& [lock, value] : *table) locks.emplace_back(lock.str());
+  const Fields fields(*table, "permits", locks);
+  std::map<std::string, std::int64_t> permits;
+  for (const std::string& lock : locks) permits[lock] = fields.number(lock, 1, most_permits, 1);
+  return permits;
+}
+
 void read_holds(const toml::node& node, Deployment& deployment) {
-  const Fields fields(node, "[holds]", {"lines", "infer"});
+  const Fields fields(node, "[holds]", {"lines", "shared_lines", "permits", "infer"});
   deployment.infers_holds = fields.flag("infer", !fields.has("lines"));
-  auto patterns = parse_line_patterns(fields.texts("lines"));
-  if (!patterns) refuse(fields.place("lines"), patterns.error());
-  deployment.hold_patterns = std::move(*patterns);
+  if (fields.has("shared_lines") && !fields.has("lines"))
+    refuse(fields.place("shared_lines"), "readers alone exclude nobody", "add the writers' patterns as `lines`");
+  const auto patterns_in = [&](std::string_view key) {
+    auto patterns = parse_line_patterns(fields.texts(key));
+    if (!patterns) refuse(fields.place(key), patterns.error());
+    return std::move(*patterns);
+  };
+  deployment.hold_patterns = patterns_in("lines");
+  deployment.shared_hold_patterns = patterns_in("shared_lines");
+  deployment.permits = read_permits(fields);
 }
 
 Deployment read_deployment(const toml::table& table, const DeploymentSource& source) {

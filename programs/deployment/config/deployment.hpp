@@ -3,6 +3,7 @@
 // docs/applications.md documents the file. A worker with its service is a small deployment.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -182,6 +183,8 @@ struct Deployment {
   std::vector<Load> loads{};
   std::vector<Invariant> invariants{};
   std::vector<LinePattern> hold_patterns{};
+  std::vector<LinePattern> shared_hold_patterns{};
+  std::map<std::string, std::int64_t> permits{};  // by a lock's name, which may have wildcards
   bool infers_holds = true;
   std::optional<Duration> duration{};
   Duration settle = 15s;

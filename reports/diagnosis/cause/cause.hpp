@@ -42,6 +42,7 @@ enum class Mechanism : std::uint8_t {
   refused,
   no_grant,
   never_asked,
+  no_majority,
   statement_lock,
   shared_mode,
   different_locks,

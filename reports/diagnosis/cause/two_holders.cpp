@@ -1,7 +1,10 @@
 // Finds why two real programs held one lock, from the calls with which they acquired it.
 #include <algorithm>
+#include <ranges>
+#include <set>
 
 #include "reports/diagnosis/cause/dependencies.hpp"
+#include "core/holders.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
 namespace lockstep::reports {
@@ -193,6 +196,28 @@ Cause holder_that_never_asked(const Investigation& run, const Belief& hold, cons
           .facts = {{"client", client}}};
 }
 
+/// The holder's last attempt asked several servers for one key, and too few of them granted it.
+bool explain_minority(const Investigation& run, const Belief& hold, const Unit& holder, Cause& cause) {
+  std::set<std::string> servers;
+  std::vector<const Event*> votes;
+  const LockOperation* last = nullptr;
+  for (const Event& event : std::views::reverse(run.log().events)) {
+    const LockOperation* const offer = operation_of(event, LockOperation::Kind::acquire);
+    if (offer == nullptr || event.client != holder.node || event.sent > hold.from) continue;
+    if (last == nullptr) last = offer;
+    if (offer->lock != last->lock || !servers.insert(event.server).second) break;
+    if (offer->succeeded) votes.push_back(&event);
+  }
+  if (votes.empty() || 2 * votes.size() > servers.size() || !run.record().cluster.groups.empty())
+    return false;
+  cause.mechanism = Mechanism::no_majority;
+  cause.holder = &holder;
+  cause.facts["votes"] = std::to_string(votes.size());
+  cause.facts["servers"] = std::to_string(servers.size());
+  for (const Event* vote : votes) cause.marks[vote] = vote->server;
+  return true;
+}
+
 /// The thread or node of a reported hold ended the grant behind it.
 bool explain_own_release(const Investigation& run, const Incident& incident, Cause& cause) {
   const Belief& hold = *incident.first;
@@ -231,7 +256,10 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   if (a == nullptr) return holder_that_never_asked(run, first, *b);
   if (b == nullptr) return holder_that_never_asked(run, second, *a);
   Cause cause{.anomaly = Anomaly::two_holders, .units = {a, b}};
-  if (explain_own_release(run, incident, cause)) return cause;
+  // What a request does to the key of several holders says nothing about one of them.
+  const bool has_shared_key = std::ranges::any_of(run.record().beliefs, allows_several_holders);
+  if (has_shared_key && run.log().grants.empty()) return {.units = {a, b}};
+  if (explain_own_release(run, incident, cause) || explain_minority(run, second, *b, cause) || explain_minority(run, first, *a, cause)) return cause;
   // A simulated service knows how it ended a grant, but not what a client's own protocol means.
   const std::optional<Assumption> assumed = recorded.assumption;
   const bool is_recorded =
