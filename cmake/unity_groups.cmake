@@ -117,7 +117,8 @@ lockstep_unity_group(harness contained contention distrust draw plug_in problems
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
   isolation/packet matrix/fencing search/exhaust search/state_count search/strategies/random
   search/strategies/strategy)
-lockstep_unity_group(harness sweep analysis/odds matrix/expected_verdicts matrix/matrix
+lockstep_unity_group(harness sweep analysis/odds catalog/defects matrix/expected_verdicts
+  matrix/matrix
   search/default_faults search/witness_pattern search/strategies/guided search/strategies/stroke
   search/strategies/swarm search/strategies/targeted shrink/clients shrink/faults)
 lockstep_unity_group(harness analysis/compare matrix/scoreboard shrink/settings)

@@ -42,6 +42,8 @@ class Guests {
     /// Gives a server that holds a lock itself a number in Record::processes.
     std::function<std::int64_t(Env& server)> begin_process{};
     Inspection* inspection = nullptr;
+    /// Sets Belief::permits of the newest hold.
+    std::function<void(std::int64_t permits)> declare_permits{};
   };
 
   /// What went wrong with the programs themselves.

@@ -185,6 +185,9 @@ class Run {
     host.begin_process = [this](Env& env) {
       return recorder_.begin_process(world_.node(env.id()));
     };
+    host.declare_permits = [this](std::int64_t permits) {
+      outcome_.record.beliefs.back().permits = permits;
+    };
     host.inspection = options_.inspection;
     guests_->arrive(std::move(host));
     wall_start_ = guests_->start_date().value_or(wall_start_);

@@ -89,6 +89,12 @@ lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep:
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
   programs/deployment/committed_finding.sh $<TARGET_FILE:lockstep>)
+foreach(kind Semaphores ReadWriteLocks Leases)
+  lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600
+    cli/assess/lock_kinds_test.py $<TARGET_FILE:lockstep> ${kind})
+endforeach()
+lockstep_script_test(Catalog.TestAndMatrixGiveOneAnswer cli 3600 cli/assess/matrix_agreement_test.py
+  $<TARGET_FILE:lockstep>)
 foreach(runner pytest jest go)
   lockstep_script_test(TestRunners.FailOnABugAndPassWithTheFix/${runner} real 300
     docs/test_runners.sh $<TARGET_FILE:lockstep> ${runner})

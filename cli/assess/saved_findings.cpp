@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "cli/assess/dependency_versions.hpp"
 #include "cli/input/checkout.hpp"
@@ -203,6 +204,22 @@ void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult
         finding.saved = saved.path;
     }
   }
+}
+
+std::optional<TestJob> job_for_retired_finding(TestJob job, const reports::TestReport& report) {
+  if (!job.has_only_saved_runs || job.saved.empty() || report.saved.empty() ||
+      report.was_cut_short || report.saved.front().result != SavedStatus::missed)
+    return std::nullopt;
+  const SavedRunOfTest saved = std::exchange(job.saved, {}).front();
+  job.has_only_saved_runs = false;
+  job.selection = selection_of(saved.notes.id);
+  for (const Fault& fault : saved.trial.scenario.faults) {
+    if (saved.notes.is_bug) job.selection.risks.merge(selection_of(fault.kind).risks);
+  }
+  job.selection.risks.insert(FaultId::contention);
+  job.warnings.push_back(
+      "the statement of this finding is gone, so its fault was tried wherever it applies today");
+  return job;
 }
 
 void save_findings(const TestJob& job, FinishedTest& finished) {

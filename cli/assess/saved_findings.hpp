@@ -27,6 +27,10 @@ void add_saved_findings(TestJob& job);
 void report_saved_runs(const TestJob& job, const std::vector<assess::SavedResult>& results,
                        reports::TestReport& report);
 
+/// If the target is a finding whose statement is gone, returns a job that tries its faults at all
+/// of today's points instead.
+std::optional<TestJob> job_for_retired_finding(TestJob job, const reports::TestReport& report);
+
 /// Saves each open finding that no saved one shows. It never changes an existing file.
 void save_findings(const TestJob& job, FinishedTest& finished);
 

@@ -214,7 +214,9 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
   }
   if (!findings.reached_limit) {
     return {"the lock never had to keep a client out",
-            "A semaphore needs more busy clients than permits (--clients), and a read-write lock needs a writer.", true};
+            "A semaphore needs more busy clients than permits (--clients), and a read-write lock "
+            "needs a writer.",
+            true};
   }
   if (is_complete && !job.selection.is_all && job.shard.count == 1)
     return without_selected_fault(findings, job);
@@ -276,6 +278,7 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
   for (const assess::Condition& condition : findings.tested) {
     if (condition.id != FaultId::contention) report.faults.emplace(condition.summary);
   }
+  report.blocked_by_crash = findings.blocked;
   if (type.lease_is_known) report.lease = type.lease;
   if (findings.tested.empty() || findings.has_bug()) return report;
   if (!findings.excused_error.empty()) {
@@ -285,6 +288,26 @@ reports::TestReport coverage_report(const assess::Plan& plan, const assess::Find
     report.warnings.push_back("some runs could not be checked: " + findings.obstacle);
   }
   return report;
+}
+
+reports::ResultsByFault results_by_fault(const assess::Findings& findings,
+                                         const reports::TestReport& report) {
+  reports::ResultsByFault results;
+  for (const assess::Condition& condition : findings.planned) {
+    const auto failure = report.failures.find(std::string(condition.summary));
+    if (failure == report.failures.end()) {
+      if (findings.has_tested(condition)) results.try_emplace(condition.id);
+      continue;
+    }
+    std::optional<reports::FaultResult>& worst = results[condition.id];
+    if (!worst || failure->second.kind < worst->kind) worst = failure->second;
+  }
+  for (const reports::TestFinding& finding : report.findings) {
+    const FaultType* const fault = find_fault_type(finding.id);
+    if (fault != nullptr && finding.kind == FindingKind::risk)
+      results[fault->id] = {finding.kind, finding.id};
+  }
+  return results;
 }
 
 }  // namespace lockstep

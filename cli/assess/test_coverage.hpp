@@ -18,4 +18,8 @@ struct SearchEnd {
 reports::TestReport coverage_report(const assess::Plan& plan, const assess::Findings& findings,
                                     const TestJob& job, const SearchEnd& end);
 
+/// See TestReport::results. The report must have its findings and failures.
+reports::ResultsByFault results_by_fault(const assess::Findings& findings,
+                                         const reports::TestReport& report);
+
 }  // namespace lockstep

@@ -5,15 +5,17 @@
 #include <algorithm>
 
 #include "backends/backend.hpp"
+#include "cli/assess/acceptance.hpp"
 #include "cli/assess/saved_findings.hpp"
-#include "cli/assess/serial_test.hpp"
 #include "cli/input/aliases.hpp"
 #include "cli/input/deployment_source.hpp"
 #include "cli/input/fault_names.hpp"
 #include "cli/input/project_file.hpp"
+#include "cli/input/saved_scenarios.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/input/unknown_name.hpp"
 #include "core/fault_table.hpp"
+#include "harness/catalog/defects.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
 #include "programs/deployment/deployment_lock.hpp"
@@ -23,35 +25,12 @@
 namespace lockstep {
 namespace {
 
-constexpr std::string_view all_risks = "risks";
 /// A program that spins must not take much of the time.
 constexpr std::uint64_t max_program_events = 5'000'000;
 constexpr std::uint64_t max_deployment_events = 25'000'000;
 
 /// Stands for the faults of the scenario or the finding that is the target.
 constexpr std::string_view saved_faults = "saved";
-
-/// The names of --faults also work in --accept.
-bool names_risk(const std::string& word, const std::string& risk) {
-  return word == risk || std::ranges::count(faults_named(word), risk, &FaultType::name) > 0;
-}
-
-Checked<void> check_accepted(const std::vector<std::string>& accepted) {
-  std::vector<std::string> known{std::string(all_risks)};
-  for (const FaultType& type : fault_table) known.emplace_back(type.name);
-  known.emplace_back(not_serializable_risk);
-  for (const std::string& id : accepted) {
-    const auto matches = [&](const std::string& risk) { return names_risk(id, risk); };
-    if (id == all_risks || !accepted_data_in(id).empty() || std::ranges::any_of(known, matches))
-      continue;
-    const std::string near = did_you_mean(id.substr(0, id.find(':')), known);
-    return wrong_usage(
-        fmt::format("\"{}\" is not the identifier of a risk; bugs cannot be accepted", id),
-        "--accept " + id,
-        near.empty() ? fmt::format("use one of: {}", fmt::join(known, ", ")) : near);
-  }
-  return {};
-}
 
 /// The test keeps a scenario's lock and data, and adds runs with other faults and timing.
 void keep_setup_of_scenario(DrawOptions& options) {
@@ -95,13 +74,7 @@ Checked<void> select_faults(TestJob& job) {
 Checked<void> apply_project(TestJob& job, const ProjectFile& project) {
   TestRequest& request = job.request;
   job.project = project.path;
-  job.reasons = project.test.accepted;
-  for (const auto& [risk, reason] : job.reasons) {
-    Checked<void> known = check_accepted({risk});
-    if (!known)
-      return complain(
-          {ExitCode::bad_file, known.error().what, project.path, {}, known.error().advice});
-  }
+  if (Checked<void> ok = accept_risks_of_file(job, project); !ok) return ok;
   request.serializable |= project.test.serializable;
   if (!request.budget) request.budget = project.test.budget;
   if (!request.runs) request.runs = project.test.runs;
@@ -134,6 +107,26 @@ Checked<bool> prepare_target(TestJob& job, const ProjectFile& project) {
   return is_scenario;
 }
 
+/// The published failures of a buggy variant. One that only another workload prevents is not
+/// about the lock's own defect.
+void add_known_scenarios(TestJob& job) {
+  const std::string& lock = job.options.base.lock;
+  if (!job.selection.is_all || !job.options.given.empty() || defect_of(lock) == nullptr) return;
+  for (const NamedScenario& known : named_scenarios()) {
+    if (known.fixed || known.scenario.lock != lock) continue;
+    const Scenario& fixed = find_named_scenario(known.name + "-fixed")->scenario;
+    if (fixed.lock == lock && fixed.lock_settings == known.scenario.lock_settings) continue;
+    assess::SavedTrial trial{.scenario = known.scenario, .reports_risks = false};
+    // Faults that the corrected lock survives excuse nothing.
+    if (fixed.lock == defect_of(lock)->corrected && fixed.faults == known.scenario.faults &&
+        fixed.resource == known.scenario.resource &&
+        fixed.workload_settings == known.scenario.workload_settings &&
+        known.about.prevents == known.about.violates)
+      trial.conditions = {assess::conditions::contention};
+    job.saved.push_back({known.name, {}, std::move(trial)});
+  }
+}
+
 Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
   if (is_finding(job.target)) return add_saved_finding(job, job.target);
   if (is_scenario && (job.selection.is_all || job.has_only_saved_runs)) {
@@ -142,6 +135,7 @@ Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
     return wrong_usage("only a scenario or a finding has saved faults", "--faults saved",
                        "remove this option");
   }
+  add_known_scenarios(job);
   if (!job.findings_directory.empty()) add_saved_findings(job);
   return {};
 }
@@ -156,7 +150,8 @@ assess::FaultSelection selection_of(const std::string& fault) {
     selection.risks.emplace(row->id == FaultId::late_release ? FaultId::pause : row->id);
   }
   if (find_fault_kind(fault) != nullptr) {
-    selection.risks.erase(FaultId::failover);  // That would select all faults of a cluster.
+    // For a crash or a partition, that would select all faults of a cluster.
+    if (fault != name_of(FaultId::failover)) selection.risks.erase(FaultId::failover);
   } else {
     for (std::string& kind : translate_fault(fault, &FaultAliases::kinds))
       selection.kinds.insert(std::move(kind));
@@ -165,8 +160,8 @@ assess::FaultSelection selection_of(const std::string& fault) {
 }
 
 Checked<TestJob> test_job_of(const TestRequest& typed) {
-  if (const Checked<void> ok = check_accepted(typed.accepted); !ok) return complain(ok.error());
   TestJob job{.request = typed, .options = {}, .target = typed.scenario.lock};
+  if (const Checked<void> ok = accept_typed_risks(job); !ok) return complain(ok.error());
   TestRequest& request = job.request;
   if (request.quick && !request.runs) request.runs = 1;
   const TestRequest for_command = request;
@@ -202,6 +197,7 @@ TestJob test_job_of(Scenario base, std::string target) {
   job.bounds.events = base.lock == worker_lock ? max_program_events : max_deployment_events;
   job.options.base = std::move(base);
   job.options.given = {"clients", "lease"};
+  job.measures_margins = false;
   return job;
 }
 
@@ -216,18 +212,6 @@ std::string test_command(const TestRequest& request, Duration budget) {
   if (request.runs)
     command += request.runs == 1 ? " --quick" : fmt::format(" --runs {}", *request.runs);
   return command;
-}
-
-std::optional<std::string> acceptance_of(const TestJob& job, const std::string& risk) {
-  const auto covers = [&](const std::string& id) {
-    return names_risk(id, risk) || id == all_risks;
-  };
-  if (const auto exact = job.reasons.find(risk); exact != job.reasons.end()) return exact->second;
-  for (const auto& [id, reason] : job.reasons) {
-    if (covers(id)) return reason;
-  }
-  if (std::ranges::any_of(job.request.accepted, covers)) return "";
-  return std::nullopt;
 }
 
 }  // namespace lockstep

@@ -46,6 +46,8 @@ struct TestJob {
   bool saves_findings = false;
   std::vector<std::string> warnings{};
   std::vector<SavedRunOfTest> saved_comparisons{};  // the findings of the serial oracle
+  std::map<std::string, std::int64_t> margins{};    // that the acceptance of a risk relies on
+  bool measures_margins = true;
 };
 
 /// The target is `request.scenario.lock`.
@@ -60,8 +62,5 @@ assess::FaultSelection selection_of(const std::string& fault);
 
 /// The command line for the same test, without the options for output.
 std::string test_command(const TestRequest& request, Duration budget);
-
-/// The reason for which a risk is accepted, which is empty for --accept.
-std::optional<std::string> acceptance_of(const TestJob& job, const std::string& risk);
 
 }  // namespace lockstep

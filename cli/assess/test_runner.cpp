@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include <fmt/core.h>
+#include "cli/assess/acceptance.hpp"
+#include "cli/assess/catalog_fixes.hpp"
 #include "cli/assess/saved_findings.hpp"
 #include "cli/assess/serial_test.hpp"
 #include "cli/assess/test_coverage.hpp"
@@ -19,6 +21,7 @@
 #include "harness/analysis/source_lines.hpp"
 #include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
+#include "harness/assess/experiments/margins.hpp"
 #include "harness/assess/experiments/reduction.hpp"
 #include "harness/assess/search.hpp"
 #include "harness/run.hpp"
@@ -105,14 +108,11 @@ class TestRun {
           result = {explained[i].finding.kind, explained[i].finding.id};
       }
     }
-    if (was_hurried_) {
-      report.warnings.emplace_back(
-          "there was no time to shrink every finding, so a saved run may have more faults than it "
-          "needs");
-    }
-    if (lacks_control_)
-      report.warnings.emplace_back(
-          "there was no time for a control run, so the invariant itself may be wrong");
+    report.results = results_by_fault(findings, report);
+    if (!plan_->type().is_program)
+      recommend_locks(job_, finished, pool_, [this] { return has_used(explain_percent); });
+    check_margins(report);
+    warn_about_time(report);
     finished.search = findings;
     report.first_bug = progress_.first_bug();
     report.wall = Clock::now() - begin_;
@@ -121,6 +121,17 @@ class TestRun {
   }
 
  private:
+  void warn_about_time(reports::TestReport& report) const {
+    if (was_hurried_) {
+      report.warnings.emplace_back(
+          "there was no time to shrink every finding, so a saved run may have more faults than it "
+          "needs");
+    }
+    if (lacks_control_)
+      report.warnings.emplace_back(
+          "there was no time for a control run, so the invariant itself may be wrong");
+  }
+
   assess::Findings search() {
     const assess::SearchOptions options{job_.budget.value_or(usual_model_budget),
                                         job_.request.runs,
@@ -208,6 +219,17 @@ class TestRun {
     return std::nullopt;
   }
 
+  void add_margin(reports::TestFinding& finding, assess::Reduction& reduction) {
+    const FaultScale* const scale = scale_of(finding.id);
+    if (scale == nullptr || finding.kind != FindingKind::risk || !job_.measures_margins) return;
+    if (job_.margins.contains(finding.id)) finding.relied_on = job_.margins.at(finding.id);
+    const CancellationScope scope([this] { return has_used(explain_percent); });
+    finding.margin = assess::measure_margin(
+        *scale, reduction.scenario(), *plan_, finding.relied_on,
+        [&](const Scenario& scenario) { return reduction.outcome_of(scenario); });
+    finding.accepted &= !lacks_margin(finding);
+  }
+
   Explained explain(const assess::Finding& finding, const assess::TestEvidence& evidence) {
     const assess::LockType type = plan_->type();
     assess::Reduction reduction(finding, type, job_.bounds);
@@ -250,10 +272,7 @@ class TestRun {
             .value_or(reports::Diagnosis{.result = symptom.property + " was violated",
                                          .cause = "The failure did not recur with the same seed, "
                                                   "so the target is not deterministic."});
-    // A program's fix follows from its cause, but a model's is the usual one for such a failure.
-    if (!type.is_program && symptom.kind == FindingKind::bug && !diagnosis.fix.verified &&
-        !diagnosis.fix.text.empty())
-      diagnosis.fix.text += " Lockstep has not verified this fix.";
+    add_margin(explained.finding, reduction);
     if (type.is_program && explained.run.trace.entries.empty() && diagnosis.fix.text.empty()) {
       diagnosis.fix.text = "There was no time to explain this finding. Reproduce it to see more.";
     }

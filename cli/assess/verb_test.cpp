@@ -73,6 +73,11 @@ Checked<std::vector<TestJob>> jobs_of(const TestRequest& request, const Shard& s
 FinishedTest test_target(const TestJob& job, const VerbContext& context) {
   note_checkout(job.options.base, job.target, context.terminal);
   FinishedTest finished = run_test(job, context.terminal);
+  if (const std::optional<TestJob> wider = job_for_retired_finding(job, finished.report)) {
+    std::vector<reports::SavedFindingResult> saved = std::move(finished.report.saved);
+    finished = run_test(*wider, context.terminal);
+    finished.report.saved = std::move(saved);
+  }
   save_findings(job, finished);
   point_to_saved_runs(finished.report, job.request.output, context);
   return finished;

@@ -42,7 +42,8 @@ OptionGroups bind_test(Request& request) {
       scenario_options(test.scenario),
       {"Exit code",
        {Option{"--accept", "RISKS", &test.accepted,
-               "Do not fail for these risks (see `lockstep list risks`). `risks` accepts all"}
+               "Do not fail for these risks (see `lockstep list risks`). `risks` accepts all, and "
+               "`pause=4s` needs a margin of 4 s"}
             .comma_separated()
             .suggest({"risks"})
             .listed_in({"risks"})}},

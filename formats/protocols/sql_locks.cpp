@@ -149,7 +149,8 @@ class LockFinder {
                        .succeeded = result_.is_ok(),
                        .is_shared = strength.ends_with("SHARE")};
     if (lock.is_shared)
-      lock.method = strength.ends_with("KEYSHARE") ? "SELECT ... FOR KEY SHARE" : "SELECT ... FOR SHARE";
+      lock.method =
+          strength.ends_with("KEYSHARE") ? "SELECT ... FOR KEY SHARE" : "SELECT ... FOR SHARE";
     if (clause["waitPolicy"].text == "LockWaitSkip") {
       if (!lock.is_shared) lock.method = "SKIP LOCKED";
       for (std::size_t i = 0; i < result_.rows.size() && !result_.columns.empty(); ++i) {

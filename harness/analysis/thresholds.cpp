@@ -85,9 +85,8 @@ class Bisection {
     const Breaks breaks = [&](std::int64_t value) { return violates_with(change, value); };
     if (high <= low || breaks(low)) return;
     const auto numbers = round_numbers(low, high, three_digits);
-    const auto first = std::ranges::partition_point(numbers, std::not_fn(breaks));
-    if (first == numbers.begin()) return;
-    const std::int64_t held = *std::prev(first);
+    const std::int64_t held = last_passing(numbers, breaks).value_or(0);
+    if (held == 0) return;
     std::vector<std::int64_t> below;
     for (std::int64_t value = low * 2; value < held / samples; value *= 2) below.push_back(value);
     for (int i = 1; i < samples; ++i) below.push_back(low + (held - low) / samples * i);
@@ -195,6 +194,25 @@ void ask_resource(const Scenario& scenario, const std::string& property,
 }
 
 }  // namespace
+
+std::optional<std::int64_t> last_passing(std::span<const std::int64_t> numbers,
+                                         const std::function<bool(std::int64_t)>& fails,
+                                         std::span<const std::int64_t> guesses) {
+  auto begin = numbers.begin();
+  auto end = numbers.end();
+  for (const std::int64_t guess : guesses) {
+    const auto at = std::ranges::lower_bound(numbers, guess);
+    if (at < begin || at >= end) continue;
+    if (fails(*at)) {
+      end = at;
+    } else {
+      begin = at + 1;
+    }
+  }
+  const auto first = std::partition_point(begin, end, std::not_fn(fails));
+  if (first == numbers.begin()) return std::nullopt;
+  return *std::prev(first);
+}
 
 std::string told_amount(const std::string& kind, std::int64_t amount) {
   if (kind == "clock-jump" || kind == "delay") return to_text(Duration(amount));

@@ -2,6 +2,9 @@
 // What would have to be different for a violation not to happen: each number of a small Scenario,
 // bisected to where it no longer breaks.
 
+#include <functional>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,6 +26,12 @@ struct Threshold {
 /// they did. The value told holds, and so did all that were tried on its side of a bisection: a
 /// number beyond which the violation comes and goes has no threshold.
 std::vector<Threshold> thresholds_of(const Scenario& scenario, const std::string& property);
+
+/// Bisects ascending numbers for the last one that passes; none if the first one fails. The guesses
+/// are tried first, so a good one saves most runs.
+std::optional<std::int64_t> last_passing(std::span<const std::int64_t> numbers,
+                                         const std::function<bool(std::int64_t)>& fails,
+                                         std::span<const std::int64_t> guesses = {});
 
 /// "12.4 s", "4.2 %" or "3": a fault's amount in its unit.
 std::string told_amount(const std::string& kind, std::int64_t amount);

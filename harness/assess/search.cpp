@@ -6,14 +6,12 @@
 #include <utility>
 
 #include "core/cancellation.hpp"
+#include "harness/assess/experiments/controls.hpp"
 #include "harness/assess/experiments/director.hpp"
 
 namespace lockstep::assess {
 namespace {
 
-// A model's work for one second of the budget. Two cores need about half of that second for it.
-constexpr std::uint64_t model_runs_per_second = 150;
-constexpr std::uint64_t model_events_per_second = 300'000;
 /// After a bug, a longer budget does not delay the answer.
 constexpr Duration longest_search_after_bug = 60s;
 
@@ -90,6 +88,9 @@ class Round {
       TrialRun made = run_trial(trial, options_.bounds, is_first_ && index == 0);
       if (CancellationScope::is_cancelled()) return;
       TrialResult& result = lane.steps[i].result.emplace(result_of(made, trial, type_));
+      if (result.symptom &&
+          fails_by_long_work_alone(trial, *result.symptom, type_, options_.bounds))
+        result.symptom->id = name_of(FaultId::long_work);
       const bool ends_quick_test = options_.runs == 1 && !trial.is_silent && result.symptom &&
                                    result.symptom->kind == FindingKind::bug;
       for (Trial& next : plan_.follow_up(trial, made, result.is_conclusive)) {
@@ -165,12 +166,9 @@ bool is_enough(const Findings& findings, std::uint64_t trials, const Plan& plan,
   if (has_final_bug(findings, options)) return true;
   if (!plan.is_complete()) return false;
   if (options.runs) return trials >= *options.runs;
-  if (plan.type().is_program) return true;
   const Duration budget =
       findings.has_bug() ? std::min(options.budget, longest_search_after_bug) : options.budget;
-  const auto seconds = static_cast<std::uint64_t>(budget / 1s);
-  return trials >= seconds * model_runs_per_second ||
-         findings.events * options.shards >= seconds * model_events_per_second;
+  return plan.has_used(budget);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/assess/plan/matrix_runs.hpp"
 #include "harness/assess/status/contract.hpp"
 
 namespace lockstep::assess {
@@ -78,6 +79,9 @@ struct Trial {
   std::optional<std::size_t> saved{};  // which of the saved runs it repeats
   bool is_optional = false;            // It can find a bug, but a pass does not need its result.
   std::uint64_t skipped_attempts = 0;  // that a limit removed when it was planned
+  std::optional<MatrixRun> matrix_run{};
+  /// Its last condition is long work, without which its fault could not matter.
+  bool needs_long_work = false;
 };
 
 struct TrialRun {

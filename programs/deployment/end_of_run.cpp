@@ -116,7 +116,8 @@ bool DeploymentCluster::run_after_faults(Duration liveness_bound) {
   load.avoid_paused_replicas();
   if (!ends_load && !load.is_finished()) find_starved_client(liveness_bound);
   // The count stops holders in the middle of their work, which an invariant would notice.
-  if (declared_permits(host().record) > 0 && parts_->deployment.invariants.empty() && !parts_->conductor) {
+  if (declared_permits(host().record) > 0 && parts_->deployment.invariants.empty() &&
+      !parts_->conductor) {
     count_permits(liveness_bound);
     load.stop();
     load.abandon();

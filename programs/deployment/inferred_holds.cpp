@@ -35,7 +35,7 @@ class HoldWriter {
                                .to = grant.to,
                                .end = grant.end,
                                .shared = grant.is_shared,
- .holder = holder_of(grant, owner)});
+                               .holder = holder_of(grant, owner)});
     record_.application.holds.push_back(hold_in_statements(grant.hold, log_));
     Op op{
         .time = grant.from, .process = process, .f = "acquire", .key = grant.lock, .owner = owner};
@@ -96,7 +96,9 @@ class HoldWriter {
   /// A session may hold its lock in both modes.
   std::string holder_of(const Grant& grant, const std::string& owner) const {
     const Event& acquire = log_.events[grant.hold.acquire];
-    return has_readers_ && is_sql(acquire.protocol) ? fmt::format("connection {}", acquire.connection.value_or(0)) : owner;
+    return has_readers_ && is_sql(acquire.protocol)
+               ? fmt::format("connection {}", acquire.connection.value_or(0))
+               : owner;
   }
 
   /// The threads of a client overlap, so each operation takes no time.

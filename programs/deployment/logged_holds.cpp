@@ -4,18 +4,20 @@
 
 namespace lockstep::deployment {
 
-std::vector<protocols::ProtocolMessage> messages_in_log_line(const Deployment& deployment, const std::string& line) {
+std::vector<protocols::ProtocolMessage> messages_in_log_line(const Deployment& deployment,
+                                                             const std::string& line) {
   using MessageKind = protocols::ProtocolMessage::Kind;
   for (const bool is_shared : {true, false}) {
-    for (const LinePattern& pattern : is_shared ? deployment.shared_hold_patterns : deployment.hold_patterns) {
+    for (const LinePattern& pattern :
+         is_shared ? deployment.shared_hold_patterns : deployment.hold_patterns) {
       const auto parsed = pattern.read({line, {}});
       if (!parsed) continue;
       const LockEvent& event = parsed->event;
       if (event.act == LockAct::ignored || event.act == LockAct::holding) return {};
       return {{.kind = event.act == LockAct::requested  ? MessageKind::wants
-                      : event.act == LockAct::acquired ? MessageKind::holds
-                      : event.act == LockAct::refused  ? MessageKind::failed
-                                                       : MessageKind::releases,
+                       : event.act == LockAct::acquired ? MessageKind::holds
+                       : event.act == LockAct::refused  ? MessageKind::failed
+                                                        : MessageKind::releases,
                .lock = event.key.empty() ? "lock" : event.key,
                .holder = event.who,
                .token = event.token,

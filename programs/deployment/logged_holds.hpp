@@ -10,7 +10,8 @@
 namespace lockstep::deployment {
 
 /// The patterns of readers are tried first.
-std::vector<protocols::ProtocolMessage> messages_in_log_line(const Deployment& deployment, const std::string& line);
+std::vector<protocols::ProtocolMessage> messages_in_log_line(const Deployment& deployment,
+                                                             const std::string& line);
 
 /// The longest name that matches decides. Returns zero if the lock is no semaphore.
 std::int64_t configured_permits(const Deployment& deployment, const std::string& lock);

@@ -49,7 +49,11 @@ void add_worker_lock() {
                      {all_waiters_setting, false,
                       "after the faults, check each waiting client for starvation, and not only "
                       "those that have waited for half of the run"},
- {permits_setting, std::int64_t{0}, "how many may hold each reported lock at once, or 0 if it is no semaphore", {}, from_to(0, most_permits)}};
+                     {permits_setting,
+                      std::int64_t{0},
+                      "how many may hold each reported lock at once, or 0 if it is no semaphore",
+                      {},
+                      from_to(0, most_permits)}};
   lock.server_names = service_nodes;
   lock.interpret = redis::interpret_any_key;  // locks::LockKeys finds out which keys are locks.
   lock.liveness_bound = liveness_bound;

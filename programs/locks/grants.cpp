@@ -197,11 +197,14 @@ class HoldFinisher {
     std::vector<TrackedGrant*> live;
     for (TrackedGrant& grant : grants) {
       std::erase_if(live, [&](const TrackedGrant* one) {
-        return one->to <= grant.from || (one->hold.loss != GrantLoss::none && one->hold.lost_at <= grant.from);
+        return one->to <= grant.from ||
+               (one->hold.loss != GrantLoss::none && one->hold.lost_at <= grant.from);
       });
       // A session never conflicts with its own lock in the other mode.
       const auto conflicts = [&](const TrackedGrant* one) {
-        return one->is_shared == grant.is_shared ? !grant.is_shared : one->acquire->connection != grant.acquire->connection;
+        return one->is_shared == grant.is_shared
+                   ? !grant.is_shared
+                   : one->acquire->connection != grant.acquire->connection;
       };
       for (TrackedGrant* const earlier : live) {
         if (conflicts(earlier) && !explain_overlap(*earlier, grant)) return false;

@@ -73,7 +73,8 @@ KeySet keys_with_several_members(const Record& record) {
   for (std::size_t i = 1; i < record.service.size(); ++i) {
     const ServiceEvent& old = record.service[i - 1];
     const ServiceEvent& next = record.service[i];
-    const bool is_replaced = old.change == GrantChange::expired && old.by >= 0 && next.change == GrantChange::granted && next.lock == old.lock;
+    const bool is_replaced = old.change == GrantChange::expired && old.by >= 0 &&
+                             next.change == GrantChange::granted && next.lock == old.lock;
     if (is_replaced && old.owner.size() > 2 && next.owner.find(", ") != std::string::npos &&
         next.owner.find(old.owner.substr(1, old.owner.size() - 2)) != std::string::npos)
       keys.insert(old.lock);

@@ -49,7 +49,7 @@ const sim::Node* PermitCount::waiter(sim::World& world) const {
   return nullptr;
 }
 
-void PermitCount::count(sim::World& world, Record& record, Duration bound,
+void PermitCount::count(sim::World& world, const Record& record, Duration bound,
                         const std::function<bool()>& may_go_on) {
   const Belief* const newest = semaphore_to_count(record);
   if (newest == nullptr) return;
@@ -67,12 +67,12 @@ void PermitCount::count(sim::World& world, Record& record, Duration bound,
     if (outside != nullptr) last_wait = now;
     if (now - last_wait > longest_time_without_waiter) return;
     if (outside != nullptr && now - since >= bound) {
-      record.permit_leak = {lock_, permits, taken(), outside->name(), since, now};
+      leak_ = {lock_, permits, taken(), outside->name(), since, now};
       return;
     }
     world.run_until(now + 100ms);
   }
-  record.were_permits_counted = taken() >= permits;
+  has_found_all_ = taken() >= permits;
 }
 
 }  // namespace lockstep::locks

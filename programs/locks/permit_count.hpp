@@ -19,10 +19,14 @@ class PermitCount {
   /// The client has begun the record's newest hold. Returns whether its thread must stop there.
   bool keeps_permit(sim::Node& client, const Record& record);
 
-  /// Continues the run, and writes the result into the record. Leases may expire meanwhile, so the
+  /// Continues the run. Leases may expire meanwhile, so the
   /// run must end afterward. `bound` is the longest that a client may need to get a free permit.
-  void count(sim::World& world, Record& record, Duration bound,
+  void count(sim::World& world, const Record& record, Duration bound,
              const std::function<bool()>& may_go_on);
+  void add_result_to(Record& record) const {
+    record.permit_leak = leak_;
+    record.were_permits_counted = has_found_all_;
+  }
 
  private:
   std::int64_t held(const Record& record) const;
@@ -32,6 +36,8 @@ class PermitCount {
   const LockWatch& watch_;
   std::string lock_;  // that is being counted
   std::set<NodeId> keepers_;
+  std::optional<PermitLeak> leak_;
+  bool has_found_all_ = false;
 };
 
 }  // namespace lockstep::locks

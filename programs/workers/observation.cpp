@@ -183,7 +183,8 @@ std::int64_t WorkerCluster::permits_of(const std::string&) const {
 
 void WorkerCluster::count_permits(Duration liveness_bound) {
   if (world_ == nullptr || has_crashed_in_test() || starved_) return;
-  permit_count_.count(*world_, host_->record, liveness_bound, [this] { return undecided().empty(); });
+  permit_count_.count(*world_, host_->record, liveness_bound,
+                      [this] { return undecided().empty(); });
 }
 
 void WorkerCluster::find_starved_client(Duration liveness_bound) {

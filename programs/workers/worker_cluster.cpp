@@ -61,7 +61,8 @@ void claim_what_holds_declare(Record& record) {
   const std::int64_t permits = declared_permits(record);
   if (permits == 0) return;
   claims.semaphore = true;
-  const bool is_uniform = std::ranges::count(record.beliefs, permits, &Belief::permits) == std::ssize(record.beliefs);
+  const bool is_uniform =
+      std::ranges::count(record.beliefs, permits, &Belief::permits) == std::ssize(record.beliefs);
   claims.permits = is_uniform ? permits : 1;
 }
 
@@ -223,7 +224,8 @@ void WorkerCluster::handle_line(const programs::Line& line) {
     events_.add(line.env, protocols::output_event(line.text, !messages.empty()));
   }
   for (std::size_t i = 0; has_session && i < messages.size(); ++i) {
-    if (messages[i].permits == 0 && !messages[i].is_shared) messages[i].permits = permits_of(messages[i].lock);
+    if (messages[i].permits == 0 && !messages[i].is_shared)
+      messages[i].permits = permits_of(messages[i].lock);
     apply(*reporter, messages[i], line.pid);
   }
   if (!messages.empty()) return;
@@ -251,7 +253,8 @@ void WorkerCluster::apply(Client& client, const ProtocolMessage& message, int pi
   const std::size_t beliefs = host_->record.beliefs.size();
   client.session->apply(message, pid);
   watch_waits(client, message);
-  if (host_->record.beliefs.size() > beliefs && permit_count_.keeps_permit(world_->node(client.seen.node), host_->record))
+  if (host_->record.beliefs.size() > beliefs &&
+      permit_count_.keeps_permit(world_->node(client.seen.node), host_->record))
     programs_.holds_back_writer = [] { return true; };
   if (points_ && host_->record.beliefs.size() > beliefs && clients_.contains(client.seen.node)) {
     points_->on_hold(world_->node(client.seen.node));
@@ -344,6 +347,7 @@ void WorkerCluster::leave(Record& record) {
   if (points_) points_->complete(*log);
   record.events = log;
   record.starvation = starved_;
+  permit_count_.add_result_to(record);
   complete_record(record, *log);
   claim_what_holds_declare(record);
   collect_problems(record);

@@ -36,9 +36,9 @@ class WorkerCluster : public Guests {
   Nondeterminism find_nondeterminism() const override;
   bool has_unserved_waiter() const override;
   void check_for_starvation(Duration liveness_bound) override {
- find_starved_client(liveness_bound);
- count_permits(liveness_bound);
- }
+    find_starved_client(liveness_bound);
+    count_permits(liveness_bound);
+  }
   std::vector<NodeLog> logs() const override;
   void hide_secrets(Outcome& outcome) override;
 

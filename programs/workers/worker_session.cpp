@@ -60,8 +60,10 @@ void WorkerSession::on_holds(const ProtocolMessage& message) {
   if (awaited("acquire", message.lock) != nullptr) finish(OpType::ok);
 }
 
-void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until, std::string owner) {
-  const std::string number = owner.empty() ? "#" + std::to_string(host_.record.beliefs.size() + 1) : std::move(owner);
+void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until,
+                               std::string owner) {
+  const std::string number =
+      owner.empty() ? "#" + std::to_string(host_.record.beliefs.size() + 1) : std::move(owner);
   Op* const begun = awaited("acquire", message.lock);
   Op& op = begun != nullptr ? *begun : begin("acquire", message.lock, nullptr);
   op.owner = number;
@@ -73,9 +75,9 @@ void WorkerSession::begin_hold(const ProtocolMessage& message, std::optional<Ste
   lease.until = until;
   lease.shared = message.is_shared;
   const std::uint64_t section = host_.pen.believe(process_, lease, finish(OpType::ok));
-  host_.record.beliefs.back().permits = message.permits;
-  holds_.push_back(
-      {message.lock, message.holder, number, message.token, section, until, 1, speaker_, now(), message.is_shared});
+  if (message.permits > 0) host_.declare_permits(message.permits);
+  holds_.push_back({message.lock, message.holder, number, message.token, section, until, 1,
+                    speaker_, now(), message.is_shared});
   tallies_[message.lock].ended_by_child = 0;
   host_.reached(env_, "granted");
 }
@@ -123,7 +125,8 @@ WorkerSession::Hold* WorkerSession::hold_ended_by(const ProtocolMessage& message
   return oldest == holds_.end() ? nullptr : &*oldest;
 }
 
-WorkerSession::Hold* WorkerSession::find_hold(const ProtocolMessage& message, const std::string& holder) {
+WorkerSession::Hold* WorkerSession::find_hold(const ProtocolMessage& message,
+                                              const std::string& holder) {
   Hold* found = nullptr;
   for (Hold& hold : holds_) {
     if (hold.lock != message.lock || hold.holder != holder) continue;

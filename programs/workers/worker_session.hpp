@@ -80,7 +80,8 @@ class WorkerSession {
   void on_released(const ProtocolMessage& message);
   void on_lost(const ProtocolMessage& message);
   /// `owner` is that of the same holder's hold in the other mode, or is empty.
-  void begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until, std::string owner);
+  void begin_hold(const ProtocolMessage& message, std::optional<SteadyTime> until,
+                  std::string owner);
   /// The hold that a `releases`, `released` or `lost` is about; null if there is none.
   Hold* hold_ended_by(const ProtocolMessage& message);
   /// It prefers a hold in the message's mode.

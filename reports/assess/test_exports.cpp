@@ -4,12 +4,43 @@
 #include <array>
 
 #include "formats/syntax/json_writer.hpp"
+#include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/export/diagnosis_json.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
+
+void write_margin(JsonWriter& json, const TestFinding& finding) {
+  json.key("margin");
+  if (!finding.margin) {
+    json.null();
+    return;
+  }
+  const FaultScale& scale = *scale_of(finding.id);
+  json.object()
+      .field("text", margin_text(finding))
+      .field("unit", scale.percent == 0        ? "ns"
+                     : scale.percent == 10'000 ? "ppm"
+                                               : "ppb");
+  json.field("safe", finding.margin->safe).field("relied_on", finding.relied_on);
+  json.field("work_ns", finding.margin->work.count())
+      .field("lease_ns", finding.margin->lease.count())
+      .end();
+}
+
+void write_results(JsonWriter& json, const TestReport& report) {
+  json.key("results").array();
+  for (const auto& [fault, result] : report.results) {
+    json.object()
+        .field("fault", name_of(fault))
+        .field("kind", result ? name_of(result->kind) : "pass");
+    json.field("id", result ? result->id : "").end();
+  }
+  json.end().key("blocked_by_crash_ms");
+  report.blocked_by_crash ? json.value(*report.blocked_by_crash / 1ms) : json.null();
+}
 
 void write_finding(JsonWriter& json, const TestFinding& finding) {
   const Diagnosis& diagnosis = finding.diagnosis;
@@ -29,6 +60,7 @@ void write_finding(JsonWriter& json, const TestFinding& finding) {
   json.field("reproduce", finding.reproduce);
   json.field("reason", finding.reason).field("saved", finding.saved);
   json.field("rejected_a_write", finding.rejected_a_write);
+  write_margin(json, finding);
   if (finding.found_after) json.field("found_after_ms", *finding.found_after / 1ms);
   if (finding.found_after_cpu) json.field("found_after_cpu_ms", *finding.found_after_cpu / 1ms);
   json.field("severity", name_of(diagnosis.severity)).end();
@@ -82,6 +114,7 @@ void write_test(JsonWriter& json, const TestReport& report) {
   json.field("cut_short", report.was_cut_short).key("first_bug_ms");
   report.first_bug ? json.value(*report.first_bug / 1ms) : json.null();
   write_coverage(json, report);
+  write_results(json, report);
   write_saved_findings(json, report);
   json.field("wall_ms", report.wall / 1ms).end();
 }

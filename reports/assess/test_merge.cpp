@@ -31,6 +31,13 @@ TestFinding finding_in(const nlohmann::json& json) {
                       .reproduce = json.at("reproduce"),
                       .reason = json.value("reason", ""),
                       .rejected_a_write = json.value("rejected_a_write", false)};
+  const nlohmann::json margin = json.value("margin", nlohmann::json());
+  if (!margin.is_null() && scale_of(finding.id) != nullptr) {
+    finding.margin = {margin.at("safe").get<std::int64_t>(),
+                      Duration(margin.at("work_ns").get<std::int64_t>()),
+                      Duration(margin.at("lease_ns").get<std::int64_t>())};
+    finding.relied_on = margin.at("relied_on");
+  }
   Diagnosis& diagnosis = finding.diagnosis;
   for (const Severity severity : {Severity::warning, Severity::stuck, Severity::harm}) {
     if (json.at("severity") == name_of(severity)) diagnosis.severity = severity;
@@ -77,6 +84,15 @@ TestReport report_in(const nlohmann::json& json) {
   for (const nlohmann::json& one : json.at("coverage").value("failures", nlohmann::json::array())) {
     report.failures[one.at("fault")] = {kind_in(one), one.at("id")};
   }
+  for (const nlohmann::json& one : json.value("results", nlohmann::json::array())) {
+    const FaultType* const fault = find_fault_type(one.at("fault").get<std::string>());
+    if (fault == nullptr) continue;
+    report.results[fault->id] = one.at("kind") == "pass"
+                                    ? std::nullopt
+                                    : std::optional(FaultResult{kind_in(one), one.at("id")});
+  }
+  const nlohmann::json blocked = json.value("blocked_by_crash_ms", nlohmann::json());
+  if (!blocked.is_null()) report.blocked_by_crash = milliseconds_in(blocked);
   for (const nlohmann::json& point : json.at("coverage").at("by_point")) {
     report.points[point.at("point")] = {point.at("trials"), point.at("made_trials")};
   }
@@ -107,6 +123,11 @@ void add_shard(TestReport& whole, const TestReport& part) {
     FaultResult& worst = whole.failures.try_emplace(fault, result).first->second;
     if (result.kind < worst.kind) worst = result;
   }
+  for (const auto& [fault, result] : part.results) {
+    std::optional<FaultResult>& worst = whole.results[fault];
+    if (result && (!worst || result->kind < worst->kind)) worst = result;
+  }
+  whole.blocked_by_crash = std::max(whole.blocked_by_crash, part.blocked_by_crash);
   for (const auto& [point, coverage] : part.points) {
     whole.points[point].planned += coverage.planned;
     whole.points[point].made += coverage.made;

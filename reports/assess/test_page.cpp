@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "core/sorting.hpp"
+#include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/html/evidence_diagram.hpp"
 #include "reports/html/template.hpp"
@@ -28,6 +29,8 @@ TemplateData finding_section(const TestFinding& finding, bool is_first) {
           {"is_explained", finding.kind != FindingKind::note},
           {"is_open_risk", finding.kind == FindingKind::risk && is_open(finding) &&
                                finding.id != not_serializable_risk},
+          {"margin", margin_text(finding)},
+          {"acceptance", accept_option(finding)},
           {"cause", printable(diagnosis.cause)},
           {"fix", printable(fix_of(finding))},
           {"fix_command", diagnosis.fix.command},
@@ -93,6 +96,7 @@ std::string test_page(const TestReport& report) {
                       {"summary", printable(summary_of(report))},
                       {"remedy", status == TestStatus::unknown ? report.remedy : ""},
                       {"failures", failure_rows(report)},
+                      {"blocked", blocked_text(report)},
                       {"passed", listed(passed)},
                       {"passed_html", badge(Severity::fine, "NO FAILURE")},
                       {"not_tested", listed(report.not_tested)},

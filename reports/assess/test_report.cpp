@@ -8,15 +8,20 @@
 
 #include "core/fault_table.hpp"
 #include "core/sorting.hpp"
+#include "reports/assess/margin_text.hpp"
 #include "reports/wording/plain.hpp"
 
 namespace lockstep::reports {
 namespace {
 
-std::string_view when_of(const TestFinding& finding) {
-  if (finding.id == not_serializable_risk) return not_serializable_when;
+std::string when_of(const TestFinding& finding) {
+  if (finding.id == not_serializable_risk) return std::string(not_serializable_when);
+  if (finding.margin && finding.margin->safe > 0 && finding.margin->lease == 0s) {
+    const FaultScale& scale = *scale_of(finding.id);
+    return fmt::format(fmt::runtime(scale.when), size_text(scale, finding.margin->safe));
+  }
   const FaultType* const type = find_fault_type(finding.id);
-  return type == nullptr ? finding.id : type->when;
+  return type == nullptr ? finding.id : std::string(type->when);
 }
 
 }  // namespace
@@ -35,6 +40,10 @@ bool is_open(const TestFinding& finding) {
   return finding.kind != FindingKind::note && !finding.accepted;
 }
 
+bool lacks_margin(const TestFinding& finding) {
+  return finding.margin && finding.margin->safe < finding.relied_on;
+}
+
 std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool is_cluster) {
   std::vector<std::size_t> order(findings.size());
   std::iota(order.begin(), order.end(), 0);
@@ -43,10 +52,12 @@ std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool
     const bool is_bug = one.kind == FindingKind::bug;
     // The first bug names the result, so it must be one that damages data if there is any. Whoever
     // tests a cluster asks about its failover first.
-    return std::tuple(
-        one.kind, one.accepted, is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
-        one.id != not_serializable_risk, !is_cluster || one.id != name_of(FaultId::failover),
-        std::ranges::find(fault_table, one.id, &FaultType::name));
+    return std::tuple(one.kind, one.accepted, !lacks_margin(one),
+                      is_bug ? -static_cast<int>(one.diagnosis.severity) : 0,
+                      one.id != not_serializable_risk,
+                      !is_cluster || one.id != name_of(FaultId::failover),
+                      std::ranges::find(fault_table, one.id, &FaultType::name),
+                      one.margin ? one.margin->safe : INT64_MAX);
   });
   const bool has_bug = !order.empty() && findings[order.front()].kind == FindingKind::bug;
   std::set<std::string> seen;
@@ -99,6 +110,10 @@ TestStatus status_of(const std::vector<TestReport>& reports) {
 }
 
 std::string summary_of(const TestFinding& finding) {
+  if (lacks_margin(finding)) {
+    return fmt::format("unsafe if {}; you rely on {}", when_of(finding),
+                       size_text(*scale_of(finding.id), finding.relied_on));
+  }
   switch (finding.kind) {
     case FindingKind::bug: return finding.diagnosis.result;
     case FindingKind::risk: return fmt::format("unsafe if {}", when_of(finding));

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/finding.hpp"
+#include "core/margin.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/export/check_report.hpp"
 #include "reports/text/answer.hpp"
@@ -34,6 +35,8 @@ struct TestFinding {
   std::string reason{};           // why the risk is accepted
   std::string saved{};            // the directory that keeps it for later tests
   bool rejected_a_write = false;  // while two clients held the lock
+  std::optional<Margin> margin{};
+  std::int64_t relied_on = 0;  // the margin that its acceptance states; zero if it states none
 };
 
 /// The worst failure in the runs with one kind of fault.
@@ -41,6 +44,9 @@ struct FaultResult {
   FindingKind kind{};
   std::string id{};  // of its finding, which a bug may have displaced from the report
 };
+
+/// The worst failure under each tested fault; none if all its runs passed.
+using ResultsByFault = std::map<FaultId, std::optional<FaultResult>>;
 
 /// The result of a run that an earlier test saved.
 struct SavedFindingResult {
@@ -83,6 +89,8 @@ struct TestReport {
   std::uint64_t skipped_trials = 0;  // by a limit, or because no rival could be arranged
   bool is_risk_unknown = false;  // So little was tested that RISK would wrongly suggest "no bug".
   bool lacks_precondition = false;  // No run could have shown that a finding is fixed.
+  ResultsByFault results{};
+  std::optional<Duration> blocked_by_crash{};
 };
 
 /// The findings to report, as indices in the order of TestReport::findings. Each identifier comes
@@ -104,6 +112,8 @@ TestStatus status_of(const TestReport& report);
 /// The worst status.
 TestStatus status_of(const std::vector<TestReport>& reports);
 bool is_open(const TestFinding& finding);
+/// Whether its margin is smaller than its acceptance states.
+bool lacks_margin(const TestFinding& finding);
 
 /// The result in one line, without the status and the subject.
 std::string summary_of(const TestReport& report);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "reports/assess/margin_text.hpp"
 #include "reports/assess/test_report.hpp"
 #include "reports/text/ansi_style.hpp"
 #include "reports/text/diagnosis_text.hpp"
@@ -39,7 +40,8 @@ class TestText {
   std::string whole() const {
     if (options_.detail == Detail::headline) return first_line();
     if (status_ == TestStatus::pass || status_ == TestStatus::unknown) {
-      return paragraphs({first_line() + next_step(), finding_lists(0), coverage(true), ending()});
+      return paragraphs(
+          {first_line() + next_step(), table(), finding_lists(0), coverage(true), ending()});
     }
     const TestFinding& main = report_.findings.front();
     const std::string answer = first_line() + cause_and_fix(main);
@@ -53,12 +55,41 @@ class TestText {
     for (std::size_t i = 1; is_full() && i < report_.findings.size(); ++i) {
       blocks.push_back(details(report_.findings[i]));
     }
+    blocks.push_back(table());
     blocks.push_back(rest);
     return paragraphs(blocks);
   }
 
  private:
   bool is_full() const { return options_.detail == Detail::full; }
+
+  std::string table() const {
+    return status_ == TestStatus::bug ? "" : margin_table(report_, style_);
+  }
+
+  /// Whether the file accepts the risk at any margin, although it has one.
+  static bool is_unbounded(const TestFinding& one) {
+    return one.accepted && !one.reason.empty() && one.relied_on == 0 && one.margin &&
+           one.margin->safe > 0;
+  }
+
+  std::string accept_help() const {
+    if (!report_.can_accept_risks || status_ == TestStatus::unknown) return "";
+    std::string entries;
+    for (const TestFinding& one : report_.findings) {
+      // The fix of a difference names the data to accept, which is less than the whole risk.
+      if (one.kind != FindingKind::risk || one.id == not_serializable_risk) continue;
+      if (is_open(one) && !report_.file.ends_with("lockstep.toml"))
+        return help_line(fmt::format("to accept a risk, add --accept {}, or --accept risks for all",
+                                     accept_option(one)));
+      if (is_open(one) || is_unbounded(one)) entries += "      " + accept_entry(one) + "\n";
+    }
+    if (entries.empty()) return "";
+    return help_line(status_ == TestStatus::risk
+                         ? "to accept a risk, put its line under [accept] in lockstep.toml:"
+                         : "to fail when a margin shrinks, use these lines under [accept]:") +
+           entries;
+  }
 
   std::string status_label() const { return label_of_status(status_, style_); }
 
@@ -72,11 +103,13 @@ class TestText {
 
   std::string next_step() const {
     const bool has_accepted = std::ranges::any_of(report_.findings, &TestFinding::accepted);
-    const std::string text = status_ == TestStatus::unknown ? report_.remedy
-                             : report_.has_only_saved_runs  ? "Keep it as a regression test."
-                             : has_accepted
-                                 ? "Nothing needs to change while you accept these risks."
-                                 : "Nothing needs to change for the tested conditions.";
+    const std::string text =
+        status_ == TestStatus::unknown ? report_.remedy
+        : report_.has_only_saved_runs  ? "Keep it as a regression test."
+        : std::ranges::any_of(report_.findings, is_unbounded)
+            ? "Check the margins below. [accept] does not state them, so any margin passes."
+        : has_accepted ? "Nothing needs to change while you accept these risks."
+                       : "Nothing needs to change for the tested conditions.";
     return labelled(style_.bold("Fix"), text, name_of(status_).size() + 2);
   }
 
@@ -114,6 +147,9 @@ class TestText {
       } else if (finding.kind == FindingKind::note) {
         (finding.rejected_a_write ? notes : lucky).push_back(finding.id);
       } else if (finding.kind == FindingKind::risk) {
+        const FaultType* const fault = find_fault_type(finding.id);
+        if (fault != nullptr && report_.results.contains(fault->id))
+          continue;  // It is in the table.
         (finding.accepted ? accepted : risks).push_back(finding.id);
       } else if (i >= explained) {
         bugs += field("Also a bug", {fmt::format("{}: {}", finding.id, finding.diagnosis.cause)});
@@ -159,17 +195,7 @@ class TestText {
       text += help_line(fmt::format("commit {}, and later tests try these findings first",
                                     report_.new_findings_in));
     }
-    // The fix of a difference names the data to accept, which is less than the whole risk.
-    if (status_ == TestStatus::risk && report_.can_accept_risks &&
-        report_.findings.front().id != not_serializable_risk) {
-      const std::string& risk = report_.findings.front().id;
-      text += help_line(
-          report_.file.ends_with("lockstep.toml")
-              ? fmt::format(
-                    "to accept a risk, add {} = \"the reason\" under [accept] in lockstep.toml",
-                    risk)
-              : fmt::format("to accept a risk, add --accept {}, or --accept risks for all", risk));
-    }
+    text += accept_help();
     const auto count = [&](FindingKind kind) {
       const auto matches = [kind](const TestFinding& one) {
         return one.kind == kind && is_open(one);
@@ -204,7 +230,10 @@ std::string test_text(const TestReport& report, const TextOptions& options) {
 std::string tests_text(const std::vector<TestReport>& reports, const TextOptions& options) {
   constexpr std::size_t label_width = 9;
   const AnsiStyle style(options.colour);
-  std::string text;
+  const bool has_only_saved_runs = std::ranges::all_of(reports, &TestReport::has_only_saved_runs);
+  std::string text = has_only_saved_runs || options.detail == Detail::headline
+                         ? ""
+                         : margins_side_by_side(reports, style);
   std::uint64_t passed = 0;
   for (const TestReport& report : reports) {
     const TestStatus status = status_of(report);

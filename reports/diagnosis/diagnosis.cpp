@@ -48,7 +48,8 @@ std::string what_happened(const Outcome& outcome, std::string_view property) {
 /// States both facts that matter: whether data was damaged, and what else was violated.
 std::string result_text(const Outcome& outcome, const Failure& failure) {
   if (failure.property == "invariants") return failure.verdict->explanation;
-  if (failure.property == "permits-conserved" && outcome.record.permit_leak) return "permits leaked";
+  if (failure.property == "permits-conserved" && outcome.record.permit_leak)
+    return "permits leaked";
   const std::string damage = worst_harm(violated_by(outcome));
   if (damage == "permits-conserved" && outcome.record.events && failure.incident)
     return what_happened(outcome, "belief-exclusion");
@@ -115,7 +116,9 @@ Fix missing_fencing(const Outcome& outcome) {
   }
   // Several tokens are valid at once, so a resource cannot reject all but the newest.
   if (!has_tokens && permits_of(outcome) > 1) {
-    return {.text = "Let the resource enforce the limit itself, or make the lease longer than any pause or outage."};
+    return {.text =
+                "Let the resource enforce the limit itself, or make the lease longer than any "
+                "pause or outage."};
   }
   if (!has_tokens) return {.text = std::string(fencing_fix), .is_fencing = true};
   // Built-in workloads always send their tokens, which says nothing about the user's code.
@@ -200,7 +203,8 @@ SourceLine main_source_line(const Diagnosis& diagnosis) {
   const auto step = std::ranges::min_element(diagnosis.evidence, {}, rank);
   if (step == diagnosis.evidence.end()) return {};
   // A pause can hit any line, so a request that merely followed it is not the place of the finding.
-  const bool is_bystander = step->mark.empty() && diagnosis.anomaly.empty() && diagnosis.assumption == Assumption::awake_holder;
+  const bool is_bystander = step->mark.empty() && diagnosis.anomaly.empty() &&
+                            diagnosis.assumption == Assumption::awake_holder;
   return is_bystander ? SourceLine() : step->detail.code;
 }
 

@@ -94,9 +94,13 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
   } else if (failure.incident) {
     cause = cause_of_two_holders(run, reason);
     if (reason.title.empty() && !reason.assumption) reason = unknown_reason(reason.clause);
-    const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore && !record.claims.readers && record.resource.empty() && record.events->grants_of_holds.empty() && record.cluster.groups.empty();
+    const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore &&
+                                   !record.claims.readers && record.resource.empty() &&
+                                   record.events->grants_of_holds.empty() &&
+                                   record.cluster.groups.empty();
     if (may_be_undeclared && reason.fix_kind == FixKind::none && cause.anomaly == Anomaly::unknown)
-      reason.fix = R"(If several may hold this lock, add "permits" or "shared" to the `holds` line.)";
+      reason.fix =
+          R"(If several may hold this lock, add "permits" or "shared" to the `holds` line.)";
     is_whole_story = is_whole_story && cause.anomaly != Anomaly::unknown && record.resource.empty();
   } else if (blocks_progress(failure.property) || failure.property == "replicas-recover") {
     cause = cause_of_waiting(run);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/program_settings.hpp"
+#include "harness/assess/experiments/director.hpp"
 #include "harness/assess/status/data_evidence.hpp"
 
 namespace lockstep::assess {
@@ -46,6 +47,17 @@ std::optional<InvariantResult> check_that_never_passes(
   constexpr std::uint64_t seeds = 3;
   if (std::ranges::any_of(without_faults(failed.scenario, seeds), passes_in)) return std::nullopt;
   return violated.front();
+}
+
+bool fails_by_long_work_alone(const Trial& trial, const Symptom& symptom, const LockType& type,
+                              const Bounds& bounds) {
+  const Condition& last = trial.conditions.back();
+  if (type.is_program || trial.saved || symptom.kind == FindingKind::bug ||
+      symptom.id == name_of(FaultId::long_work) || last.id != FaultId::long_work ||
+      last.stress == Stress::none)
+    return false;
+  const Trial control{.scenario = without_faults(trial.scenario, 1).front(), .conditions = {last}};
+  return classify(run_trial(control, bounds).outcome, control, type).has_value();
 }
 
 }  // namespace lockstep::assess

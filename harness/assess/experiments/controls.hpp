@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "core/outcome.hpp"
+#include "harness/assess/status/classify.hpp"
+#include "harness/contained.hpp"
 
 namespace lockstep::assess {
 
@@ -23,5 +25,9 @@ Scenario one_at_a_time(const Outcome& failed);
 std::optional<InvariantResult> check_that_never_passes(
     const Outcome& failed, const std::set<std::string>& passed,
     const std::function<Outcome(const Scenario&)>& run);
+
+/// Whether a model's trial with a fault and long work has its risk without the fault too.
+bool fails_by_long_work_alone(const Trial& trial, const Symptom& symptom, const LockType& type,
+                              const Bounds& bounds);
 
 }  // namespace lockstep::assess

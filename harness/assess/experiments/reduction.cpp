@@ -50,8 +50,10 @@ bool Reduction::keep(const Trial& trial) {
   if (CancellationScope::is_cancelled()) return false;
   const std::shared_ptr<const TrialRun> made = run(trial);
   if (CancellationScope::is_cancelled()) return false;
-  const std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
+  std::optional<Symptom> symptom = classify(made->outcome, finding_.trial, type_);
   if (!symptom) return false;
+  // A control run may have named a model's risk, which its trial does not show.
+  if (!type_.is_program && symptom->kind == FindingKind::risk) symptom->id = symptom_.id;
   const bool was_misnamed =
       type_.is_program && symptom_.kind == FindingKind::risk &&
       (symptom->kind == FindingKind::bug ||

@@ -99,6 +99,31 @@ void voters_lose_power(Scenario& scenario, const Backend& backend, Random& rando
   scenario.faults.insert(scenario.faults.end(), {crash, cut, outage});
 }
 
+/// One server, most often the leader, is out of action for up to two leases.
+Fault fault_of_one_server(const char* kind, const Scenario& scenario, const Backend& backend,
+                          Random& random) {
+  const std::vector<std::string> servers = aim::granting_servers(scenario, backend);
+  const Duration lease = aim::lease_of(scenario);
+  const std::string server = random.below(3) == 0 ? random.pick(servers) : servers.front();
+  Fault fault = aim::fault_of(kind, {server}, random.between(lease / 4, lease * 2));
+  aim::at_hold(fault, random);
+  return fault;
+}
+
+void pause_server(Scenario& scenario, const Backend& backend, Random& random) {
+  scenario.faults.push_back(fault_of_one_server("gc-pause", scenario, backend, random));
+}
+
+/// Clients can still reach the server.
+void cut_server_off(Scenario& scenario, const Backend& backend, Random& random) {
+  Fault cut = fault_of_one_server("partition", scenario, backend, random);
+  cut.detail = "pair";
+  for (const std::string& peer : aim::granting_servers(scenario, backend)) {
+    if (peer != cut.targets.front()) cut.targets.push_back(peer);
+  }
+  scenario.faults.push_back(std::move(cut));
+}
+
 }  // namespace
 
 std::vector<Injection> injections_for(const Backend& backend) {
@@ -106,7 +131,8 @@ std::vector<Injection> injections_for(const Backend& backend) {
   for (const auto& [code, condition] : matrix_columns) {
     const FaultClass& fault_class = *find_fault_class(code);
     if (!can_strike(fault_class, backend)) continue;
-    all.push_back({condition.assumed_away(!tolerates(backend, fault_class)), fault_class.aim});
+    all.push_back(
+        {condition.assumed_away(!tolerates(backend, fault_class)), fault_class.aim, code});
   }
   all.push_back({conditions::short_pause, aim::between_commands});
   all.push_back({conditions::client_clock, set_clocks_apart});
@@ -127,6 +153,10 @@ std::vector<Injection> injections_for(const Backend& backend) {
   add_if_possible({conditions::redis_error, redis_errors});
   add_if_possible({conditions::sigterm, terminate_client});
   if (renews) add_if_possible({conditions::release_race, race_release_with_renewal});
+  if (backend.replicated) {
+    all.push_back({conditions::server_pause, pause_server});
+    all.push_back({conditions::server_partition, cut_server_off});
+  }
   return all;
 }
 

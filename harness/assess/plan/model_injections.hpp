@@ -11,6 +11,7 @@ namespace lockstep::assess {
 struct Injection {
   Condition condition;
   Aim aim = nullptr;
+  std::string_view column{};  // of the matrix; empty if it has none for this fault
 };
 
 /// Returns those that can affect this lock. The first one pauses the holder.

@@ -5,6 +5,7 @@
 #include "backends/backend.hpp"
 #include "harness/assess/plan/model_injections.hpp"
 #include "harness/assess/plan/plan.hpp"
+#include "harness/catalog/defects.hpp"
 #include "harness/contained.hpp"
 #include "harness/injection/aim.hpp"
 #include "harness/matrix/expected_verdicts.hpp"
@@ -32,6 +33,15 @@ void impatient_clients(Scenario& scenario, const Backend&, Random& random) {
   aim::put_if_there(scenario.workload_settings, "patience", patience);
 }
 
+/// The seeds take turns at the steps of a hold.
+void pause_holder_once(Scenario& scenario, const Backend&, Random&) {
+  constexpr std::array steps{"checked", "granted", "checked", "read"};
+  Fault pause = aim::fault_of("gc-pause", {"self"}, aim::lease_of(scenario) * 5 / 2);
+  pause.when.step = steps.at(scenario.seed % steps.size());
+  pause.when.occurrence = static_cast<std::uint32_t>(1 + scenario.seed % 3);
+  scenario.faults.push_back(std::move(pause));
+}
+
 bool renews(const Backend& backend) {
   return !aim::renewing_step(backend).empty() || backend.claims.held_by_session ||
          backend.claims.held_by_connection || !backend.claims.expires;
@@ -44,9 +54,10 @@ class ModelPlan final : public Plan {
         backend_(*find_backend(options.base.lock)),
         injections_(injections_for(backend_)),
         long_work_(conditions::long_work.with(renews(backend_) ? Stress::none : Stress::delay)),
-        seed_(options.base.seed) {
-    std::ranges::copy_if(injections_, std::back_inserter(selected_),
-                         [&](const Injection& one) { return selection.has(one.condition); });
+        seed_(options.base.seed),
+        is_whole_test_(selection.is_all) {
+    const Defect* const defect = defect_of(backend_.name);
+    type_.has_corrected_lock = defect != nullptr && !defect->corrected.empty();
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
     const Claims& claims = backend_.claims;
@@ -67,9 +78,10 @@ class ModelPlan final : public Plan {
       add_trials_without_faults(trials, seeds_without_faults);
       add_deadline_probes(trials);
     } else {
-      for (const Injection& injection : selected_) {
+      for (const Injection& injection : injections_) {
         for (std::uint64_t i = 0; i < seeds_per_fault; ++i) trials.push_back(trial_with(injection));
       }
+      if (round_ == 1) add_matrix_runs(trials);
       if (round_ > last_plain_round) add_trials_without_faults(trials, seeds_per_fault);
     }
     ++round_;
@@ -85,6 +97,7 @@ class ModelPlan final : public Plan {
   }
 
   void learn(const Trial&, const Outcome& outcome) override {
+    events_of_probes_ += outcome.stats.events;
     const auto ends = std::ranges::count(outcome.record.beliefs, BeliefEnd::deadline, &Belief::end);
     // A timer may end a session's hold, but it does not fire while its process is paused.
     const bool overlaps = std::ranges::any_of(outcome.verdicts, [](const Verdict& verdict) {
@@ -93,6 +106,38 @@ class ModelPlan final : public Plan {
     stops_late_ = stops_late_ || (overlaps && backend_.claims.held_by_session);
     const bool has_deadline = type_.has_deadline || (ends > 0 && backend_.claims.checks_lease);
     type_.has_deadline = has_deadline && !stops_late_;
+  }
+
+  std::vector<Trial> follow_up(const Trial& trial, const TrialRun& run, bool) const override {
+    const auto next =
+        trial.matrix_run ? next_matrix_run(*trial.matrix_run, run.outcome) : std::nullopt;
+    if (!next) return {};
+    return {trial_of(*next, trial.conditions.front())};
+  }
+
+  bool has_used(Duration budget) const override {
+    const auto seconds = static_cast<std::uint64_t>(budget / 1s);
+    const std::uint64_t trials = seed_ - options_.base.seed;
+    return trials >= seconds * model_runs_per_second ||
+           trials * events_of_probes_ / seeds_per_fault >= seconds * model_events_per_second;
+  }
+
+  std::vector<Scenario> margin_runs(FaultId fault) const override {
+    const auto injection = std::ranges::find_if(injections_, [&](const Injection& one) {
+      return one.condition.id == fault &&
+             (fault != FaultId::clock_drift || one.condition.breaks_assumption);
+    });
+    RunShape shape = usual_;
+    shape.lease = type_.lease;
+    shape.aims = {fault == FaultId::pause          ? pause_holder_once
+                  : injection == injections_.end() ? aim::overlong_work
+                                                   : injection->aim};
+    std::vector<Scenario> runs;
+    for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
+      Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
+      if (problems_of(run).empty()) runs.push_back(std::move(run));
+    }
+    return runs;
   }
 
   std::vector<Condition> conditions_of(const Scenario& scenario) const override {
@@ -151,6 +196,33 @@ class ModelPlan final : public Plan {
     }
   }
 
+  void add_matrix_runs(std::vector<Trial>& trials) const {
+    std::vector<Injection> columns{{contention, nullptr, "0"}, {long_work_, nullptr, "W"}};
+    columns.insert(columns.end(), injections_.begin(), injections_.end());
+    for (const Injection& one : columns) {
+      const std::optional<MatrixRun> run = first_matrix_run(options_, one.column);
+      if (!run) continue;
+      Trial trial = trial_of(*run, one.condition);
+      // Clients with different leases are a condition that no word of --faults selects.
+      if (is_whole_test_ || trial.scenario.workload_settings.duration("odd_lease") == 0s)
+        trials.push_back(std::move(trial));
+    }
+  }
+
+  Trial trial_of(const MatrixRun& run, const Condition& condition) const {
+    Trial trial{
+        .scenario = scenario_of(run, options_), .conditions = {condition}, .matrix_run = run};
+    const auto sets_clocks_apart = [](const Fault& one) {
+      return one.kind == "clock-jump" && one.when.step.empty();
+    };
+    if (std::ranges::any_of(trial.scenario.faults, sets_clocks_apart))
+      trial.conditions.push_back(conditions::client_clock);
+    trial = with_implied_conditions(std::move(trial));
+    trial.needs_long_work =
+        trial.conditions.size() > 1 && trial.conditions.back().id == FaultId::long_work;
+    return trial;
+  }
+
   Trial trial_with(const Injection& injection) {
     if (round_ <= last_plain_round) return make({injection}, usual_);
     Random random(seed_, "test variation");
@@ -165,10 +237,11 @@ class ModelPlan final : public Plan {
     shape.begin_together = random.below(4) == 0;
     shape.long_work = random.below(3) == 0;
     std::vector<Injection> chosen{injection};
-    const Injection& second = random.pick(selected_);
+    const Injection& second = random.pick(injections_);
     if (random.below(2) == 0 && can_combine(injection, second)) chosen.push_back(second);
     Trial trial = make(chosen, shape);
-    trial.reports_risks = false;
+    trial.reports_risks = chosen.size() == 1 && shape.resource == usual_.resource &&
+                          shape.workload == usual_.workload;
     return trial;
   }
 
@@ -198,6 +271,10 @@ class ModelPlan final : public Plan {
       trial.conditions.push_back(injection.condition);
     }
     trial.scenario = scenario_with_shape(options_, shape, seed_++);
+    return with_implied_conditions(std::move(trial));
+  }
+
+  Trial with_implied_conditions(Trial trial) const {
     const Claims claims = claims_of(backend_, trial.scenario.lock_settings);
     const auto has = [&](const Condition& one) {
       return std::ranges::count(trial.conditions, one.id, &Condition::id) > 0;
@@ -205,16 +282,16 @@ class ModelPlan final : public Plan {
     Condition& main = trial.conditions.front();
     // Each fault may use up a part of the lease, and two together all of it. An election may
     // outlast a session, too.
-    const bool may_expire =
-        injections.size() > 1 || (has(conditions::leader_change) && !claims.hears_of_lost_session);
+    const bool may_expire = trial.conditions.size() > 1 ||
+                            (has(conditions::leader_change) && !claims.hears_of_lost_session);
     if (may_expire && allowance_of(main, type_.lifetime) == Allowance::nothing)
       main.stress = Stress::delay;
     main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;
     const Duration work = trial.scenario.workload_settings.duration("work_max");
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
+      trial.needs_long_work = main.covers(conditions::partition) ||
+                              (main.id == FaultId::clock_drift && main.breaks_assumption);
       trial.conditions.push_back(long_work_);
-      // A lease that is never renewed expires during long work with or without the partition.
-      trial.reports_risks = renews(backend_) || trial.conditions.front().id != FaultId::partition;
     }
     return trial;
   }
@@ -222,12 +299,13 @@ class ModelPlan final : public Plan {
   const DrawOptions options_;
   const Backend& backend_;
   const std::vector<Injection> injections_;
-  std::vector<Injection> selected_;
   const Condition long_work_;
   RunShape usual_;
   LockType type_;
   std::uint64_t seed_;
+  const bool is_whole_test_;
   std::uint64_t round_ = 0;
+  std::uint64_t events_of_probes_ = 0;
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
   bool stops_late_ = false;
 };

@@ -41,6 +41,10 @@ class NarrowedPlan final : public Plan {
                                bool is_conclusive) const override;
   void learn(const Trial& probe, const Outcome& outcome) override { whole_->learn(probe, outcome); }
   bool is_complete() const override { return whole_->is_complete(); }
+  bool has_used(Duration budget) const override { return whole_->has_used(budget); }
+  std::vector<Scenario> margin_runs(FaultId fault) const override {
+    return whole_->margin_runs(fault);
+  }
   LockType type() const override { return whole_->type(); }
   std::vector<std::string> left_out() const override { return whole_->left_out(); }
   std::string digest() const override { return whole_->digest(); }

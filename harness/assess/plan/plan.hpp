@@ -11,6 +11,10 @@
 
 namespace lockstep::assess {
 
+// A model's work for one second of the budget. Two cores need about half of that second for it.
+constexpr std::uint64_t model_runs_per_second = 150;
+constexpr std::uint64_t model_events_per_second = 300'000;
+
 /// A plan is deterministic: its trials depend only on the options and on the outcomes of its runs.
 class Plan {
  public:
@@ -34,6 +38,12 @@ class Plan {
 
   /// Whether the rounds so far have every trial that a pass needs. Later rounds use other seeds.
   virtual bool is_complete() const = 0;
+
+  /// Whether a model's rounds so far use up this budget. The selection of faults has no part in it,
+  /// so a narrower test makes no run that the whole test lacks.
+  virtual bool has_used(Duration budget) const = 0;
+  /// A model's runs with this fault and the tested lease, in which its margin can be measured.
+  virtual std::vector<Scenario> margin_runs(FaultId) const { return {}; }
 
   virtual LockType type() const = 0;
   /// What this plan never tries, as noun phrases.

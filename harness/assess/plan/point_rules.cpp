@@ -287,6 +287,18 @@ PointFaults server_jumps(const Point& point, const Profile& profile, const Scena
   return clock_jumps(profile.stores, point, profile);
 }
 
+/// The servers' clocks run twice as fast as the holder's, first by their drift and then by its own.
+PointFaults clock_drifts(const Point& point, const Profile& profile, const Scenario&) {
+  if (!starts_a_phase(point, profile)) return {};
+  PointFault slow =
+      on_self("clock-drift", rounded_up(std::min(3 * profile.work, longest_busy_lease) + 1s));
+  PointFault fast = slow;
+  slow.fault.amount = -500'000'000;
+  fast.fault.amount = 1'000'000'000;
+  fast.fault.targets = profile.stores;
+  return profile.stores.empty() ? PointFaults{slow} : PointFaults{fast, slow};
+}
+
 bool overwrites(const Point& point) {
   return point.overwrites;
 }
@@ -309,11 +321,13 @@ const PointRule all_point_rules[] = {
     {conditions::server_restart.assumed_away(), Rank::not_for_clusters, restarts},
     {conditions::long_work, Rank::on_request_for_clusters, long_work, true},
     {conditions::sql_timeout, Rank::not_for_clusters, sql_timeouts},
-    {conditions::partition, Rank::on_request_for_clusters, partitions},
+    {conditions::partition, Rank::usual, partitions},
     {conditions::slow_holder, Rank::not_for_clusters, slow_holders, false, nullptr, 2},
     {conditions::outage.assumed_away(), Rank::not_for_clusters, outages, false, nullptr, 1},
     {conditions::server_clock.assumed_away(), Rank::not_for_clusters, server_jumps},
     {conditions::client_clock.assumed_away(), Rank::on_request_for_clusters, client_jumps},
+    {conditions::clock_drift.assumed_away(), Rank::not_for_clusters, clock_drifts, false, nullptr,
+     2},
     {conditions::lost_state.assumed_away(), Rank::on_request, lost_disks},
     {conditions::lost_packets, Rank::on_request, lossy_links},
 };

@@ -313,7 +313,9 @@ std::optional<Duration> measured_lease(const Outcome& outcome, Duration retry_in
   if (first == holds.end()) return {};
   // The holders of a semaphore's other permits have crashed too.
   std::int64_t permits = std::max<std::int64_t>(first->permits, 1);
-  const auto next = std::find_if(first, holds.end(), [&](const Belief& one) { return compete(*first, one) && --permits == 0; });
+  const auto next = std::find_if(first, holds.end(), [&](const Belief& one) {
+    return compete(*first, one) && --permits == 0;
+  });
   if (next == holds.end()) return {};
   const Duration wait = next->from - first->from;
   if (wait < std::max(shortest_measured_lease, retry_interval * 5 / 4)) return {};

@@ -61,8 +61,9 @@ Duration tolerated_delay_of(const Profile& profile) {
 /// Without a `wants` line, an acquire takes no time.
 bool can_find_leaks(const Record& record) {
   return record.were_permits_counted && std::ranges::any_of(record.history, [&](const Op& op) {
-    return op.f == "acquire" && op.type == OpType::invoke && std::ranges::count(record.beliefs, op.time, &Belief::from) == 0;
-  });
+           return op.f == "acquire" && op.type == OpType::invoke &&
+                  std::ranges::count(record.beliefs, op.time, &Belief::from) == 0;
+         });
 }
 
 /// A plugin sends no bytes, so the steps of its protocol stand for its points.
@@ -174,6 +175,11 @@ class ProgramPlan final : public Plan {
     return conditions_in(watched_run(scenario), profile_.type);
   }
 
+  bool has_used(Duration budget) const override {
+    return profile_.type.is_program ||
+           planned_ >= static_cast<std::uint64_t>(budget / 1s) * model_runs_per_second;
+  }
+
   bool is_complete() const override { return is_complete_; }
   LockType type() const override { return profile_.type; }
   std::string digest() const override {
@@ -195,7 +201,8 @@ class ProgramPlan final : public Plan {
     if (observed_ && !is_cluster_ && observed_->scenario.clients == 1)
       names.emplace_back("several replicas");
     if (observed_ && declared_permits(observed_->record) > 0 && !can_find_leaks(observed_->record))
-      names.emplace_back("leaked permits (that needs `wants` lines, a replica for each permit, and no invariant)");
+      names.emplace_back(
+          "leaked permits (that needs `wants` lines, a replica for each permit, and no invariant)");
     constexpr int most_named_keys = 3;
     for (int count = 0; const auto& [key, is_lock] : is_lock_) {
       if (!is_lock && !profile_.reports_holds && ++count <= most_named_keys)
@@ -239,7 +246,8 @@ class ProgramPlan final : public Plan {
   /// While one holder of a semaphore is paused, the others must want more permits than it has.
   bool adds_clients() {
     const std::int64_t needed = declared_permits(observed_->record) + 2;
-    if (is_given("clients") || needed <= std::max<std::int64_t>(options_.base.clients, 2) || needed > most_clients_of_semaphore)
+    if (is_given("clients") || needed <= std::max<std::int64_t>(options_.base.clients, 2) ||
+        needed > most_clients_of_semaphore)
       return false;
     options_.base.clients = needed;
     recurring_.clear();
@@ -297,13 +305,15 @@ class ProgramPlan final : public Plan {
     const std::vector<Belief>& holds = record.beliefs;
     const auto first = std::ranges::find(holds, false, &Belief::shared);
     const std::int64_t skipped = first == holds.end() ? 0 : first - holds.begin();
-    const std::int64_t victims = first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
+    const std::int64_t victims =
+        first == holds.end() ? 1 : std::clamp<std::int64_t>(first->permits, 1, holds.end() - first);
     for (std::int64_t i = 1; i <= victims; ++i) {
       crash.when.occurrence = static_cast<std::uint32_t>(skipped + i);
       probe.scenario.faults.push_back(crash);
     }
     probe.scenario.duration = std::chrono::ceil<std::chrono::seconds>(
-        (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) + 1s);
+        (holds.empty() ? 0s : holds[crash.when.occurrence - 1].from - record.cluster.ready_at) +
+        1s);
     if (keeps_holder_down_) probe.scenario.duration += 3 * usual_lease;
     return probe;
   }
@@ -380,6 +390,7 @@ class ProgramPlan final : public Plan {
       return !one.is_probe && selection_.has(one.conditions.front());
     });
     if (first != trials.end()) first->skipped_attempts = skipped;
+    planned_ += trials.size() + observations_.size();
     return trials;
   }
 
@@ -398,6 +409,7 @@ class ProgramPlan final : public Plan {
   bool has_spun_ = false;
   Stage stage_ = Stage::observation;
   int starts_ = 0;
+  std::uint64_t planned_ = 0;  // trials
   bool is_cluster_ = false;
   bool has_measured_lease_ = false;
   bool keeps_holder_down_ = false;  // in the lease probe

@@ -102,7 +102,9 @@ class Classifier {
     }
     for (const BugRule& rule : bug_rules) {
       const Verdict* const verdict = type_.is_program ? violated(rule) : nullptr;
-      if (verdict == nullptr || (rule.excused_by != Allowance::anything && verdict->breach.kind != BreachKind::leaked_permits)) continue;
+      if (verdict == nullptr || (rule.excused_by != Allowance::anything &&
+                                 verdict->breach.kind != BreachKind::leaked_permits))
+        continue;
       return Symptom{FindingKind::risk, risk_of(*verdict), verdict->property};
     }
     if (overlap == nullptr) return std::nullopt;
@@ -123,6 +125,9 @@ class Classifier {
     const Verdict* const verdict = violated(rule.property);
     if (verdict == nullptr) return nullptr;
     if (rule.needs_service_log && type_.is_program && record_.cluster.groups.empty())
+      return nullptr;
+    if (verdict->breach.kind == BreachKind::foreign_renewal &&
+        was_renewed_by_waiter(record_, *verdict))
       return nullptr;
     if (rule.property == "deadlock-freedom") {
       return verdict->breach.kind != BreachKind::starvation && awaits_expiry(record_) ? nullptr
@@ -184,6 +189,8 @@ class Classifier {
       for (auto one = trial_.conditions.rbegin(); one != trial_.conditions.rend(); ++one) {
         consider(*one, allowance_of(*one, type_.lifetime));
       }
+      if (!type_.has_corrected_lock && lost_grant_to_clock_jump(record_, violation))
+        consider(conditions::client_clock, Allowance::grant_is_lost);
       return excuse;
     }
     const bool has_expired = !record_.faults.empty() && lease_ran_out(record_, violation, type_);
@@ -243,6 +250,9 @@ class Classifier {
                                      (allowance != Allowance::nothing && is_in_store))) {
       return false;
     }
+    // A delay before the next grant only makes the lease longer.
+    if (allowance != Allowance::nothing && outcome_.scenario.resource == ResourcePolicy::none)
+      return false;
     // The checkers expect undamaged data in any run without faults, even if the lease is too short.
     const bool only_long_work = record_.faults.empty() && allowance != Allowance::nothing;
     const bool is_fenced =

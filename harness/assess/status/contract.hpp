@@ -24,6 +24,9 @@ struct LockType {
   bool has_simulated_service = false;
   std::vector<std::string> durable_servers{};  // They keep what they have committed.
   bool renews = false;                         // A holder extends its lease while it works.
+
+  /// The catalog has a lock without this one's defect, so trusting a client's clock is avoidable.
+  bool has_corrected_lock = false;
 };
 
 Allowance allowance_of(const Condition& condition, GrantLifetime lifetime);

@@ -6,6 +6,7 @@
 #include "core/point.hpp"
 #include "core/violation.hpp"
 #include "harness/assess/plan/profile.hpp"
+#include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/injection/cluster_faults.hpp"
 
@@ -48,6 +49,7 @@ std::string obstacle_of(const Outcome& outcome, const LockType& type) {
 
 /// Of the conditions of one run, a risk belongs to the one that it is named after.
 const Condition& condition_behind(const Symptom& symptom, const Trial& trial) {
+  if (trial.needs_long_work) return trial.conditions.front();
   for (const Condition& condition : trial.conditions) {
     if (name_of(condition.id) == symptom.id) return condition;
   }
@@ -122,6 +124,9 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   result.is_contended |= application.invariants.empty() ? has_competition_for_jobs(outcome.record)
                                                         : has_competition_for_data(outcome.record);
   result.reached_limit = has_reached_limit(outcome.record);
+  const bool has_tested_lease = type.is_program || outcome.record.grant_timeout == type.lease;
+  if (has_tested_lease && trial.conditions.front().id == FaultId::client_crash)
+    result.blocked = time_blocked_by_crash(outcome.record);
   result.evidence = evidence_of(outcome.record);
   if (const Verdict* const overlap = violation_of(outcome, "belief-exclusion"))
     result.rejected_a_write = protection_of(outcome.record, overlap->breach).rejected_a_write;
@@ -165,6 +170,7 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
   keep_first(unmet, result.unmet);
   evidence.add(result.evidence);
   if (trial.is_silent) return;
+  blocked = std::max(blocked, result.blocked);
   if (!result.program_error.empty())
     keep_first(excused_error, faults_of(trial) + ": " + result.program_error);
   for (const Condition& condition : result.tested) {
@@ -187,8 +193,10 @@ void Findings::add(const Trial& trial, const TrialResult& result) {
         (finding.symptom.kind == FindingKind::bug) == (symptom.kind == FindingKind::bug);
     return same_sort && finding.symptom.id == symptom.id;
   });
+  // The trials of long work itself give a simpler example, if they are selected.
+  const bool is_indirect = trial.conditions.size() > 1 && symptom.id == name_of(FaultId::long_work);
   if (known == list.end()) known = list.insert(known, {symptom, trial, result.run});
-  if (shows_more_damage(symptom, known->symptom))
+  if (!is_indirect && shows_more_damage(symptom, known->symptom))
     *known = {symptom, trial, result.run, known->runs};
   ++known->runs;
   known->rejected_a_write |= result.rejected_a_write;

@@ -31,7 +31,8 @@ struct TrialResult {
   std::string unmet{};  // a required attempt that lacked its precondition twice
   TestEvidence evidence{};
   bool rejected_a_write = false;
-  bool reached_limit = true;  // of holders
+  bool reached_limit = true;          // of holders
+  std::optional<Duration> blocked{};  // after the crash of a holder
   /// Only for a symptom of real programs, whose runs are too slow to repeat after Ctrl-C.
   std::shared_ptr<const TrialRun> run{};
 };
@@ -61,8 +62,9 @@ struct Findings {
   std::map<std::string, std::shared_ptr<const TrialRun>> failed_runs;
   bool saw_contention = false;
   bool reached_limit = false;
-  bool was_stopped = false;     // the search ended before its work was done
-  bool has_all_rounds = false;  // that a pass needs
+  std::optional<Duration> blocked;  // the longest
+  bool was_stopped = false;         // the search ended before its work was done
+  bool has_all_rounds = false;      // that a pass needs
   /// Of real programs: trials without attempts that were not made, or had no result.
   std::uint64_t missing_runs = 0;
   std::uint64_t skipped_attempts = 0;  // by a limit, or because no rival could be arranged

@@ -1,6 +1,7 @@
 #include "harness/assess/status/grant_evidence.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "core/checked_objects.hpp"
 
@@ -163,6 +164,35 @@ bool awaits_expiry(const Record& record) {
   if (!record.events || record.events->grants.empty()) return false;
   const ObservedGrant& last = record.events->grants.back();
   return last.end == BeliefEnd::crashed && last.from + last.hold.lease > record.ended_at;
+}
+
+bool lost_grant_to_clock_jump(const Record& record, const Verdict& violation) {
+  const auto jump = std::ranges::find_if(record.faults, [&](const FaultSpan& fault) {
+    return fault.kind == "clock-jump" &&
+           std::ranges::count(record.processes, fault.targets.front()) > 0;
+  });
+  if (jump == record.faults.end()) return false;
+  std::map<std::pair<std::string, std::int64_t>, WorldTime> extended;  // by lock and holder
+  for (const ServiceEvent& event : record.service) {
+    if (event.at > violation.at.value_or(never)) break;
+    WorldTime& since = extended[{event.lock, event.holder}];
+    if (event.change == GrantChange::granted || event.change == GrantChange::renewed)
+      since = event.at;
+    if (event.change == GrantChange::expired && event.at >= jump->from &&
+        event.at - since < record.grant_timeout * 99 / 100)
+      return true;
+  }
+  return false;
+}
+
+bool was_renewed_by_waiter(const Record& record, const Verdict& violation) {
+  const auto renewal = std::ranges::find_if(record.service, [&](const ServiceEvent& event) {
+    return event.at == violation.at && event.change == GrantChange::renewed;
+  });
+  return renewal != record.service.end() &&
+         std::ranges::none_of(record.beliefs, [&](const Belief& hold) {
+           return hold.process == renewal->by && hold.from <= renewal->at && renewal->at <= hold.to;
+         });
 }
 
 }  // namespace lockstep::assess

@@ -42,4 +42,11 @@ bool waited_out_lease(const Record& record, const Verdict& violation, const Lock
 /// Whether the run ended while a grant was waiting to expire, so that nobody could have the lock.
 bool awaits_expiry(const Record& record);
 
+/// Whether a client's clock had jumped, and a grant of a model then ended before its lease was
+/// over.
+bool lost_grant_to_clock_jump(const Record& record, const Verdict& violation);
+
+/// Whether a client that held nothing set the expiry of another's lock. That alone does no harm.
+bool was_renewed_by_waiter(const Record& record, const Verdict& violation);
+
 }  // namespace lockstep::assess

@@ -107,8 +107,11 @@ class HolderConduct {
 /// If a semaphore has one holder too many, only the oldest is known to have lost its permit.
 bool has_lost_to(const Belief& hold, const Belief& later, const Record& record) {
   if (!compete(hold, later)) return false;
-  const auto is_older = [&](const Belief& one) { return one.to > later.from && compete(one, later); };
-  return later.permits <= 1 || (permits_in_use(later, record) >= later.permits && std::none_of(record.beliefs.data(), &hold, is_older));
+  const auto is_older = [&](const Belief& one) {
+    return one.to > later.from && compete(one, later);
+  };
+  return later.permits <= 1 || (permits_in_use(later, record) >= later.permits &&
+                                std::none_of(record.beliefs.data(), &hold, is_older));
 }
 
 }  // namespace

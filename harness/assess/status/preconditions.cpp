@@ -160,14 +160,17 @@ std::vector<bool> preconditions_met(const Trial& trial, const TrialRun& run) {
 }
 
 bool has_reached_limit(const Record& record) {
-  if (!record.events || !reports_holds(record) || std::ranges::none_of(record.beliefs, allows_several_holders)) return true;
+  if (!record.events || !reports_holds(record) ||
+      std::ranges::none_of(record.beliefs, allows_several_holders))
+    return true;
   const bool has_semaphore = declared_permits(record) > 0;
   const std::set<std::string> nodes(record.processes.begin(), record.processes.end());
   const bool has_threads = has_several_threads(record);
   return std::ranges::any_of(record.beliefs, [&](const Belief& hold) {
     if (!has_semaphore) return !hold.shared;
     const bool has_more_clients = std::ssize(nodes) > hold.permits || has_threads;
-    return hold.permits > 0 && has_more_clients && hold.from <= record.healed_at && permits_in_use(hold, record) + 1 >= hold.permits;
+    return hold.permits > 0 && has_more_clients && hold.from <= record.healed_at &&
+           permits_in_use(hold, record) + 1 >= hold.permits;
   });
 }
 

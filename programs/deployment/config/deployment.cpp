@@ -146,7 +146,8 @@ void read_holds(const toml::node& node, Deployment& deployment) {
   const Fields fields(node, "[holds]", {"lines", "shared_lines", "permits", "infer"});
   deployment.infers_holds = fields.flag("infer", !fields.has("lines"));
   if (fields.has("shared_lines") && !fields.has("lines"))
-    refuse(fields.place("shared_lines"), "readers alone exclude nobody", "add the writers' patterns as `lines`");
+    refuse(fields.place("shared_lines"), "readers alone exclude nobody",
+           "add the writers' patterns as `lines`");
   const auto patterns_in = [&](std::string_view key) {
     auto patterns = parse_line_patterns(fields.texts(key));
     if (!patterns) refuse(fields.place(key), patterns.error());

@@ -47,7 +47,13 @@ void read_accepted_risks(const toml::node& node, TestSettings& settings) {
   const char* const example = R"(write [accept], and then pause = "a job may run twice")";
   if (!node.is_table()) refuse(place_in_file(node), "accept must be a table", example);
   for (const auto& [risk, value] : *node.as_table()) {
-    const std::string reason = value.is_string() ? value.as_string()->get() : "";
+    std::string reason = value.is_string() ? value.as_string()->get() : "";
+    if (value.is_table()) {
+      const Fields entry(value, "an accepted risk", {"reason", "margin"});
+      reason = entry.text("reason");
+      if (const auto margin = option_in(entry, "margin"))
+        settings.margins.emplace(risk.str(), *margin);
+    }
     if (stripped(reason).empty())
       refuse(place_in_file(value), "an accepted risk needs a reason", example);
     settings.accepted.emplace(risk.str(), reason);

@@ -28,6 +28,7 @@ struct TestSettings {
   std::optional<std::uint64_t> runs{};
   std::map<std::string, std::string> accepted{};  // the reason for each risk
   bool serializable = false;
+  std::map<std::string, std::string> margins{};  // of some accepted risks
 };
 
 FileResult<TestSettings> read_test_settings(std::string_view text);

@@ -3,8 +3,8 @@
 #include <ranges>
 #include <set>
 
-#include "reports/diagnosis/cause/dependencies.hpp"
 #include "core/holders.hpp"
+#include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
 namespace lockstep::reports {
@@ -197,7 +197,8 @@ Cause holder_that_never_asked(const Investigation& run, const Belief& hold, cons
 }
 
 /// The holder's last attempt asked several servers for one key, and too few of them granted it.
-bool explain_minority(const Investigation& run, const Belief& hold, const Unit& holder, Cause& cause) {
+bool explain_minority(const Investigation& run, const Belief& hold, const Unit& holder,
+                      Cause& cause) {
   std::set<std::string> servers;
   std::vector<const Event*> votes;
   const LockOperation* last = nullptr;
@@ -259,7 +260,9 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   // What a request does to the key of several holders says nothing about one of them.
   const bool has_shared_key = std::ranges::any_of(run.record().beliefs, allows_several_holders);
   if (has_shared_key && run.log().grants.empty()) return {.units = {a, b}};
-  if (explain_own_release(run, incident, cause) || explain_minority(run, second, *b, cause) || explain_minority(run, first, *a, cause)) return cause;
+  if (explain_own_release(run, incident, cause) || explain_minority(run, second, *b, cause) ||
+      explain_minority(run, first, *a, cause))
+    return cause;
   // A simulated service knows how it ended a grant, but not what a client's own protocol means.
   const std::optional<Assumption> assumed = recorded.assumption;
   const bool is_recorded =

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "backends/backend.hpp"
+#include "harness/catalog/defects.hpp"
 #include "tests/cli/output_text.hpp"
 #include "tests/support/sample.hpp"
 
@@ -57,12 +58,14 @@ const std::set<std::string_view> correct_locks{"redis-setpx",
                                                "consul-lock",
                                                "consul-api-lock",
                                                "chubby",
+                                               "gcs-lock",
+                                               "consul-no-lock-delay",
+                                               "chubby-no-lock-delay",
                                                "chubby-sequencer-cached"};
 
 /// Buggy variants that `lockstep test` reports as only a risk. With the faults that their type
 /// tolerates, the search finds no run in which their mistake reaches a client.
-const std::set<std::string_view> missed_locks{"etcd-wait-rev", "etcd-renew-after-revoke",
-                                              "raft-commit-old-term"};
+const std::set<std::string_view> missed_locks{"etcd-wait-rev", "raft-commit-old-term"};
 
 void expect_right_status(const std::string& lock) {
   const bool is_bug = !correct_locks.contains(lock);
@@ -75,9 +78,50 @@ void expect_right_status(const std::string& lock) {
     EXPECT_EQ(result.at("status"), "risk") << lock << " is a known miss; remove it from the list";
   } else if (is_bug) {
     EXPECT_EQ(result.at("status"), "bug") << lock;
+    EXPECT_EQ(result.at("findings").at(0).at("fix").at("verified"), true) << lock;
   } else {
     EXPECT_THAT(result.at("status"), testing::AnyOf("risk", "pass")) << result.dump(2);
   }
+}
+
+TEST(CatalogDefects, EachBuggyVariantNamesItsDefectAndACorrectLock) {
+  for (const Backend& lock : all_backends()) {
+    const Defect* const defect = defect_of(lock.name);
+    EXPECT_EQ(defect == nullptr, correct_locks.contains(lock.name)) << lock.name;
+    if (defect == nullptr) continue;
+    EXPECT_TRUE(defect->description.ends_with('.') && defect->fix.ends_with('.')) << lock.name;
+    EXPECT_TRUE(correct_locks.contains(defect->corrected)) << lock.name;
+  }
+}
+
+TEST(CatalogDefects, TheFixIsAboutTheDefectAndItsCommandShowsNoBug) {
+  const nlohmann::json fix =
+      run_json({"test", "redis-setpx-pid", "--quick"}).at("findings").at(0).at("fix");
+  EXPECT_THAT(fix.at("text").get<std::string>(),
+              testing::HasSubstr(defect_of("redis-setpx-pid")->fix));
+  std::vector<std::string> words = split_at(fix.at("command").get<std::string>() + " --quick", " ");
+  words.erase(words.begin());
+  EXPECT_EQ(run_json(words).at("status"), "risk");
+}
+
+TEST(CatalogDefects, AQuickTestTriesTheLocksPublishedScenario) {
+  EXPECT_EQ(run_json({"test", "etcd-renew-after-revoke", "--quick"}).at("status"), "bug");
+}
+
+TEST(CatalogStatuses, WhatNoLeaseOfThatDesignCouldAvoidIsARisk) {
+  for (const auto& [lock, fault] : {std::pair("gcs-lock", "client-clock-jump"),
+                                    {"consul-no-lock-delay", "pause"},
+                                    {"tutorial-redis-lock", "pause"}})
+    EXPECT_EQ(run_json({"test", lock, "--quick", "--faults", fault}).at("status"), "risk") << lock;
+}
+
+TEST(CatalogStatuses, ReplicatedLocksHaveTrialsForTheFaultsOfTheirServers) {
+  for (const auto& [lock, fault] : {std::pair("zk-seq", "failover"),
+                                    {"redis-wait", "failover"},
+                                    {"raft-lock", "server-partition"}})
+    EXPECT_EQ(run_json({"test", lock, "--quick", "--faults", fault}).at("unknown"), "") << lock;
+  for (const Backend& lock : all_backends())
+    EXPECT_TRUE(!lock.replicated || lock.fail_over != nullptr) << lock.name;
 }
 
 constexpr std::size_t shards = 14;

@@ -43,6 +43,7 @@ TEST_F(TestCommand, RedlockIsARiskThatFencingFixes) {
   EXPECT_EQ(first.at("id"), "pause");
   EXPECT_THAT(first.at("fix").at("text").get<std::string>(), HasSubstr("fencing"));
   EXPECT_EQ(first.at("fix").at("verified"), true);
+  EXPECT_EQ(first.at("fix").at("command"), "lockstep test zk-seq --resource fence-all");
 }
 
 TEST_F(TestCommand, AFencedLockHasNoRiskFromAPause) {
@@ -131,7 +132,8 @@ TEST_F(TestCommand, TheResultDoesNotDependOnTheNumberOfThreads) {
 TEST_F(TestCommand, TheTerminalShowsTheAnswerFirst) {
   for (const char* lock : {"redis-setpx", "redis-setpx-del", "pg-xact"}) {
     const Ran ran = lockstep_with(test_of({lock}));
-    EXPECT_LE(count_occurrences(ran.out, "\n"), 25U) << ran.out;
+    // The table of margins follows the answer.
+    EXPECT_LE(count_occurrences(split_at(ran.out, "\nFault  ").front(), "\n"), 25U) << ran.out;
     expect_cli_golden(std::string("test/") + lock, ran.out);
   }
 }

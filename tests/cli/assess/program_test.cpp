@@ -81,6 +81,8 @@ TEST_F(TestOfProgram, ACorrectLeaseIsARiskAndItsLengthIsMeasured) {
   EXPECT_EQ(result.at("status"), "risk") << result.dump(2);
   EXPECT_EQ(result.at("findings").at(0).at("id"), "pause");
   EXPECT_EQ(result.at("lease_ms"), 4000);
+  EXPECT_NEAR(result.at("findings").at(0).at("margin").at("safe").get<double>(), 3.5e9, 0.35e9);
+  EXPECT_THAT(result.at("tested").get<std::vector<std::string>>(), Contains("clock drift"));
 }
 
 TEST_F(TestOfProgram, ACheckBeforeTheSetIsABugWithoutFaults) {

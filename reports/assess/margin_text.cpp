@@ -1,0 +1,151 @@
+#include "reports/assess/margin_text.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <span>
+
+#include "formats/syntax/json_writer.hpp"
+#include "reports/text/diagnosis_text.hpp"
+#include "reports/wording/plain.hpp"
+#include "reports/wording/sentences.hpp"
+
+namespace lockstep::reports {
+namespace {
+
+constexpr std::size_t fault_column = 19;
+constexpr std::size_t result_column = 10;
+
+const TestFinding* finding_named(const TestReport& report, std::string_view id) {
+  const auto found = std::ranges::find(report.findings, id, &TestFinding::id);
+  return found == report.findings.end() ? nullptr : &*found;
+}
+
+std::string result_word(const TestReport& report, const std::optional<FaultResult>& result) {
+  if (!result || result->kind == FindingKind::note) return "PASS";
+  if (result->kind == FindingKind::bug) return "BUG";
+  const TestFinding* const finding = finding_named(report, result->id);
+  return finding != nullptr && finding->accepted ? "accepted" : "RISK";
+}
+
+std::string comparison_cell(const TestReport& report, FaultId fault) {
+  const auto result = report.results.find(fault);
+  if (result == report.results.end()) return "not tested";
+  std::string word = result_word(report, result->second);
+  const TestFinding* const finding = finding_named(report, name_of(fault));
+  if (finding != nullptr && finding->margin && finding->margin->safe > 0 &&
+      finding->margin->lease == 0s)
+    return word + " > " + size_text(*scale_of(finding->id), finding->margin->safe);
+  if (fault == FaultId::client_crash && word == "PASS" && report.blocked_by_crash)
+    return "blocks " + format_rounded(*report.blocked_by_crash);
+  return word;
+}
+
+/// It leaves a tenth for the small changes that any edit makes. Empty without a margin.
+std::string suggested_margin(const TestFinding& finding) {
+  if (!finding.margin || finding.margin->safe == 0) return "";
+  const std::int64_t size = finding.margin->safe / 10 * 9;
+  std::int64_t unit = 1;
+  while (size / unit >= 100) unit *= 10;
+  std::string text = size_text(*scale_of(finding.id), size / unit * unit);
+  std::erase(text, ' ');
+  return text;
+}
+
+}  // namespace
+
+std::string size_text(const FaultScale& scale, std::int64_t size) {
+  const auto number = static_cast<double>(size);
+  if (scale.percent > 0) return fmt::format("{:g}%", number / static_cast<double>(scale.percent));
+  return Duration(size) < 1s ? fmt::format("{:g} ms", number / 1e6)
+                             : fmt::format("{:.9g} s", number / 1e9);
+}
+
+std::string margin_text(const TestFinding& finding) {
+  if (finding.kind != FindingKind::risk || find_fault_type(finding.id) == nullptr) return "";
+  const FaultScale* const scale = scale_of(finding.id);
+  if (scale == nullptr) return "none: it can fail whenever this happens";
+  if (!finding.margin) return "not measured";
+  const Margin& margin = *finding.margin;
+  std::string text = margin.safe == 0 ? "none: the smallest one fails"
+                                      : "safe up to " + fmt::format(fmt::runtime(scale->noun),
+                                                                    size_text(*scale, margin.safe));
+  if (margin.lease > 0s) return text + fmt::format(" (lease: {})", format_rounded(margin.lease));
+  return margin.work > 0s ? text + fmt::format(" (work: {})", format_rounded(margin.work)) : text;
+}
+
+std::string blocked_text(const TestReport& report) {
+  if (!report.blocked_by_crash) return "";
+  return fmt::format("blocked for {} after a crash", format_rounded(*report.blocked_by_crash));
+}
+
+std::string margin_table(const TestReport& report, const AnsiStyle& style) {
+  std::string rows;
+  for (const auto& [fault, result] : report.results) {
+    std::string margin = fault == FaultId::client_crash ? blocked_text(report) : "";
+    const std::string word = result_word(report, result);
+    if (result && result->kind == FindingKind::risk) {
+      const TestFinding* const own = finding_named(report, name_of(fault));
+      margin =
+          own != nullptr && own->kind == result->kind ? margin_text(*own) : "see " + result->id;
+    }
+    rows += labelled(
+        padded(name_of(fault), fault_column) + (word == "RISK" ? style.yellow(word) : word), margin,
+        fault_column + result_column);
+  }
+  if (rows.empty()) return "";
+  const std::string lease =
+      report.lease ? fmt::format(" (lease: {})", format_rounded(*report.lease)) : "";
+  return style.bold(padded("Fault", fault_column) + padded("Result", result_column) +
+                    "Margin in the tested runs" + lease) +
+         "\n" + rows;
+}
+
+std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style) {
+  constexpr std::size_t targets_per_table = 3;
+  constexpr std::size_t width = 20;
+  std::string text;
+  for (std::size_t first = 0; first < reports.size(); first += targets_per_table) {
+    const auto part =
+        std::span(reports).subspan(first, std::min(targets_per_table, reports.size() - first));
+    const auto row = [&](std::string_view label, const auto& cell_of) {
+      std::string line = padded(label, fault_column);
+      for (const TestReport& one : part)
+        line += padded(cell_of(one), &one == &part.back() ? 0 : width);
+      return line;
+    };
+    std::string rows;
+    for (const FaultType& fault : fault_table) {
+      const auto cell = [&](const TestReport& one) { return comparison_cell(one, fault.id); };
+      const auto says_more = [&](const TestReport& one) {
+        return one.results.contains(fault.id) && cell(one) != "PASS";
+      };
+      if (std::ranges::any_of(part, says_more)) rows += row(fault.name, cell) + "\n";
+    }
+    if (rows.empty()) continue;
+    text += style.bold(row("Fault", [](const TestReport& one) {
+      return shortened(printable(one.subject), width - 2);
+    })) + "\n";
+    text += row("(lease)", [](const TestReport& one) {
+      return one.lease ? format_rounded(*one.lease) : "not known";
+    });
+    text += "\n" + rows + "\n";
+  }
+  return text.empty() ? "" : text + "A margin holds for the tested runs.\n\n";
+}
+
+std::string accept_entry(const TestFinding& finding) {
+  // A JSON string is also one of TOML.
+  JsonWriter reason;
+  reason.value(finding.reason.empty() ? "the reason" : printable(finding.reason));
+  const std::string margin = suggested_margin(finding);
+  if (margin.empty()) return fmt::format("{} = {}", finding.id, reason.text());
+  return fmt::format(R"({} = {{ margin = "{}", reason = {} }})", finding.id, margin, reason.text());
+}
+
+std::string accept_option(const TestFinding& finding) {
+  const std::string margin = suggested_margin(finding);
+  return margin.empty() ? finding.id : finding.id + "=" + margin;
+}
+
+}  // namespace lockstep::reports

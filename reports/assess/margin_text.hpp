@@ -1,0 +1,28 @@
+#pragma once
+// The margins of `lockstep test` in words, in tables, and as entries of [accept].
+
+#include <string>
+#include <vector>
+
+#include "reports/assess/test_report.hpp"
+#include "reports/text/ansi_style.hpp"
+
+namespace lockstep::reports {
+
+/// "4.8 s" or "54%".
+std::string size_text(const FaultScale& scale, std::int64_t size);
+/// "safe up to a pause of 4.8 s"; empty unless the finding is a risk that is named after a fault.
+std::string margin_text(const TestFinding& finding);
+/// "blocked for 10 s after a crash"; empty if no run showed that.
+std::string blocked_text(const TestReport& report);
+
+/// A row for each fault that has a risk or a margin; empty if there is none.
+std::string margin_table(const TestReport& report, const AnsiStyle& style);
+/// A row for each fault that fails or has a margin for any target, and a column for each target.
+std::string margins_side_by_side(const std::vector<TestReport>& reports, const AnsiStyle& style);
+
+/// What accepts the risk with most of its margin: a line for [accept], and a value for --accept.
+std::string accept_entry(const TestFinding& finding);
+std::string accept_option(const TestFinding& finding);
+
+}  // namespace lockstep::reports

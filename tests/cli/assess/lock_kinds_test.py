@@ -1,0 +1,110 @@
+#!/usr/bin/python3
+"""lock_kinds_test.py LOCKSTEP [TEST...]: semaphores, read-write locks and quorums as workers."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+LOCKSTEP = sys.argv.pop(1)
+APPLICATION = """duration = "4s"
+services.postgres = "postgres"
+app = {{ command = "/usr/bin/python3 read_write.py {}", replicas = 3 }}
+"""
+PATTERNS = """[holds]
+lines = ["take: holds writing {key} as {who}", "release: releases writing {key} as {who}"]
+shared_lines = ["take: holds reading {key} as {who}", "release: releases reading {key} as {who}"]
+"""
+
+
+def result_of(target, faults, *options, project=""):
+    with tempfile.TemporaryDirectory() as directory:
+        shutil.copytree(Path(__file__).parent / "workers", directory, dirs_exist_ok=True)
+        if project:
+            Path(directory, target).write_text(project)
+        command = [LOCKSTEP, "test", target if project else "/usr/bin/python3 -S " + target,
+                   "--quick", "--json", "-q", "-j1", "--faults", faults, *options]
+        return json.loads(subprocess.run(command, cwd=directory, stdout=subprocess.PIPE).stdout)
+
+
+class Case(unittest.TestCase):
+    def expect(self, result, status, *findings):
+        found = [finding["id"] for finding in result.get("findings", [])]
+        self.assertEqual([result["status"], *found], [status, *findings], result)
+        return result["findings"][0] if findings else None
+
+
+class Semaphores(Case):
+    def test_a_correct_one_is_a_risk_with_the_margin_of_its_lease(self):
+        result = result_of("semaphore.py 2 5 2", "pause,client-crash")
+        self.assertAlmostEqual(self.expect(result, "risk", "pause")["margin"]["safe"], 4e9,
+                               delta=4e8)
+
+    def test_one_holder_too_many_is_a_bug(self):
+        result = result_of("semaphore.py 3 5", "none", "--set", "permits=2")
+        self.assertIn("more than 2", self.expect(result, "bug", "two-holders")["result"])
+
+    def test_a_single_leaked_permit_is_found(self):
+        result = result_of("semaphore.py 3 1e9 3", "client-crash")
+        leak = self.expect(result, "bug", "permit-leak")
+        self.assertRegex(leak["cause"], "crashed.* lost 1 of 3 permits")
+        self.assertIn("expiry", leak["fix"]["text"])
+
+    def test_permits_that_never_run_out_are_no_pass(self):
+        self.expect(result_of("semaphore.py 3 5 3", "none", "--clients", "3"), "unknown")
+
+    def test_an_undeclared_one_gets_no_invented_cause(self):
+        finding = self.expect(result_of("semaphore.py 2 5", "none"), "bug", "two-holders")
+        self.assertIn("not known", finding["cause"])
+        self.assertIn("permits", finding["fix"]["text"])
+
+    def test_the_file_declares_permits_by_name(self):
+        project = """duration = "3s"
+            services.redis = "redis"
+            app = { command = "/usr/bin/python3 -S semaphore.py 2 5", replicas = 3 }
+            holds.permits = { "*" = 1, "jo*" = 2 }"""
+        self.expect(result_of("lockstep.toml", "none", project=project), "pass")
+
+
+class ReadWriteLocks(Case):
+    def result(self, arguments, holds="", faults="none"):
+        return result_of("lockstep.toml", faults, project=APPLICATION.format(arguments) + holds)
+
+    def test_readers_and_a_downgrade_pass(self):
+        self.expect(self.result("lines"), "pass")
+        self.expect(self.result("", PATTERNS), "pass")
+
+    def test_a_writer_among_readers_is_a_bug(self):
+        self.expect(self.result("wrong", PATTERNS), "bug", "two-holders")
+
+    def test_shared_advisory_locks_are_inferred(self):
+        result = self.result("")
+        self.expect(result, "pass")
+        self.assertIn("pg_advisory_lock_shared", result["inferred"][0])
+
+
+class Leases(Case):
+    def test_two_of_five_servers_are_no_majority(self):
+        result = result_of("quorum.py 2", "pause", "--service", "redis:5")
+        self.assertIn("2 of 5 servers", self.expect(result, "bug", "two-holders")["cause"])
+
+    def test_drift_fails_once_the_work_no_longer_fits_the_lease(self):
+        result = result_of("quorum.py 3", "clock-drift", "--service", "redis:5")
+        margin = self.expect(result, "risk", "clock-drift")["margin"]["safe"] / 1e9
+        # That takes a client that is a third slower, or servers that are half as fast again.
+        self.assertTrue(0.3 < margin < 0.6, margin)
+
+    def test_the_repair_of_a_missing_expiry_is_not_blamed_for_a_pause(self):
+        finding = self.expect(result_of("quorum.py 1 repair", "pause"), "risk", "pause")
+        self.assertIn("fencing", finding["fix"]["text"])
+
+
+if __name__ == "__main__":
+    lacks_sandbox = subprocess.run(["unshare", "-Urmpf", "--mount-proc", "true"]).returncode != 0
+    if lacks_sandbox and os.environ.get("LOCKSTEP_REQUIRE_PROGRAMS", "0") == "0":
+        print("skipped: needs user namespaces")
+        sys.exit(77)
+    unittest.main()

@@ -1,0 +1,70 @@
+// The margins of built-in locks, and acceptances that rely on them.
+#include "tests/cli/output_text.hpp"
+
+namespace lockstep {
+namespace {
+
+using testing::HasSubstr;
+
+class Margins : public ScratchFolder {
+ protected:
+  std::string project(const std::string& lease, const std::string& accepted = "") const {
+    return file("lockstep.toml",
+                "[test]\ntarget = 'redis-setpx'\nfaults = ['pause', 'client-crash']\nruns = 1\n"
+                "findings = 'none'\nset = { work_max = '400ms', lease = '" +
+                    lease + "' }\n[accept]\n" + accepted);
+  }
+  static double first_margin(const nlohmann::json& result) {
+    return result.at("findings").at(0).at("margin").at("safe").get<double>() / 1e9;
+  }
+};
+
+TEST_F(Margins, APauseMayLastForTheLeaseLessTheWorkAndACrashBlocksForTheLease) {
+  for (const int lease : {1, 5, 30}) {
+    const nlohmann::json result = run_json({"test", project(std::to_string(lease) + "s")});
+    EXPECT_NEAR(first_margin(result), lease - 0.4, (lease - 0.4) / 10);
+    EXPECT_NEAR(result.at("blocked_by_crash_ms").get<double>() / 1000, lease, lease / 8.0);
+  }
+}
+
+TEST_F(Margins, ThePrintedEntryPassesUntilTheLeaseShrinks) {
+  const std::string printed = lockstep_with({"test", project("5s")}).out;
+  const std::string entry = "pause = " + substrings_between(printed, " pause = ", "\n").at(0);
+  EXPECT_EQ(lockstep_with({"test", project("5s", entry)}).code, ExitCode::met);
+  const Ran shrunken = lockstep_with({"test", project("4s", entry)});
+  EXPECT_EQ(shrunken.code, ExitCode::violation);
+  EXPECT_THAT(shrunken.out, HasSubstr("you rely on"));
+}
+
+TEST_F(Margins, AnEntryWithoutAMarginPassesAndIsShownWithOne) {
+  const Ran ran = lockstep_with({"test", project("1s", R"(pause = 'a "rare" event')")});
+  EXPECT_EQ(ran.code, ExitCode::met);
+  EXPECT_THAT(ran.out, HasSubstr(R"(ms", reason = "a \"rare\" event" })"));
+  EXPECT_THAT(ran.out, testing::Not(HasSubstr("Nothing needs to change")));
+}
+
+TEST_F(Margins, AcceptingAllRisksDoesNotLiftAMargin) {
+  EXPECT_EQ(lockstep_with({"test", project("5s"), "--accept", "risks,pause=5s"}).code,
+            ExitCode::violation);
+}
+
+TEST_F(Margins, AMarginThatCannotApplyIsRefused) {
+  for (const char* word :
+       {"failover=1s", "risks=1s", "pause=5%", "pause=", "pause=-1s", "clock-drift=1s"})
+    EXPECT_THAT(lockstep_with({"test", "redlock", "--accept", word}).err, HasSubstr("margin"));
+}
+
+TEST_F(Margins, DriftFailsOnceTheWorkNoLongerFitsTheLease) {
+  const nlohmann::json result =
+      run_json({"test", "redis-setpx", "--quick", "--faults", "clock-drift", "--set", "lease=10s",
+                "--set", "work_max=8s"});
+  EXPECT_NEAR(first_margin(result), 0.25, 0.025);
+}
+
+TEST_F(Margins, SeveralTargetsAppearSideBySide) {
+  const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
+  EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));
+}
+
+}  // namespace
+}  // namespace lockstep

@@ -1,0 +1,59 @@
+#!/usr/bin/python3
+"""matrix_agreement_test.py LOCKSTEP [LOCK...]: compares `test --quick` with `matrix`, by fault.
+
+The long tests take the whole catalog. matrix_differences.toml has the accepted differences.
+"""
+import json
+import os
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+
+SAMPLE = ["redis-setpx", "etcd-mutex", "pg-session", "sem-zset-lua", "redis-setnx-expire"]
+FAULTS = {"0": "contention", "W": "long-work", "G": "pause", "C": "client-crash",
+          "Rf": "server-restart", "Rn": "state-loss", "Fo": "failover", "J+": "server-clock-jump",
+          "J-": "server-clock-jump", "Jc": "client-clock-jump", "d": "clock-drift",
+          "D": "clock-drift", "Ps": "partition", "Pa": "partition", "S": "message-delay",
+          "X": "packet-loss", "T": "late-reply", "E": "delayed-write"}
+
+
+def lockstep(*arguments):
+    return subprocess.run([sys.argv[1], *arguments], capture_output=True, text=True).stdout
+
+
+def differences_of(lock):
+    """A quick test ends at a bug, so only the faults that it has reached are compared."""
+    test = json.loads(lockstep("test", lock, "--quick", "--json", "-j1"))
+    results = {result["fault"]: result for result in test["results"]}
+    columns = [code for code, fault in FAULTS.items()
+               if test["status"] != "bug" or (fault in results and len(results) > 3)]
+    if not columns:
+        columns = ["0", "W"]
+    matrix = lockstep("matrix", "-l", lock, "-f", ",".join(columns), "-n2", "--json", "-j1")
+    failing = {FAULTS[cell["fault"]] for cell in json.loads(matrix)["rows"]
+               if set(cell["observed"]) & set("VvbL")}
+    for fault in sorted({FAULTS[code] for code in columns}):
+        result = results.get(fault, {"kind": "pass"})
+        if fault in failing and result["kind"] == "pass":
+            yield f"{lock} {fault} matrix"
+        elif fault not in failing and result["kind"] == "risk" and result["id"] == fault:
+            yield f"{lock} {fault} test"
+
+
+def main():
+    locks = sys.argv[2:] or SAMPLE
+    if "LOCKSTEP_LONG_TESTS" in os.environ:
+        locks = [line.split()[0] for line in lockstep("list", "locks").splitlines()]
+    table = tomllib.loads(Path(__file__).with_name("matrix_differences.toml").read_text())
+    known = {f"{lock} {one['fault']} {one['fails_in']}"
+             for one in table["difference"] for lock in one["locks"] if lock in locks}
+    found = {difference for lock in locks for difference in differences_of(lock)}
+    for difference in sorted(found ^ known):
+        print("new:" if difference in found else "gone:", difference)
+    print(f"{len(locks)} locks have {len(found)} differences.")
+    return found != known
+
+
+if __name__ == "__main__":
+    sys.exit(main())
