@@ -122,7 +122,7 @@ class HoldWriter {
   /// Locks such as wallet:1 and wallet:2 are described once.
   void describe(const Grant& grant) {
     if (shapes_.size() == most_described_locks) return;
-    if (!shapes_.insert(without_ids(grant.key)).second) return;
+    if (!shapes_.insert(without_ids(grant.key) + (grant.is_shared ? " shared" : "")).second) return;
     const Duration lease = grant.hold.lease;
     record_.application.inferred.push_back(
         fmt::format("{} on {} ({}{})", cut(grant.key, 60), log_.events[grant.hold.acquire].server,

@@ -53,6 +53,13 @@ void server_jumps_back_as_holder_crashes(Scenario& scenario, const Backend& back
   aim::strike(scenario, jump, aim::choose_prey(scenario, backend, random));
 }
 
+/// It shows for how long the others are blocked.
+void crash_at_grant(Scenario& scenario, const Backend&, Random& random) {
+  Fault crash = aim::fault_of("crash", {"self"});
+  crash.when = {.step = "granted", .occurrence = static_cast<std::uint32_t>(random.between(1, 4))};
+  scenario.faults.push_back(std::move(crash));
+}
+
 void reset_connection(Scenario& scenario, const Backend& backend, Random& random) {
   Fault reset = aim::fault_of("connection-reset", {"self"});
   aim::at_any_step(reset, backend, random);
@@ -157,6 +164,7 @@ std::vector<Injection> injections_for(const Backend& backend) {
     all.push_back({conditions::server_pause, pause_server});
     all.push_back({conditions::server_partition, cut_server_off});
   }
+  all.push_back({conditions::client_crash, crash_at_grant});
   return all;
 }
 

@@ -58,6 +58,8 @@ class ModelPlan final : public Plan {
         is_whole_test_(selection.is_all) {
     const Defect* const defect = defect_of(backend_.name);
     type_.has_corrected_lock = defect != nullptr && !defect->corrected.empty();
+    const Claims& correct = type_.has_corrected_lock ? find_backend(defect->corrected)->claims : backend_.claims;
+    is_unaware_of_session_ = correct.held_by_session && !correct.checks_lease;
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
     const Claims& claims = backend_.claims;
@@ -133,8 +135,13 @@ class ModelPlan final : public Plan {
                   : injection == injections_.end() ? aim::overlong_work
                                                    : injection->aim};
     std::vector<Scenario> runs;
-    for (std::uint64_t i = 0; i < seeds_per_fault; ++i) {
+    // A message gets a random part of its delay, so it takes more seeds to come near the whole.
+    const bool is_delay = fault == FaultId::late_reply || fault == FaultId::delayed_write;
+    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay ? 5 : 1); ++i) {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
+      // A client that releases before its write is answered has no margin with any lock.
+      if (!is_given("await_ack")) run.workload_settings.put("await_ack", true);
+      if (!is_given("resource_timeout")) run.workload_settings.put("resource_timeout", type_.lease * 8);
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }
     return runs;
@@ -283,7 +290,7 @@ class ModelPlan final : public Plan {
     // Each fault may use up a part of the lease, and two together all of it. An election may
     // outlast a session, too.
     const bool may_expire = trial.conditions.size() > 1 ||
-                            (has(conditions::leader_change) && !claims.hears_of_lost_session);
+                            (has(conditions::leader_change) && (is_unaware_of_session_ || !claims.hears_of_lost_session));
     if (may_expire && allowance_of(main, type_.lifetime) == Allowance::nothing)
       main.stress = Stress::delay;
     main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;
@@ -308,6 +315,7 @@ class ModelPlan final : public Plan {
   std::uint64_t events_of_probes_ = 0;
   std::map<std::string, bool> was_possible_;  // by the summary of a condition
   bool stops_late_ = false;
+  bool is_unaware_of_session_ = false;  // by design, and not by a defect
 };
 
 }  // namespace

@@ -83,7 +83,7 @@ class ReadWriteLocks(Case):
     def test_shared_advisory_locks_are_inferred(self):
         result = self.result("")
         self.expect(result, "pass")
-        self.assertIn("pg_advisory_lock_shared", result["inferred"][0])
+        self.assertIn("pg_advisory_lock_shared", str(result["inferred"]))
 
 
 class Leases(Case):
