@@ -86,6 +86,7 @@ Checked<ExitCode> run_request(Request& request, Terminal& terminal,
     const bool is_help = std::holds_alternative<HelpRequest>(request.verb);
     const Checked<void> loaded = load_plug_ins(plugins);
     if (!loaded && !is_help) return complain(loaded.error());
+    if (loaded) suggest_plug_ins(suggested);
   }
   std::visit([&](auto& chosen) { complete_request(chosen, request); }, request.verb);
   if (const auto safe = check_nothing_is_lost(request); !safe) return complain(safe.error());

@@ -6,6 +6,7 @@
 #include "backends/backend.hpp"
 #include "cli/commands/matrix_text.hpp"
 #include "cli/input/fault_names.hpp"
+#include "cli/input/plug_in.hpp"
 #include "cli/output/run_files.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/sweep/progress.hpp"
@@ -133,6 +134,7 @@ reports::MatrixPage page_of(const std::vector<MatrixCell>& cells, const MatrixRe
   page.command =
       fmt::format("lockstep matrix --runs {}{}{}{}", request.runs, chosen("--locks", request.locks),
                   chosen("--faults", request.faults), request.quiet_only ? " --quiet-only" : "");
+  page.command = with_plug_ins(page.command);
   page.interrupted = interrupted;
   const std::vector<const MatrixColumn*> columns = chosen_columns(request);
   page.lacks_columns = columns.size() < matrix_columns().size();

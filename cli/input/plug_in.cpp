@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "cli/input/scenario_source.hpp"
 #include "formats/history/detect.hpp"
 #include "include/lockstep/plugin.hpp"
 #include "reports/wording/plain.hpp"
@@ -15,6 +16,12 @@ namespace {
 
 namespace fs = std::filesystem;
 using Entrance = void (*)(PlugIn&);
+
+/// Like the tables, this is set once in a process.
+std::vector<std::string>& suggested_plug_ins() {
+  static std::vector<std::string> files;
+  return files;
+}
 
 tl::unexpected<Complaint> refuse(const std::string& file, std::string what,
                                  std::string advice = {}) {
@@ -85,6 +92,19 @@ Checked<void> load_plug_ins(const std::vector<std::string>& files) {
     return refuse(fmt::format("{}", files.back()), put.error().text);
   }
   return {};
+}
+
+void suggest_plug_ins(const std::vector<std::string>& files) {
+  suggested_plug_ins() = files;
+}
+
+std::string with_plug_ins(std::string command) {
+  constexpr std::string_view program = "lockstep ";
+  if (command.starts_with(program) && command.find(" --plugin ") == std::string::npos) {
+    const std::size_t after_verb = std::min(command.find(' ', program.size()), command.size());
+    command.insert(after_verb, plug_in_flags(suggested_plug_ins()));
+  }
+  return command;
 }
 
 std::vector<std::string> files_in(std::string_view list) {

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "checker/check_result.hpp"
+#include "cli/input/plug_in.hpp"
 #include "formats/history/jsonl.hpp"
 #include "formats/history/proto.hpp"
 #include "formats/scenario/lesson.hpp"
@@ -90,6 +91,9 @@ void add_counterfactuals(Outcome& outcome, const NamedScenario* fixed, const std
   }
   find_needed_faults(outcome);
   try_fixes(outcome, known, again);
+  for (Counterfactual& tried : outcome.counterfactuals) {
+    if (!tried.fix.empty()) tried.change = with_plug_ins(tried.change);
+  }
   find_source_lines(outcome);
 }
 
@@ -111,7 +115,8 @@ reports::Background background_of(const Outcome& outcome, const NamedScenario& s
   const bool token = scenario.resource == ResourcePolicy::fence_all &&
                      outcome.scenario.resource == ResourcePolicy::none;
   if (token) background.remedy = "With a fencing token";
-  background.fixed_outcome = std::make_shared<const Outcome>(watched_run(scenario));
+  const RunOptions options{.trace = outcome.record.quorum > 1};  // for the servers' lanes
+  background.fixed_outcome = std::make_shared<const Outcome>(watched_run(scenario, options));
   return background;
 }
 

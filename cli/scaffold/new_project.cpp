@@ -20,16 +20,17 @@ namespace {
 struct Ground {
   std::string_view name;
   std::string_view file;    // of sdk/templates/
-  std::string_view faults;  // that find its gap
-  std::string_view broken;  // by its gap alone: what is never promised breaks without it, too
+  /// Whether `lockstep test` rates the deliberate defect as a bug. If it is only a risk, the
+  /// workflow must not accept risks, or it would pass.
+  bool is_bug;
 };
 constexpr Ground known_grounds[] = {
-    {"redis", templates::lock_on_redis_cpp, "gc-pause", "release-rights"},
-    {"zookeeper", templates::lock_on_zookeeper_cpp, "gc-pause", "belief-exclusion"},
-    {"etcd", templates::lock_on_etcd_cpp, "gc-pause", "belief-exclusion"},
-    {"sql", templates::lock_on_sql_cpp, "crash", "effect-exclusion"},
-    {"raft", templates::lock_on_raft_cpp, "gc-pause", "belief-exclusion"},
-    {"own-server", templates::lock_on_own_server_cpp, "crash", "belief-exclusion"},
+    {"redis", templates::lock_on_redis_cpp, true},
+    {"zookeeper", templates::lock_on_zookeeper_cpp, true},
+    {"etcd", templates::lock_on_etcd_cpp, false},
+    {"sql", templates::lock_on_sql_cpp, false},
+    {"raft", templates::lock_on_raft_cpp, false},
+    {"own-server", templates::lock_on_own_server_cpp, true},
 };
 
 const Ground* find_ground(const std::string& name) {
@@ -116,15 +117,13 @@ Checked<void> check_name(const std::string& what, const std::string& name) {
 }
 
 /// A template with the project's names in place of those that let it be compiled as it stands.
-std::string filled(std::string_view text, const std::string& what, const std::string& name,
-                   const std::string& faults) {
+std::string filled(std::string_view text, const std::string& what, const std::string& name) {
   const std::string snake = in_snake_case(name);
   const std::string own = name_in_code(what, name);
   std::string out(text);
   replace_all(out, "namespace my_lock", "namespace " + in_snake_case(own));
   replace_all(out, "my_lock::", in_snake_case(own) + "::");
   replace_all(out, "MyLock", type_name(own));
-  if (!faults.empty()) replace_all(out, "gc-pause", faults);
   if (what != "lock") {
     replace_all(out, "lockstep run --plugin build/libmy_lock.so my-lock\nlockstep_add_plugin",
                 "README.md explains how to use it\nlockstep_add_plugin");
@@ -141,19 +140,28 @@ struct Sources {
   std::string_view readme = templates::readme_md;
 };
 
-/// The CI file, with the release that this is, and without the line that calls `lockstep ci` where
-/// there is nothing to check.
-std::string ci_file(std::string_view checks) {
+/// A lock is tested with `lockstep test`, and other plugins with `lockstep ci` if they have checks.
+std::string ci_file(const Ground* lock, std::string_view checks) {
   std::string text = with_release(std::string(templates::ci_yml));
-  if (checks.empty()) {
-    const std::size_t from = text.rfind('\n', text.find("lockstep ci ")) + 1;
+  const auto remove_line = [&text](std::string_view part) {
+    const std::size_t from = text.rfind('\n', text.find(part)) + 1;
     text.erase(from, text.find('\n', from) + 1 - from);
+  };
+  if (checks.empty()) {
+    remove_line("lockstep ci ");
+    remove_line("corpus");
+  }
+  if (lock == nullptr) {
+    remove_line("lockstep test ");
+    remove_line("lockstep-findings");
+  } else if (!lock->is_bug) {
+    replace_all(text, " --accept risks", "");
   }
   return text;
 }
 
 std::vector<OutputFile> project_of_program(const std::string& name) {
-  const auto fill = [&name](std::string_view text) { return filled(text, "program", name, {}); };
+  const auto fill = [&name](std::string_view text) { return filled(text, "program", name); };
   return {{fill("my_lock.py"), fill(templates::worker_py)},
           {"README.md", fill(templates::worker_readme_md)},
           {github_workflow_path, github_workflow({.packages = {"python3-redis"}})},
@@ -186,7 +194,7 @@ Checked<Sources> sources_of(const std::string& what, const std::string& on) {
         fmt::format("there is no lock template for the backend \"{}\"", on), "--on " + on,
         near.empty() ? fmt::format("use one of: {}", fmt::join(grounds(), ", ")) : near);
   }
-  return Sources{ground->file, templates::lock_test_cpp, templates::lock_checks_json,
+  return Sources{ground->file, templates::lock_test_cpp, {},
                  templates::lock_readme_md};
 }
 
@@ -198,30 +206,23 @@ std::vector<std::string> grounds() {
   return names;
 }
 
-std::string faults_that_find(const std::string& what, const std::string& on) {
-  const Ground* ground = what == "lock" ? find_ground(on) : nullptr;
-  return ground == nullptr ? std::string() : std::string(ground->faults);
-}
-
 Checked<std::vector<OutputFile>> new_project(const std::string& what, const std::string& name,
                                              const std::string& on) {
   if (const Checked<void> ok = check_name(what, name); !ok) return complain(ok.error());
   if (what == "program") return project_of_program(name);
   const Checked<Sources> sources = sources_of(what, on);
   if (!sources) return complain(sources.error());
-  const std::string faults = faults_that_find(what, on);
-  const auto fill = [&](std::string_view text) { return filled(text, what, name, faults); };
+  const Ground* lock = what == "lock" ? find_ground(on) : nullptr;
+  const auto fill = [&](std::string_view text) { return filled(text, what, name); };
   std::vector<OutputFile> files{
       {fill("my_lock.cpp"), fill(sources->code)},
       {fill("my_lock_test.cpp"), fill(sources->test)},
       {"CMakeLists.txt", fill(templates::project_cmake)},
       {"README.md", fill(sources->readme)},
-      {".github/workflows/lockstep.yml", fill(ci_file(sources->checks))},
+      {".github/workflows/lockstep.yml", fill(ci_file(lock, sources->checks))},
       {".gitignore", "/build/\n/out/\n"},
   };
-  std::string checks(sources->checks);
-  if (what == "lock") replace_all(checks, "release-rights", std::string(find_ground(on)->broken));
-  if (!checks.empty()) files.push_back({"lockstep.json", fill(checks)});
+  if (!sources->checks.empty()) files.push_back({"lockstep.json", fill(sources->checks)});
   return files;
 }
 

@@ -18,7 +18,4 @@ Checked<std::vector<OutputFile>> new_project(const std::string& what, const std:
 /// What a lock may stand on: "redis", ..., "own-server".
 std::vector<std::string> grounds();
 
-/// The faults that show the gap of a project's lock, as --faults takes them.
-std::string faults_that_find(const std::string& what, const std::string& on);
-
 }  // namespace lockstep

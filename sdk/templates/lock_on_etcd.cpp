@@ -11,6 +11,7 @@ using namespace lockstep;
 
 // BUG: The client ignores Session.Done, so it keeps working if its lease expires during a pause.
 // Set follows_done to make it stop by its own clock.
+// A pause just before a write also needs fencing tokens: test with --resource fence-all.
 constexpr etcd::MutexRules rules{.follows_done = false};
 
 class MyLock final : public etcd::Mutex {

@@ -10,6 +10,7 @@ using namespace lockstep;
 
 // BUG: The client keeps working until the service reports that its session has expired. After a
 // pause, that is too late. Set local_lease to make it stop by its own clock.
+// A pause just before a write also needs fencing tokens: test with --resource fence-all.
 constexpr raft::service::ClientRules rules{.local_lease = false};
 
 std::unique_ptr<Lock> connect(Env& client, LockOptions options) {

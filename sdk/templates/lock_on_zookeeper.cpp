@@ -14,7 +14,7 @@ std::string node_of(const std::string& lock) {
 
 class MyLock final : public Lock {
  public:
-  // BUG: With Stops::at_lost, a paused or partitioned client keeps working until a server reports
+  // With Stops::at_lost, a paused or partitioned client keeps working until a server reports
   // that its session has expired. By then, another client holds the lock. Use
   // Stops::at_suspended_time to stop by the client's own clock.
   MyLock(Env& env, LockOptions options)
@@ -79,6 +79,8 @@ Task<Result<zookeeper::Zxid>> MyLock::mine(std::string name, zookeeper::SessionI
   co_return node.stat.czxid;
 }
 
+// BUG: insist() repeats the delete if its reply is lost. By then, the node may belong to the next
+// holder. Send it with call() instead, and repeat it only while mine() finds this session's node.
 Task<Result<void>> MyLock::release(Lease lease) {
   belief_->end();
   const zookeeper::SessionId session = belief_->session();

@@ -19,6 +19,5 @@ cmake -B build
 cmake --build build --parallel "$(nproc)"
 ctest --test-dir build --output-on-failure
 code=0
-$lockstep sweep --plugin build/libmine.so mine --faults gc-pause --runs 200 || code=$?
+$lockstep test --plugin build/libmine.so mine --quick --accept risks || code=$?
 test $code = 1 # the template has a deliberate bug
-$lockstep ci --plugin build/libmine.so

@@ -323,13 +323,12 @@ TEST(Mischief, EveryKindOfItEndsItsOwnRunsAlone) {
 
 // In CI
 
-TEST(Ci, ANewProjectsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
+TEST(Ci, APluginsChecksAreMetAndAGapThatMustBeClosedGoesIntoTheCorpus) {
   const auto folder = std::filesystem::path(testing::TempDir()) / "lockstep-new-for-ci";
   std::filesystem::remove_all(folder);
   const std::string file = (folder / "lockstep.json").string();
-  const Said made =
-      shell(std::string(LOCKSTEP_PROGRAM) + " new lock my-lock --on redis -o " + folder.string());
-  ASSERT_EQ(made.code, 0) << made.text;
+  std::filesystem::create_directories(folder);
+  std::filesystem::copy_file(LOCKSTEP_SOURCE_DIR "/tests/sdk/lock_checks.json", file);
   const Said met = with_plugin("template_redis", "ci", file);
   EXPECT_EQ(met.code, 0) << met.text;
   EXPECT_THAT(met.text, HasSubstr("PASS     no-faults: 200 runs"));

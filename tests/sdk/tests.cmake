@@ -25,6 +25,11 @@ lockstep_test(sdk EXCEPT plugins checker_alone DEPENDS lockstep::testing templat
 target_compile_definitions(sdk_tests PRIVATE LOCKSTEP_PLUGINS="${CMAKE_BINARY_DIR}/plugins")
 add_dependencies(sdk_tests ${plugins})
 
+separate_arguments(plugin_flags UNIX_COMMAND "${build_flags}")
+lockstep_script_test(FirstLock.FailsInCiUntilTheGuidesFixIsApplied sdk 900 sdk/first_lock_test.py
+  $<TARGET_FILE:lockstep> ${CMAKE_CXX_COMPILER} ${plugin_flags} -I${PROJECT_SOURCE_DIR}
+  -I${PROJECT_SOURCE_DIR}/include -I${PROJECT_SOURCE_DIR}/sdk -I${PROJECT_BINARY_DIR}/generated)
+
 add_test(NAME CheckerAlone.IsInstalledAndUsedWithoutTheRest
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DWORK=${CMAKE_BINARY_DIR}/checker_alone
     "-DARCHIVES=$<TARGET_FILE:lockstep_core>;$<TARGET_FILE:lockstep_checker>"
@@ -65,9 +70,9 @@ lockstep_install_test(NewPlugInsOfOtherKindsAreBuilt "${kinds}")
 foreach(ground zookeeper etcd sql raft own-server)
   list(APPEND grounds "new:lock mine-on-${ground} --on ${ground}")
 endforeach()
-lockstep_install_test(ANewLockOnEachOtherGroundIsBuiltAndItsGapFound "${grounds}")
+lockstep_install_test(ANewLockOnEachOtherGroundIsBuiltAndTested "${grounds}")
 set_tests_properties(Installed.NewPlugInsOfOtherKindsAreBuilt
-  Installed.ANewLockOnEachOtherGroundIsBuiltAndItsGapFound PROPERTIES LABELS real)
+  Installed.ANewLockOnEachOtherGroundIsBuiltAndTested PROPERTIES LABELS real)
 
 # Builds the API reference, if Doxygen is installed.
 add_test(NAME Reference.IsMadeWithoutAWarning

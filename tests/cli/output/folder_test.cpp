@@ -149,7 +149,7 @@ TEST_F(NewProject, HasAPipelineThatUsesThisRelease) {
   const std::string pipeline = content(path("mine/.github/workflows/lockstep.yml"));
   EXPECT_THAT(pipeline, HasSubstr("/lockstep@v" + version));
   EXPECT_THAT(pipeline, HasSubstr("lockstep-" + version + "-linux-x86_64.tar.gz"));
-  EXPECT_THAT(pipeline, HasSubstr("lockstep ci --plugin build/libmine.so"));
+  EXPECT_THAT(pipeline, HasSubstr("lockstep test --plugin build/libmine.so mine"));
 }
 
 TEST_F(NewProject, OfAProgramInstallsItsPackagesBeforeItRunsLockstep) {
