@@ -102,6 +102,7 @@ lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diag
   html/picture/failover)
 lockstep_unity_group(reports diagnosis/incident_facts diagnosis/story_of_holds export/outcome_json
   html/libraries_page html/prevention html/picture/lanes html/picture/moments
+  html/picture/causal_order html/picture/messages html/picture/server_grants
   html/picture/participants html/picture/picture html/picture/remarks html/picture/sentence
   html/picture/steps html/picture/transfer_values html/picture/waits text/summary)
 lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_steps
@@ -112,7 +113,7 @@ lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)
 lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder
-  recorder_store run shrink analysis/counterfactual analysis/envelope injection/aim
+  recorder_store recorder_trace run shrink analysis/counterfactual analysis/envelope injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process
   isolation/packet matrix/fencing search/exhaust search/state_count search/strategies/random

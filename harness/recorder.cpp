@@ -164,6 +164,7 @@ void Recorder::on_note(sim::Node& node, const Note& note) {
     const std::uint64_t section = open_belief(node.id(), lost->lock, lost->owner);
     if (section != 0) end_belief(section, BeliefEnd::told);
   } else if (const auto* change = std::get_if<KeyChange>(&note)) {
+    if (world_.tracing()) trace_grants(node, *change);
     write_key_change(node, *change);
   } else if (const auto* access = std::get_if<ResourceAccess>(&note)) {
     write_access(*access);

@@ -97,6 +97,7 @@ class Recorder final : public Pen, public sim::Observer {
   void watch_deadline(std::uint64_t section, const std::optional<Deadline>& until);
   std::uint64_t open_belief(NodeId node, const std::string& lock, const std::string& owner) const;
   void write_key_change(const sim::Node& server, const KeyChange& change);
+  void trace_grants(sim::Node& server, const KeyChange& change);
   std::int64_t whose_turn(const GrantNote& grant);
   std::int64_t& holder_of(const std::string& lock, const std::string& owner);
   bool name_holder(ServiceEvent& event);

@@ -126,6 +126,8 @@ foreach(driver postgres-jdbc psycopg pgx node-postgres pgbouncer mysql2 mariadb-
     programs/drivers/drivers_test.py $<TARGET_FILE:lockstep> ${driver})
 endforeach()
 lockstep_test(cli EXCEPT help libraries DEPENDS lockstep::cli)
+lockstep_script_test(Lessons.ShowTheirMechanismsAndAnswerTheirExercises cli 300
+  cli/browse/lessons_test.py $<TARGET_FILE:lockstep>)
 lockstep_test(help IN cli/help DEPENDS lockstep::cli RUNS lockstep)
 foreach(shell bash zsh zsh-installed fish)
   lockstep_script_test(Completion.TabCompletesValues/${shell} help 300 cli/help/completion_test.py

@@ -8,6 +8,7 @@
 #include "reports/diagnosis/property_words.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/story.hpp"
+#include "reports/html/picture/causal_order.hpp"
 #include "reports/text/diagnosis_text.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -39,9 +40,15 @@ std::string cost(const Outcome& outcome) {
                      stats.messages * 10 / holds % 10);
 }
 
+std::optional<reports::Story> lesson_story(const Outcome& outcome) {
+  std::optional<reports::Story> story = reports::first_violation(outcome);
+  if (story) reports::sort_causally(outcome, story->steps);
+  return story;
+}
+
 void add_steps(JsonWriter& json, const Outcome& outcome) {
   json.key("steps").array();
-  const auto story = reports::first_violation(outcome);
+  const auto story = lesson_story(outcome);
   for (const reports::StoryStep& step : story ? story->steps : std::vector<reports::StoryStep>()) {
     json.object().field("at", to_text(step.at)).field("who", step.who);
     json.field("text", step.text).field("mark", step.mark).end();
@@ -50,7 +57,7 @@ void add_steps(JsonWriter& json, const Outcome& outcome) {
 }
 
 std::string steps_markdown(const Outcome& outcome) {
-  const auto story = reports::first_violation(outcome);
+  const auto story = lesson_story(outcome);
   if (!story) return "";
   std::string page = "| Time (s) | Node | Event |\n|---:|---|---|\n";
   for (const reports::StoryStep& step : story->steps) {
@@ -103,6 +110,7 @@ std::string lesson_text(const LessonRuns& shown, const std::string& folder, std:
               : field("Answer", "To see the answer and the fix, add --answer.");
   text += field("Exercise", lesson.task);
   text += reports::labelled_command("Try", lesson.command, indent);
+  if (with_answer && !lesson.solution.empty()) text += "\n" + field("Solution", lesson.solution);
   return text + reports::padded("Timeline", indent) + folder + "/index.html\n";
 }
 
@@ -116,6 +124,7 @@ std::string lesson_json(const LessonRuns& shown, const std::string& folder) {
   json.field("question", lesson.question).field("answer", lesson.answer).field("fix", shown.fix);
   json.field("violated_with_fix", violated_by(*shown.after));
   json.field("messages_with_fix", shown.after->stats.messages);
+  json.field("task", lesson.task).field("solution", lesson.solution);
   json.field("try", lesson.command).field("source", shown.source).field("folder", folder).end();
   return json.text() + "\n";
 }
@@ -135,6 +144,7 @@ std::string lesson_markdown(const LessonRuns& shown) {
                       wrapped(result_after(shown), 0));
   page += fmt::format("## Try it yourself\n\n{}\n\n    {}\n\n", wrapped(lesson.task, 0),
                       lesson.command);
+  if (!lesson.solution.empty()) page += "## Solution\n\n" + wrapped(lesson.solution, 0) + "\n\n";
   return page + wrapped("Source: " + shown.source, 0) + "\n";
 }
 
@@ -149,7 +159,7 @@ std::string lesson_list() {
   }
   page +=
       "\nTo run a lesson and save its interactive timeline, pass its name or number to\n"
-      "`lockstep lesson`. It shows the question, and `--answer` adds the answer.\n"
+      "`lockstep lesson`. It shows the question, and `--answer` adds the answers.\n"
       "`lockstep lesson --all -o DIR` saves all lessons as a static website.\n\n"
       "`./dev lessons` generates these pages from `data/lessons/`.\n";
   return page;

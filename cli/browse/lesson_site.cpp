@@ -11,7 +11,9 @@ reports::Background background_of(const LessonRuns& runs) {
   return {.title = runs.lesson.title,
           .source = runs.source,
           .fixed_outcome = runs.after,
-          .remedy = fixed ? "With the fix" : "With " + runs.lesson.instead};
+          .remedy = fixed ? "With the fix" : "With " + runs.lesson.instead,
+          .picture = runs.lesson.picture,
+          .fixed_picture = runs.lesson.fixed_picture};
 }
 
 std::string lesson_html(const LessonRuns& runs, const std::string& home,
@@ -46,6 +48,7 @@ std::string lesson_html(const LessonRuns& runs, const std::string& home,
                                {"playground", lesson.scenario.empty() ? "" : playground},
                                {"scenario", lesson.scenario},
                                {"task", lesson.task},
+                               {"solution", lesson.solution},
                                {"command", lesson.command},
                                {"script", reports::run_summary_script()}});
 }

@@ -20,6 +20,31 @@ std::string on_one_line(const std::string& text) {
   return line;
 }
 
+FileResult<PictureFocus> read_picture_focus(toml::node_view<const toml::node> table) {
+  PictureFocus focus{.server_lanes = table["server_lanes"].value_or(false)};
+  for (std::size_t i = 0; table["messages"][i]; ++i) {
+    const auto keys = table["messages"][i];
+    const auto text = [&](std::string_view key, const std::string& otherwise = {}) {
+      return on_one_line(keys[key].value_or(otherwise));
+    };
+    MessageChoice choice{.from = text("from"),
+                         .to = text("to"),
+                         .starts = text("starts"),
+                         .on_arrival = keys["on_arrival"].value_or(false),
+                         .label = text("label", text("starts")),
+                         .lock = text("lock"),
+                         .note = text("note")};
+    if (choice.from.empty() || choice.to.empty() || choice.starts.empty()) {
+      return misread(whole_file, R"(each message needs "from", "to" and "starts")");
+    }
+    if (!parse_duration(text("after", "0s"), choice.after)) {
+      return misread(whole_file, R"("after" must be a duration, such as "300ms")");
+    }
+    focus.messages.push_back(std::move(choice));
+  }
+  return focus;
+}
+
 std::vector<Lesson> read_all() {
   std::vector<Lesson> all;
   for (const lesson_files::File& file : lesson_files::files) {
@@ -52,6 +77,7 @@ FileResult<Lesson> read_lesson(std::string_view name, std::string_view text) {
                                                                    {"answer", &lesson.answer},
                                                                    {"try", &lesson.command}};
   if (table.contains("task")) fields.emplace_back("task", &lesson.task);
+  if (table.contains("solution")) fields.emplace_back("solution", &lesson.solution);
   if (table.contains("lock")) {
     fields.insert(fields.end(), {{"lock", &lesson.lock},
                                  {"instead", &lesson.instead},
@@ -68,6 +94,12 @@ FileResult<Lesson> read_lesson(std::string_view name, std::string_view text) {
   }
   lesson.number = table["number"].value_or(std::int64_t{0});
   if (lesson.number < 1) return misread(whole_file, "\"number\" must be a positive integer");
+  for (const auto& [key, field] : {std::pair("picture", &lesson.picture),
+                                   std::pair("fixed_picture", &lesson.fixed_picture)}) {
+    FileResult<PictureFocus> focus = read_picture_focus(table[key]);
+    if (!focus) return misread(whole_file, fmt::format("[{}]: {}", key, focus.error().text));
+    *field = std::move(*focus);
+  }
   return lesson;
 }
 

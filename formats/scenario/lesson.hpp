@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "formats/scenario/picture_focus.hpp"
 #include "formats/text/file_error.hpp"
 
 namespace lockstep {
@@ -31,6 +32,10 @@ struct Lesson {
   std::string source{};
 
   std::string task{};  // the question that `command` answers
+  std::string solution{};  // the answer to `task`, with output of `command` in double quotes
+
+  PictureFocus picture{};
+  PictureFocus fixed_picture{};
 };
 
 /// Fails at the first place that is not TOML, and when something is missing.

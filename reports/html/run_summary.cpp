@@ -7,9 +7,21 @@
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
+namespace {
+
+/// Independent servers always have their own lanes, because their disagreement is the story.
+Picture focused_picture(const Outcome& outcome, PictureFocus focus) {
+  focus.server_lanes = focus.server_lanes || outcome.record.quorum > 1;
+  return Picture(outcome, focus);
+}
+
+}  // namespace
 
 RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& background)
-    : background_(background), original_{summarize(outcome), Picture(outcome)} {
+    : background_(background),
+      original_{summarize(outcome),
+                focused_picture(outcome,
+                                background.fixed ? background.fixed_picture : background.picture)} {
   // A run that shows a known bug must not look like a success, even if fencing saved the data.
   const bool shows_bug = !background.fixed && !background.cause.empty();
   if (shows_bug && original_.summary.severity == Severity::fine) {
@@ -22,7 +34,8 @@ RunSummaryView::RunSummaryView(const Outcome& outcome, const Background& backgro
                          is_bug ? "BUG" : "RISK", sentence_case(result) + ". " + diagnosis->cause};
   }
   if (!background.fixed_outcome) return;
-  fixed_.emplace(Run{summarize(*background.fixed_outcome), Picture(*background.fixed_outcome)});
+  fixed_.emplace(Run{summarize(*background.fixed_outcome),
+                     focused_picture(*background.fixed_outcome, background.fixed_picture)});
   if (original_.picture.empty() || fixed_->picture.empty()) fixed_.reset();
 }
 

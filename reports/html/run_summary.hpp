@@ -26,6 +26,8 @@ struct Background {
   std::string cause{};                   // the bug, in one line
   std::string fix{};                     // what the fixed version does differently
   std::optional<FindingKind> finding{};  // what `lockstep test` made of the run
+  PictureFocus picture{};
+  PictureFocus fixed_picture{};  // for the run with the fix
 };
 
 class RunSummaryView {

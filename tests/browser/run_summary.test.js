@@ -26,7 +26,7 @@ everywhere("a lesson hides its answer until it is opened, and links to the detai
   const fixedLink = page.locator('a[href="fixed.html"]');
   const answer = page.locator("details > p:not(.ask)").first();
   assert.ok(await answer.isHidden());
-  await page.click("details > summary");
+  await page.getByText("The answer and the fix").click();
   assert.ok(await answer.isVisible());
   await fixedLink.click();
   await page.click("#everything > summary");

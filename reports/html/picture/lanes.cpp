@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/sorting.hpp"
 #include "reports/diagnosis/lease_left.hpp"
 #include "reports/diagnosis/servers.hpp"
 #include "reports/html/html.hpp"
@@ -60,8 +61,9 @@ Lanes::Lanes(const Outcome& outcome, const Scene& scene)
       record_(outcome.record),
       scene_(scene),
       participants_(scene.participants),
+      service_lanes_(scene.servers.empty() ? participants_.locks() : scene.servers),
       first_lock_lane_(participants_.clients().empty() ? 1 : 2),
-      data_lane_(1 + participants_.clients().size() + participants_.locks().size()),
+      data_lane_(1 + participants_.clients().size() + service_lanes_.size()),
       count_(data_lane_ - (participants_.data().empty() ? 1 : 0)),
       shows_waits_(std::ranges::any_of(scene.moments, [&](const Moment& moment) {
         return is_acquire_call(moment.steps.front(), outcome.record);
@@ -71,7 +73,18 @@ std::size_t Lanes::lane_of(std::int64_t process) const {
   const auto& clients = participants_.clients();
   const auto place =
       static_cast<std::size_t>(std::ranges::find(clients, process) - clients.begin());
-  return place == 0 ? 1 : place + 1 + participants_.locks().size();
+  return place == 0 ? 1 : place + 1 + service_lanes_.size();
+}
+
+/// A server or proxy without a lane of its own is drawn as part of the service.
+std::size_t Lanes::lane_of_node(const std::string& node, const std::string& lock) const {
+  for (const std::int64_t client : participants_.clients()) {
+    if (client_name(record_, client) == node) return lane_of(client);
+  }
+  if (node == "resource" && !participants_.data().empty()) return data_lane_;
+  const auto own = std::ranges::find(service_lanes_, scene_.servers.empty() ? lock : node);
+  if (own == service_lanes_.end()) return first_lock_lane_;
+  return first_lock_lane_ + static_cast<std::size_t>(own - service_lanes_.begin());
 }
 
 std::string Lanes::header_html() const {
@@ -82,11 +95,10 @@ std::string Lanes::header_html() const {
   for (const std::int64_t client : participants_.clients()) {
     cell(lane_of(client), lane_label(client_name(record_, client)), "client's view");
   }
-  const auto& locks = participants_.locks();
-  for (std::size_t i = 0; i < locks.size(); ++i) {
-    const bool one = locks.size() == 1;
+  for (std::size_t i = 0; i < service_lanes_.size(); ++i) {
+    const bool one = service_lanes_.size() == 1;
     const std::string quorum = one ? describe_quorum(record_) : "";
-    cell(first_lock_lane_ + i, one ? "lock service" : lane_label(locks[i]),
+    cell(first_lock_lane_ + i, one ? "lock service" : lane_label(service_lanes_[i]),
          quorum.empty() ? "server state" : quorum);
   }
   if (!participants_.data().empty()) cell(data_lane_, lane_label(participants_.data()), "value");
@@ -124,11 +136,11 @@ std::string Lanes::row_html(std::size_t index) const {
                  unless_marked(lane_of(client), client_ribbons(client, shown, after)),
                  client_ribbons(client, next));
   }
-  for (std::size_t i = 0; i < participants_.locks().size(); ++i) {
-    const std::string& lock = participants_.locks()[i];
-    html += lane(first_lock_lane_ + i, known(lock_ribbons(lock, before)),
-                 unless_marked(first_lock_lane_ + i, lock_ribbons(moment, lock, shown, after)),
-                 lock_ribbons(lock, next));
+  for (std::size_t i = 0; i < service_lanes_.size(); ++i) {
+    const std::string& name = service_lanes_[i];
+    html += lane(first_lock_lane_ + i, known(service_ribbons(name, before)),
+                 unless_marked(first_lock_lane_ + i, service_ribbons(moment, name, shown, after)),
+                 service_ribbons(name, next));
   }
   if (!participants_.data().empty()) {
     html += lane(data_lane_, {}, {}, {});
@@ -183,21 +195,35 @@ bool Lanes::another_acquires(std::int64_t client, Instant before, Instant after)
   });
 }
 
-Lanes::Half Lanes::lock_ribbons(const std::string& lock, Instant when) const {
+ServerView Lanes::service_at(const std::string& name, Instant when) const {
+  if (scene_.servers.empty()) return {participants_.grants_at(name, when)};
+  return server_at(outcome_, scene_, name, when);
+}
+
+Lanes::Half Lanes::service_ribbons(const std::string& name, Instant when) const {
+  const ServerView view = service_at(name, when);
+  if (view.is_down) return {{.kind = "down"}};
   Half half;
-  for (const LiveGrant& grant : participants_.grants_at(lock, when)) {
+  for (const LiveGrant& grant : view.grants) {
     const std::string color = color_of(participants_, grant.client);
     half.push_back({.kind = "on " + color, .color = color, .since = grant.since});
   }
   return half;
 }
 
-Lanes::Half Lanes::lock_ribbons(const Moment& moment, const std::string& lock, Instant before,
-                                Instant after) const {
-  const std::vector<LiveGrant> grants = participants_.grants_at(lock, after);
-  Half half = lock_ribbons(lock, after);
+Lanes::Half Lanes::service_ribbons(const Moment& moment, const std::string& name, Instant before,
+                                   Instant after) const {
+  const ServerView view = service_at(name, after);
+  const std::vector<LiveGrant>& grants = view.grants;
+  Half half = service_ribbons(name, after);
+  if (view.is_down) {
+    const ServiceEvent* change = event_of(moment.steps.front(), record_.service);
+    const bool forgets = change != nullptr && change->change == GrantChange::forgotten;
+    if (forgets && change->server == name) half[0].label = end_label(moment);
+    return half;
+  }
   if (half.size() == 1 && moment.steps.front().flag == StepFlag::overdue) half[0].label = "overdue";
-  if (grants == participants_.grants_at(lock, before)) return half;
+  if (grants == service_at(name, before).grants) return half;
   // With several grants there is no room for names, so only the colors identify the holders.
   if (grants.size() == 1) half[0].label = lane_label(client_name(record_, grants[0].client));
   if (!half.empty()) return half;
@@ -286,8 +312,30 @@ bool Lanes::is_granted(std::size_t index) const {
          });
 }
 
+/// Stacks the arrows, the longest first. Only that one has a label.
+std::string Lanes::message_arrows(const MessageRow& row) const {
+  const auto column = [&](const std::string& node) {
+    return static_cast<std::int64_t>(lane_of_node(node, row.choice.lock));
+  };
+  std::vector<MessageArrow> sorted = row.arrows;
+  sort_stably_by(sorted, [&](const MessageArrow& one) {
+    return -std::abs(column(one.to) - column(one.from));
+  });
+  std::string html;
+  for (std::size_t i = 0; i < sorted.size(); ++i) {
+    const std::int64_t from = column(sorted[i].from);
+    const std::int64_t to = column(sorted[i].to);
+    html += fmt::format(R"(<i class="arrow message{}{}" style="grid-column:{}/{};--nth:{}">{}</i>)",
+                        to < from ? " left" : "", sorted[i].arrives ? "" : " dropped",
+                        std::min(from, to), std::max(from, to) + 1, i,
+                        i == 0 ? "<b>" + lane_label(row.choice.label) + "</b>" : "");
+  }
+  return html;
+}
+
 std::string Lanes::arrows(std::size_t index) const {
   const Moment& moment = scene_.moments[index];
+  if (moment.messages) return message_arrows(*moment.messages);
   const auto& clients = participants_.clients();
   if (std::ranges::find(clients, moment.who) == clients.end()) return "";
   const std::size_t client = lane_of(moment.who);
@@ -300,10 +348,10 @@ std::string Lanes::arrows(std::size_t index) const {
       participants_.locks().size() == 1) {
     const std::int64_t sender = FirstProcess(record_)(change->by);
     if (sender != moment.who && std::ranges::count(clients, sender) > 0) {
-      html += arrow(lane_of(sender), first_lock_lane_, "");
+      html += arrow(lane_of(sender), lane_of_node(change->server), "");
     }
   }
-  if (believes && participants_.locks().size() == 1 && is_granted(index))
+  if (believes && service_lanes_.size() == 1 && is_granted(index))
     html += arrow(first_lock_lane_, client, "");
   const ResourceEvent* write = participants_.data().empty() ? nullptr : write_of(moment);
   if (write == nullptr) return reads(moment) ? html + arrow(data_lane_, client, " read") : html;
@@ -328,7 +376,9 @@ Lanes::FaultMarker Lanes::fault_marker(const Moment& moment) const {
             : is_client_or_resource || participants_.locks().empty()) {
     return {};
   }
-  return {drawn ? lane_of(*victim) : first_lock_lane_, fault_label(fault->kind)};
+  if (!drawn && !scene_.servers.empty() && std::ranges::count(scene_.servers, target) == 0)
+    return {};
+  return {drawn ? lane_of(*victim) : lane_of_node(target), fault_label(fault->kind)};
 }
 
 /// Renders the value of the resource after the moment.

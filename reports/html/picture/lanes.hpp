@@ -7,13 +7,14 @@
 #include <vector>
 
 #include "reports/html/picture/moments.hpp"
+#include "reports/html/picture/server_grants.hpp"
 
 namespace lockstep::reports {
 
 class Lanes {
  public:
-  /// The lane order is: first client, locks, other clients, resource. `outcome` and `scene` must
-  /// outlive this object.
+  /// The lane order is: first client, locks or servers, other clients, resource. `outcome` and
+  /// `scene` must outlive this object.
   Lanes(const Outcome& outcome, const Scene& scene);
 
   std::size_t count() const { return count_; }
@@ -38,17 +39,21 @@ class Lanes {
   };
 
   std::size_t lane_of(std::int64_t process) const;
+  std::size_t lane_of_node(const std::string& node, const std::string& lock = {}) const;
   Half client_ribbons(std::int64_t client, Instant when) const;
   Half client_ribbons(std::int64_t client, Instant before, Instant after) const;
-  Half lock_ribbons(const std::string& lock, Instant when) const;
-  Half lock_ribbons(const Moment& moment, const std::string& lock, Instant before,
-                    Instant after) const;
+  /// `name` is an element of `service_lanes_`.
+  ServerView service_at(const std::string& name, Instant when) const;
+  Half service_ribbons(const std::string& name, Instant when) const;
+  Half service_ribbons(const Moment& moment, const std::string& name, Instant before,
+                       Instant after) const;
   std::string_view end_label(const Moment& moment) const;
   bool another_acquires(std::int64_t client, Instant before, Instant after) const;
   static std::string lane(std::size_t column, const Half& was, const Half& is, const Half& next);
 
   FaultMarker fault_marker(const Moment& moment) const;
   std::string arrows(std::size_t index) const;
+  std::string message_arrows(const MessageRow& row) const;
   bool is_granted(std::size_t index) const;
   std::string value(const Moment& moment, const ResourceEvent* write) const;
   const ResourceEvent* write_of(const Moment& moment) const;
@@ -59,6 +64,7 @@ class Lanes {
   const Record& record_;
   const Scene& scene_;
   const Participants& participants_;
+  const std::vector<std::string>& service_lanes_;  // the names of the servers, or else of the locks
   std::size_t first_lock_lane_ = 1;
   std::size_t data_lane_ = 1;
   std::size_t count_ = 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "reports/html/picture/names.hpp"
+#include "reports/html/picture/server_grants.hpp"
 #include "reports/html/picture/transfer_values.hpp"
 
 namespace lockstep::reports {
@@ -17,14 +18,18 @@ constexpr std::size_t most_locks = 2;
 /// Groups steps into moments.
 class SceneBuilder {
  public:
-  explicit SceneBuilder(const Outcome& outcome)
-      : outcome_(outcome), record_(outcome.record), client_of_(outcome.record) {}
+  SceneBuilder(const Outcome& outcome, const PictureFocus& focus)
+      : outcome_(outcome),
+        record_(outcome.record),
+        client_of_(outcome.record),
+        messages_(message_rows(outcome.trace, focus)) {}
 
   Scene scene() {
-    PictureSteps selected = picture_steps(outcome_);
+    PictureSteps selected = picture_steps(outcome_, message_steps());
     for (StoryStep& step : selected.steps) add(std::move(step));
     trim(selected.decisive);
     Participants who = participants(selected.cause);
+    add_bystanders(who);
     std::map<std::size_t, std::size_t> moment_of_event;
     std::map<std::size_t, std::size_t> moment_of_fault;
     for (std::size_t i = 0; i < moments_.size(); ++i) {
@@ -38,6 +43,35 @@ class SceneBuilder {
   }
 
  private:
+  std::vector<StoryStep> message_steps() const {
+    std::vector<StoryStep> steps;
+    steps.reserve(messages_.size());
+    for (const MessageRow& row : messages_) {
+      steps.push_back({.at = outcome_.trace.entries[row.entry].at,
+                       .kind = StepKind::sent,
+                       .who = {},
+                       .text = describe_messages(outcome_.trace, row),
+                       .source = {Source::Of::trace, row.entry}});
+    }
+    return steps;
+  }
+
+  std::optional<MessageRow> messages_of(const StoryStep& step) const {
+    if (step.kind != StepKind::sent || step.source.of != Source::Of::trace) return std::nullopt;
+    const auto row = std::ranges::find(messages_, step.source.index, &MessageRow::entry);
+    return row == messages_.end() ? std::nullopt : std::optional(*row);
+  }
+
+  void add_bystanders(Participants& shown) const {
+    for (const MessageRow& row : messages_) {
+      for (const MessageArrow& one : row.arrows) {
+        for (const std::int64_t client : {client_named(one.from), client_named(one.to)}) {
+          if (client >= 0) shown.add_bystander(client);
+        }
+      }
+    }
+  }
+
   std::int64_t client_named(const std::string& name) const {
     const auto found = std::ranges::find(record_.processes, name);
     return found == record_.processes.end() ? -1 : found - record_.processes.begin();
@@ -101,7 +135,8 @@ class SceneBuilder {
       return record_.history[step.source.index].key == record_.history[before.source.index].key;
     }
     const bool faults = event_of(step, record_.faults) && event_of(before, record_.faults);
-    if (faults) return client < 0 && last.who < 0;
+    // A row has one time, so a later fault in it would seem to precede the steps in between.
+    if (faults) return at_once && client < 0 && last.who < 0;
     if (at_once && is_same_revocation(before, step)) return true;
     const bool alone = stands_alone(step) || stands_alone(before);
     if (client < 0 || client != last.who || alone) return false;
@@ -141,6 +176,7 @@ class SceneBuilder {
     const bool again =
         client >= 0 && begins_hold(step) && has_held(client, step) && !is_renewal(step);
     moments_.push_back({.from = at, .to = at, .who = client, .again = again});
+    moments_.back().messages = messages_of(step);
     moments_.back().steps.push_back(std::move(step));
   }
 
@@ -169,9 +205,9 @@ class SceneBuilder {
               (loses_update(*access) || is_overwritten(*access) || !access->access.accepted));
     });
     if (matters) return 0;
-    if (first.kind == StepKind::elected) return 3;
+    if (first.kind == StepKind::elected) return 4;
     const ServiceEvent* change = event_of(first, record_.service);
-    if (change != nullptr && change->change == GrantChange::renewed) return 2;
+    if (change != nullptr && change->change == GrantChange::renewed) return 3;
     if (event_of(first, record_.faults) != nullptr && moment.who < 0) return 2;
     const bool only_reads = std::ranges::all_of(moment.steps, [&](const StoryStep& step) {
       const ResourceEvent* access = event_of(step, record_.resource);
@@ -180,13 +216,13 @@ class SceneBuilder {
     const bool idle = moment.again && std::ranges::all_of(moment.steps, [&](const StoryStep& step) {
                         return event_of(step, record_.resource) == nullptr;
                       });
-    if (idle) return 2;
-    return only_reads ? 2 : first.kind == StepKind::accepted ? 1 : 0;
+    if (idle) return 3;
+    return only_reads ? 3 : first.kind == StepKind::accepted ? 1 : 0;
   }
 
   /// Removes the least important moments. The details section of the page still has every step.
   void trim(const Source& decisive) {
-    while (moments_.size() > most_moments) {
+    while (moments_.size() > most_moments + messages_.size()) {
       const auto least = std::ranges::max_element(
           moments_, {}, [&](const Moment& moment) { return removal_rank(moment, decisive); });
       if (removal_rank(*least, decisive) == 0) return;
@@ -234,6 +270,7 @@ class SceneBuilder {
   const Outcome& outcome_;
   const Record& record_;
   FirstProcess client_of_;
+  std::vector<MessageRow> messages_;
   std::vector<Moment> moments_;
 };
 
@@ -244,8 +281,10 @@ bool is_acquire_call(const StoryStep& step, const Record& record) {
   return op != nullptr && op->type == OpType::invoke && op->f == "acquire";
 }
 
-Scene scene_of(const Outcome& outcome) {
-  return SceneBuilder(outcome).scene();
+Scene scene_of(const Outcome& outcome, const PictureFocus& focus) {
+  Scene scene = SceneBuilder(outcome, focus).scene();
+  if (focus.server_lanes) scene.servers = servers_with_lanes(outcome, scene.participants);
+  return scene;
 }
 
 }  // namespace lockstep::reports

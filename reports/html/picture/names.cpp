@@ -59,6 +59,7 @@ std::string color_of(const Participants& participants, std::int64_t process) {
   constexpr std::int64_t colors = 4;
   std::vector<std::int64_t> taken;
   for (const std::int64_t client : participants.clients()) {
+    if (participants.is_bystander(client)) continue;
     std::int64_t color = client % colors;
     while (std::ranges::find(taken, color) != taken.end()) color = (color + 1) % colors;
     if (client == process) return fmt::format("c{}", color);

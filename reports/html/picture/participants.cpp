@@ -53,6 +53,12 @@ Participants::Participants(const Outcome& outcome, std::vector<std::int64_t> cli
   std::ranges::sort(clients_);
 }
 
+void Participants::add_bystander(std::int64_t client) {
+  if (std::ranges::binary_search(clients_, client)) return;
+  clients_.insert(std::ranges::lower_bound(clients_, client), client);
+  bystanders_.insert(client);
+}
+
 /// True if the hold's local deadline passed during a pause that still lasts at `at`. The client
 /// could not see the deadline, so it will resume as if it held the lock.
 bool Participants::expired_in_pause(const Belief& belief, WorldTime at) const {

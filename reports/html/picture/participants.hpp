@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -66,6 +67,10 @@ class Participants {
   const std::vector<std::string>& locks() const { return locks_; }
   const std::string& data() const { return data_; }  // empty if no resource was accessed
 
+  /// Gives a lane without a color to a client that only sends or receives a message.
+  void add_bystander(std::int64_t client);
+  bool is_bystander(std::int64_t client) const { return bystanders_.contains(client); }
+
   /// Maps the index of each service event and fault in the record to the moment that shows it.
   void set_moments(std::map<std::size_t, std::size_t> moment_of_event,
                    std::map<std::size_t, std::size_t> moment_of_fault) {
@@ -86,6 +91,7 @@ class Participants {
   const Record& record_;
   FirstProcess client_of_;
   std::vector<std::int64_t> clients_;
+  std::set<std::int64_t> bystanders_{};
   std::vector<std::string> locks_;
   std::string data_;
   std::vector<WaitSpan> waits_;

@@ -15,7 +15,8 @@
 
 namespace lockstep::reports {
 
-Picture::Picture(const Outcome& outcome) : outcome_(outcome), scene_(scene_of(outcome)) {}
+Picture::Picture(const Outcome& outcome, const PictureFocus& focus)
+    : outcome_(outcome), scene_(scene_of(outcome, focus)) {}
 
 bool Picture::empty() const {
   return scene_.moments.empty() || scene_.participants.clients().empty();
@@ -52,11 +53,13 @@ std::string Picture::row_text(std::size_t index) const {
 }
 
 std::string Picture::html(std::string_view prefix) const {
+  constexpr std::size_t most_narrow_lanes = 7;
   const Lanes lanes(outcome_, scene_);
+  const bool is_wide = !scene_.servers.empty() || lanes.count() > most_narrow_lanes;
   std::string html = fmt::format(
-      "<ol class=\"picture\" style=\"--lanes:{}\">\n<li class=\"row head\" aria-hidden=\"true\">{}"
-      "</li>\n",
-      lanes.count(), lanes.header_html());
+      "<ol class=\"picture\" style=\"--lanes:{}\"{}>\n"
+      "<li class=\"row head\" aria-hidden=\"true\">{}</li>\n",
+      lanes.count(), is_wide ? " data-wide" : "", lanes.header_html());
   for (std::size_t i = 0; i < scene_.moments.size(); ++i) {
     const std::vector<Remark> all = remarks(outcome_, scene_, scene_.moments[i]);
     const bool harm = std::ranges::find(all, Severity::harm, &Remark::severity) != all.end();

@@ -15,7 +15,7 @@ namespace lockstep::reports {
 class Picture {
  public:
   /// `outcome` must outlive the picture.
-  explicit Picture(const Outcome& outcome);
+  explicit Picture(const Outcome& outcome, const PictureFocus& focus = {});
 
   /// True if there is nothing to draw, because no client held a lock or waited for one.
   bool empty() const;

@@ -12,6 +12,7 @@
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/diagnosis/traced.hpp"
 #include "reports/html/picture/network_split.hpp"
+#include "reports/html/picture/server_grants.hpp"
 #include "reports/html/picture/transfer_values.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -136,10 +137,7 @@ class SentenceBuilder {
     std::string text;
     switch (change.change) {
       case GrantChange::expired:
-        text = foreign ? describe_takeover(change, other)
-                       : fmt::format(
-                             "{}'s {}{} expires.", name_, lease_,
-                             scene_.participants.locks().size() > 1 ? " on " + change.lock : "");
+        text = foreign ? describe_takeover(change, other) : describe_expiry(change);
         break;
       case GrantChange::evicted:
         text = fmt::format("{} evicts {}'s lock to free memory.", other, name_);
@@ -191,6 +189,19 @@ class SentenceBuilder {
     if (!left) return fmt::format("{} treats {}'s lease as expired.", other, name_);
     return fmt::format("{} takes the lock from {}, whose lease has {} left.", other, name_,
                        format_rounded(*left));
+  }
+
+  std::string describe_expiry(const ServiceEvent& change) const {
+    const auto keeps_grant = [&](const std::string& server) {
+      const ServerView view = server_at(outcome_, scene_, server, change.at + moment_window);
+      return std::ranges::count(view.grants, moment_.who, &LiveGrant::client) > 0;
+    };
+    const bool only_there =
+        record_.quorum > 1 &&
+        std::ranges::count_if(scene_.servers, keeps_grant) == record_.quorum - 1;
+    return fmt::format("{}'s {}{} expires{}.", name_, lease_,
+                       scene_.participants.locks().size() > 1 ? " on " + change.lock : "",
+                       only_there ? " on " + change.server + remaining_quorum() : "");
   }
 
   /// Says how many servers of the quorum still have the grant.

@@ -7,11 +7,11 @@
 #include <span>
 #include <utility>
 
-#include "core/sorting.hpp"
 #include "core/violation.hpp"
 #include "reports/diagnosis/late_release.hpp"
 #include "reports/diagnosis/severity.hpp"
 #include "reports/diagnosis/timeline_lanes.hpp"
+#include "reports/html/picture/causal_order.hpp"
 #include "reports/html/picture/failover.hpp"
 #include "reports/html/picture/participants.hpp"
 #include "reports/html/picture/passing_run.hpp"
@@ -30,7 +30,7 @@ class StepSelector {
   explicit StepSelector(const Outcome& outcome)
       : outcome_(outcome), record_(outcome.record), client_of_(outcome.record) {}
 
-  PictureSteps select() {
+  PictureSteps select(const std::vector<StoryStep>& messages) {
     const auto story = first_violation(outcome_);
     if (story) steps_ = story->steps;
     if (steps_.empty()) steps_ = passing_run_steps(record_);
@@ -48,6 +48,12 @@ class StepSelector {
     add_grants();
     add_missed_grant_changes();
     add_holds();  // for the grants that the previous call added
+    for (const StoryStep& message : messages) {
+      // At the same instant, an arrival is the cause of the other steps, and a sending their
+      // effect.
+      const bool arrives = outcome_.trace.entries[message.source.index].kind == TraceKind::receive;
+      steps_.insert(arrives ? steps_.begin() : steps_.end(), message);
+    }
     drop_old_grants();
     drop_timely_releases();
     add_failovers();
@@ -55,7 +61,7 @@ class StepSelector {
     if (property == "bounded-wait") add_overtaking(record_, steps_);
     if (story && blocks_progress(property)) add_deadlock(*story);
     drop_steps_after_damage();
-    sort_stably_by(steps_, &StoryStep::at);
+    sort_causally(outcome_, steps_);
     return {std::move(steps_), decisive, story ? story->why : ""};
   }
 
@@ -397,7 +403,7 @@ class StepSelector {
   /// Removes a grant that does not form one moment with its acquisition, because the picture would
   /// seem to show two acquisitions.
   void drop_old_grants() {
-    sort_stably_by(steps_, &StoryStep::at);
+    sort_causally(outcome_, steps_);
     for (std::size_t i = 0; i < steps_.size();) {
       const ServiceEvent* grant = event_of(steps_[i], record_.service);
       const Belief* hold = grant != nullptr ? hold_from(*grant) : nullptr;
@@ -472,8 +478,8 @@ bool is_renewed(const Record& record, const Belief& hold) {
   });
 }
 
-PictureSteps picture_steps(const Outcome& outcome) {
-  return StepSelector(outcome).select();
+PictureSteps picture_steps(const Outcome& outcome, const std::vector<StoryStep>& messages) {
+  return StepSelector(outcome).select(messages);
 }
 
 }  // namespace lockstep::reports

@@ -19,7 +19,8 @@ struct PictureSteps {
   std::string cause{};  // the sentence above the picture; empty without a violation
 };
 /// If nothing was violated, the steps show the critical section that the first fault affected.
-PictureSteps picture_steps(const Outcome& outcome);
+/// `messages` are further steps to show.
+PictureSteps picture_steps(const Outcome& outcome, const std::vector<StoryStep>& messages = {});
 
 /// True if the step summarizes several events instead of referring to one event in the record.
 bool is_free_text(const StoryStep& step);

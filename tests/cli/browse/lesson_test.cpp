@@ -156,6 +156,15 @@ TEST(Lessons, AFileThatLacksItsQuestionIsRefused) {
   EXPECT_THAT(read.error().text, HasSubstr("question"));
 }
 
+TEST(Lessons, AMessageNeedsItsNodesAndAValidTime) {
+  const std::string text =
+      "title = 'a'\nscenario = 'b'\ntext = 'c'\ntry = 'd'\nquestion = 'e'\nanswer = 'f'\n"
+      "number = 1\n[[picture.messages]]\nstarts = 'DEL'\nfrom = 'client'\n";
+  EXPECT_FALSE(read_lesson("x", text).has_value());
+  EXPECT_FALSE(read_lesson("x", text + "to = 'redis'\nafter = 'soon'\n").has_value());
+  EXPECT_TRUE(read_lesson("x", text + "to = 'redis'\nafter = '2s'\n").has_value());
+}
+
 TEST(Lessons, AFileWithoutANumberIsRejected) {
   const std::string text =
       "title = 'a'\nscenario = 'b'\ntext = 'c'\ntry = 'd'\nquestion = 'e'\nanswer = 'f'\n";
