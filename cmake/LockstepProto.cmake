@@ -3,13 +3,17 @@
 find_package(Protobuf REQUIRED)
 
 set(generated ${PROJECT_BINARY_DIR}/generated)
-set(proto ${PROJECT_SOURCE_DIR}/formats/proto/history.proto)
-add_custom_command(
-  OUTPUT ${generated}/formats/proto/history.pb.cc ${generated}/formats/proto/history.pb.h
-  COMMAND ${CMAKE_COMMAND} -E make_directory ${generated}
-  COMMAND protobuf::protoc --cpp_out=${generated} --proto_path=${PROJECT_SOURCE_DIR} ${proto}
-  DEPENDS ${proto})
-add_library(lockstep_proto STATIC ${generated}/formats/proto/history.pb.cc ${generated}/formats/proto/history.pb.h)
+add_library(lockstep_proto STATIC)
+foreach(name etcd history)
+  set(proto ${PROJECT_SOURCE_DIR}/formats/proto/${name}.proto)
+  set(code ${generated}/formats/proto/${name}.pb.cc ${generated}/formats/proto/${name}.pb.h)
+  add_custom_command(
+    OUTPUT ${code}
+    COMMAND ${CMAKE_COMMAND} -E make_directory ${generated}
+    COMMAND protobuf::protoc --cpp_out=${generated} --proto_path=${PROJECT_SOURCE_DIR} ${proto}
+    DEPENDS ${proto})
+  target_sources(lockstep_proto PRIVATE ${code})
+endforeach()
 target_include_directories(lockstep_proto SYSTEM PUBLIC $<BUILD_INTERFACE:${generated}>)
 set_target_properties(lockstep_proto PROPERTIES EXPORT_NAME proto)
 target_link_libraries(lockstep_proto PUBLIC protobuf::libprotobuf-lite)

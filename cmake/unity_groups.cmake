@@ -90,6 +90,8 @@ lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   syntax/json_writer syntax/placed_json syntax/table_rows syntax/toml_depth text/blank_lines
   text/clean_name text/decoding text/gzip text/pages_ahead text/shell_word text/unicode text/utf8
   time/month_names time/zone_names)
+lockstep_unity_group(formats protocols/coordination protocols/etcd protocols/etcd_keys
+  protocols/grpc protocols/zookeeper protocols/zookeeper_calls)
 lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json
   time/timestamp)
 lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left

@@ -16,7 +16,17 @@
 namespace lockstep {
 
 /// `file` is a system call on the shared directory, and `output` is a line that a program printed.
-enum class Protocol : std::uint8_t { unknown, redis, postgres, mysql, http, file, output };
+enum class Protocol : std::uint8_t {
+  unknown,
+  redis,
+  postgres,
+  mysql,
+  http,
+  file,
+  output,
+  zookeeper,
+  etcd
+};
 
 constexpr bool is_sql(Protocol protocol) {
   return protocol == Protocol::postgres || protocol == Protocol::mysql;
@@ -24,6 +34,11 @@ constexpr bool is_sql(Protocol protocol) {
 
 constexpr bool is_data_store(Protocol protocol) {
   return protocol == Protocol::redis || is_sql(protocol);
+}
+
+/// These services have keys that end with a session or a lease, and not with a connection.
+constexpr bool is_coordination(Protocol protocol) {
+  return protocol == Protocol::zookeeper || protocol == Protocol::etcd;
 }
 
 /// A parameter, a column of a row, or a Redis reply.
@@ -99,6 +114,28 @@ struct LockOperation {
   std::optional<Duration> timeout{};  // of a lock function; none if it waits without a limit
 };
 
+/// What an event shows about a session of ZooKeeper or a lease of etcd, and about its keys.
+struct SessionFact {
+  enum class Kind : std::uint8_t {
+    renewed,  // The session lasts for `ttl` from this request.
+    closing,  // The client asks to end the session.
+    created,  // The key did not exist, and now belongs to the session.
+    refused,  // It was to be created in that way, but it exists.
+    locked,   // etcd's lock service has created the key, and found no older sibling.
+    listed,   // The key has the children `names`.
+    watched,
+    absent
+  };
+
+  Kind kind{};
+  std::string key{};
+  std::int64_t session = 0;
+  Duration ttl{};
+  /// In etcd, that of a creation. A listing with one leaves out all keys that are newer.
+  std::int64_t revision = 0;
+  std::vector<std::string> names{};  // oldest first; etcd may return only the first or last ones
+};
+
 struct EventResult {
   /// A statement is `skipped` after an error in its message, or if its MULTI was aborted.
   enum class Status : std::uint8_t { pending, ok, error, skipped };
@@ -143,7 +180,7 @@ struct ThreadId {
 struct Event {
   enum class Action : std::uint8_t {
     other,
-    setup,  // of the connection: AUTH, SELECT 2, PING
+    setup,  // of the connection: AUTH, SELECT 2, PING, a keep-alive
     read,
     write,
     lock,  // calls a lock function, or locks a file
@@ -152,11 +189,11 @@ struct Event {
     rollback,
     subscribe,
     unsubscribe,
-    open,     // a file
-    request,  // over HTTP
-    sent,     // bytes of an unknown protocol
-    received,
-    report,  // a line of the worker protocol
+    open,      // a file
+    request,   // over HTTP
+    sent,      // bytes of an unknown protocol
+    received,  // such bytes, or the notification of a watch
+    report,    // a line of the worker protocol
     print
   };
 
@@ -198,6 +235,7 @@ struct Event {
   std::optional<std::size_t> unit{};
   Attribution attribution = Attribution::none;
   bool is_understood = true;  // false for an unknown command, or a statement that was not parsed
+  std::vector<SessionFact> facts{};
 };
 
 /// Whether the event only prepares a connection or a transaction for what follows.
@@ -290,6 +328,9 @@ struct EventLog {
   std::set<WorldTime> refused_exits{};          // Programs exited because their lock was taken.
   std::set<WorldTime> failed_disk_calls{};      // by a fault
   std::shared_ptr<UnitLog> units{};             // null without a deployment
+  /// The history without the holds that were inferred from ZooKeeper or etcd, if it has any. The
+  /// digest covers this one, so that it is the same as in releases that do not infer them.
+  std::optional<History> hashed_history{};
 
   /// Whether the program under test did it.
   bool is_from_application(const Event& event) const {

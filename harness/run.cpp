@@ -9,6 +9,7 @@
 #include "checker/check_result.hpp"
 #include "checker/properties/verdicts.hpp"
 #include "checker/property.hpp"
+#include "core/events.hpp"
 #include "core/error_wording.hpp"
 #include "core/guests.hpp"
 #include "core/point.hpp"
@@ -381,7 +382,9 @@ class Run {
     record.ended_at = world_.now();
     if (record.healed_at == WorldTime{}) record.healed_at = world_.now();
     Digest digest = world_.digest();
-    for (const Op& op : record.history) fold(digest, op);
+    const EventLog* const log = record.events.get();
+    for (const Op& op : log && log->hashed_history ? *log->hashed_history : record.history)
+      fold(digest, op);
     outcome_.digest = digest.value();
     reword_errors(record.history);
     outcome_.checkpoints = world_.checkpoints();

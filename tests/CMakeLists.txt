@@ -113,6 +113,14 @@ foreach(cluster etcd:3=etcd_worker zookeeper:3=zookeeper_worker consul=consul_wo
   lockstep_script_test(Clusters.GivesOneDigest/${name} real 900 programs/deployment/clusters.sh
     $<TARGET_FILE:lockstep> ${words})
 endforeach()
+foreach(case AWaiterThatSkipsTheQueueIsToldToListItAgain=skipped-queue
+    OnlyTheMutexesOfKazooAreInferred=kazoo TheMutexOfEtcdctlIsInferred=etcdctl
+    ZookeeperRestartsAfterAnEarlyPowerLoss=power-loss)
+  string(REPLACE "=" ";" words ${case})
+  list(POP_FRONT words name)
+  lockstep_script_test(Coordination.${name} real 900 programs/coordination/clients.sh
+    $<TARGET_FILE:lockstep> ${words})
+endforeach()
 lockstep_script_test(Kubernetes.AnElectionGivesOneDigestInTenProcesses real 900
   programs/deployment/kubernetes.sh $<TARGET_FILE:lockstep> digest)
 lockstep_script_test(Kubernetes.APausedLeaderIsFoundWithNoHints real 1800

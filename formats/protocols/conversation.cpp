@@ -19,10 +19,13 @@ struct KnownProtocol {
 
 // HTTP comes before Redis, because "GET / HTTP/1.1" is also an inline command.
 constexpr KnownProtocol known_protocols[] = {
+    {Protocol::etcd, false, is_http2_preface, make_etcd_decoder},
     {Protocol::http, false, is_http_request, make_http_decoder},
     {Protocol::redis, false, is_redis_request, make_redis_decoder},
     {Protocol::postgres, false, is_postgres_startup, make_postgres_decoder},
     {Protocol::mysql, true, is_mysql_greeting, make_mysql_decoder},
+    {Protocol::zookeeper, false, is_zookeeper_connect, make_zookeeper_decoder},
+    {Protocol::etcd, true, is_http2_settings, make_etcd_decoder},
 };
 
 /// Keeps the words of the first bytes. Lengths, counters and tokens differ between equal requests.
@@ -54,6 +57,8 @@ void Conversation::read(std::string_view bytes, bool is_from_server) {
   }
   is_readable_ = is_readable_ && buffer.size() <= largest_message;
   if (is_readable_) return;
+  // Only its calls tell etcd from other servers of HTTP/2.
+  if (protocol_ == Protocol::etcd) protocol_ = Protocol::unknown;
   add_undecoded(requests_, Event::Action::sent);
   add_undecoded(replies_, Event::Action::received);
 }
@@ -62,7 +67,7 @@ void Conversation::recognize(bool is_from_server) {
   is_readable_ = false;
   if (!requests_.empty() && !replies_.empty()) return;
   for (const KnownProtocol& known : known_protocols) {
-    if (known.server_begins != is_from_server) continue;
+    if (known.server_begins != is_from_server || !sink_.wants(known.protocol)) continue;
     const Match match = known.matches(is_from_server ? replies_ : requests_);
     if (match == Match::no) continue;
     is_readable_ = true;

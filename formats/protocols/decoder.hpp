@@ -24,6 +24,8 @@ class EventSink {
   virtual ~EventSink() = default;
   /// The client's wall clock.
   virtual WallTime clock() const = 0;
+  /// If not, the bytes of that protocol stay undecoded.
+  virtual bool wants(Protocol /*protocol*/) const { return true; }
   /// Adds a request, and sets its index. The reference stays valid as long as the sink.
   virtual Event& add(Event event) = 0;
   /// The event has its result.
@@ -53,10 +55,15 @@ Match is_redis_request(std::string_view bytes);
 Match is_postgres_startup(std::string_view bytes);
 Match is_mysql_greeting(std::string_view bytes);
 Match is_http_request(std::string_view bytes);
+Match is_zookeeper_connect(std::string_view bytes);
+Match is_http2_preface(std::string_view bytes);
+Match is_http2_settings(std::string_view bytes);
 
 std::unique_ptr<Decoder> make_redis_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_postgres_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_mysql_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_http_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_zookeeper_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_etcd_decoder(EventSink& sink);
 
 }  // namespace lockstep::protocols

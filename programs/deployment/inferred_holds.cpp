@@ -155,6 +155,16 @@ std::vector<InferredHold> grants_of_beliefs(const Record& record, const EventLog
   return holds;
 }
 
+void write_holds(const std::vector<std::size_t>& grants,
+                 const std::vector<locks::LockAttempt>& stuck, const EventLog& log,
+                 Record& record) {
+  HoldWriter writer(log, record);
+  for (const std::size_t index : grants) writer.add_hold(log.grants[index]);
+  writer.add_first_refusals();
+  for (const locks::LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
+  writer.finish();
+}
+
 }  // namespace
 
 void add_holds(const std::vector<locks::LockAttempt>& stuck, EventLog& log, Record& record) {
@@ -163,15 +173,18 @@ void add_holds(const std::vector<locks::LockAttempt>& stuck, EventLog& log, Reco
     record.application.holds = grants_of_beliefs(record, log, grants);
     return;
   }
-  HoldWriter writer(log, record);
+  std::vector<std::size_t> hashed;
   for (std::size_t i = 0; i < grants.size(); ++i) {
     if (grants[i].origin == HoldOrigin::guessed_key) continue;
-    writer.add_hold(grants[i]);
     log.grants_of_holds.push_back(i);
+    if (!is_coordination(log.events[grants[i].hold.acquire].protocol)) hashed.push_back(i);
   }
-  writer.add_first_refusals();
-  for (const locks::LockAttempt& attempt : stuck) writer.add_attempt(*attempt.event, attempt.lock);
-  writer.finish();
+  if (hashed != log.grants_of_holds) {
+    Record copy = record;
+    write_holds(hashed, stuck, log, copy);
+    log.hashed_history = std::move(copy.history);
+  }
+  write_holds(log.grants_of_holds, stuck, log, record);
 }
 
 }  // namespace lockstep::deployment

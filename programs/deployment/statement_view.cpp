@@ -10,6 +10,7 @@ namespace lockstep::deployment {
 namespace {
 
 WireStatementKind statement_kind(const Event& event) {
+  if (is_coordination(event.protocol) && !event.locks.empty()) return WireStatementKind::lock;
   switch (event.action) {
     case Event::Action::read: return WireStatementKind::read;
     case Event::Action::write: return WireStatementKind::write;
@@ -63,7 +64,9 @@ void add_statements(const locks::InferredLocks& locks, EventLog& log, Applicatio
   std::set<std::string> keys;
   for (const locks::Grant& grant : locks.grants) keys.insert(grant.key);
   for (const Event& event : log.events) {
-    if (!is_data_store(event.protocol) || !log.is_from_application(event)) continue;
+    const bool is_call = is_coordination(event.protocol) && !is_preamble(event) &&
+                         event.action != Event::Action::received;
+    if ((!is_data_store(event.protocol) && !is_call) || !log.is_from_application(event)) continue;
     log.statements.push_back(event.index);
     application.statements.push_back(statement_of(event, log, keys));
   }

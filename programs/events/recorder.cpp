@@ -130,6 +130,11 @@ class EventRecorder::Link final : public protocols::EventSink {
 
   WallTime clock() const override { return client_.wall_now(); }
 
+  /// A server such as that of Kubernetes makes many calls to etcd, which no check reads.
+  bool wants(Protocol protocol) const override {
+    return !is_coordination(protocol) || observed_.origin != Origin::server;
+  }
+
   Event& add(Event event) override {
     note_origin();
     if (event.protocol == Protocol::redis) {
@@ -160,6 +165,8 @@ class EventRecorder::Link final : public protocols::EventSink {
       // Any bytes of an unknown protocol count as the reply to what was sent before.
       for (Event* const request : std::exchange(undecoded_, {})) mark_replied(*request);
       if (&event == &unrecorded_) return;
+    } else if (event.action == Event::Action::received) {
+      parts_.push_back(event.text);
     } else {
       const bool is_marked = event.result.is_error() && event.protocol != Protocol::http;
       parts_.push_back((is_marked ? "(error) " : "") + event.result.text);

@@ -80,6 +80,7 @@ std::set<NodeThread> multiplexing_threads(const EventLog& log) {
   std::map<NodeThread, const Event*> previous;
   for (const Event& event : log.events) {
     if (!has_sender(event) || event.protocol == Protocol::unknown) continue;
+    if (is_coordination(event.protocol) && is_preamble(event)) continue;  // Nobody awaits a ping.
     const NodeThread thread{event.client, event.sender};
     const Event* const before = std::exchange(previous[thread], &event);
     if (before == nullptr || before->connection == event.connection) continue;

@@ -12,6 +12,7 @@
 #include "core/without_ids.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grant_tracker.hpp"
+#include "programs/locks/session_locks.hpp"
 
 namespace lockstep::locks {
 namespace {
@@ -51,7 +52,6 @@ class HoldFinisher {
       if (origin != HoldOrigin::guessed_key && !explain_overlaps(lock->second)) continue;
       result_.grants.insert(result_.grants.end(), lock->second.begin(), lock->second.end());
     }
-    sort_stably_by(result_.grants, &Grant::from);
     return std::move(result_);
   }
 
@@ -256,11 +256,14 @@ class HoldFinisher {
 
 }  // namespace
 
-InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now,
+InferredLocks track_grants(EventLog& log, const Record& record, WorldTime now,
                            KeyShapes plain_keys) {
   plain_keys.merge(find_plain_keys(log, record));
-  return HoldFinisher(log, record, now)
-      .finish(match_operations(log, record), std::move(plain_keys));
+  InferredLocks locks =
+      HoldFinisher(log, record, now).finish(match_operations(log, record), std::move(plain_keys));
+  std::ranges::move(infer_session_locks(log, record, now), std::back_inserter(locks.grants));
+  sort_stably_by(locks.grants, &Grant::from);
+  return locks;
 }
 
 const Event* first_victim_of_leak(const EventLog& log) {

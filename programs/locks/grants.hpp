@@ -28,8 +28,9 @@ struct InferredLocks {
 };
 
 /// The events must have their locks. `record` has the run's faults and the states of its nodes.
-/// Other runs may have shown some `plain_keys`.
-InferredLocks track_grants(const EventLog& log, const Record& record, WorldTime now,
+/// Other runs may have shown some `plain_keys`. The events of ZooKeeper and etcd get their locks
+/// here.
+InferredLocks track_grants(EventLog& log, const Record& record, WorldTime now,
                            KeyShapes plain_keys = {});
 
 /// The first attempt that failed while nobody used the lock, because a release had left it with its

@@ -33,6 +33,7 @@ class OutcomeMasker {
   void visit(Field& one) const { hide(one.name, one.value); }
   void visit(DataAccess& one) const { hide(one.object, one.where, one.values, one.earlier_than); }
   void visit(LockOperation& one) const { hide(one.lock, one.owner, one.arguments); }
+  void visit(SessionFact& one) const { hide(one.key, one.names); }
   void visit(EventResult& one) const { hide(one.text, one.columns, one.rows, one.headers); }
   void visit(ObservedGrant& one) const { hide(one.lock, one.key); }
   void visit(LoadEvidence& one) const { hide(one.name, one.first_reply); }
@@ -42,7 +43,7 @@ class OutcomeMasker {
   }
   void visit(Event& one) const {
     hide(one.statement, one.parameters, one.shape, one.text, one.database, one.accesses, one.locks,
-         one.result);
+         one.result, one.facts);
     if (one.name != "AUTH" && one.name != "HELLO") return;
     const std::string login = "AUTH ";
     for (Datum& word : one.parameters)
@@ -55,7 +56,7 @@ class OutcomeMasker {
   }
   void visit(EventLog& log) const {
     for (Event& event : log.events) visit(event);
-    hide(log.grants, log.loads, log.invariants);
+    hide(log.grants, log.loads, log.invariants, log.hashed_history);
     if (log.units) hide(log.units->data, log.units->data_error);
   }
 

@@ -11,8 +11,8 @@ namespace lockstep::reports {
 namespace {
 
 // Each list is in the order of its enumeration.
-constexpr std::array protocol_names{"unknown", "redis", "postgres", "mysql",
-                                    "http",    "file",  "output"};
+constexpr std::array protocol_names{"unknown", "redis",  "postgres",  "mysql", "http",
+                                    "file",    "output", "zookeeper", "etcd"};
 constexpr std::array action_names{
     "other",     "setup",       "read", "write",   "lock", "begin",    "commit", "rollback",
     "subscribe", "unsubscribe", "open", "request", "sent", "received", "report", "print"};

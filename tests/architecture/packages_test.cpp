@@ -48,6 +48,7 @@ TEST(Packages, DevInstallsTheseLibraries) {
   // CMake finds these with find_path or find_library.
   expected.insert(
       {"libkainjow-mustache-dev", "libpg-query-dev", "libuchardet-dev", "libutf8proc-dev"});
+  expected.insert("libnghttp2-dev");
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

@@ -1,4 +1,5 @@
 // The bytes of a connection. Lines that are only "<" or ">" say who sends the bytes after them.
+#include "core/session_entries.hpp"
 #include "formats/protocols/conversation.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -17,5 +18,11 @@ void lockstep::fuzz::connection(std::string_view bytes) {
     ensure(event.committed_by.value_or(event.index) >= event.index, "a commit follows its write");
     ensure(event.transaction.value_or(0) <= event.index,
            "a transaction begins with its first event");
+  }
+  EventLog log{.events = std::move(list.events), .connections = {ObservedConnection()}};
+  for (Event& event : log.events) event.replied = event.answered = event.sent;
+  for (const SessionEntry& entry : session_entries(log)) {
+    ensure(entry.release == nullptr || entry.release->index >= entry.creation->index,
+           "a key is released after its creation");
   }
 }

@@ -22,6 +22,7 @@ libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test
+libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
 libsqlite3-dev       | program | campaign files
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | serializes replicated logs and messages between processes
@@ -64,6 +65,7 @@ man-db               | tests   | renders the man page
 zsh                  | tests   | runs its completion script
 fish                 | tests   | runs its completion script
 etcd-server          | real    | the real etcd that the simulated one is compared with
+etcd-client          | real    | a gRPC client whose lock is inferred
 patroni              | real    | the named cluster patroni
 python3-etcd         | real    | its etcd client
 nats-server          | real    | the named cluster nats

@@ -32,7 +32,7 @@ Duration rounded_up(Duration length) {
 /// Long enough for the next holder to finish its work.
 Duration beyond_lease(const Profile& profile) {
   const Duration lease = profile.type.lease;
-  return rounded_up(lease * 11 / 10 + std::min(profile.work, lease) + 1s);
+  return rounded_up(lease * 11 / 10 + profile.expiry_delay + std::min(profile.work, lease) + 1s);
 }
 
 PointFault followed_by(PointFault first, const PointFault& second) {

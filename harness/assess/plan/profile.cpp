@@ -20,6 +20,8 @@ using Scope = LockOperation::Scope;
 constexpr Duration shortest_measured_lease = 1500ms;
 /// Replicas start up to a second apart, so a point of their start is visited within this time.
 constexpr Duration time_of_a_start = 1500ms;
+/// By default, ZooKeeper looks for expired sessions this often. etcd does so more often.
+constexpr Duration session_tick = 2s;
 
 /// The events after which other nodes can see a change.
 std::vector<bool> effects_of(const EventLog& log) {
@@ -130,6 +132,10 @@ bool reaches_beyond_store(const ObservedGrant& grant, const EventLog& log) {
   return false;
 }
 
+bool is_of_session(const ObservedGrant& grant, const Record& record) {
+  return is_coordination(record.events->events[grant.hold.acquire].protocol);
+}
+
 void learn_lock(const Record& record, Profile& profile) {
   constexpr Duration shortest_real_lease = 300ms;
   LockType& type = profile.type;
@@ -139,6 +145,13 @@ void learn_lock(const Record& record, Profile& profile) {
   bool shows_end = false;
   for (const ObservedGrant* grant : guarding_grants(record)) {
     const Duration lease = grant->hold.lease;
+    if (is_of_session(*grant, record)) {
+      // With reported holds, a probe measures how long the server really keeps the session.
+      if (profile.reports_holds) continue;
+      profile.expiry_delay = session_tick;
+      longest = std::max(longest, lease);
+      continue;
+    }
     const bool ends_with_connection =
         grant->scope == Scope::session ||
         (grant->scope == Scope::transaction &&
@@ -157,12 +170,13 @@ void learn_lock(const Record& record, Profile& profile) {
   type.renews = renewal_interval_of(record) > 0s;
   for (const ObservedGrant* grant : guarding_grants(record, GrantChoice::with_guesses)) {
     const Duration lease = grant->hold.lease;
+    if (profile.reports_holds && is_of_session(*grant, record)) continue;
     if (lease >= shortest_real_lease &&
         (profile.shortest_lease == 0s || lease < profile.shortest_lease)) {
       profile.shortest_lease = lease;
     }
   }
-  type.hides_grants = profile.reports_holds && !shows_end;
+  type.hides_grants = (profile.reports_holds || profile.expiry_delay > 0s) && !shows_end;
   if (type.hides_grants && !type.has_simulated_service) type.lifetime = GrantLifetime::connection;
   if (longest > 0s && !type.lease_is_known) type.lease = longest;
   type.lease_is_known |= longest > 0s;
@@ -183,7 +197,9 @@ void learn_servers(const Outcome& outcome, Profile& profile) {
     }
     if (std::ranges::count(names.servers, connection.server) == 0) continue;
     add(profile.servers, connection.server);
-    profile.has_unreadable_protocol |= !connection.is_readable;
+    // ZooKeeper and etcd may have a lock that the run does not prove.
+    profile.has_unreadable_protocol |=
+        !connection.is_readable || is_coordination(connection.protocol);
     // What only answers HTTP is another party's API, unless it may be the lock service.
     if (connection.protocol != Protocol::http || profile.reports_holds)
       add(profile.stores, connection.server);

@@ -45,6 +45,7 @@ struct Profile {
   /// The longest time between two requests of a client that was waiting for the first holder.
   Duration retry_interval{};
   Duration shortest_lease{};  // that its requests show; zero if they show none
+  Duration expiry_delay{};    // how long a server may keep a session after its timeout
   WorldTime first_request{};
   WorldTime first_hold{};
   WorldTime all_started{};

@@ -59,6 +59,8 @@ bool is_rejected_write(const Event& event) {
   if (!event.locks.empty() && event.action != Event::Action::commit) return false;
   if (event.protocol == Protocol::http)
     return event.result.code == "409" || event.result.code == "412";
+  if (is_coordination(event.protocol) && event.result.is_error())
+    return event.result.code == "BadVersion";
   // These are the violations of a constraint, and the failure to serialize.
   const std::string& code = event.result.code;
   if (event.result.is_error()) return code.starts_with("23") || code == "40001" || code == "1062";

@@ -154,7 +154,9 @@ bool waited_out_lease(const Record& record, const Verdict& violation, const Lock
   WorldTime last_change{};
   for (const Event& event : record.events->events) {
     if (event.sent > hold.from) break;
-    if (event.client == holder && may_change(event)) last_change = event.sent;
+    // A ping or a keep-alive renews a session.
+    const bool renews = is_coordination(event.protocol) && event.action != Event::Action::received;
+    if (event.client == holder && (may_change(event) || renews)) last_change = event.sent;
   }
   return hold.from - last_change >= type.lease / 2 &&
          violation.at.value_or(hold.from) - last_change >= type.lease * 9 / 10;

@@ -52,6 +52,7 @@ enum class Mechanism : std::uint8_t {
   released_before_commit,
   shared_grant,
   not_atomic,
+  skipped_queue,
   // A grant ended early.
   expired,
   taken_over,
@@ -132,6 +133,8 @@ Cause cause_of_race(const Investigation& run);
 Cause cause_of_interruption(const Investigation& run);
 /// Why two clients held a lock. `recorded` is what the simulated service's own record says.
 Cause cause_of_two_holders(const Investigation& run, const Reason& recorded);
+/// One of the two holders left a queue of ZooKeeper or etcd before its turn.
+Cause cause_of_skipped_queue(const Investigation& run, const Belief& first, const Belief& second);
 /// Why a client never got a lock, or never served a request again.
 Cause cause_of_waiting(const Investigation& run);
 Cause cause_of_database_deadlock(const Investigation& run);

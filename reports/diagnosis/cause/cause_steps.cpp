@@ -176,9 +176,12 @@ StoryStep step_of(const Event& event, const std::string& lane, const Outcome& ou
                             .context = context_of(event),
                             .code = code_of(event, outcome)}};
   StepDetail& detail = step.detail;
-  // A script's text or hash tells a reader nothing.
+  // A script's text or hash tells a reader nothing, and neither does a listing that ends a wait.
   const LockOperation* const call = lock_call_of(event, *outcome.record.events);
-  if (call != nullptr && !event.script.empty() && event.result.is_ok()) {
+  const bool is_obscure =
+      !event.script.empty() || (is_coordination(event.protocol) &&
+                                (event.action == Event::Action::read || event.name == "TXN"));
+  if (call != nullptr && is_obscure && event.result.is_ok()) {
     detail.meaning = call->succeeded
                          ? fmt::format("{}s the lock {}", verb_of(*call), call->lock)
                          : fmt::format("fails to {} the lock {}", verb_of(*call), call->lock);
@@ -244,7 +247,11 @@ std::vector<StoryStep> steps_of(const Cause& cause, const Outcome& outcome) {
     }
   }
   for (const auto& [event, mark] : unshown) {
-    StoryStep& step = steps.emplace_back(step_of(*event, "", outcome));
+    // A notification is in no unit, but it wakes one.
+    const auto woken = std::ranges::find(cause.units, event->client, &Unit::node);
+    const bool has_lane = event->action == Event::Action::received && woken != cause.units.end();
+    StoryStep& step =
+        steps.emplace_back(step_of(*event, has_lane ? label_of(cause, *woken) : "", outcome));
     step.mark = mark;
     step.importance = Importance::essential;
   }

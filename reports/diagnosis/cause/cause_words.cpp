@@ -107,6 +107,11 @@ constexpr MechanismWords mechanism_words[] = {
     {Mechanism::not_atomic, "not-atomic",
      "{a} and {b} both read {object} before either wrote it, so both took the lock", "",
      Assumption::found_and_taken_at_once},
+    {Mechanism::skipped_queue, "skipped-queue",
+     "{holder} took the lock as soon as the entry before its own was gone, but {rival} was still "
+     "ahead in the queue {lock}",
+     "List the queue again after waking, and take the lock only if your entry is the first.",
+     Assumption::granted_first},
     {Mechanism::expired, "expired", "{holder}'s {lease} lease on {lock} expired during its work",
      "", Assumption::work_fits_the_lease},
     {Mechanism::taken_over, "taken-over",

@@ -60,7 +60,9 @@ class GapFinder {
  private:
   static bool has_unreadable_events(const Side& side) {
     return std::ranges::any_of(side.span.unit->events, [](const Event* event) {
-      return event->protocol == Protocol::unknown || !event->is_observed;
+      // ZooKeeper and etcd may have a lock that the run does not prove.
+      return event->protocol == Protocol::unknown || is_coordination(event->protocol) ||
+             !event->is_observed;
     });
   }
 

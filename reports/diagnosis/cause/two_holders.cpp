@@ -251,6 +251,8 @@ Cause cause_of_two_holders(const Investigation& run, const Reason& recorded) {
   const Incident& incident = *run.failure.incident;
   const Belief& first = *incident.first;
   const Belief& second = *incident.second;
+  if (Cause cause = cause_of_skipped_queue(run, first, second); cause.anomaly != Anomaly::unknown)
+    return cause;
   const Unit* const a = unit_of_hold(run, first);
   const Unit* const b = unit_of_hold(run, second);
   if (a == b) return {};
