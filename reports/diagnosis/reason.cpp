@@ -191,6 +191,9 @@ class Reasoner {
       return {Assumption::work_fits_the_lease, source(second_),
               fmt::format("{} worked for longer than its {}", holder_, lease_text())};
     }
+    if (second_.permits > 1) {
+      return {std::nullopt, source(second_), other_ + " acquired a permit although all were held"};
+    }
     return {std::nullopt, source(second_),
             fmt::format("{} acquired the lock while {} still held it", other_, holder_)};
   }

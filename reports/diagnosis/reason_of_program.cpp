@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/experiment.hpp"
+#include "core/holders.hpp"
 #include "reports/diagnosis/cause/cause.hpp"
 #include "reports/diagnosis/reason.hpp"
 #include "reports/diagnosis/reason_of_leak.hpp"
@@ -69,6 +70,19 @@ Cause last_unit_before(const Investigation& run, const ProgramError& error) {
   return cause;
 }
 
+/// An incident names two holds, but a semaphore has too many only with the others.
+void add_other_holders(const Record& record, const Incident& incident, Cause& cause) {
+  const Belief& last = *incident.second;
+  for (const Belief* hold = record.beliefs.data(); hold != &last && last.permits > 1; ++hold) {
+    if (hold == incident.first || hold->to <= last.from || !compete(*hold, last)) continue;
+    cause.steps.push_back({.at = hold->from,
+                           .kind = StepKind::acquired,
+                           .who = client_name(record, hold->process),
+                           .text = "acquires " + hold->lock,
+                           .importance = Importance::essential});
+  }
+}
+
 }  // namespace
 
 Reason program_reason(const Outcome& outcome, const Failure& failure, Reason reason) {
@@ -93,6 +107,7 @@ Reason program_reason(const Outcome& outcome, const Failure& failure, Reason rea
     reason = unknown_reason(reason.clause);
   } else if (failure.incident) {
     cause = cause_of_two_holders(run, reason);
+    add_other_holders(record, *failure.incident, cause);
     if (reason.title.empty() && !reason.assumption) reason = unknown_reason(reason.clause);
     const bool may_be_undeclared = run.blame.needs_no_fault() && !record.claims.semaphore &&
                                    !record.claims.readers && record.resource.empty() &&

@@ -64,9 +64,17 @@ class MarginSearch {
     return sizes;
   }
 
+  /// If no request shows the grants, a pause has still used up the lease once the hold is longer.
+  Duration overrun_of(const Outcome& outcome, std::int64_t size) const {
+    const Duration hold = longest_hold_in(outcome.record);
+    const bool is_hidden = type_.hides_grants && type_.lease_is_known &&
+                           scale_.id == FaultId::pause && hold - Duration(size) < type_.lease;
+    return std::max<Duration>(overrun_in(outcome.record), is_hidden ? hold - type_.lease : 0s);
+  }
+
   /// Most often the fault was too long by as much as the holder overran its lease.
   std::vector<std::int64_t> guesses(const Outcome& failed, std::int64_t size) const {
-    const std::int64_t overrun = overrun_in(failed.record).count();
+    const std::int64_t overrun = overrun_of(failed, size).count();
     const std::vector<std::int64_t> below = sizes_below(size - overrun);
     if (scale_.size == FaultScale::Size::length && overrun > 0 && !below.empty())
       return {below.back(), below.back() + 1, below.back() * 9 / 10, smallest()};
@@ -106,7 +114,7 @@ class MarginSearch {
   bool fails_at(const Scenario& scenario, std::int64_t size) {
     if (!is_conclusive()) return true;
     const Outcome outcome = run_(resized(scenario, size));
-    if (is_exposed(outcome)) return true;
+    if (is_exposed(outcome) || overrun_of(outcome, size) > 0s) return true;
     is_conclusive_ = outcome.failure.empty() && outcome.gave_up.empty();
     holds_[size] = longest_hold_in(outcome.record);
     return false;

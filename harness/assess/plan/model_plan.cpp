@@ -58,7 +58,8 @@ class ModelPlan final : public Plan {
         is_whole_test_(selection.is_all) {
     const Defect* const defect = defect_of(backend_.name);
     type_.has_corrected_lock = defect != nullptr && !defect->corrected.empty();
-    const Claims& correct = type_.has_corrected_lock ? find_backend(defect->corrected)->claims : backend_.claims;
+    const Claims& correct =
+        type_.has_corrected_lock ? find_backend(defect->corrected)->claims : backend_.claims;
     is_unaware_of_session_ = correct.held_by_session && !correct.checks_lease;
     type_.lease = options.base.lock_settings.duration(backend_.lease);
     type_.lease_is_known = true;
@@ -141,7 +142,8 @@ class ModelPlan final : public Plan {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
       // A client that releases before its write is answered has no margin with any lock.
       if (!is_given("await_ack")) run.workload_settings.put("await_ack", true);
-      if (!is_given("resource_timeout")) run.workload_settings.put("resource_timeout", type_.lease * 8);
+      if (!is_given("resource_timeout"))
+        run.workload_settings.put("resource_timeout", type_.lease * 8);
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }
     return runs;
@@ -289,8 +291,9 @@ class ModelPlan final : public Plan {
     Condition& main = trial.conditions.front();
     // Each fault may use up a part of the lease, and two together all of it. An election may
     // outlast a session, too.
-    const bool may_expire = trial.conditions.size() > 1 ||
-                            (has(conditions::leader_change) && (is_unaware_of_session_ || !claims.hears_of_lost_session));
+    const bool may_expire =
+        trial.conditions.size() > 1 || (has(conditions::leader_change) &&
+                                        (is_unaware_of_session_ || !claims.hears_of_lost_session));
     if (may_expire && allowance_of(main, type_.lifetime) == Allowance::nothing)
       main.stress = Stress::delay;
     main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;

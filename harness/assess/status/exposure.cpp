@@ -37,7 +37,8 @@ WorldTime expiry_of(const Grant& grant, const Record& record) {
   if (record.events || claims.held_by_session || claims.held_by_connection) return grant.to();
   WorldTime extended = grant.from();
   for (const ServiceEvent* event = grant.begun; event != grant.ended; ++event) {
-    if (event->change == GrantChange::renewed && event->owner == grant.owner()) extended = event->at;
+    if (event->change == GrantChange::renewed && event->owner == grant.owner())
+      extended = event->at;
   }
   return std::clamp(extended + record.grant_timeout, grant.to() - 200ms, grant.to());
 }
@@ -56,7 +57,8 @@ Duration overrun_in(const Record& record) {
     if (grant == nullptr || grant->ended == nullptr || grant->ended->change != GrantChange::expired)
       continue;
     const WorldTime end = hold.to > hold.from ? std::min(hold.to, record.ended_at) : WorldTime();
-    longest = std::max(longest, std::max(end, last_writes[hold.section]) - expiry_of(*grant, record));
+    longest =
+        std::max(longest, std::max(end, last_writes[hold.section]) - expiry_of(*grant, record));
   }
   for (const ObservedGrant* grant : guarding_grants(record)) {
     if (grant->hold.release && grant->hold.loss == GrantLoss::expired && grant->to > grant->expires)
