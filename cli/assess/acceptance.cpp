@@ -110,7 +110,8 @@ std::optional<std::string> acceptance_of(const TestJob& job, const std::string& 
 
 void check_margins(reports::TestReport& report) {
   for (const reports::TestFinding& finding : report.findings) {
-    if (finding.relied_on == 0 || finding.margin || !report.unknown.empty()) continue;
+    const bool is_measured = finding.margin && finding.margin->lease == 0s;
+    if (finding.relied_on == 0 || is_measured || !report.unknown.empty()) continue;
     report.unknown = fmt::format("the margin of {} could not be measured", finding.id);
     report.remedy = "Give the test more time, or accept this risk without a margin.";
   }

@@ -43,7 +43,7 @@ std::string comparison_cell(const TestReport& report, FaultId fault) {
 
 /// It leaves a tenth for the small changes that any edit makes. Empty without a margin.
 std::string suggested_margin(const TestFinding& finding) {
-  if (!finding.margin || finding.margin->safe == 0) return "";
+  if (!finding.margin || finding.margin->safe == 0 || finding.margin->lease > 0s) return "";
   const std::int64_t size = finding.margin->safe / 10 * 9;
   std::int64_t unit = 1;
   while (size / unit >= 100) unit *= 10;
@@ -70,6 +70,7 @@ std::string margin_text(const TestFinding& finding) {
   std::string text = margin.safe == 0 ? "none: the smallest one fails"
                                       : "safe up to " + fmt::format(fmt::runtime(scale->noun),
                                                                     size_text(*scale, margin.safe));
+  if (lacks_margin(finding)) text += ", not " + size_text(*scale, finding.relied_on);
   if (margin.lease > 0s) return text + fmt::format(" (lease: {})", format_rounded(margin.lease));
   return margin.work > 0s ? text + fmt::format(" (work: {})", format_rounded(margin.work)) : text;
 }
@@ -131,7 +132,7 @@ std::string margins_side_by_side(const std::vector<TestReport>& reports, const A
     });
     text += "\n" + rows + "\n";
   }
-  return text.empty() ? "" : text + "A margin holds for the tested runs.\n\n";
+  return text.empty() ? "" : text + "A size after > is the margin, which holds for the tested runs.\n\n";
 }
 
 std::string accept_entry(const TestFinding& finding) {

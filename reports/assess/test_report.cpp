@@ -41,7 +41,7 @@ bool is_open(const TestFinding& finding) {
 }
 
 bool lacks_margin(const TestFinding& finding) {
-  return finding.margin && finding.margin->safe < finding.relied_on;
+  return finding.margin && finding.margin->lease == 0s && finding.margin->safe < finding.relied_on;
 }
 
 std::vector<std::size_t> order_of(const std::vector<TestFinding>& findings, bool is_cluster) {

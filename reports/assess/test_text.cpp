@@ -69,8 +69,8 @@ class TestText {
 
   /// Whether the file accepts the risk at any margin, although it has one.
   static bool is_unbounded(const TestFinding& one) {
-    return one.accepted && !one.reason.empty() && one.relied_on == 0 && one.margin &&
-           one.margin->safe > 0;
+    return one.accepted && !one.reason.empty() && one.relied_on == 0 &&
+           accept_option(one) != one.id;
   }
 
   std::string accept_help() const {
@@ -182,7 +182,12 @@ class TestText {
   std::string saved_lines() const {
     std::string text;
     for (const SavedFindingResult& one : report_.saved) {
-      if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs)
+      // A longer lease makes the saved run pass, but a longer fault still shows its risk.
+      const std::string name = one.path.substr(one.path.rfind('/') + 1);
+      const bool remains = std::ranges::any_of(report_.findings, [&](const TestFinding& finding) {
+        return finding.kind == FindingKind::risk && name.starts_with(finding.id);
+      });
+      if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs && !remains)
         text += field("Fixed", {one.path + " " + one.text});
     }
     return text;

@@ -12,7 +12,7 @@ Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitL
   const Record& record = outcome.record;
   const Blame blame(outcome, failure);
   Reason reason{
-      .clause = fmt::format("{} lost {} of {} permits: {} waited {} for one that nobody held",
+      .clause = fmt::format("the semaphore {} lost {} of {} permits: {} waited {} for one that nobody held",
                             leak.lock, leak.permits - leak.held, leak.permits, leak.waiter,
                             format_rounded(leak.until - leak.since)),
       .title = "Permits leaked",

@@ -138,12 +138,9 @@ class ModelPlan final : public Plan {
     std::vector<Scenario> runs;
     // A message gets a random part of its delay, so it takes more seeds to come near the whole.
     const bool is_delay = fault == FaultId::late_reply || fault == FaultId::delayed_write;
-    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay ? 5 : 1); ++i) {
+    const bool meets_heartbeats = fault == FaultId::pause && renews(backend_);
+    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay ? 5 : meets_heartbeats ? 3 : 1); ++i) {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
-      // A client that releases before its write is answered has no margin with any lock.
-      if (!is_given("await_ack")) run.workload_settings.put("await_ack", true);
-      if (!is_given("resource_timeout"))
-        run.workload_settings.put("resource_timeout", type_.lease * 8);
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }
     return runs;
@@ -299,7 +296,7 @@ class ModelPlan final : public Plan {
     main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;
     const Duration work = trial.scenario.workload_settings.duration("work_max");
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
-      trial.needs_long_work = main.covers(conditions::partition) ||
+      trial.needs_long_work = is_given("work_max") || main.covers(conditions::partition) ||
                               (main.id == FaultId::clock_drift && main.breaks_assumption);
       trial.conditions.push_back(long_work_);
     }

@@ -61,6 +61,10 @@ TEST_F(Margins, DriftFailsOnceTheWorkNoLongerFitsTheLease) {
   EXPECT_NEAR(first_margin(result), 0.25, 0.025);
 }
 
+TEST_F(Margins, GivenWorkOfMostOfTheLeaseIsTestedWithASelectedFault) {
+  EXPECT_NEAR(first_margin(run_json({"test", project("600ms")})), 0.2, 0.02);
+}
+
 TEST_F(Margins, SeveralTargetsAppearSideBySide) {
   const Ran ran = lockstep_with({"test", "redis-setpx", "pg-xact", "--quick", "--faults", "pause"});
   EXPECT_THAT(ran.out, testing::ContainsRegex("pause +RISK > [0-9.]+ s +PASS"));

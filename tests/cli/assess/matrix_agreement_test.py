@@ -44,7 +44,8 @@ def differences_of(lock):
 def main():
     locks = sys.argv[2:] or SAMPLE
     if "LOCKSTEP_LONG_TESTS" in os.environ:
-        locks = [line.split()[0] for line in lockstep("list", "locks").splitlines()]
+        files = sorted((Path(__file__).parents[3] / "data/verdicts").glob("*.toml"))
+        locks = [lock for file in files for lock in tomllib.loads(file.read_text())]
     table = tomllib.loads(Path(__file__).with_name("matrix_differences.toml").read_text())
     known = {f"{lock} {one['fault']} {one['fails_in']}"
              for one in table["difference"] for lock in one["locks"] if lock in locks}
