@@ -214,7 +214,8 @@ MissingEvidence missing_evidence(const assess::Findings& findings,
   }
   if (!findings.reached_limit) {
     return {"the lock never had to keep a client out",
-            "Check the declared permits. A semaphore needs more busy clients than permits (--clients), and a read-write lock "
+            "Check the declared permits. A semaphore needs more busy clients than permits "
+            "(--clients), and a read-write lock "
             "needs a writer.",
             true};
   }

@@ -132,7 +132,8 @@ std::string margins_side_by_side(const std::vector<TestReport>& reports, const A
     });
     text += "\n" + rows + "\n";
   }
-  return text.empty() ? "" : text + "A size after > is the margin, which holds for the tested runs.\n\n";
+  return text.empty() ? ""
+                      : text + "A size after > is the margin, which holds for the tested runs.\n\n";
 }
 
 std::string accept_entry(const TestFinding& finding) {

@@ -187,7 +187,8 @@ class TestText {
       const bool remains = std::ranges::any_of(report_.findings, [&](const TestFinding& finding) {
         return finding.kind == FindingKind::risk && name.starts_with(finding.id);
       });
-      if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs && !remains)
+      if (one.result == SavedFindingResult::Result::passes && !report_.has_only_saved_runs &&
+          !remains)
         text += field("Fixed", {one.path + " " + one.text});
     }
     return text;

@@ -11,13 +11,13 @@ namespace lockstep::reports {
 Reason leak_reason(const Outcome& outcome, const Failure& failure, const PermitLeak& leak) {
   const Record& record = outcome.record;
   const Blame blame(outcome, failure);
-  Reason reason{
-      .clause = fmt::format("the semaphore {} lost {} of {} permits: {} waited {} for one that nobody held",
-                            leak.lock, leak.permits - leak.held, leak.permits, leak.waiter,
-                            format_rounded(leak.until - leak.since)),
-      .title = "Permits leaked",
-      .fix_kind = FixKind::none,
-      .anomaly = "permit-leak"};
+  Reason reason{.clause = fmt::format(
+                    "the semaphore {} lost {} of {} permits: {} waited {} for one that nobody held",
+                    leak.lock, leak.permits - leak.held, leak.permits, leak.waiter,
+                    format_rounded(leak.until - leak.since)),
+                .title = "Permits leaked",
+                .fix_kind = FixKind::none,
+                .anomaly = "permit-leak"};
   const bool needs_crash = std::ranges::any_of(record.faults, [&](const FaultSpan& fault) {
     return (fault.kind == "crash" || fault.kind == "sigterm") && blame.is_needed(fault) &&
            std::ranges::count(record.processes, fault.targets.front()) > 0;

@@ -139,7 +139,10 @@ class ModelPlan final : public Plan {
     // A message gets a random part of its delay, so it takes more seeds to come near the whole.
     const bool is_delay = fault == FaultId::late_reply || fault == FaultId::delayed_write;
     const bool meets_heartbeats = fault == FaultId::pause && renews(backend_);
-    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay ? 5 : meets_heartbeats ? 3 : 1); ++i) {
+    for (std::uint64_t i = 0; i < seeds_per_fault * (is_delay           ? 5
+                                                     : meets_heartbeats ? 3
+                                                                        : 1);
+         ++i) {
       Scenario run = scenario_with_shape(options_, shape, options_.base.seed + i);
       if (problems_of(run).empty()) runs.push_back(std::move(run));
     }

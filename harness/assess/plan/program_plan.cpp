@@ -202,7 +202,8 @@ class ProgramPlan final : public Plan {
       names.emplace_back("several replicas");
     if (observed_ && declared_permits(observed_->record) > 0 && !can_find_leaks(observed_->record))
       names.emplace_back(
-          "leaked permits (that needs `wants` lines, a looping client for each permit, and no invariant)");
+          "leaked permits (that needs `wants` lines, a looping client for each permit, and no "
+          "invariant)");
     constexpr int most_named_keys = 3;
     for (int count = 0; const auto& [key, is_lock] : is_lock_) {
       if (!is_lock && !profile_.reports_holds && ++count <= most_named_keys)
