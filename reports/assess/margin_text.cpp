@@ -85,6 +85,9 @@ std::string margin_table(const TestReport& report, const AnsiStyle& style) {
   for (const auto& [fault, result] : report.results) {
     std::string margin = fault == FaultId::client_crash ? blocked_text(report) : "";
     const std::string word = result_word(report, result);
+    // Real programs get one amount of drift, and a model gets many.
+    if (fault == FaultId::clock_drift && !result && report.lease && !report.points.empty())
+      margin = "no failure at 100% drift, the most that is tried";
     if (result && result->kind == FindingKind::risk) {
       const TestFinding* const own = finding_named(report, name_of(fault));
       margin =

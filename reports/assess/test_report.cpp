@@ -149,6 +149,7 @@ std::string summary_of(const TestReport& report) {
 std::string fix_of(const TestFinding& finding) {
   const Fix& fix = finding.diagnosis.fix;
   if (!fix.text.empty() || finding.kind != FindingKind::risk) return fix.text;
+  if (lacks_margin(finding)) return "Lengthen the lease, shorten the work, or rely on less.";
   return fmt::format("Lockstep knows no further fix. Prevent the cause, or add --accept {}.",
                      finding.id);
 }

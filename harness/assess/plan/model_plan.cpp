@@ -56,6 +56,10 @@ class ModelPlan final : public Plan {
         long_work_(conditions::long_work.with(renews(backend_) ? Stress::none : Stress::delay)),
         seed_(options.base.seed),
         is_whole_test_(selection.is_all) {
+    if (node_names(options.base).resources.empty())
+      std::erase_if(injections_, [](const Injection& one) {
+        return one.condition.id == FaultId::delayed_write;
+      });
     const Defect* const defect = defect_of(backend_.name);
     type_.has_corrected_lock = defect != nullptr && !defect->corrected.empty();
     const Claims& correct =
@@ -280,6 +284,10 @@ class ModelPlan final : public Plan {
       trial.conditions.push_back(injection.condition);
     }
     trial.scenario = scenario_with_shape(options_, shape, seed_++);
+    // A fault that asks for long work must not exceed the given length.
+    Settings& work = trial.scenario.workload_settings;
+    if (is_given("work_max"))
+      work.put("work_min", std::min(work.duration("work_min"), work.duration("work_max")));
     return with_implied_conditions(std::move(trial));
   }
 
@@ -299,7 +307,8 @@ class ModelPlan final : public Plan {
     main.breaks_assumption |= has(conditions::server_restart) && !claims.survives_restart;
     const Duration work = trial.scenario.workload_settings.duration("work_max");
     if (work > aim::lease_of(trial.scenario) / 2 && trial.conditions.front().id != long_work_.id) {
-      trial.needs_long_work = is_given("work_max") || main.covers(conditions::partition) ||
+      trial.needs_long_work = is_given("work_max") || renews(backend_) ||
+                              main.covers(conditions::partition) ||
                               (main.id == FaultId::clock_drift && main.breaks_assumption);
       trial.conditions.push_back(long_work_);
     }
@@ -308,7 +317,7 @@ class ModelPlan final : public Plan {
 
   const DrawOptions options_;
   const Backend& backend_;
-  const std::vector<Injection> injections_;
+  std::vector<Injection> injections_;
   const Condition long_work_;
   RunShape usual_;
   LockType type_;

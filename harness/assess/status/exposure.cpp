@@ -70,7 +70,9 @@ Duration overrun_in(const Record& record) {
 bool is_exposed(const Outcome& outcome) {
   return overrun_in(outcome.record) > 0s ||
          std::ranges::any_of(outcome.verdicts, [](const Verdict& verdict) {
-           return verdict.status == Status::violated && is_safety_property(verdict.property);
+           // A change of another's lock matters only by what follows from it.
+           return verdict.status == Status::violated && is_safety_property(verdict.property) &&
+                  verdict.property != "release-rights";
          });
 }
 

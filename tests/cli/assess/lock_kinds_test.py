@@ -100,6 +100,7 @@ class Leases(Case):
     def test_the_repair_of_a_missing_expiry_is_not_blamed_for_a_pause(self):
         finding = self.expect(result_of("quorum.py 1 repair", "pause"), "risk", "pause")
         self.assertIn("fencing", finding["fix"]["text"])
+        self.assertAlmostEqual(finding["margin"]["safe"], 3e9, delta=3e8)
 
 
 if __name__ == "__main__":

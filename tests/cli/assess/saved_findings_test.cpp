@@ -109,8 +109,9 @@ TEST_F(SavedFindings, SayThatTheirFaultIsNoLongerReachedAndWhichVersionChanged) 
   file("first/lockstep-findings/deadlock/finding.json", notes.dump());
 
   const nlohmann::json alone = run_json({"test", "lockstep-findings/deadlock"});
-  EXPECT_EQ(alone.at("status"), "unknown");
-  EXPECT_THAT(alone.at("unknown").get<std::string>(),
+  EXPECT_EQ(alone.at("status"), "pass");
+  EXPECT_GT(alone.at("coverage").at("made_trials"), 0);
+  EXPECT_THAT(alone.at("saved_findings").at(0).at("text").get<std::string>(),
               testing::AllOf(HasSubstr("no longer reach its fault"), HasSubstr("was 0.0.1")));
 }
 
