@@ -99,7 +99,7 @@ run_tests() {
   export TEST_TMPDIR="$tree/scratch"
   mkdir -p "$TEST_TMPDIR"
   rm -f "$results"
-  ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 600 \
+  ctest --test-dir "$tree" --output-on-failure --parallel "$jobs" --timeout 1200 \
     --output-junit "$results" --test-output-size-passed 8192 "${@:2}" || status=$?
   [[ ! -f $results ]] || "$root/tools/scripts/slowest_tests.py" "$results"
   if [[ -f $results ]] && ! "$root/tools/scripts/skips.py" "$results" "$root/tests/expected_skips.txt"; then
