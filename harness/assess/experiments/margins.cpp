@@ -151,7 +151,14 @@ std::optional<Margin> measure_margin(const FaultScale& scale, const Scenario& fa
   MarginSearch search(scale, type, relied_on, run);
   const std::vector<Scenario> runs = plan.margin_runs(scale.id);
   std::optional<Margin> margin = margin_of_model(search, scale, runs);
-  const std::optional<std::int64_t> safe = margin ? std::nullopt : search.lowered({}, failing);
+  std::optional<std::int64_t> safe = margin ? std::nullopt : search.lowered({}, failing);
+  // The finding's point may leave more time than the start of a hold does.
+  if (safe && type.is_program && scale.id == FaultId::pause && failing.faults.size() == 1 &&
+      !runs_deployment(failing) && !has_idle_pause(failing)) {
+    Scenario at_grant = failing;
+    at_grant.faults.front().when = {.step = "granted"};
+    safe = search.lowered(safe, at_grant);
+  }
   if (safe) {
     const bool is_slowed = type.is_program && scale.size == FaultScale::Size::work;
     const bool has_other_lease = !runs.empty() && aim::lease_of(failing) != type.lease;
