@@ -80,7 +80,7 @@ struct Trial {
   bool is_optional = false;            // It can find a bug, but a pass does not need its result.
   std::uint64_t skipped_attempts = 0;  // that a limit removed when it was planned
   std::optional<MatrixRun> matrix_run{};
-  /// Its last condition is long work, without which its fault could not matter.
+  /// Its last condition is long work that comes with its fault, so --faults need not select it.
   bool needs_long_work = false;
 };
 
