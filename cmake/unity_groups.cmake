@@ -114,7 +114,8 @@ lockstep_unity_group(reports diagnosis/reason_of_program diagnosis/cause/cause_s
 lockstep_unity_group(reports html/matrix_page html/timeline_data
   diagnosis/late_release html/picture/names html/picture/passing_run
   text/sweep_text text/text wording/plain)
-lockstep_unity_group(harness contained contention distrust draw plug_in problems quorum recorder
+lockstep_unity_group(harness contained contention directed_faults distrust draw plug_in problems
+  quorum recorder
   recorder_store recorder_trace run shrink analysis/counterfactual analysis/envelope injection/aim
   injection/aim_clients injection/aim_clocks injection/aim_met injection/aim_network
   injection/aim_servers injection/fault_class injection/joined_fault isolation/child_process

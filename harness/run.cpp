@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <map>
 #include <memory>
 
 #include "backends/backend.hpp"
@@ -14,8 +13,8 @@
 #include "core/guests.hpp"
 #include "core/point.hpp"
 #include "harness/contention.hpp"
+#include "harness/directed_faults.hpp"
 #include "harness/distrust.hpp"
-#include "harness/fault_director.hpp"
 #include "harness/recorder.hpp"
 #include "nemesis/nemesis.hpp"
 #include "sim/world.hpp"
@@ -110,6 +109,9 @@ class Run {
     }
     nemesis_ = std::make_unique<Nemesis>(world_, scenario_.faults, outcome_.record.faults);
     nemesis_->set_leaders(outcome_.record.leaders);
+    if (options_.director != nullptr) {
+      directed_.emplace(*options_.director, world_, *nemesis_, scenario_, outcome_.record);
+    }
     recorder_.set_nemesis(nemesis_.get());
     recorder_.set_servers(names.servers, scenario_.lock_settings);
     if (backend_.end_grant != nullptr) world_.set_operator([this] { call_operator(); });
@@ -163,7 +165,7 @@ class Run {
     std::vector<Guests::Place> resources = places(names.resources);
     std::vector<Guests::Place> clients = places(names.clients);
     const auto reached = [this](Env& client, std::string_view step) {
-      if (step == "granted") end_directed_fault(client);
+      if (step == "granted" && directed_) directed_->on_grant(client);
       const auto strike = [this, id = client.id(), step] {
         if (world_.node(id).alive()) recorder_.on_step(world_.node(id), step);
       };
@@ -196,41 +198,7 @@ class Run {
 
   bool reach_point(sim::Node& client, const std::string& point) {
     const bool has_fault = nemesis_->on_step(client, point);
-    if (options_.director == nullptr || nemesis_->is_resting()) return has_fault;
-    const std::uint32_t occurrence = ++visits_[point];
-    std::vector<Fault> faults = options_.director->faults_at(point, client.name(), occurrence,
-                                                             outcome_.record, world_.now());
-    for (Fault& fault : faults) {
-      fault.when = {.step = point, .occurrence = occurrence};
-      scenario_.faults.push_back(std::move(fault));
-      nemesis_->inject_newest(client);
-    }
-    return has_fault || !faults.empty();
-  }
-
-  void end_directed_fault(const Env& holder) {
-    const std::vector<FaultSpan>& spans = outcome_.record.faults;
-    if (options_.director == nullptr || spans.empty() || spans.back().to != never) return;
-    if (spans.back().fault + 1 != scenario_.faults.size() || !options_.director->ends_at_grant() ||
-        spans.back().targets.front() == holder.name()) {
-      return;
-    }
-    Duration& lasts = scenario_.faults.back().lasts;
-    const auto until_now =
-        std::chrono::ceil<std::chrono::microseconds>(world_.now() - spans.back().from);
-    lasts = std::min<Duration>(lasts, until_now + 1us);
-    nemesis_->shorten_newest();
-  }
-
-  /// Returns when the director is done, or when the programs have ended the run themselves.
-  void run_directed() {
-    const WorldTime begin = outcome_.record.cluster.ready_at;
-    scenario_.duration = {};
-    do {
-      const Duration idle = options_.director->idle_until() - world_.now();
-      scenario_.duration += std::max<Duration>(10ms, idle / 10ms * 10ms);
-      world_.run_until(begin + scenario_.duration);
-    } while (!world_.was_stopped() && !options_.director->is_done(outcome_.record, world_.now()));
+    return (directed_ && directed_->on_point(client, point)) || has_fault;
   }
 
   /// Somebody who is no client of the lock ends all grants that there are, from his own machine.
@@ -324,10 +292,10 @@ class Run {
   /// Calm and faults, then heal, then liveness: somebody must get the lock within the bound.
   void let_it_happen() {
     if (!start_cluster()) return;
-    if (options_.director != nullptr) run_directed();
+    if (directed_) directed_->run();
     const WorldTime heal = outcome_.record.cluster.ready_at + scenario_.duration;
     const WorldTime horizon = std::min(heal, options_.horizon.value_or(heal));
-    if (options_.director == nullptr) world_.run_until(horizon);
+    if (!directed_) world_.run_until(horizon);
     if (horizon < heal && clients_done_ < clients_) throw sim::GaveUp(world_.events());
     nemesis_->heal();
     for (const NodeId server : servers_) world_.node(server).start();
@@ -492,8 +460,7 @@ class Run {
   const Backend& backend_;
   const Workload& workload_;
   Outcome outcome_;
-  Scenario& scenario_ = outcome_.scenario;       // A director adds to it.
-  std::map<std::string, std::uint32_t> visits_;  // by point
+  Scenario& scenario_ = outcome_.scenario;  // A director adds to it.
   std::int64_t clients_ = 0;
   std::int64_t clients_done_ = 0;
   Duration bound_{};
@@ -503,6 +470,7 @@ class Run {
   std::vector<NodeId> servers_;
   NodeId resource_ = no_node;
   std::unique_ptr<Nemesis> nemesis_;
+  std::optional<DirectedFaults> directed_;
   std::unique_ptr<Guests> guests_;
   sim::World world_;  // after what its callbacks use, so that it is destroyed before
   Recorder recorder_;
