@@ -140,7 +140,7 @@ inline constexpr auto fault_table = std::to_array<FaultType>({
     {FaultId::client_clock_jump, "client-clock-jump", Stress::clock, Precondition::none,
      "a client's clock jumps",
      {"clock-jump", "client-clock-jump", "client-clock"}},
-    {FaultId::clock_drift, "clock-drift", Stress::clock, Precondition::none,
+    {FaultId::clock_drift, "clock-drift", Stress::clock, Precondition::rival_meanwhile,
      "clocks drift",
      {"clock-drift", "small-drift,large-drift", ""}},
     {FaultId::message_delay, "message-delay", Stress::none, Precondition::none,

@@ -41,8 +41,7 @@ class PreconditionCheck {
     if (needed == Precondition::call_met_it) return was_met_by_call(fault, record_);
     if (needed == Precondition::none || !attempt.rivalry.exists()) return true;
     if (needed == Precondition::rival_meanwhile) {
-      const std::string& client =
-          fault.kind == "delay" ? fault.targets.back() : fault.targets.front();
+      const std::string& client = client_of(fault);
       const Duration length = delay_of(outcome_, fault);
       const bool ended_at_grant = attempt.main.ends_at_grant && length < attempt.main.fault.lasts;
       return ended_at_grant || had_rival(attempt, client, fault.from, fault.from + length) ||
@@ -56,6 +55,15 @@ class PreconditionCheck {
   }
 
  private:
+  /// The client that the fault is aimed at. Its own requests are no rivalry.
+  const std::string& client_of(const FaultSpan& fault) const {
+    if (fault.kind == "clock-drift") {  // It may change only the clocks of servers.
+      const auto visit = std::ranges::find(log_.visits, fault.from, &PointVisit::at);
+      if (visit != log_.visits.end()) return visit->client;
+    }
+    return fault.kind == "delay" ? fault.targets.back() : fault.targets.front();
+  }
+
   const std::string& holder_of(const Belief& hold) const {
     return record_.processes.at(static_cast<std::size_t>(hold.process));
   }
