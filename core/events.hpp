@@ -25,7 +25,8 @@ enum class Protocol : std::uint8_t {
   file,
   output,
   zookeeper,
-  etcd
+  etcd,
+  mongodb
 };
 
 constexpr bool is_sql(Protocol protocol) {
@@ -33,7 +34,7 @@ constexpr bool is_sql(Protocol protocol) {
 }
 
 constexpr bool is_data_store(Protocol protocol) {
-  return protocol == Protocol::redis || is_sql(protocol);
+  return protocol == Protocol::redis || protocol == Protocol::mongodb || is_sql(protocol);
 }
 
 /// These services have keys that end with a session or a lease, and not with a connection.
