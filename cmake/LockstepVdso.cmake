@@ -7,12 +7,13 @@ target_include_directories(lockstep_vdso PRIVATE ${PROJECT_SOURCE_DIR})
 set_target_properties(lockstep_vdso PROPERTIES PREFIX "" OUTPUT_NAME vdso
   LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}
   LINK_DEPENDS ${vdso_exports})
+# Patched code calls the entry point without saving its vector registers.
 target_compile_options(lockstep_vdso PRIVATE -O2 -fPIC -fno-stack-protector -fcf-protection=none
-  -fno-asynchronous-unwind-tables -fno-sanitize=all)
+  -fno-asynchronous-unwind-tables -fno-sanitize=all -mgeneral-regs-only)
 # One loadable segment, with the symbol tables and versions that glibc and Go's runtime look up.
 target_link_options(lockstep_vdso PRIVATE -nostdlib -fno-sanitize=all
   -Wl,--version-script=${vdso_exports}
-  -Wl,-soname=linux-vdso.so.1,--hash-style=both,--build-id=none
+  -Wl,-soname=linux-vdso.so.1,--hash-style=both,--build-id=none,--entry=emulate_hardware
   -Wl,-z,noseparate-code,-z,max-page-size=4096,-z,norelro)
 # The linker wraps the file in an object with the symbols _binary_vdso_so_start and _end. LLVM's
 # linker, which CMake chooses for clang, has no default target and needs -m.

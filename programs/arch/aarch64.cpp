@@ -93,6 +93,12 @@ Registers Registers::with_syscall(long number, const SyscallArguments& arguments
   return call;
 }
 
+Registers Registers::at(std::uint64_t instruction) const {
+  Registers moved = *this;
+  moved.values_.pc = instruction;
+  return moved;
+}
+
 Registers Registers::rewound_to_syscall(const seccomp_data& syscall) const {
   Registers call = *this;
   call.values_.pc -= sizeof svc;

@@ -35,6 +35,7 @@ class Registers {
  public:
   static std::optional<Registers> read(int tid);
   bool write(int tid) const;
+  const user_regs_struct& values() const { return values_; }
 
   std::uint64_t instruction_pointer() const;
   std::uint64_t stack_pointer() const;
@@ -44,11 +45,15 @@ class Registers {
 
   /// The registers with which a syscall instruction at the instruction pointer makes this call.
   Registers with_syscall(long number, const SyscallArguments& arguments) const;
+  Registers at(std::uint64_t instruction) const;
   /// The registers that repeat `syscall`, which the thread has just returned from.
   Registers rewound_to_syscall(const seccomp_data& syscall) const;
 
   bool operator==(const Registers& other) const {
     return std::memcmp(&values_, &other.values_, sizeof values_) == 0;
+  }
+  bool operator<(const Registers& other) const {
+    return std::memcmp(&values_, &other.values_, sizeof values_) < 0;
   }
 
  private:

@@ -20,6 +20,7 @@ std::uint64_t Registers::instruction_pointer() const { return 0; }
 std::uint64_t Registers::stack_pointer() const { return 0; }
 std::int64_t Registers::syscall_result() const { return 0; }
 Registers Registers::with_syscall(long, const SyscallArguments&) const { return *this; }
+Registers Registers::at(std::uint64_t) const { return *this; }
 Registers Registers::rewound_to_syscall(const seccomp_data&) const { return *this; }
 std::uint64_t with_syscall_and_breakpoint(std::uint64_t code) { return code; }
 std::string_view vdso_file() { return {}; }

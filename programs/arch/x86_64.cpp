@@ -101,6 +101,12 @@ Registers Registers::with_syscall(long number, const SyscallArguments& arguments
   return call;
 }
 
+Registers Registers::at(std::uint64_t instruction) const {
+  Registers moved = *this;
+  moved.values_.rip = instruction;
+  return moved;
+}
+
 Registers Registers::rewound_to_syscall(const seccomp_data& syscall) const {
   constexpr int syscall_instruction_size = 2;
   Registers call = *this;

@@ -176,6 +176,10 @@ std::string processor_info(Kernel& kernel) {
   std::istringstream lines(read_real(kernel, "/proc/cpuinfo"));
   std::string text;
   for (std::string line; std::getline(lines, line) && !line.empty();) {
+    // Programs take the rate of the cycle counter from either line.
+    static_assert(cycles_per_nanosecond == 2);
+    const std::size_t rate = line.starts_with("model name") ? line.find('@') : std::string::npos;
+    if (rate != std::string::npos) line.replace(rate, line.size(), "@ 2.00GHz");
     text += line.starts_with("cpu MHz") ? "cpu MHz\t\t: 2000.000\n" : line + "\n";
   }
   return text + "\n";

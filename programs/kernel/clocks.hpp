@@ -35,6 +35,8 @@ class Clocks {
   bool may_continue() const { return page_->now < page_->horizon; }
   const TimePage& state() const { return *page_; }
   void set(const TimePage& state) { *page_ = state; }
+  void seed_hardware(std::uint64_t seed) { page_->random_seed = seed; }
+  void resume_streak(const ReadingStreak& streak) { page_->streak = streak; }
 
   /// Updates the time page before a program runs and reads its clocks from there.
   void begin_turn();

@@ -50,12 +50,12 @@ bool is_go_executable(const std::string& path) {
          head.find("\4\0\0\0Go\0\0"sv) != std::string::npos;
 }
 
-void hide_cycle_counter(int pid) {
+bool hide_cycle_counter(int pid) {
   const std::string process = "/proc/" + std::to_string(pid);
   std::error_code absent;
   const bool is_mariadb =
       std::filesystem::read_symlink(process + "/exe", absent).filename() == "mariadbd";
-  if (!is_mariadb && !is_go_executable(process + "/exe")) return;
+  if (!is_mariadb && !is_go_executable(process + "/exe")) return false;
   const Descriptor memory(::open((process + "/mem").c_str(), O_RDWR | O_CLOEXEC));
   for (const Mapping& code : memory_map(pid)) {
     if (code.permissions != "r-xp" || !code.is_file()) continue;
@@ -64,6 +64,7 @@ void hide_cycle_counter(int pid) {
                       static_cast<off_t>(code.begin + change.offset));
     }
   }
+  return true;
 }
 
 }  // namespace lockstep::programs

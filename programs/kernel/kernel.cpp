@@ -47,6 +47,7 @@ Task<Result<ExitStatus>> Kernel::run() {
   const Startup* const snapshot = is_starting_ ? supervisor_.snapshot() : nullptr;
   if (snapshot && !start_from_snapshot(*snapshot))
     co_return fail(ErrorCode::unsupported, run_.undecided());
+  clocks_.seed_hardware(mix64(seed_));
   Thread* const first = wait_for_syscall(nullptr, PendingClone());
   if (first && !first->borrow(1)) {
     give_up(*first, "cannot run on this machine; run `lockstep doctor` to see why");
@@ -91,7 +92,7 @@ void Kernel::finish_startup(Thread* thread) {
   snapshot.calls = calls_ - 1;
   snapshot.random_reads = std::move(startup_.random_reads);
   snapshot.refusals = refusals_;
-  snapshot.is_repeatable = startup_.is_repeatable;
+  snapshot.is_repeatable = startup_.is_repeatable && snapshot.clocks.random_reads == 0;
   supervisor_.save_snapshot(thread->call, std::move(snapshot));
 }
 
@@ -211,7 +212,11 @@ void Kernel::step(Thread& thread, Reply reply) {
   for (;;) {
     clocks_.begin_turn();
     consider_preemption(thread);
+    const bool reads_clock =
+        thread.number() == SYS_clock_gettime || thread.number() == SYS_gettimeofday;
+    clocks_.resume_streak(reads_clock ? thread.streak : ReadingStreak{});
     callers = resume_thread(thread, reply);
+    thread.streak = clocks_.state().streak;
     if (after_call_) std::exchange(after_call_, nullptr)();
     shared_file_calls_.after_turn();
     if (finished_) return;

@@ -20,6 +20,7 @@
 #include "programs/kernel/output.hpp"
 #include "programs/kernel/refusal_log.hpp"
 #include "programs/kernel/shared_file_calls.hpp"
+#include "programs/kernel/stall_detector.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
 #include "programs/net/network.hpp"
@@ -138,7 +139,9 @@ class Kernel final : private sim::KernelHooks {
   std::vector<Thread*> resume_thread(Thread& thread, const Reply& reply);
   void respond(Thread& thread, const Reply& reply);
   bool exec(Thread& thread);
-  Thread* wait_for_syscall(const Process* running, const PendingClone& pending_clone);
+  Thread* wait_for_syscall(const Process* running, const PendingClone& pending_clone,
+                           Thread* may_spin = nullptr);
+  bool gives_up_on_stall(std::vector<StallDetector>& detectors);
   bool answer_if_refused(const seccomp_notif& call, std::size_t earlier);
   Thread* thread_for(const seccomp_notif& call, const PendingClone& pending_clone);
   Process* add_process(int pid, Process* parent);

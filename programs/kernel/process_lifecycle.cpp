@@ -15,8 +15,10 @@
 #include "core/cancellation.hpp"
 #include "core/sorting.hpp"
 #include "programs/arch/arch.hpp"
+#include "programs/kernel/hardware_emulation.hpp"
 #include "programs/kernel/kernel.hpp"
 #include "programs/kernel/signals.hpp"
+#include "programs/kernel/spin_loop.hpp"
 #include "programs/kernel/stall_detector.hpp"
 #include "programs/sandbox/exec.hpp"
 #include "programs/sandbox/refusals.hpp"
@@ -124,7 +126,9 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
   const Process* watched = ends_process ? nullptr : thread.process;
   std::vector<Thread*> callers;
   for (; running > 0 && !finished_; --running) {
-    Thread* const caller = wait_for_syscall(watched, pending_clone);
+    const bool runs_alone =
+        running == 1 && !thread.in_syscall && !thread.exited && !pending_clone.is_vfork;
+    Thread* const caller = wait_for_syscall(watched, pending_clone, runs_alone ? &thread : nullptr);
     if (finished_) break;
     if (!caller) {  // A signal killed the process.
       end_process(*thread.process, &thread);
@@ -146,6 +150,8 @@ std::vector<Thread*> Kernel::resume_thread(Thread& thread, const Reply& reply) {
 }
 
 void Kernel::respond(Thread& thread, const Reply& reply) {
+  if (const auto loop = std::exchange(thread.spin_loop, nullptr))
+    return loop->resume(thread, listener());
   seccomp_notif_resp response{};
   response.id = thread.call.id;
   response.val = reply.value;
@@ -187,42 +193,57 @@ bool Kernel::exec(Thread& thread) {
 }
 
 /// Returns the next thread that makes an intercepted syscall, or null if `running` dies first.
-Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pending_clone) {
+Thread* Kernel::wait_for_syscall(const Process* running, const PendingClone& pending_clone,
+                                 Thread* may_spin) {
   constexpr int one_second_ms = 1000;
+  std::optional<SpinWatch> watch;
+  if (may_spin && has_several_threads()) watch.emplace(*may_spin);
+  const int interval_ms = watch ? watch->interval_ms() : one_second_ms;
+  int waited_ms = 0;
   std::vector<StallDetector> detectors;
   for (std::size_t refused = 0;;) {
     pollfd either[2] = {{supervisor_.listener(), POLLIN, 0},
                         {running ? running->pidfd.number() : -1, POLLIN, 0}};
-    const int count = ::poll(either, 2, one_second_ms);
+    const int count = ::poll(either, 2, interval_ms);
     seccomp_notif call{};
     if ((either[0].revents & POLLIN) != 0) {
       if (::ioctl(supervisor_.listener(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
-      if (!answer_if_refused(call, refused++)) return thread_for(call, pending_clone);
+      if (maps_library(call)) {
+        emulate_hardware_in_library(listener(), call);
+      } else if (!answer_if_refused(call, refused++)) {
+        return thread_for(call, pending_clone);
+      }
       if (finished_) return nullptr;
       continue;
     }
     if (either[0].revents != 0 || either[1].revents != 0) return nullptr;
     if (count != 0) continue;
-    if (CancellationScope::is_cancelled() && !threads_.empty()) {
-      give_up(*threads_.front(), "was interrupted");
-      return nullptr;
-    }
-    if (detectors.empty()) {
-      for (const auto& thread : threads_) detectors.emplace_back(thread->tid);
-    }
-    for (std::size_t each = 0; each < detectors.size(); ++each) {
-      const Thread& thread = *threads_[each];
-      const bool waits_for_child = std::any_of(threads_.begin(), threads_.end(), [&](auto& other) {
-        return !other->exited && other->vfork_parent == &thread;
-      });
-      if (thread.in_syscall || thread.exited || waits_for_child) continue;
-      const std::string why =
-          detectors[each].explain(run_.limits.spinning_seconds, has_several_threads());
-      if (why.empty()) continue;
-      give_up(thread, why);
-      return nullptr;
-    }
+    if (watch) watch->check();
+    waited_ms += interval_ms;
+    if (waited_ms % one_second_ms == 0 && gives_up_on_stall(detectors)) return nullptr;
   }
+}
+
+bool Kernel::gives_up_on_stall(std::vector<StallDetector>& detectors) {
+  if (CancellationScope::is_cancelled() && !threads_.empty()) {
+    give_up(*threads_.front(), "was interrupted");
+    return true;
+  }
+  if (detectors.empty()) {
+    for (const auto& thread : threads_) detectors.emplace_back(thread->tid);
+  }
+  for (std::size_t each = 0; each < detectors.size(); ++each) {
+    const Thread& thread = *threads_[each];
+    const bool waits_for_child = std::any_of(threads_.begin(), threads_.end(), [&](auto& other) {
+      return !other->exited && other->vfork_parent == &thread;
+    });
+    if (thread.in_syscall || thread.exited || waits_for_child) continue;
+    const std::string why = detectors[each].explain(run_.limits.spinning_seconds);
+    if (why.empty()) continue;
+    give_up(thread, why);
+    return true;
+  }
+  return false;
 }
 
 /// The thread runs on at once, as if Linux had answered. `earlier` counts the refused calls that

@@ -113,6 +113,11 @@ bool gets_the_signal(const Thread& thread, const std::vector<std::unique_ptr<Thr
   return for_this_thread != 0;
 }
 
+bool would_take_signal(int tid) {
+  const Signals signals(tid);
+  return (signals.shared & ~signals.blocked) != 0;
+}
+
 bool is_stopping(const Process& process, int signal) {
   if (signal != SIGTSTP && signal != SIGTTIN && signal != SIGTTOU) return signal == SIGSTOP;
   const Signals signals(process.pid);

@@ -34,6 +34,10 @@ bool is_restartable(const Thread& thread);
 /// Whether Linux is certain to have chosen this thread for the signal that interrupts it.
 bool gets_the_signal(const Thread& thread, const std::vector<std::unique_ptr<Thread>>& all);
 
+/// Whether a stop under ptrace would make a running thread take a signal that waits for another
+/// one.
+bool would_take_signal(int tid);
+
 /// Whether `signal` stops the process, as SIGSTOP does.
 bool is_stopping(const Process& process, int signal);
 

@@ -10,14 +10,10 @@ class StallDetector {
  public:
   explicit StallDetector(int tid) : tid_(tid) {}
   /// Returns an empty string while the thread may just be slow. Otherwise it describes the stall:
-  /// the thread blocks in an unsupported syscall, uses more than `spinning_seconds` of CPU time, or
-  /// spins until another thread of the node changes memory.
-  std::string explain(int spinning_seconds, bool has_other_threads);
+  /// the thread blocks in an unsupported syscall, or computes for `spinning_seconds`.
+  std::string explain(int spinning_seconds);
 
  private:
-  /// The location of the thread's loop if its registers repeat in many samples; otherwise empty.
-  std::string find_spin_loop() const;
-
   int tid_;
   int sleeping_ = 0;       // consecutive polls that found the thread asleep
   long first_ticks_ = -1;  // the thread's CPU time at the first poll

@@ -7,22 +7,11 @@
 #include <fstream>
 #include <vector>
 
+#include "programs/kernel/elf_file.hpp"
 #include "programs/kernel/memory_map.hpp"
 
 namespace lockstep::programs {
 namespace {
-
-/// Stops early if the file is shorter than its headers claim.
-template <class Entry>
-std::vector<Entry> read_table(std::ifstream& file, std::uint64_t offset, std::uint64_t count) {
-  std::vector<Entry> table;
-  file.clear();
-  file.seekg(static_cast<std::streamoff>(offset));
-  for (Entry entry{}; count-- > 0 && file.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
-    table.push_back(entry);
-  }
-  return table;
-}
 
 /// The function at that offset of an ELF file (elf(5)); empty if it has no symbol.
 std::string function_at(const std::string& path, std::uint64_t offset) {

@@ -3,6 +3,7 @@
 
 #include <linux/seccomp.h>
 #include <sys/uio.h>
+#include <memory>
 
 #include <bit>
 #include <cstdint>
@@ -15,6 +16,7 @@
 #include "core/task.hpp"
 #include "core/time.hpp"
 #include "programs/descriptor.hpp"
+#include "programs/kernel/time_page.hpp"
 
 namespace lockstep::programs {
 
@@ -49,6 +51,7 @@ struct Process {
   bool exited = false;
   bool reaped = false;         // Its parent has waited for it.
   bool reads_signals = false;  // It has a signalfd, whose readiness only it can observe.
+  bool has_spun = false;
   SteadyTime started{};
   SimulatedIds user{};
   SimulatedIds group{};
@@ -86,6 +89,8 @@ struct CallProgress {
   std::optional<Reply> reply;       // held back while the process is stopped
 };
 
+class SpinLoop;
+
 struct Thread {
   int tid = 0;
   std::uint64_t serial = 0;  // counts the node's threads from 1, the same in each run of a seed
@@ -100,6 +105,8 @@ struct Thread {
   Thread* vfork_parent = nullptr;
   std::uint64_t clear_at_exit = 0;  // On exit, Linux clears this word for pthread_join.
   FutexWait futex;
+  std::shared_ptr<SpinLoop> spin_loop;  // set while its call stands in for that loop
+  ReadingStreak streak{};
   std::function<bool()> ready;   // the condition that it waits for, if any
   bool interrupted = false;      // by a signal
   bool may_have_signal = false;  // A signal was sent in the node since the thread last ran.

@@ -6,6 +6,12 @@
 
 namespace lockstep::programs {
 
+/// Consecutive readings of one clock from one function, without a syscall between them.
+struct ReadingStreak {
+  std::uint64_t reader;  // a stack address, combined with the clock
+  std::int64_t length;
+};
+
 struct TimePage {
   std::int64_t now;      // the node's monotonic clock in ns; each reading adds `cost`
   std::int64_t horizon;  // From this time on, a reading is a syscall, so that other events can run.
@@ -13,7 +19,15 @@ struct TimePage {
   std::int64_t steady_offset;  // CLOCK_MONOTONIC minus `now`
   std::int64_t cpu_time;       // the sum of the costs of clock readings and syscalls
   std::int64_t cost;
+  ReadingStreak streak;           // of the running thread
+  std::int64_t calibration_time;  // what such streaks have been charged
+  std::int64_t cycles;            // the last reading of the cycle counter
+  std::uint64_t random_seed;
+  std::uint64_t random_reads;  // of the CPU's generator
 };
+
+enum class HardwareValue : std::uint8_t { cycles, random };
+constexpr int cycles_per_nanosecond = 2;
 
 #ifdef __aarch64__
 // An arm64 kernel may have pages of up to 64 KiB, and addresses of only 39 bits.

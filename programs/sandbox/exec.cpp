@@ -15,71 +15,39 @@
 #include "programs/arch/arch.hpp"
 #include "programs/descriptor.hpp"
 #include "programs/kernel/cycle_counter.hpp"
+#include "programs/kernel/hardware_emulation.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/time_page.hpp"
 #include "programs/kernel/vdso_image.hpp"
+#include "programs/sandbox/traced_thread.hpp"
 
 namespace lockstep::programs {
 namespace {
 
-/// A process that is stopped under ptrace on its return from execve.
-class StoppedProcess {
- public:
-  explicit StoppedProcess(int pid)
-      : pid_(pid), registers_(arch::Registers::read(pid).value_or(arch::Registers())) {}
-  int result() const { return static_cast<int>(registers_.syscall_result()); }
+/// Calls `change(type, address of the value)` for each entry of the auxiliary vector.
+template <class Change>
+void for_each_auxv_entry(const TracedThread& process, Change change) {
+  std::uint64_t at = process.registers().stack_pointer();  // argc, argv, 0, envp, 0, auxv
+  at += 8 * (process.peek(at) + 2);
+  while (process.peek(at) != 0) at += 8;
+  for (at += 8; process.peek(at) != AT_NULL; at += 16) change(process.peek(at), at + 8);
+}
 
-  std::uint64_t peek(std::uint64_t at) const {
-    return static_cast<std::uint64_t>(::ptrace(PTRACE_PEEKDATA, pid_, pointer_to(at), nullptr));
-  }
-  void poke(std::uint64_t at, std::uint64_t value) const {
-    ::ptrace(PTRACE_POKEDATA, pid_, pointer_to(at), pointer_to(value));
-  }
-
-  /// Injects a syscall into the process, and returns its result.
-  std::uint64_t inject_syscall(long number, const arch::SyscallArguments& arguments) const {
-    const std::uint64_t at = registers_.instruction_pointer();
-    const std::uint64_t code = peek(at);
-    poke(at, arch::with_syscall_and_breakpoint(code));
-    registers_.with_syscall(number, arguments).write(pid_);
-    ::ptrace(PTRACE_CONT, pid_, nullptr, nullptr);
-    while (::waitpid(pid_, nullptr, __WALL) < 0 && errno == EINTR) {
-    }
-    const std::optional<arch::Registers> after = arch::Registers::read(pid_);
-    registers_.write(pid_);
-    poke(at, code);
-    return static_cast<std::uint64_t>(after ? after->syscall_result() : -ESRCH);
-  }
-
-  /// Calls `change(type, address of the value)` for each entry of the auxiliary vector.
-  template <class Change>
-  void for_each_auxv_entry(Change change) const {
-    std::uint64_t at = registers_.stack_pointer();  // It points to argc, argv, 0, envp, 0, auxv.
-    at += 8 * (peek(at) + 2);
-    while (peek(at) != 0) at += 8;
-    for (at += 8; peek(at) != AT_NULL; at += 16) change(peek(at), at + 8);
-  }
-
- private:
-  int pid_;
-  arch::Registers registers_;
-};
-
-bool map(const StoppedProcess& process, std::uint64_t at, std::uint64_t size, int protection,
-         int sharing, int file, std::uint64_t offset) {
+bool map(TracedThread& process, std::uint64_t at, std::uint64_t size, int protection, int sharing,
+         int file, std::uint64_t offset) {
   return process.inject_syscall(SYS_mmap,
                                 {at, size, static_cast<std::uint64_t>(protection),
                                  static_cast<std::uint64_t>(sharing | MAP_FIXED_NOREPLACE),
                                  static_cast<std::uint64_t>(file), offset}) == at;
 }
 
-bool prepare(const StoppedProcess& process, std::uint64_t seed, int page_file) {
+bool prepare(TracedThread& process, std::uint64_t seed, int page_file) {
   const bool mapped = map(process, time_page_address, time_page_size, PROT_READ | PROT_WRITE,
                           MAP_SHARED, page_file, 0) &&
                       map(process, vdso_address, page_file_size - time_page_size,
                           PROT_READ | PROT_EXEC, MAP_PRIVATE, page_file, time_page_size);
   process.inject_syscall(SYS_close, {static_cast<std::uint64_t>(page_file)});
-  process.for_each_auxv_entry([&](std::uint64_t type, std::uint64_t at) {
+  for_each_auxv_entry(process, [&](std::uint64_t type, std::uint64_t at) {
     if (type == AT_SYSINFO_EHDR) process.poke(at, vdso_address);
     if (type != AT_RANDOM) return;  // These 16 bytes seed stack protectors and hash functions.
     const std::uint64_t bytes = process.peek(at);
@@ -125,14 +93,14 @@ Result<int> follow_exec(int listener, const seccomp_notif& call, int leader, std
   send_reply(listener, reply);
   const int stopped = await_stop(tid, leader);
   if (stopped < 0) return 0;  // It was killed meanwhile, which the caller's next wait detects.
-  const StoppedProcess process(stopped);
-  const bool is_new = process.result() == 0;
+  TracedThread process(stopped);
+  const auto result = static_cast<int>(process.registers().syscall_result());
+  const bool is_new = result == 0;
   if (!is_new) process.inject_syscall(SYS_close, {static_cast<std::uint64_t>(page_file)});
   const bool prepared = !is_new || prepare(process, seed, page_file);
-  if (is_new) hide_cycle_counter(stopped);
-  ::ptrace(PTRACE_DETACH, stopped, nullptr, nullptr);
+  if (is_new && !hide_cycle_counter(stopped)) emulate_hardware_in_executable(process);
   if (!prepared) return fail(ErrorCode::unsupported, "cannot map the simulated clock");
-  return is_new ? 0 : -process.result();
+  return is_new ? 0 : -result;
 }
 
 void send_reply(int listener, const seccomp_notif_resp& reply) {

@@ -81,6 +81,21 @@ class FilterBuilder {
   std::vector<sock_filter> instructions_;
 };
 
+/// kernel/hardware_emulation.hpp patches libraries. The syscall's number must be loaded.
+void intercept_mapping_of_code(FilterBuilder& code) {
+  constexpr std::size_t protection = offsetof(seccomp_data, args) + 16;
+  constexpr std::size_t flags = protection + 8;
+  code.when(SYS_mmap, 8);
+  code.load(protection);
+  code.keep_bits(PROT_EXEC);
+  code.when(PROT_EXEC, 4);
+  code.load(flags);
+  code.keep_bits(MAP_ANONYMOUS | MAP_FIXED_NOREPLACE);
+  code.when(0);
+  code.return_action(SECCOMP_RET_USER_NOTIF);
+  code.load(offsetof(seccomp_data, nr));
+}
+
 }  // namespace
 
 std::vector<sock_filter> make_seccomp_filter(bool is_container) {
@@ -92,6 +107,7 @@ std::vector<sock_filter> make_seccomp_filter(bool is_container) {
   code.load(offsetof(seccomp_data, nr));
   code.when_above(last_known_call);
   code.return_action(SECCOMP_RET_USER_NOTIF);
+  intercept_mapping_of_code(code);
   for (const Syscall& call : all_syscalls()) {
     if (!arch::has_syscall(call.number) || (call.only_in_containers && !is_container)) continue;
     const Condition* const only = condition_of(call.number);

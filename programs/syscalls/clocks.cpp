@@ -7,6 +7,7 @@
 #include <cerrno>
 
 #include "programs/kernel/kernel.hpp"
+#include "programs/kernel/spin_loop.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -58,7 +59,12 @@ Reply times(Kernel& kernel, Thread& thread) {
   return {kernel.clocks().read(CLOCK_MONOTONIC) / tick};
 }
 
-Task<Reply> sched_yield(Kernel& kernel, Thread&) {
+Task<Reply> sched_yield(Kernel& kernel, Thread& thread) {
+  if (thread.spin_loop) {
+    thread.ready = [&thread] { return thread.spin_loop->may_end(thread); };
+    (void)co_await kernel.wait_until(thread, never);
+    co_return Reply();
+  }
   co_await kernel.env().sleep_for(1us);  // Let other threads run.
   co_return Reply();
 }

@@ -44,6 +44,7 @@ Names all_of(const std::string& text, const std::string& pattern) {
 
 TEST(Packages, DevInstallsTheseLibraries) {
   Names expected{"g++", "cmake", "ninja-build", "protobuf-compiler", "libmimalloc-dev"};
+  expected.insert("libzydis-dev");
   expected.insert("tzdata");  // It is read at run time.
   // CMake finds these with find_path or find_library.
   expected.insert(

@@ -24,6 +24,7 @@ libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test
 libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
 libsqlite3-dev       | program | campaign files
+libzydis-dev         | program | decodes the machine code of programs under test
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | serializes replicated logs and messages between processes
 libkainjow-mustache-dev | program | templates of HTML pages
