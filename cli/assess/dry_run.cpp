@@ -16,6 +16,7 @@
 #include "harness/assess/experiments/director.hpp"
 #include "harness/assess/plan/plan.hpp"
 #include "harness/assess/plan/profile.hpp"
+#include "harness/isolation/divergence.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
@@ -196,6 +197,21 @@ std::string estimate_of(assess::Plan& plan, Duration one_run, std::uint64_t work
                      seconds, seconds * 4);
 }
 
+/// Why a test would have no result; empty if nothing shows that.
+std::string problem_of(const Outcome& outcome, const assess::Plan& plan) {
+  const ApplicationLog& application = outcome.record.application;
+  const auto undecided =
+      std::ranges::find(application.invariants, Status::unknown, &InvariantResult::status);
+  std::string problem = outcome.failure + outcome.gave_up + outcome.diverged;
+  if (problem.empty() && undecided != application.invariants.end())
+    problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
+  if (problem.empty() && !plan.is_complete())
+    problem = "the programs did no work that could be tested";
+  if (lacks_only_a_check(outcome) && assess::did_work(outcome) && outcome.diverged.empty())
+    problem.clear();
+  return problem;
+}
+
 std::string dry_text(const std::vector<DrySection>& sections, bool is_verbose) {
   constexpr std::size_t indent = 12;
   std::string text;
@@ -231,8 +247,11 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
   plan->learn(probe, observed.outcome);
   // The same run is repeated for its trace, and now without the time to prepare the data.
   const auto begin = std::chrono::steady_clock::now();
-  const Outcome outcome = assess::run_traced(observed.outcome.scenario, job.bounds);
+  Outcome outcome = run(observed.outcome.scenario,
+                        {.trace = true, .event_limit = job.bounds.events, .fresh_start = true});
   const Duration one_run = std::chrono::steady_clock::now() - begin;
+  if (outcome.digest != observed.outcome.digest && outcome.failure.empty())
+    check_same_run(outcome, observed.outcome, job.bounds.events);
   const EventLog none;
   const EventLog& log = outcome.record.events ? *outcome.record.events : none;
   const ApplicationLog& application = outcome.record.application;
@@ -247,14 +266,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
       {"not_used", "Not used", omissions_of(outcome.scenario)},
       {"estimate", "Full test", {estimate_of(*plan, one_run, job.request.workers)}}};
   const Verdict* const violation = first_violation_of(outcome);
-  const auto undecided =
-      std::ranges::find(application.invariants, Status::unknown, &InvariantResult::status);
-  std::string problem = outcome.failure + outcome.gave_up;
-  if (problem.empty() && undecided != application.invariants.end())
-    problem = fmt::format("\"{}\" cannot be checked: {}", undecided->name, undecided->values);
-  if (problem.empty() && !plan->is_complete())
-    problem = "the programs did no work that could be tested";
-  if (lacks_only_a_check(outcome) && assess::did_work(outcome)) problem.clear();
+  const std::string problem = problem_of(outcome, *plan);
   const std::string status = violation != nullptr ? "fail" : problem.empty() ? "ready" : "unknown";
   const std::string summary =
       violation != nullptr ? reports::violation_label(violation->property) + " without any fault"

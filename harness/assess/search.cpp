@@ -142,7 +142,7 @@ class Round {
     if (lane.probe && !findings_.first_run)
       findings_.first_run = std::make_shared<const Outcome>(*lane.probe);
     if (lane.probe) plan_.learn(lane.steps.front().trial, *lane.probe);
-    if (type_.is_program && has_final_bug(findings_, options_))
+    if (type_.is_program && (has_final_bug(findings_, options_) || !findings_.divergence.empty()))
       limit_ = std::min(limit_, added_ + 1);
     lane = {};
   }

@@ -10,6 +10,8 @@
 namespace lockstep {
 namespace {
 
+constexpr std::string_view runs_differ = "two runs of the same scenario differ";
+
 std::string told(const Trace& trace, const TraceEntry& entry) {
   const std::string& node = trace.nodes.at(entry.node);
   return fmt::format("{} {} \"{}\"", node, name_of(entry.kind), entry.text);
@@ -55,14 +57,19 @@ struct Difference {
   Nondeterminism suspected{};
 };
 
-Difference repeat_and_compare(const Scenario& scenario, const Outcome& first,
-                              std::uint64_t event_limit) {
+RunOptions options_to_repeat(std::uint64_t event_limit) {
   RunOptions options;
   options.judge = false;
   options.event_limit = event_limit;
   options.fresh_start = true;
-  const std::string coarse = first_difference(first, run(scenario, options));
+  return options;
+}
+
+Difference compare_runs(const Scenario& scenario, const Outcome& first, const Outcome& second,
+                        std::uint64_t event_limit) {
+  const std::string coarse = first_difference(first, second);
   if (coarse.empty()) return {};
+  RunOptions options = options_to_repeat(event_limit);
   options.trace = options.find_nondeterminism = true;
   Outcome last = run(scenario, options);
   std::string fine = first.trace.entries.empty() ? "" : first_difference(first, last);
@@ -91,7 +98,8 @@ std::string first_difference(const Outcome& one, const Outcome& other) {
 
 std::string difference_between_runs(const Scenario& scenario, const Outcome& first,
                                     std::uint64_t event_limit) {
-  const Difference difference = repeat_and_compare(scenario, first, event_limit);
+  const Difference difference =
+      compare_runs(scenario, first, run(scenario, options_to_repeat(event_limit)), event_limit);
   if (difference.where.empty()) return {};
   return "two runs of the same scenario differ, so this lock, workload or fault is not "
          "deterministic. It may call rand, read a clock outside Env, or keep state between runs. "
@@ -100,20 +108,28 @@ std::string difference_between_runs(const Scenario& scenario, const Outcome& fir
 }
 
 void check_programs_repeat(Outcome& outcome, std::uint64_t event_limit) {
-  const auto [where, suspected] = repeat_and_compare(outcome.scenario, outcome, event_limit);
+  check_same_run(outcome, run(outcome.scenario, options_to_repeat(event_limit)), event_limit);
+}
+
+void check_same_run(Outcome& outcome, const Outcome& other, std::uint64_t event_limit) {
+  const auto [where, suspected] = compare_runs(outcome.scenario, outcome, other, event_limit);
   if (where.empty()) return;
   const std::string cause = suspected.cause.empty()
                                 ? "A file on this machine may have changed, or a program reads "
                                   "something that Lockstep does not simulate"
                                 : suspected.cause;
   const std::string text = fmt::format(
-      "two runs of the same scenario differ. {}. The first difference is {}", cause, where);
+      "{}. {}. The first difference is {}", runs_differ, cause, where);
   if (suspected.is_in_program) {
     outcome.gave_up = text;
   } else {
     outcome.diverged = text;
   }
   withdraw_passes(outcome, "the run cannot be reproduced");
+}
+
+std::string why_not_repeatable(const Outcome& outcome) {
+  return outcome.gave_up.starts_with(runs_differ) ? outcome.gave_up : outcome.diverged;
 }
 
 }  // namespace lockstep

@@ -20,5 +20,10 @@ std::string difference_between_runs(const Scenario& scenario, const Outcome& fir
 /// loses its passes. It is marked as inconclusive if the cause is in a program, and else as
 /// diverged.
 void check_programs_repeat(Outcome& outcome, std::uint64_t event_limit);
+/// Does that with a second run that the caller has made.
+void check_same_run(Outcome& outcome, const Outcome& other, std::uint64_t event_limit);
+
+/// What either check has found; empty if the runs were the same.
+std::string why_not_repeatable(const Outcome& outcome);
 
 }  // namespace lockstep

@@ -9,6 +9,7 @@
 #include "harness/assess/status/exposure.hpp"
 #include "harness/assess/status/preconditions.hpp"
 #include "harness/injection/cluster_faults.hpp"
+#include "harness/isolation/divergence.hpp"
 
 namespace lockstep::assess {
 namespace {
@@ -117,7 +118,7 @@ TrialResult result_of(const TrialRun& run, const Trial& trial, const LockType& t
   const Outcome& outcome = run.outcome;
   TrialResult result{.symptom = classify(outcome, trial, type),
                      .is_contended = outcome.stats.holds > 0 && !outcome.stats.uncontended,
-                     .divergence = outcome.diverged,
+                     .divergence = why_not_repeatable(outcome),
                      .events = outcome.stats.events};
   const ApplicationLog& application = outcome.record.application;
   // An application competes for its data, whichever locks it takes.
