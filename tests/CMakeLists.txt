@@ -63,6 +63,15 @@ target_link_libraries(lockstep_witness PRIVATE lockstep_compiler)
 target_compile_options(lockstep_witness PRIVATE -fno-sanitize=all)
 target_link_options(lockstep_witness PRIVATE -fno-sanitize=all)
 
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  add_executable(lockstep_cpu_subject programs/cpu/subject/main.cpp)
+  target_link_libraries(lockstep_cpu_subject PRIVATE lockstep_compiler)
+  target_compile_options(lockstep_cpu_subject PRIVATE -fno-sanitize=all)
+  target_link_options(lockstep_cpu_subject PRIVATE -fno-sanitize=all)
+  lockstep_script_test(Cpu.SpinLoopsAndHardwareReadsRepeat programs 600 programs/cpu/cpu_test.py
+    $<TARGET_FILE:lockstep> $<TARGET_FILE:lockstep_cpu_subject>)
+endif()
+
 lockstep_test(core)
 lockstep_test(sim DEPENDS lockstep::sim)
 lockstep_test(nemesis DEPENDS lockstep::nemesis)
@@ -75,8 +84,8 @@ lockstep_script_test(Schemas.DescribeTheJsonOutput reports 300 reports/export/sc
   $<TARGET_FILE:lockstep>)
 lockstep_test(harness EXCEPT campaign DEPENDS lockstep::harness)
 lockstep_test(campaign IN harness/campaign DEPENDS lockstep::campaign)
-lockstep_test(programs EXCEPT deployment events workers DEPENDS lockstep::programs lockstep::backends
-  RUNS lockstep_witness)
+lockstep_test(programs EXCEPT cpu deployment events workers
+  DEPENDS lockstep::programs lockstep::backends RUNS lockstep_witness)
 lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 600
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
 lockstep_script_test(Images.RunAsNodes programs 600 programs/images/images_test.py

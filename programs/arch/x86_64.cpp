@@ -134,9 +134,6 @@ std::vector<CodePatch> cycle_counter_patches(std::string_view code) {
 }
 
 std::string_view find_nondeterministic_instruction(std::string_view code) {
-  if (code.find("_ZNSt13random_device9_M_getvalEv"sv) != std::string_view::npos) {
-    return "std::random_device, which reads the CPU's random number generator (rdrand or rdseed)";
-  }
   if (has_instruction(code, rdtsc, combines_counter_halves) ||
       has_instruction(code, rdtscp, combines_counter_halves)) {
     return "rdtsc, which reads the CPU's cycle counter";

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <chrono>
-#include <fstream>
-#include <sstream>
 #include <string_view>
 
 #include "programs/arch/arch.hpp"
 #include "programs/files/location.hpp"
 #include "programs/kernel/cycle_counter.hpp"
+#include "programs/kernel/hardware_emulation.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -36,9 +35,8 @@ void HostFiles::on_opened(const Location& file, const std::string& host_path) {
 std::string HostFiles::find_use_of_cpu_randomness() const {
   for (const std::string& path : executables_) {
     if (is_go_executable(path)) continue;  // Their reads of the counter are replaced.
-    std::ostringstream image;
-    image << std::ifstream(path, std::ios::binary).rdbuf();
-    const std::string_view found = arch::find_nondeterministic_instruction(image.view());
+    const std::string_view found =
+        arch::find_nondeterministic_instruction(without_emulated_code(path));
     if (!found.empty()) return fmt::format("{} uses {}", path, found);
   }
   return {};

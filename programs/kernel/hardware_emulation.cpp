@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sstream>
 
 #include <filesystem>
 #include <map>
@@ -104,6 +105,16 @@ void emulate_hardware_in_executable(TracedThread& process) {
   for (const Mapping& code : memory_map(process.tid())) {
     if (code.permissions.ends_with("xp") && code.path == path) redirect_sites(process, sites, code);
   }
+}
+
+std::string without_emulated_code(const std::string& path) {
+  std::ostringstream file;
+  file << std::ifstream(path, std::ios::binary).rdbuf();
+  std::string bytes = std::move(file).str();
+  for (const arch::CodeSite& site : sites_in_file(path)) {
+    if (site.at < bytes.size()) bytes.replace(site.at, site.code.size(), site.code.size(), '\0');
+  }
+  return bytes;
 }
 
 bool maps_library(const seccomp_notif& call) {

@@ -17,4 +17,7 @@ bool maps_library(const seccomp_notif& call);
 /// Lets Linux execute such a call, and patches the new mapping.
 void emulate_hardware_in_library(int listener, const seccomp_notif& call);
 
+/// The bytes of an executable, with zeros where Lockstep redirects its code.
+std::string without_emulated_code(const std::string& path);
+
 }  // namespace lockstep::programs

@@ -157,7 +157,10 @@ void Kernel::respond(Thread& thread, const Reply& reply) {
   response.val = reply.value;
   response.error = -reply.error;
   response.flags = reply.by_kernel ? SECCOMP_USER_NOTIF_FLAG_CONTINUE : 0;
-  send_reply(supervisor_.listener(), response);
+  if (killed_.empty()) return send_reply(listener(), response);
+  // The sender waits until its victims are gone. Otherwise their SIGCHLD would race with it.
+  const auto sender = TracedThread::stop_after(thread.tid, listener(), response);
+  reap();
 }
 
 /// Returns false if execve failed, in which case the thread continues in the old program.

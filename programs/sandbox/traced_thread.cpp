@@ -43,7 +43,8 @@ TracedThread::TracedThread(int tid)
 
 TracedThread::~TracedThread() {
   if (signal_mask_) ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof *signal_mask_, &*signal_mask_);
-  ::ptrace(PTRACE_DETACH, tid_, nullptr, signal_);
+  // If it was killed meanwhile, it remains a zombie until its tracer has waited for it.
+  if (::ptrace(PTRACE_DETACH, tid_, nullptr, signal_) != 0) next_trace_status(tid_);
 }
 
 std::unique_ptr<TracedThread> TracedThread::stop(int tid) {

@@ -369,7 +369,7 @@ Nondeterminism WorkerCluster::find_nondeterminism() const {
   }
   const std::string use = files.find_use_of_cpu_randomness();
   if (use.empty()) return {};
-  return {fmt::format("The likely cause is that {}. Lockstep cannot simulate that, so use "
+  return {fmt::format("The likely cause is that {}. Lockstep could not redirect it, so use "
                       "getrandom, /dev/urandom or clock_gettime instead",
                       use),
           true};

@@ -39,6 +39,7 @@ TEST_F(Workers, ComputingWithinTheLeasePasses) {
   EXPECT_EQ(outcome.gave_up, "");
 }
 
+#ifndef __x86_64__  // tests/programs/cpu/ covers x86-64, where the counter is simulated.
 TEST_F(Workers, ReadingTheCycleCounterDuringStartUpIsInconclusive) {
   scenario.clients = 1;
   (void)run_program(LOCKSTEP_WITNESS " cycles");
@@ -47,6 +48,7 @@ TEST_F(Workers, ReadingTheCycleCounterDuringStartUpIsInconclusive) {
   EXPECT_THAT(outcome.gave_up, HasSubstr("the CPU's cycle counter"));
   EXPECT_EQ(outcome.diverged, "");
 }
+#endif
 
 TEST_F(Workers, AHostFileThatChangesBetweenRunsIsNamed) {
   const std::string setting = own_file() + "-setting";
