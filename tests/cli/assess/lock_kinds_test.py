@@ -52,6 +52,7 @@ class Semaphores(Case):
         leak = self.expect(result, "bug", "permit-leak")
         self.assertRegex(leak["cause"], "crashed.* lost 1 of 3 permits")
         self.assertIn("expiry", leak["fix"]["text"])
+        self.expect(result_of("semaphore.py 3 5 3", "client-crash"), "pass")
 
     def test_permits_that_never_run_out_are_no_pass(self):
         self.expect(result_of("semaphore.py 3 5 3", "none", "--clients", "3"), "unknown")
@@ -60,6 +61,7 @@ class Semaphores(Case):
         finding = self.expect(result_of("semaphore.py 2 5", "none"), "bug", "two-holders")
         self.assertIn("not known", finding["cause"])
         self.assertIn("permits", finding["fix"]["text"])
+        self.expect(result_of("semaphore.py 2 5", "none", "--set", "permits=2"), "pass")
 
     def test_the_file_declares_permits_by_name(self):
         project = """duration = "3s"
