@@ -115,8 +115,8 @@ void check_same_run(Outcome& outcome, const Outcome& other, std::uint64_t event_
   const auto [where, suspected] = compare_runs(outcome.scenario, outcome, other, event_limit);
   if (where.empty()) return;
   const std::string cause = suspected.cause.empty()
-                                ? "A file on this machine may have changed, or a program reads "
-                                  "something that Lockstep does not simulate. Set "
+                                ? "A file or directory on this machine may have changed, or a "
+                                  "program reads something that Lockstep does not simulate. Set "
                                   "LOCKSTEP_SYSCALL_LOG to a directory, and compare its files"
                                 : suspected.cause;
   const std::string text = fmt::format(

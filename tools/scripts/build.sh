@@ -159,6 +159,12 @@ do_accuracy() {
     --save "$root/build/accuracy" "$@"
 }
 
+do_stacks() {
+  need program stacks
+  program quick
+  exec "$root/tools/scripts/stacks.py" "$root/build/quick/lockstep" "$@"
+}
+
 do_bench() {
   need program bench
   if [[ ${1:-} == --page ]]; then

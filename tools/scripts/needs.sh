@@ -138,6 +138,14 @@ golang-go            | accuracy | builds the cases in Go
 default-jdk-headless | accuracy | builds the cases in Java
 libpostgresql-jdbc-java | accuracy | a driver for Java
 libpq-dev            | accuracy | a driver for C
+redis-server         | stacks  | the store of the programs in each language
+mariadb-server       | stacks  | a row of the table
+sqlite3              | stacks  | another one
+python3-psycopg2     | stacks  | the driver for PostgreSQL
+python3-pymysql      | stacks  | the driver for MySQL
+python3-pymongo      | stacks  | the driver for MongoDB
+python3-redis        | stacks  | the client for Valkey
+openssl              | stacks  | makes the certificates of servers
 libbenchmark-dev     | bench   | measures time per operation
 etcd-server          | bench   | the cluster whose speed is measured
 libsimgrid-dev       | bench   | the simulator that benchmarks compare with
@@ -262,7 +270,7 @@ need() {
 do_doctor() {
   local set row state
   for set in program tests real browser playground library bench accuracy docs deb wheel image podman clang arm64 \
-    arm64-vm fuzz format lint new shell scripts python; do
+    arm64-vm stacks fuzz format lint new shell scripts python; do
     printf '%s\n' "$(purpose_of "$set")"
     while IFS= read -r row; do
       state=present
@@ -289,6 +297,7 @@ purpose_of() {
     library) echo "Published lock libraries (./dev libraries, lockstep libraries)" ;;
     bench) echo "The benchmarks (./dev bench)" ;;
     accuracy) echo "The programs with known bugs (./dev accuracy)" ;;
+    stacks) echo "Current servers and runtimes (./dev stacks)" ;;
     docs) echo "The documentation site (./dev docs)" ;;
     deb) echo "The packages (./dev package)" ;;
     wheel) echo "The wheel (./dev package)" ;;

@@ -9,6 +9,7 @@ real        ./dev libraries && ./dev test --preset release --real -- -L 'real|do
 playground  ./dev playground && ./dev test --preset release -- -L playground
 browser     ./dev playground && ./dev test --preset release --browser -- -L browser
 accuracy    ./dev accuracy
+stacks      ./dev stacks --check
 clang       ./dev test --preset clang
 asan        ./dev test --preset clang-asan
 tsan        ./dev test --preset clang-tsan
