@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -46,24 +46,45 @@ std::string last_message_in(std::string text) {
   return text;
 }
 
+/// Returns -1 if the tool cannot be started. posix_spawn could not tie its life to Lockstep's.
+pid_t start_tool(std::vector<std::string> words, int output, int errors) {
+  std::vector<char*> argv(words.size() + 1);
+  for (std::size_t i = 0; i < words.size(); ++i) argv[i] = words[i].data();
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) return -1;
+  const Descriptor failure(ends[0]);
+  const pid_t parent = ::getpid();
+  const pid_t pid = ::fork();
+  if (pid == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    ::dup2(output, 1);
+    ::dup2(errors, 2);
+    ::dup2(::open("/dev/null", O_RDONLY), 0);
+    if (::getppid() == parent) ::execvp(argv[0], argv.data());
+    (void)!::write(ends[1], "!", 1);
+    ::_exit(127);
+  }
+  ::close(ends[1]);
+  char mark = 0;
+  while (::read(failure.number(), &mark, 1) < 0 && errno == EINTR) {
+  }
+  if (mark == 0) return pid;
+  ::waitpid(pid, nullptr, 0);
+  return -1;
+}
+
 }  // namespace
 
-Result<std::string> run_host_tool(const std::vector<std::string>& words,
-                                  std::uint64_t most_written) {
-  const Descriptor output(::memfd_create("output", MFD_CLOEXEC));
+Result<std::string> run_host_tool(const std::vector<std::string>& words, std::uint64_t most_written,
+                                  const std::string& output_file) {
+  const Descriptor output(
+      output_file.empty()
+          ? ::memfd_create("output", MFD_CLOEXEC)
+          : ::open(output_file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!output) return fail(ErrorCode::refused, std::strerror(errno));
   const Descriptor errors(::memfd_create("errors", MFD_CLOEXEC));
-  std::vector<std::string> owned = words;
-  std::vector<char*> argv(owned.size() + 1);
-  for (std::size_t i = 0; i < owned.size(); ++i) argv[i] = owned[i].data();
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&files, output.number(), 1);
-  ::posix_spawn_file_actions_adddup2(&files, errors.number(), 2);
-  pid_t pid = 0;
-  const int error = ::posix_spawnp(&pid, argv[0], &files, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return fail(ErrorCode::unsupported, words.front() + " is not installed");
+  const pid_t pid = start_tool(words, output.number(), errors.number());
+  if (pid < 0) return fail(ErrorCode::unsupported, words.front() + " is not installed");
 
   constexpr int poll_interval_ms = 20;
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
@@ -71,12 +92,14 @@ Result<std::string> run_host_tool(const std::vector<std::string>& words,
   int status = 0;
   for (pollfd ended{process.number(), POLLIN, 0}; ::waitpid(pid, &status, WNOHANG) == 0;) {
     ::poll(&ended, 1, poll_interval_ms);
-    is_too_large = is_too_large || bytes_written_by(pid) > most_written;
+    // Rootless Podman leaves the writing to a child process.
+    const auto size = static_cast<std::uint64_t>(::lseek(output.number(), 0, SEEK_CUR));
+    is_too_large = is_too_large || std::max(size, bytes_written_by(pid)) > most_written;
     if (is_too_large) ::kill(pid, SIGKILL);
   }
   if (is_too_large) return fail(ErrorCode::invalid);
   if (status != 0) return fail(ErrorCode::refused, last_message_in(text_in(errors)));
-  return text_in(output);
+  return output_file.empty() ? text_in(output) : "";
 }
 
 }  // namespace lockstep::programs

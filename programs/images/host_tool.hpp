@@ -11,8 +11,9 @@ namespace lockstep::programs {
 
 /// Returns the standard output. The error has the code `unsupported` if the tool is not installed,
 /// `invalid` if it was stopped because it had written more than `most_written` bytes, and `refused`
-/// with its last message if it failed.
-Result<std::string> run_host_tool(const std::vector<std::string>& words,
-                                  std::uint64_t most_written);
+/// with its last message if it failed. With `output_file`, the output goes to that file instead.
+/// The tool ends when Lockstep does, even after SIGKILL.
+Result<std::string> run_host_tool(const std::vector<std::string>& words, std::uint64_t most_written,
+                                  const std::string& output_file = {});
 
 }  // namespace lockstep::programs

@@ -24,6 +24,7 @@ struct Image {
   std::string working_directory{};
   std::vector<std::uint16_t> ports{};  // TCP
   std::vector<std::string> volumes{};
+  std::vector<std::string> health_check{};  // starts with "CMD", "CMD-SHELL" or "NONE"
 
   /// The host's path of a file, with its symbolic links resolved inside the image. Empty if there
   /// is no such file.

@@ -74,6 +74,8 @@ Result<Image> parse_image_config(std::string_view json) {
     member("Env", image.environment);
     member("User", image.user);
     member("WorkingDir", image.working_directory);
+    const nlohmann::json::json_pointer test("/Healthcheck/Test");
+    if (config.contains(test) && config[test].is_array()) config[test].get_to(image.health_check);
     for (const std::string& port : keys_of("ExposedPorts")) {
       const auto number = leading_number(port, port.ends_with("/tcp") ? "/tcp" : "").value_or(0);
       if (number > 0 && number <= UINT16_MAX)

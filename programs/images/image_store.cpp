@@ -1,5 +1,6 @@
 // Finds an image, and unpacks it into the cache. The directory `sources` there remembers the digest
-// of each version of a source, so that a known image is not copied again.
+// of each version of a source, so that a known image is not copied again. It also has the source's
+// own configuration, because the conversion to the OCI format drops the health check.
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <sys/file.h>
@@ -31,6 +32,7 @@ struct ImageSource {
   fs::path file{};
   std::string version{};  // changes with the content
   bool is_on_loopback = false;
+  std::string engine{};  // "docker" or "podman", whose store has the image with the ID `version`
 };
 
 std::uint64_t largest_image() {
@@ -45,10 +47,12 @@ tl::unexpected<Error> image_too_large() {
                           largest_image() >> 20));
 }
 
-Result<std::string> image_tool(const std::vector<std::string>& words) {
-  Result<std::string> output = run_host_tool(words, largest_image());
+Result<std::string> image_tool(const std::vector<std::string>& words,
+                               const std::string& output_file = {}) {
+  Result<std::string> output = run_host_tool(words, largest_image(), output_file);
   if (!output && output.error().code == ErrorCode::invalid) return image_too_large();
-  if (!output && output.error().code == ErrorCode::unsupported)
+  if (!output && output.error().code == ErrorCode::unsupported &&
+      (words.front() == "skopeo" || words.front() == "umoci"))
     output.error().text += " (apt-get install skopeo umoci)";
   return output;
 }
@@ -91,8 +95,8 @@ Result<ImageSource> source_in_store(const std::string& tool, const std::string& 
       image_tool({tool, "image", "inspect", "--format", "{{.Id}}", "--", name});
   if (!id) return fail(id.error());
   id->erase(id->find_last_not_of('\n') + 1);
-  if (tool == "docker") return ImageSource{{"docker-daemon:"}, *id, {}, *id};
-  return ImageSource{{"containers-storage:"}, id->substr(id->find(':') + 1), {}, *id};
+  return ImageSource{
+      .transports = {"docker-archive:", "oci-archive:"}, .version = *id, .engine = tool};
 }
 
 /// A tag can move, so the registry is asked each time. Docker too needs no TLS on the loopback
@@ -160,13 +164,21 @@ Result<void> link_or_decompress(const fs::path& file, const fs::path& link) {
   return {};
 }
 
-Result<void> copy_to_layout(const ImageSource& source, const fs::path& scratch) {
-  const fs::path link = source.file.empty() ? "" : scratch / "source";
-  if (!link.empty()) {
-    if (Result<void> linked = link_or_decompress(source.file, link); !linked) return linked;
+/// Returns the source's own configuration, or an empty string if it has none.
+Result<std::string> copy_to_layout(const ImageSource& source, const fs::path& scratch) {
+  const fs::path link = source.file.empty() && source.engine.empty() ? "" : scratch / "source";
+  if (!source.engine.empty()) {
+    // skopeo would ask for an API version that current Docker refuses. The engine's own command
+    // also knows the user's context and storage settings.
+    Result<std::string> saved = image_tool({source.engine, "save", "--", source.version}, link);
+    if (!saved) return saved;
+  } else if (!link.empty()) {
+    const Result<void> linked = link_or_decompress(source.file, link);
+    if (!linked) return fail(linked.error());
   }
-  Result<void> result;
+  Result<std::string> result;
   for (const std::string& transport : source.transports) {
+    const std::string origin = transport + link.string() + source.name;
     // umoci cannot read zstd, so such layers are compressed again.
     std::vector<std::string> words{"skopeo",
                                    "--tmpdir",
@@ -176,11 +188,15 @@ Result<void> copy_to_layout(const ImageSource& source, const fs::path& scratch) 
                                    "--remove-signatures",
                                    "--dest-compress-level=1",
                                    "--dest-compress-format=gzip",
-                                   transport + link.string() + source.name,
+                                   origin,
                                    fmt::format("oci:{}/layout:image", scratch.string())};
     if (source.is_on_loopback) words.insert(words.end() - 2, "--src-tls-verify=false");
     const Result<std::string> copied = image_tool(words);
-    if (copied) return {};
+    if (copied) {
+      words = {"skopeo", "--tmpdir", scratch, "inspect", "--raw", "--config", origin};
+      if (source.is_on_loopback) words.insert(words.end() - 1, "--tls-verify=false");
+      return image_tool(words);
+    }
     if (result) result = fail(copied.error());
     if (copied.error().code != ErrorCode::refused) break;
   }
@@ -196,10 +212,13 @@ bool is_for_this_machine(const nlohmann::json& config) {
 
 /// Returns the digest, without "sha256:". skopeo has verified every blob, and umoci keeps each
 /// path of a layer inside the root.
-Result<std::string> unpack(const ImageSource& source, const fs::path& cache) {
+Result<std::string> unpack(const ImageSource& source, const fs::path& cache,
+                           const fs::path& config_file) {
   const fs::path scratch = cache / "scratch";
-  if (const Result<void> copied = copy_to_layout(source, scratch); !copied)
-    return fail(copied.error());
+  const Result<std::string> original = copy_to_layout(source, scratch);
+  if (!original) return fail(original.error());
+  std::ofstream(scratch / "config") << *original;
+  fs::rename(scratch / "config", config_file);
   const auto name_of_blob = [](const nlohmann::json& descriptor) {
     const std::string digest = descriptor.at("digest");
     return fs::path(digest.substr(digest.find(':') + 1)).filename();
@@ -239,16 +258,19 @@ Result<Image> find_or_unpack(const ImageSource& source) {
   const Descriptor lock(::open(cache.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   ::flock(lock.number(), LOCK_EX);
   Result<std::string> digest = text_of_file(known);
-  if (digest->empty() || !fs::exists(cache / *digest)) {
+  const fs::path config_file = known.string() + ".json";
+  if (digest->empty() || !fs::exists(cache / *digest) || !fs::exists(config_file)) {
     remove_tree(cache / "scratch");
     fs::create_directory(cache / "scratch");
-    digest = unpack(source, cache);
+    digest = unpack(source, cache, config_file);
     remove_tree(cache / "scratch");
     if (!digest) return fail(digest.error());
     std::ofstream(known) << *digest;
   }
   Result<Image> image = parse_image_config(text_of_file(cache / *digest / "config.json"));
   if (!image) return image;
+  image->health_check =
+      parse_image_config(text_of_file(config_file)).value_or(Image()).health_check;
   image->digest = "sha256:" + *digest;
   image->root = cache / *digest / "root";
   return image;
