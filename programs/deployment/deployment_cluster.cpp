@@ -173,17 +173,19 @@ void DeploymentCluster::start_own_nodes() {
         start_date().value_or(0s));
   }
   const std::vector<Invariant>& invariants = parts_->deployment.invariants;
+  // No group has a capital letter in its name.
+  const std::string name = parts_->deployment.find("monitor") == nullptr ? "monitor" : "Monitor";
   for (std::size_t i = 0; i < invariants.size(); ++i) {
     if (invariants[i].every == 0s) continue;
     const auto monitor = [this, i](Env& env) {
       return parts_->invariants.check_periodically(
           env, i, [this] { return !active_.empty() || parts_->load.has_begun(); });
     };
-    world().add(fmt::format("monitor-{}", i + 1), monitor, start_date().value_or(0s));
+    world().add(fmt::format("{}-{}", name, i + 1), monitor, start_date().value_or(0s));
   }
   if (!invariants.empty() && is_any_of(traffic_pattern(), {traffic::rounds, traffic::serial})) {
     world().add(
-        "monitor-0", [this](Env& env) { return check_from_start(env); }, start_date().value_or(0s));
+        name + "-0", [this](Env& env) { return check_from_start(env); }, start_date().value_or(0s));
   }
 }
 

@@ -12,10 +12,10 @@ void compose(std::string_view bytes) {
   FileResult<nlohmann::json> file = deployment::parse_compose_yaml(std::string(bytes), scope);
   if (!file) return;
   try {
-    for (nlohmann::json& service : file->at("services"))
+    for (nlohmann::json& service : file->at(0).at("services"))
       deployment::normalize_service(service, "/p");
     nlohmann::json whole;
-    for (int times = 0; times < 2; ++times) deployment::merge_compose(whole, *file);
+    for (int times = 0; times < 2; ++times) deployment::merge_compose(whole, file->at(0));
     const deployment::ComposeContext context{
         whole, "p", "/p", [](const auto&, const auto&) { return deployment::Variables(); }};
     for (const auto& entry : whole.at("services").items()) {

@@ -83,6 +83,29 @@ Result<std::string> expand(std::string_view rest, VariableScope& scope, int dept
   return expanded.append(rest);
 }
 
+/// What a backslash and the start of `rest` stand for, and how many characters of `rest` that uses.
+std::pair<std::string, std::size_t> env_escape(std::string_view rest, char quote, bool is_compose) {
+  const char next = rest.front();
+  if (next == quote) return {{quote}, 1};
+  if (quote == '\'') return {{'\\', next}, 1};
+  const std::string_view letters = is_compose ? "\\nabfrtv" : "\\n";
+  if (const std::size_t at = letters.find(next); at != std::string_view::npos)
+    return {{"\\\n\a\b\f\r\t\v"[at]}, 1};
+  if (is_compose && next == '$') return {"$$", 1};
+  unsigned code = 0;
+  const std::string_view octal = rest.substr(0, 4);
+  const bool is_octal = is_compose && next == '0' && octal.size() == 4 &&
+                        std::from_chars(octal.begin(), octal.end(), code, 8).ptr == octal.end();
+  if (is_octal && code < 128) return {{static_cast<char>(code)}, 4};
+  return {{'\\', next}, 1};
+}
+
+/// Outside Compose, a name may contain a colon, as the settings of .NET do.
+std::size_t end_of_env_name(std::string_view line, const VariableScope& scope) {
+  if (scope.is_raw) return line.find('=');
+  return std::min(line.find('='), line.find(scope.is_compose ? ":" : ": "));
+}
+
 /// Removes a quoted value from the front of `rest`. Returns nothing if the quote is not closed.
 std::optional<std::string> take_quoted(std::string_view& rest, bool is_compose) {
   const char quote = rest.front();
@@ -92,14 +115,13 @@ std::optional<std::string> take_quoted(std::string_view& rest, bool is_compose) 
       rest.remove_prefix(i + 1);
       return value;
     }
-    if (is_compose && quote == '"' && rest.substr(i, 2) == "\\$") {
-      value += '$';
-      continue;  // The next character completes "$$".
+    if (rest[i] != '\\' || i + 1 == rest.size() || (quote == '\'' && !is_compose)) {
+      value += rest[i];
+      continue;
     }
-    const bool is_escape = quote == '"' && rest[i] == '\\' && i + 1 < rest.size() &&
-                           has_part("n\"\\", rest.substr(i + 1, 1));
-    if (is_escape) ++i;
-    value += is_escape && rest[i] == 'n' ? '\n' : rest[i];
+    const auto [meaning, length] = env_escape(rest.substr(i + 1), quote, is_compose);
+    value += meaning;
+    i += length;
   }
   return std::nullopt;
 }
@@ -131,7 +153,7 @@ FileResult<Variables> parse_env_file(std::string_view text, VariableScope scope)
   for (; !rest.empty(); rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1)) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     if (stripped(line).empty() || stripped(line).starts_with('#')) continue;
-    const std::size_t equals = line.find('=');
+    const std::size_t equals = end_of_env_name(line, scope);
     std::string_view name = stripped(line.substr(0, equals));
     if (name.starts_with("export ")) name = stripped(name.substr(name.find(' ')));
     if (name.empty() || has_part(name, " ")) return misread(here(), "expected NAME=value");
@@ -142,12 +164,15 @@ FileResult<Variables> parse_env_file(std::string_view text, VariableScope scope)
     }
     const std::string_view raw = stripped(line.substr(equals + 1));
     std::optional<std::string> value = std::string(stripped(raw.substr(0, raw.find(" #"))));
-    if (raw.starts_with('"') || raw.starts_with('\'')) {
+    if (scope.is_raw) {
+      value = std::string(line.substr(0, line.find_last_not_of('\r') + 1).substr(equals + 1));
+    } else if (raw.starts_with('"') || raw.starts_with('\'')) {
       rest.remove_prefix(static_cast<std::size_t>(raw.data() - rest.data()));
       value = take_quoted(rest, scope.is_compose);
     }
     if (!value) return misread(here(), "this quote is never closed");
-    const Result<std::string> expanded = raw.starts_with('\'') ? *value : expand(*value, scope, 0);
+    const Result<std::string> expanded =
+        scope.is_raw || raw.starts_with('\'') ? *value : expand(*value, scope, 0);
     if (!expanded) return misread(here(), expanded.error().text);
     size += expanded->size();
     if (all.size() == most_env_variables || size > 16 * longest_expansion)

@@ -12,7 +12,8 @@ struct VariableScope {
   Variables known{};
   /// The dotenv libraries leave `$$` and an unknown `$NAME` as they are, and Compose does not.
   bool is_compose = false;
-  Words unset{};  // the variables that were used without a value or a default
+  Words unset{};        // the variables that were used without a value or a default
+  bool is_raw = false;  // An env file's values have no quotes, comments or references.
 };
 
 /// Accepts `export`, comments, quotes that span lines, and references to variables of the scope or

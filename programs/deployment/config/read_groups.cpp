@@ -229,8 +229,11 @@ void check_name(const NodeGroup& group, const std::vector<std::string>& earlier)
     refuse(group.place, fmt::format("\"{}\" cannot be a host name", group.name),
            "use lower-case letters, digits, - and _");
   }
-  if (std::ranges::count(earlier, group.name) > 0 ||
-      is_any_of(group.name, {"load", "check", "monitor", "resource", "localhost"})) {
+  if (is_any_of(group.name, {"load", "resource", "localhost"})) {
+    refuse(group.place, fmt::format("the name \"{}\" is already in use by Lockstep", group.name),
+           "rename it, or list a Compose service in `without`");
+  }
+  if (std::ranges::count(earlier, group.name) > 0) {
     refuse(group.place, fmt::format("the name \"{}\" is already in use", group.name));
   }
 }

@@ -47,10 +47,13 @@ class ProjectReader {
     add_env_file(directory / ".env", scope);
     if (const std::string* more = value_in(scope.known, "COMPOSE_PROFILES"))
       std::ranges::move(split_at(*more, ','), std::back_inserter(profiles));
+    const std::string name = project_name(files, directory, scope);
+    set_variables(scope.known, {{"COMPOSE_PROJECT_NAME", name}});
+    project_.main_files = files;
     const Json whole = load_all(files, directory, scope, 0);
     if (!whole.contains("services") || whole["services"].empty())
       refuse_compose(files.front(), {whole_file, "this Compose file has no services"});
-    const ComposeContext context{whole, project_name(whole, directory, scope), directory,
+    const ComposeContext context{whole, name, directory,
                                  [this](const std::string& file, const VariableScope& known) {
                                    return env_file(file, known);
                                  }};
@@ -109,30 +112,45 @@ class ProjectReader {
     }
   }
 
+  /// Returns the file's documents.
   Json load(const fs::path& file, const fs::path& directory, VariableScope& scope) {
     const std::string text = text_of(file);
     FileResult<Json> parsed = parse_compose_yaml(text, scope);
     if (!parsed) refuse_compose(file, parsed.error());
-    if (!parsed->is_object())
-      refuse_compose(file, {whole_file, "this Compose file has no services"});
     for (const std::string& name : scope.unset) add_once(unset_, name);
     for (const auto& variable : scope.known) {
       if (has_part(text, "$" + variable.first) || has_part(text, "${" + variable.first))
         set_variables(project_.variables, {variable});
     }
-    Json& services = (*parsed)["services"];
+    for (Json& document : *parsed) {
+      if (!document.is_object())
+        refuse_compose(file, {whole_file, "this Compose file has no services"});
+      normalize(document, directory);
+    }
+    return std::move(*parsed);
+  }
+
+  /// A later document overrides an earlier one, as a later file does.
+  Json load_merged(const fs::path& file, VariableScope& scope) {
+    Json merged = Json::object({{"services", Json::object()}});
+    for (const Json& document : load(file, file.parent_path(), scope))
+      merge_compose(merged, document);
+    return merged;
+  }
+
+  void normalize(Json& document, const fs::path& directory) {
+    Json& services = document["services"];
     if (!services.is_object()) services = Json::object();
     for (const auto& entry : services.items()) {
       current_ = entry.key();
       normalize_service(entry.value(), directory);
     }
     for (const char* section : {"secrets", "configs"}) {
-      for (Json& item : (*parsed)[section]) {
+      for (Json& item : document[section]) {
         if (item.contains("file"))
           item["file"] = (directory / item["file"].get<std::string>()).lexically_normal();
       }
     }
-    return std::move(*parsed);
   }
 
   Json extended(const Json& file, const std::string& name, const fs::path& path,
@@ -148,8 +166,8 @@ class ProjectReader {
                           : service["extends"];
     const fs::path other =
         base.contains("file") ? path.parent_path() / base["file"].get<std::string>() : path;
-    Json merged = extended(other == path ? file : load(other, other.parent_path(), scope),
-                           base.at("service"), other, scope, depth + 1);
+    Json merged = extended(other == path ? file : load_merged(other, scope), base.at("service"),
+                           other, scope, depth + 1);
     service.erase("extends");
     merge_compose(merged, service);
     return merged;
@@ -157,9 +175,13 @@ class ProjectReader {
 
   Json load_all(const Words& files, const fs::path& directory, VariableScope scope, int depth) {
     Json whole = Json::object();
+    std::vector<std::pair<std::string, Json>> documents;
     for (const std::string& path : files) {
       if (depth > deepest_extension) refuse_compose(path, {whole_file, "\"include\" has a cycle"});
-      const Json file = load(path, directory, scope);
+      for (Json& document : load(path, directory, scope))
+        documents.emplace_back(path, std::move(document));
+    }
+    for (const auto& [path, file] : documents) {
       for (const Json& item : file.value("include", Json::array())) {
         Words included = texts_in(item.is_object() ? item.at("path") : item);
         for (std::string& one : included) one = (directory / one).lexically_normal();
@@ -170,9 +192,7 @@ class ProjectReader {
         VariableScope own = scope;
         for (const std::string& name : texts_in(options.value("env_file", Json(base / ".env"))))
           add_env_file(directory / name, own);
-        Json part = load_all(included, base, own, depth + 1);
-        part.erase("name");
-        merge_compose(whole, part);
+        merge_compose(whole, load_all(included, base, own, depth + 1));
       }
       Json resolved = file;
       for (const auto& entry : file["services"].items()) {
@@ -185,11 +205,16 @@ class ProjectReader {
     return whole;
   }
 
-  static std::string project_name(const Json& whole, const fs::path& directory,
-                                  const VariableScope& scope) {
+  /// The files are read once for this alone, because their values may use the name.
+  std::string project_name(const Words& files, const fs::path& directory, VariableScope scope) {
     const std::string* const given = value_in(scope.known, "COMPOSE_PROJECT_NAME");
-    std::string name = protocols::to_lower(
-        given != nullptr ? *given : whole.value("name", directory.filename().string()));
+    std::string name = given != nullptr ? *given : directory.filename().string();
+    for (const std::string& file : given != nullptr ? Words() : files) {
+      FileResult<Json> documents = parse_compose_yaml(text_of(file), scope, "name");
+      if (!documents) refuse_compose(file, documents.error());
+      for (const std::string own : *documents) name = own.empty() ? name : own;
+    }
+    name = protocols::to_lower(name);
     std::erase_if(
         name, [](char c) { return !has_part("abcdefghijklmnopqrstuvwxyz0123456789_-", {&c, 1}); });
     return name.erase(0, name.find_first_not_of("_-"));

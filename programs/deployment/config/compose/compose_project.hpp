@@ -33,6 +33,7 @@ struct ComposeService {
 
 struct ComposeProject {
   std::vector<ComposeService> services{};  // sorted by name, without those of inactive profiles
+  Words main_files{};                      // those that `docker compose -f` needs
   Words files{};                           // all that were read
   Variables variables{};  // those of .env, and those of the environment that were used
   Words omissions{};      // sentences

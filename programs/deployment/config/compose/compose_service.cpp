@@ -46,6 +46,10 @@ class ComposeKeys {
   Json keys_;
 };
 
+bool is_compose_true(const std::string& word) {
+  return is_any_of(in_upper_case(word), {"TRUE", "YES", "Y", "ON"});
+}
+
 void read_compose_build(ComposeKeys& keys, const ComposeContext& context, ComposeService& service) {
   const Json build = keys.take("/build");
   if (build.is_null()) return;
@@ -58,24 +62,33 @@ void read_compose_build(ComposeKeys& keys, const ComposeContext& context, Compos
 
 void read_compose_variables(ComposeKeys& keys, const ComposeContext& context,
                             const VariableScope& scope, ComposeService& service) {
-  for (const Json& file : keys.take("/env_file")) {
-    std::error_code absent;
-    const std::string path = file.at("path");
-    if (file.value("required", "true") == "false" && !std::filesystem::exists(path, absent))
-      continue;
-    VariableScope known = scope;
-    known.known.insert(known.known.end(), service.environment.begin(), service.environment.end());
-    set_variables(service.environment, context.read_env_file(path, known));
-  }
+  Variables own;
+  Words unset;
   const Json environment = keys.take("/environment");
   for (const auto& entry : environment.items()) {
     const std::string* const outer = value_in(scope.known, entry.key());
-    if (entry.value().is_null() && outer == nullptr) continue;
-    set_variables(
-        service.environment,
-        Variables(
-            1, {entry.key(), entry.value().is_null() ? *outer : entry.value().get<std::string>()}));
+    if (entry.value().is_null() && outer == nullptr) {
+      unset.push_back(entry.key());
+    } else {
+      own.emplace_back(entry.key(),
+                       entry.value().is_null() ? *outer : entry.value().get<std::string>());
+    }
   }
+  for (const Json& file : keys.take("/env_file")) {
+    std::error_code absent;
+    const std::string path = file.at("path");
+    if (!is_compose_true(file.value("required", "true")) && !std::filesystem::exists(path, absent))
+      continue;
+    VariableScope known = scope;
+    known.is_raw = file.value("format", "") == "raw";
+    known.known.insert(known.known.end(), own.begin(), own.end());
+    known.known.insert(known.known.end(), service.environment.begin(), service.environment.end());
+    set_variables(service.environment, context.read_env_file(path, known));
+  }
+  set_variables(service.environment, own);
+  std::erase_if(service.environment, [&](const auto& variable) {
+    return std::ranges::count(unset, variable.first) > 0;
+  });
 }
 
 std::string health_command(ComposeKeys& keys) {

@@ -2,7 +2,9 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "programs/deployment/config/compose/yaml_scalar.hpp"
 #include "programs/deployment/config/toml_fields.hpp"
+#include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -39,7 +41,8 @@ class YamlConverter {
         refuse(place_of_mark(node.Mark()), text.error().text,
                "variables come from the environment and from .env");
       size_ += text->size();
-      value = *text;
+      const bool is_plain = node.Tag() == "?" && !has_part(node.Scalar(), "$");
+      value = is_plain ? text_of_plain_scalar(*text) : *text;
     }
     if (node.Tag() != "!override") return value;
     return nlohmann::json::object({{replacement_key, std::move(value)}});
@@ -70,18 +73,46 @@ class YamlConverter {
   std::size_t size_ = 0;
 };
 
+/// YAML allows "--- " at the start of no other line. YAML::LoadAll is not used, because it
+/// never returns for some malformed texts.
+std::size_t end_of_document(const std::string& text, std::size_t begin) {
+  std::size_t at = text.find("\n---", begin);
+  while (at != std::string::npos && !has_part(" \t\r\n", text.substr(at + 4, 1)))
+    at = text.find("\n---", at + 1);
+  return at == std::string::npos ? text.size() : at + 1;
+}
+
 }  // namespace
 
-FileResult<nlohmann::json> parse_compose_yaml(const std::string& text, VariableScope& scope) {
+FileResult<nlohmann::json> parse_compose_yaml(const std::string& text, VariableScope& scope,
+                                              const char* only_key) {
   if (text.size() > largest_compose_file)
     return misread(whole_file, "the file is larger than 1 MiB");
+  YamlConverter converter(scope);
+  nlohmann::json documents = nlohmann::json::array();
+  std::size_t begin = 0;
+  FileError problem;
   try {
-    return YamlConverter(scope).convert(YAML::Load(text), 0);
+    while (begin < text.size()) {
+      const std::size_t end = end_of_document(text, begin);
+      const YAML::Node top = YAML::Load(text.substr(begin, end - begin));
+      nlohmann::json document;
+      if (only_key == nullptr) {
+        document = converter.convert(top, 0);
+      } else if (top.IsMap() && top[only_key]) {
+        document = converter.convert(top[only_key], 0);
+      }
+      if (!document.is_null()) documents.push_back(std::move(document));
+      begin = end;
+    }
+    return documents;
   } catch (const YAML::Exception& error) {
-    return misread(place_of_mark(error.mark), "this is not valid YAML: " + error.msg);
+    problem = {place_of_mark(error.mark), "this is not valid YAML: " + error.msg};
   } catch (const BadValue& bad) {
-    return misread(bad.error);
+    problem = bad.error;
   }
+  problem.at.line += static_cast<std::size_t>(std::ranges::count(text.substr(0, begin), '\n'));
+  return misread(problem);
 }
 
 }  // namespace lockstep::deployment

@@ -12,7 +12,9 @@ namespace lockstep::deployment {
 /// A value with the tag !reset or !override becomes an object with this as its only key.
 constexpr const char* replacement_key = "!override";
 
-/// Every scalar becomes a string or null.
-FileResult<nlohmann::json> parse_compose_yaml(const std::string& text, VariableScope& scope);
+/// Returns an array of the documents that are not empty. Every scalar becomes a string or null.
+/// With `only_key`, it has only the values of that top-level key.
+FileResult<nlohmann::json> parse_compose_yaml(const std::string& text, VariableScope& scope,
+                                              const char* only_key = nullptr);
 
 }  // namespace lockstep::deployment
