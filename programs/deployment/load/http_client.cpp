@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <ctime>
 #include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "formats/syntax/json_writer.hpp"
@@ -15,15 +16,35 @@ namespace {
 
 constexpr int most_redirects = 10;
 
-std::string request_bytes(const HttpCall& call) {
-  std::string bytes = fmt::format("{} {} HTTP/1.1\r\n", call.method, call.target);
-  for (const auto& [name, value] : call.headers) bytes += fmt::format("{}: {}\r\n", name, value);
-  if (call.cookies != nullptr && !call.cookies->empty()) {
-    Words pairs;
-    for (const auto& [name, value] : *call.cookies)
-      pairs.push_back(fmt::format("{}={}", name, value));
-    bytes += fmt::format("Cookie: {}\r\n", fmt::join(pairs, "; "));
+std::string ascii_target(const std::string& target) {
+  std::string encoded;
+  for (const char c : target) {
+    const auto byte = static_cast<unsigned char>(c);
+    encoded += byte > ' ' && byte < 127 ? std::string(1, c) : fmt::format("%{:02X}", byte);
   }
+  return encoded;
+}
+
+/// A request has only one Cookie header (RFC 6265, section 5.4). The step's own cookies win.
+Variables headers_with_cookies(const HttpCall& call) {
+  Variables headers = call.headers;
+  if (call.cookies == nullptr || call.cookies->empty()) return headers;
+  const auto own = std::ranges::find_if(
+      headers, [](const auto& header) { return in_upper_case(header.first) == "COOKIE"; });
+  std::string& line = (own != headers.end() ? *own : headers.emplace_back("Cookie", "")).second;
+  Words given = split_at(line, ';');
+  for (std::string& cookie : given) cookie = split_once(stripped(cookie), '=').first;
+  for (const auto& [name, value] : *call.cookies) {
+    if (std::ranges::count(given, name) == 0)
+      line += fmt::format("{}{}={}", line.empty() ? "" : "; ", name, value);
+  }
+  return headers;
+}
+
+std::string request_bytes(const HttpCall& call) {
+  std::string bytes = fmt::format("{} {} HTTP/1.1\r\n", call.method, ascii_target(call.target));
+  for (const auto& [name, value] : headers_with_cookies(call))
+    bytes += fmt::format("{}: {}\r\n", name, value);
   if (call.method != "GET" || !call.body.empty()) {
     bytes += fmt::format("Content-Length: {}\r\n", call.body.size());
   }
@@ -98,13 +119,37 @@ std::string redirect_target(const HttpCall& call, const EventResult& response) {
   return without_dot_segments(base + location);
 }
 
+/// The three forms of RFC 9110, section 5.6.7, and their usual mixtures.
+bool is_past_http_date(std::string date, Duration now) {
+  std::ranges::replace(date, '-', ' ');
+  for (const char* form : {" %a, %d %b %y %T", " %a, %d %b %Y %T", " %a %b %d %T %Y"}) {
+    std::tm time{};
+    if (::strptime(date.c_str(), form, &time) != nullptr) return ::timegm(&time) <= now / 1s;
+  }
+  return false;
+}
+
+/// Max-Age wins over Expires (RFC 6265, section 5.3).
+bool deletes_cookie(const std::string& attributes, Duration now) {
+  bool has_expired = false;
+  for (const std::string& attribute : split_at(attributes, ';')) {
+    const auto [key, value] = split_once(attribute, '=');
+    const std::string name = in_upper_case(stripped(key));
+    const std::optional<std::int64_t> seconds = number_in<std::int64_t>(stripped(value));
+    if (name == "MAX-AGE" && seconds) return *seconds <= 0;
+    if (name == "EXPIRES") has_expired = is_past_http_date(value, now);
+  }
+  return has_expired;
+}
+
 /// All replicas count as one site, and the attributes that restrict a cookie are ignored.
-void keep_cookies(const protocols::WholeHttpMessage& response, Variables& cookies) {
+void keep_cookies(const protocols::WholeHttpMessage& response, Duration now, Variables& cookies) {
   for (const auto& [header, text] : response.headers) {
     if (header != "set-cookie") continue;
     const std::pair cookie = split_once(split_once(text, ';').first, '=');
     set_variables(cookies, {cookie});
-    if (cookie.second.empty() || has_part(in_upper_case(text), "MAX-AGE=0")) cookies.pop_back();
+    if (cookie.second.empty() || deletes_cookie(split_once(text, ';').second, now))
+      cookies.pop_back();
   }
 }
 
@@ -121,6 +166,30 @@ std::string percent_encoded(const std::string& text) {
 std::string json_escaped(const std::string& text) {
   const std::string quoted = json_quoted(text);
   return quoted.substr(1, quoted.size() - 2);
+}
+
+std::string xml_escaped(const std::string& text) {
+  std::string escaped;
+  for (const char c : text)
+    escaped += has_part("&<>\"'", {&c, 1}) ? fmt::format("&#{};", int{c}) : std::string(1, c);
+  return escaped;
+}
+
+/// The step's own header, or else what the body looks like.
+std::string content_type_of(const HttpStep& step, const Variables& values) {
+  for (const auto& [name, value] : step.headers) {
+    if (in_upper_case(name) == "CONTENT-TYPE")
+      return protocols::to_lower(split_once(value, ';').first);
+  }
+  if (stripped(step.body).starts_with('<')) return "application/xml";
+  const bool is_json = has_part("{[", stripped(fill_in(step.body, values)).substr(0, 1));
+  return is_json ? "application/json" : "application/x-www-form-urlencoded";
+}
+
+std::string escaped_for_body(const std::string& type, const std::string& value) {
+  if (has_part(type, "json")) return json_escaped(value);
+  if (has_part(type, "xml")) return xml_escaped(value);
+  return has_part(type, "urlencoded") ? percent_encoded(value) : value;
 }
 
 std::string without_controls(std::string text) {
@@ -149,15 +218,13 @@ std::string target_of(const std::string& path, const Variables& values) {
 HttpCall http_call_of(const HttpStep& step, const Variables& values, NodeId node,
                       std::uint16_t port) {
   HttpCall call{node, port, step.method, target_of(step.path, values)};
-  const bool is_json = has_part("{[", stripped(fill_in(step.body, values)).substr(0, 1));
-  call.body = fill_in_escaped(step.body, values, is_json ? json_escaped : percent_encoded);
+  const std::string type = content_type_of(step, values);
+  call.body = fill_in_escaped(
+      step.body, values, [&](const std::string& value) { return escaped_for_body(type, value); });
   call.accepted = step.accepted;
   // Frameworks such as Django and Rails accept this host by default, and refuse others.
   call.headers = {{"Host", fmt::format("localhost:{}", port)}, {"Connection", "close"}};
-  if (!call.body.empty()) {
-    call.headers.emplace_back("Content-Type",
-                              is_json ? "application/json" : "application/x-www-form-urlencoded");
-  }
+  if (!call.body.empty()) call.headers.emplace_back("Content-Type", type);
   for (const auto& header : step.headers) {
     std::erase_if(call.headers, [&](const auto& old) {
       return in_upper_case(old.first) == in_upper_case(header.first);
@@ -180,7 +247,7 @@ Task<HttpAnswer> send_http(Env& env, HttpCall call) {
     const int status = number_in<int>(response.code).value_or(0);
     if (status != 0) answer.responses.push_back(protocols::read_http_response(bytes));
     if (status != 0 && call.cookies != nullptr)
-      keep_cookies(answer.responses.back(), *call.cookies);
+      keep_cookies(answer.responses.back(), env.wall_now().time_since_epoch(), *call.cookies);
     const bool is_refused =
         response.status == EventResult::Status::skipped || (status >= 400 && status < 500);
     answer.text = response.text;

@@ -26,6 +26,14 @@ std::string response_bytes(const StubRoute& route, std::size_t number) {
   return bytes + "Connection: close\r\n\r\n" + body;
 }
 
+/// Whether the bytes are a head whose sender waits before it sends the body (RFC 9110, 10.1.1).
+bool awaits_continue(const std::string& bytes) {
+  if (!bytes.ends_with("\r\n\r\n") || bytes.find("\r\n\r\n") + 4 != bytes.size()) return false;
+  return std::ranges::any_of(split_at(in_upper_case(bytes), '\n'), [](const std::string& line) {
+    return line.starts_with("EXPECT:") && has_part(line, "100-CONTINUE");
+  });
+}
+
 }  // namespace
 
 bool is_call_of(const protocols::WholeHttpMessage& call, const std::string& method,
@@ -38,7 +46,9 @@ std::string HttpStubs::respond(const protocols::WholeHttpMessage& call,
                                const StubSettings& settings, State& state) {
   const std::string* const key = value_in(call.headers, settings.idempotency_header);
   const bool has_key = key != nullptr && !key->empty() && call.method != "GET";
-  if (has_key && state.responses.contains(*key)) return state.responses.at(*key);
+  const std::string scoped =
+      has_key ? fmt::format("{} {} {}", call.method, split_once(call.target, '?').first, *key) : "";
+  if (has_key && state.responses.contains(scoped)) return state.responses.at(scoped);
   const auto found = std::ranges::find_if(settings.routes, [&](const StubRoute& one) {
     return is_call_of(call, one.method, one.path);
   });
@@ -48,7 +58,7 @@ std::string HttpStubs::respond(const protocols::WholeHttpMessage& call,
   std::string response = response_bytes(route, state.calls.size() + 1);
   if (route.status >= 400) return response;
   state.calls.push_back(call);
-  if (has_key) state.responses[*key] = response;
+  if (has_key) state.responses[scoped] = response;
   return response;
 }
 
@@ -57,6 +67,10 @@ Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, StubSetting
                                        std::string name, ConnectionPtr connection) {
   const std::unique_ptr<programs::Tap> tap =
       run.tap ? run.tap(env, {connection->peer(), connection->ports(), true}) : nullptr;
+  const auto send = [&](std::string bytes) {
+    std::string text = tap ? tap->sent(bytes, {}) : "";
+    (void)connection->send(programs::frame_of_bytes(std::move(bytes), std::move(text)));
+  };
   std::string received;
   std::optional<protocols::WholeHttpMessage> call;
   while (!call && received.size() < protocols::largest_message) {
@@ -74,13 +88,13 @@ Task<void> HttpStubs::serve_connection(Env& env, programs::Run& run, StubSetting
       co_return static_cast<sim::Node&>(env).world().stop();
     }
     call = protocols::take_http_request(received);
+    if (!call && awaits_continue(received)) send("HTTP/1.1 100 Continue\r\n\r\n");
   }
   if (!call || call->method.empty()) co_return;
   if (tap) tap->read_by({});
   std::string response = respond(*call, settings, states_[name]);
   co_await env.sleep_for(settings.delay);
-  std::string text = tap ? tap->sent(response, {}) : "";
-  (void)connection->send(programs::frame_of_bytes(std::move(response), std::move(text)));
+  send(std::move(response));
 }
 
 Task<void> HttpStubs::serve(Env& env, programs::Run& run, StubSettings settings, std::string name) {

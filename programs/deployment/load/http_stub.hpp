@@ -25,7 +25,7 @@ class HttpStubs {
   /// It outlives a crash of the node, as a provider's database does.
   struct State {
     std::vector<protocols::WholeHttpMessage> calls;
-    std::map<std::string, std::string> responses;  // by idempotency key
+    std::map<std::string, std::string> responses;  // by method, path and idempotency key
   };
 
   static std::string respond(const protocols::WholeHttpMessage& call, const StubSettings& settings,
