@@ -6,10 +6,13 @@
 #include <filesystem>
 #include <utility>
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include "cli/assess/dependency_versions.hpp"
 #include "cli/input/checkout.hpp"
 #include "cli/input/scenario_source.hpp"
 #include "cli/output/staging.hpp"
+#include "cli/support/descriptor.hpp"
 #include "harness/plug_in.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
@@ -75,8 +78,26 @@ reports::SavedFindingResult result_of_saved(const SavedRunOfTest& saved,
               : fmt::format("passes with {}{}", reports::counted(result.runs, "seed"), since)};
 }
 
+/// The same finding, if another test has saved it since this one began; else an empty string.
+std::string saved_meanwhile(const TestJob& job, const FindingNotes& notes) {
+  TestJob now = job;
+  add_saved_findings(now);
+  for (const auto list : {&TestJob::saved, &TestJob::saved_comparisons}) {
+    for (const SavedRunOfTest& saved : now.*list) {
+      const bool is_new = std::ranges::count(job.*list, saved.path, &SavedRunOfTest::path) == 0;
+      if (is_new && saved.notes.id == notes.id && saved.notes.is_bug == notes.is_bug)
+        return saved.path;
+    }
+  }
+  return {};
+}
+
 /// Returns the finding's directory. Throws std::system_error if it cannot be written.
 fs::path save_finding(const TestJob& job, FindingNotes notes, const Scenario& scenario) {
+  fs::create_directories(job.findings_directory);
+  const Descriptor lock(::open(job.findings_directory.c_str(), O_RDONLY | O_CLOEXEC));
+  ::flock(lock.number(), LOCK_EX);
+  if (const std::string other = saved_meanwhile(job, notes); !other.empty()) return other;
   fs::path directory = fs::path(job.findings_directory) / notes.id;
   for (int number = 2; fs::exists(fs::symlink_status(directory)); ++number)
     directory.replace_filename(fmt::format("{}-{}", notes.id, number));
