@@ -8,6 +8,12 @@ void FileTimes::on_created(const Location& file, Duration now) {
   times.accessed = times.modified = times.changed = times.born = now;
 }
 
+void FileTimes::on_copied(const Location& file, Duration now) {
+  entries_.erase(file.id());
+  if (!file.is(S_IFREG)) on_created(file, now);
+  times_of(file).is_unchanged_copy = true;
+}
+
 void FileTimes::on_modified(const Location& file, Duration now) {
   on_attributes_changed(file, now).modified = now;
 }
@@ -18,6 +24,7 @@ FileTimes::Times& FileTimes::on_attributes_changed(const Location& file, Duratio
   if (!has_stable_times && find(file) == nullptr) on_created(file, now);
   Times& times = times_of(file);
   times.changed = now;
+  times.is_unchanged_copy = false;
   return times;
 }
 

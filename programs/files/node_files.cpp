@@ -49,7 +49,16 @@ std::optional<struct statx> NodeFiles::simulated_status(const Location& file) co
 
 bool NodeFiles::is_from_host(const Location& file) const {
   const bool can_be = file.storage == Storage::host || file.storage == Storage::disk;
-  return can_be && own_times_.find(file) == nullptr;
+  return can_be ? own_times_.find(file) == nullptr : is_unchanged_copy(file);
+}
+
+bool NodeFiles::is_unchanged_copy(const Location& file) const {
+  if (file.storage != Storage::shared) return false;
+  Location parent;
+  if (!file.exists()) parent.base = file.base.duplicate();
+  parent.refresh();
+  const FileTimes::Times* const times = shared_times_.find(file.exists() ? file : parent);
+  return times != nullptr && times->is_unchanged_copy;
 }
 
 void NodeFiles::before_write(const Location& file, std::uint64_t offset, std::uint64_t size,
@@ -142,6 +151,10 @@ void NodeFiles::lose_power(SteadyTime when, const std::optional<Random>& tearing
     pages_.lose_power(when);
   }
   journal_.revert();
+  clear_memory();
+}
+
+void NodeFiles::clear_memory() {
   for (const std::string& path : std::exchange(created_in_memory_, {})) {
     const Location name = paths_.locate(path, false);
     if (!name.exists() || name.storage != Storage::memory) continue;

@@ -33,6 +33,9 @@ class NodeFiles {
   std::optional<struct statx> simulated_status(const Location& file) const;
   /// Whether no program has created or changed the file.
   bool is_from_host(const Location& file) const;
+  /// Whether it is in a shared bind mount, and no program has changed it. For a missing file, its
+  /// directory decides. Reading it is no event, or every import of a module would be one.
+  bool is_unchanged_copy(const Location& file) const;
   /// Whether it is a unix socket that a program of this node has bound.
   bool is_own_socket(const Location& file) const { return own_sockets_.contains(file.id()); }
 
@@ -57,6 +60,8 @@ class NodeFiles {
   /// Undoes what was not durable at `when`. The shared directory is on another machine, and keeps
   /// everything. With `tearing`, the directories keep their changes, and the files some of theirs.
   void lose_power(SteadyTime when, const std::optional<Random>& tearing = std::nullopt);
+  /// Removes what programs have created in Storage::memory.
+  void clear_memory();
 
  private:
   FileTimes& times_for(const Location& file) const;

@@ -131,7 +131,8 @@ std::string mount_table(bool is_mountinfo) {
 std::optional<std::string> process_file(Kernel& kernel, const Thread& reader,
                                         const ProcessPath& path) {
   if (path.file.starts_with("net/")) return proc_net_file(kernel.network(), path.file.substr(4));
-  if (path.pid == 1 && path.file == "cmdline") return std::string("init") + '\0';
+  if (path.pid == 1 && path.file == "cmdline" && kernel.find_process(1) == nullptr)
+    return std::string("init") + '\0';
   if (path.file == "statm")
     return fmt::format("{} {} 0 0 0 0 0\n", virtual_kib / 4, resident_kib / 4);
   if (path.file == "schedstat") return "0 0 0\n";

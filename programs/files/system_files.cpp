@@ -82,11 +82,29 @@ constexpr SystemFile system_files[] = {
 
 std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& reader,
                                                  const std::string& path) {
+  if (kernel.is_container() && kernel.files().written_paths().contains(path)) return std::nullopt;
   for (const SystemFile& file : system_files) {
     if (path == file.path) return file.content(kernel);
   }
   if (path == "/etc/passwd" && !kernel.is_container()) return passwd_with_own_user();
   return path.starts_with("/proc/") ? simulated_proc_file(kernel, reader, path) : std::nullopt;
+}
+
+void before_system_file_change(Kernel& kernel, const Thread& writer, const std::string& path) {
+  if (!kernel.is_container() || !path.starts_with("/etc/")) return;
+  const std::optional<std::string> content = simulated_system_file(kernel, writer, path);
+  if (!content) return;
+  Location file = kernel.files().paths().locate(path, false);
+  if (file.storage != Storage::disk) return;
+  if (!file.is(S_IFREG)) ::unlinkat(file.base.number(), file.name.c_str(), 0);
+  const Descriptor real(::openat(file.base.number(), file.name.c_str(),
+                                 O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0644));
+  if (::write(real.number(), content->data(), content->size()) < 0) return;
+  file.refresh();
+  // The file was always there for the program, so a power loss must not remove it.
+  FileTimes::Times& times = kernel.files().before_attribute_change(file, kernel.now());
+  times.accessed = times.born = times.changed;
+  kernel.files().before_rewrite(file, kernel.now());
 }
 
 bool is_hidden_file(Kernel& kernel, const std::string& path) {

@@ -14,6 +14,10 @@ class Kernel;
 std::optional<std::string> simulated_system_file(Kernel& kernel, const Thread& reader,
                                                  const std::string& path);
 
+/// A container may change files such as /etc/hosts. This puts the simulated content on its disk,
+/// from which it is read afterwards.
+void before_system_file_change(Kernel& kernel, const Thread& writer, const std::string& path);
+
 /// Whether programs must find nothing at `path`.
 bool is_hidden_file(Kernel& kernel, const std::string& path);
 

@@ -83,6 +83,9 @@ class Kernel final : private sim::KernelHooks {
   /// True if the call uses the shared directory and has not waited for the file server yet. The
   /// handler must then return nullopt. Other nodes run, and the handler is called again.
   bool must_wait_for(Thread& thread, const Location& file);
+  bool must_wait_to_read(Thread& thread, const Location& file) {
+    return !files().is_unchanged_copy(file) && must_wait_for(thread, file);
+  }
   /// Runs `action` after Linux has executed the current call, before any other call that could
   /// observe its effect.
   void after_call(std::function<void()> action) { after_call_ = std::move(action); }

@@ -57,6 +57,17 @@ bool has_new_task(const Thread& caller, const std::vector<std::unique_ptr<Thread
   return !children.is_open();
 }
 
+/// Linux has given the children of `ended` to PID 1 or to a subreaper, which may wait for them.
+void reparent_orphans(const Process& ended, const std::vector<std::unique_ptr<Process>>& all) {
+  for (const auto& orphan : all) {
+    if (orphan->parent != &ended || orphan->reaped) continue;
+    const int parent = parent_pid_of(orphan->pid);
+    for (const auto& other : all) {
+      if (other != orphan && !other->exited && other->pid == parent) orphan->parent = other.get();
+    }
+  }
+}
+
 }  // namespace
 
 Activity Kernel::activity() const {
@@ -357,6 +368,7 @@ void Kernel::end_process(Process& process, const Thread* caller) {
     if (thread.get() != caller) thread->task = Task<void>(nullptr);  // Closes borrowed descriptors.
   }
   if (&process != processes_.front().get()) {
+    if (is_container()) reparent_orphans(process, processes_);
     if (run_.on_child_ended) run_.on_child_ended(env_, process.node_pid);
     return;
   }

@@ -119,12 +119,14 @@ bool would_take_signal(int tid) {
 }
 
 bool is_stopping(const Process& process, int signal) {
+  if (process.node_pid == 1) return false;
   if (signal != SIGTSTP && signal != SIGTTIN && signal != SIGTTOU) return signal == SIGSTOP;
   const Signals signals(process.pid);
   return ((signals.blocked | signals.ignored | signals.caught) & bit(signal)) == 0;
 }
 
 bool is_fatal(const Process& process, int signal) {
+  if (process.node_pid == 1) return false;  // It gets only what it handles (pid_namespaces(7)).
   if (signal <= 0 || signal >= 64) return false;
   const std::uint64_t one = bit(signal);
   if (signal == SIGKILL) return true;

@@ -88,6 +88,10 @@ int node_pgid_of(int pid) {
   return innermost_id(pid, "NSpgid:");
 }
 
+int parent_pid_of(int pid) {
+  return innermost_id(pid, "PPid:");
+}
+
 std::string name_of(int tid) {
   std::ifstream file("/proc/" + std::to_string(tid) + "/comm");
   std::string name;

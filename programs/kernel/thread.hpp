@@ -143,6 +143,8 @@ struct Thread {
 int node_pid_of(int pid);
 /// The ID of the process's group, in the node's PID namespace.
 int node_pgid_of(int pid);
+/// The PID of the process's parent, in Lockstep's PID namespace; `pid` itself if it is gone.
+int parent_pid_of(int pid);
 /// The name of a process or thread, as ps shows it.
 std::string name_of(int tid);
 

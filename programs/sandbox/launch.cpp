@@ -170,6 +170,15 @@ void write_proc_file(const char* path, const char* text) {
   ::close(file);
 }
 
+bool attach_shared_directory(const Descriptor& tree) {
+  ::mkdir(shared_dir, 0777);
+  return attach_mount(tree, shared_dir);
+}
+
+bool mount_proc() {
+  return ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+}
+
 /// Mounts the node's private file system. Returns null, or the step that failed with errno set.
 const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_pid) {
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
@@ -177,29 +186,24 @@ const char* mount_private_disk(const SupervisorConfig& config, Descriptor& last_
   }
   // Clone the shared directory before it becomes read-only and an overlay covers it.
   const Descriptor shared = clone_mount(config.shared);
+  const Descriptor for_mounts = config.is_container ? clone_mount(config.shared) : Descriptor();
   if (!protect_the_machine()) return "mount_setattr, for a private disk";
   // Linux refuses a new /proc if a container masks parts of the old one. The node then gets no
   // snapshot, because sparing the fork server needs the PIDs of the node's own /proc.
-  if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0) {
+  if (mount_proc()) {
     last_pid = Descriptor(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
   }
   if (!protect_kernel_settings()) return "mount, to protect /proc/sys";
   if (::mount("tmpfs", staging_dir, "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options) != 0) {
     return "tmpfs, for a private disk";
   }
-  const auto is_shared = [](const MountStep& step) {
-    return step.kind == MountStep::Kind::attach_shared;
-  };
+  if (config.is_container && !attach_shared_directory(for_mounts))
+    return "mount, for shared volumes";
   for (const MountStep& step : config.mounts) {
-    if (!is_shared(step) && !execute_mount_step(step)) return step.source.c_str();
+    if (!execute_mount_step(step)) return step.source.c_str();
   }
   (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, config.tmpfs_options);
-  ::mkdir(shared_dir, 0777);
-  if (!attach_mount(shared, shared_dir)) return "mount, for the shared directory";
-  for (const MountStep& step : config.mounts) {
-    if (is_shared(step) && !execute_mount_step(step)) return step.source.c_str();
-  }
-  return nullptr;
+  return attach_shared_directory(shared) ? nullptr : "mount, for the shared directory";
 }
 
 /// Kills all children of the supervisor except `spared`. Returns false if there were none.
@@ -269,6 +273,19 @@ bool write_next_pid(int number, const Descriptor& last_pid) {
   return ::pwrite(last_pid.number(), text, static_cast<std::size_t>(end - text), 0) > 0;
 }
 
+/// Acts like fork. If the host refuses a further PID namespace, the supervisor stays PID 1.
+long fork_program(const SupervisorConfig& config) {
+  const auto fork_with = [](long flags) {
+    return ::syscall(SYS_clone, flags | SIGCHLD, nullptr, nullptr, nullptr, nullptr);
+  };
+  const long child = config.program_is_init ? fork_with(CLONE_NEWPID) : -1;
+  if (child != 0) return child > 0 ? child : fork_with(0);
+  ::setsid();
+  if (mount_proc() && !protect_kernel_settings())
+    exit_with_failure(config.channel, "mount, to protect /proc/sys");
+  return 0;
+}
+
 /// Executes one command from Lockstep. Returns false if Lockstep has closed the channel.
 bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
                      const Descriptor& last_pid, pid_t& program) {
@@ -304,7 +321,7 @@ bool execute_command(const SupervisorConfig& config, const Leftovers& at_boot,
   int files[most] = {-1, -1, -1};
   const cmsghdr* const head = CMSG_FIRSTHDR(&message);
   if (head) std::memcpy(files, CMSG_DATA(head), sizeof files);
-  const long child = ::syscall(SYS_clone, SIGCHLD, nullptr, nullptr, nullptr, nullptr);
+  const long child = fork_program(config);
   if (child == 0) exec_program(config, files[0], files[1], files[2]);
   if (child < 0) report_failure(config.channel, "clone, to start a process");
   program = static_cast<pid_t>(child);

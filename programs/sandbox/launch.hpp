@@ -21,8 +21,9 @@ struct SupervisorConfig {
   int channel = -1;                // the socket to Lockstep
   bool has_pid_namespace = false;  // The supervisor is PID 1 of a new PID namespace.
   bool is_container = false;
-  const char* user = nullptr;   // the line for uid_map; null without a user namespace
-  const char* group = nullptr;  // the line for gid_map
+  bool program_is_init = false;  // Each program is PID 1 of a further namespace.
+  const char* user = nullptr;    // the line for uid_map; null without a user namespace
+  const char* group = nullptr;   // the line for gid_map
   std::span<const MountStep> mounts;
   const char* tmpfs_options = nullptr;  // mount options of the tmpfs behind the overlays
   const char* shared = nullptr;         // the host directory behind `shared_dir`

@@ -87,7 +87,10 @@ Machines::~Machines() {
 Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::string& reuse_key,
                                 Duration wall_clock, const Program& first) {
   Machine& machine = all_[index_of(node)];
-  if (machine.supervisor && machine.container == first.container) return &machine;
+  if (machine.supervisor && machine.container == first.container) {
+    if (machine.container) machine.files->clear_memory();  // Docker mounts each tmpfs again.
+    return &machine;
+  }
   machine.files.reset();
   machine = {};
   machine.container = first.container;
@@ -95,6 +98,9 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::st
   for (const Mount& mount : mounts) {
     if (mount.kind == Mount::Kind::shared)
       ::mkdir((pool_.shared->path() + "/" + mount.source).c_str(), 0777);
+    if (mount.kind != Mount::Kind::shared_bind) continue;
+    const Result<void> copied = bind_copies_.add(mount.source, pool_.shared->path(), wall_clock);
+    if (!copied) return fail(copied.error());
   }
   machine.reuse_key = reuse_key + std::to_string(limits.disk);
   machine.supervisor = std::exchange(pool_.supervisors[machine.reuse_key], nullptr);
@@ -107,8 +113,8 @@ Result<Machine*> Machines::boot(NodeId node, const Limits& limits, const std::st
   PathResolver paths(machine.supervisor->pid(), machine.supervisor->why_no_disk().empty());
   if (first.container) paths.set_storage("/", Storage::disk);
   for (const Mount& mount : mounts) {
-    paths.set_storage(mount.target,
-                      mount.kind == Mount::Kind::shared ? Storage::shared : Storage::disk);
+    const Storage own = mount.kind == Mount::Kind::memory ? Storage::memory : Storage::disk;
+    paths.set_storage(mount.target, mount.is_shared() ? Storage::shared : own);
   }
   machine.files = std::make_unique<NodeFiles>(std::move(paths), shared_file_times_, wall_clock);
   return &machine;

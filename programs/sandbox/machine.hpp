@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/note.hpp"
+#include "programs/files/bind_copies.hpp"
 #include "programs/files/node_files.hpp"
 #include "programs/files/record_locks.hpp"
 #include "programs/sandbox/supervisor.hpp"
@@ -74,6 +75,7 @@ class Machines {
  private:
   MachinePool pool_;
   FileTimes shared_file_times_;
+  BindCopies bind_copies_{shared_file_times_};
   RecordLockWaits record_lock_waits_;
   std::map<std::uint32_t, Machine> all_;
 };

@@ -18,6 +18,7 @@
 #include <set>
 
 #include "programs/descriptor.hpp"
+#include "programs/files/bind_copies.hpp"
 #include "programs/sandbox/confinement.hpp"
 
 namespace lockstep::programs {
@@ -118,10 +119,16 @@ class Plan {
       if (mount.kind == Mount::Kind::bind) {
         covers_.push_back({Kind::attach, mount.target, new_staging_path()});
         add_entry(fs::directory_entry(mount.source), covers_.back().staged);
+      } else if (mount.is_shared()) {
+        covers_.push_back(
+            {Kind::attach, mount.target, fmt::format("{}/{}", shared_dir, shared_path_of(mount))});
+      } else if (mount.kind == Mount::Kind::volume) {
+        covers_.push_back(
+            {Kind::attach, mount.target, fmt::format("{}/{}", data_dir, mount.source)});
       } else {
-        const bool is_shared = mount.kind == Mount::Kind::shared;
-        covers_.push_back({is_shared ? Kind::attach_shared : Kind::attach, mount.target,
-                           fmt::format("{}/{}", is_shared ? shared_dir : data_dir, mount.source)});
+        covers_.push_back({Kind::attach, mount.target, new_staging_path()});
+        const char* const mode_of = mount.kind == Mount::Kind::memory ? staging_dir : "";
+        steps_.push_back({Kind::directory, mode_of, covers_.back().staged});
       }
     }
     covers_.push_back({Kind::path, program.working_directory, ""});
@@ -301,8 +308,7 @@ bool execute_mount_step(const MountStep& step) {
     case Kind::cover: return bind_tree(step.staged.c_str(), step.source.c_str());
     case Kind::enter: return enter_root(step);
     case Kind::path: make_path(step.source, true); return true;
-    case Kind::attach:
-    case Kind::attach_shared: return attach(step);
+    case Kind::attach: return attach(step);
   }
   return false;
 }

@@ -33,7 +33,6 @@ struct MountStep {
     enter,                 // Make `staged` the root. Later steps have paths in the container.
     path,                  // Create the directory `source` with its parents.
     attach,                // Create `source` with its parents, and mount `staged` over it.
-    attach_shared,         // Do the same once the shared directory is mounted.
   };
   Kind kind = Kind::directory;
   std::string source;

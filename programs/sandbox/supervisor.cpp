@@ -141,6 +141,7 @@ Result<std::unique_ptr<Supervisor>> Supervisor::boot(std::size_t disk, const std
   config.tmpfs_options = tmpfs_options.c_str();
   config.shared = shared.c_str();
   config.is_container = supervisor->is_container_ = is_container;
+  config.program_is_init = first.container && !first.container->has_init;
   // In a container, every user is root in reality, and syscalls/users.cpp simulates the others.
   const auto mapping = [is_container](unsigned id) {
     return std::to_string(is_container ? 0 : id) + " " + std::to_string(id) + " 1";

@@ -88,10 +88,14 @@ std::optional<Reply> try_open(Kernel& kernel, Thread& thread) {
   if (!request.changes()) {
     const std::optional<std::string> content = simulated_system_file(kernel, thread, path);
     if (content) return give_text(kernel, thread, *content);
+  } else {
+    before_system_file_change(kernel, thread, path);
   }
   if (is_jvm_counter_file(path)) return failed(EROFS);
   Location file = kernel.files().paths().locate(path, request.name.follows_symlink);
-  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (request.changes() ? kernel.must_wait_for(thread, file)
+                        : kernel.must_wait_to_read(thread, file))
+    return std::nullopt;
   if (file.is(S_IFREG) && kernel.files().is_from_host(file)) {
     kernel.shared_run().host_files().on_opened(file, kernel.host_path_of(file.path));
   }

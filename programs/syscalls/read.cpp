@@ -37,7 +37,7 @@ bool has_pending_error(const Socket& socket, const Descriptor& file) {
 }
 
 std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Location& file) {
-  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (kernel.must_wait_to_read(thread, file)) return std::nullopt;
   if (kernel.timers().take_cancellation(file.base)) return failed(ECANCELED);
   // An eventfd is an anonymous inode. Depending on the kernel, it has no type or is a regular file.
   const bool is_file = file.is(S_IFDIR) || (file.is(S_IFREG) && file.storage != Storage::other);

@@ -19,7 +19,8 @@ std::vector<Process*> recipients(Kernel& kernel, const Thread& sender, int pid) 
   std::vector<Process*> found;
   for (const auto& process : kernel.processes()) {
     if (process->exited) continue;
-    bool is_meant = process->node_pid == pid || (pid == -1 && process.get() != sender.process);
+    bool is_meant = process->node_pid == pid ||
+                    (pid == -1 && process.get() != sender.process && process->node_pid != 1);
     if (pid == 0) is_meant = ::getpgid(process->pid) == ::getpgid(sender.tid);
     if (pid < -1) is_meant = node_pgid_of(process->pid) == -pid;
     if (is_meant) found.push_back(process.get());
@@ -40,6 +41,8 @@ void continue_process(Kernel& kernel, Process& process) {
 
 /// Returns true if the signal is dealt with, and the kernel must not send it.
 bool simulate_job_control(Kernel& kernel, Process& process, int signal) {
+  // PID 1 ignores these from its own namespace, but it would not ignore them from Lockstep.
+  if (process.node_pid == 1 && (signal == SIGKILL || signal == SIGSTOP)) return true;
   if (signal == SIGCONT) continue_process(kernel, process);
   if (signal == 0 || signal == SIGCONT || signal == SIGKILL) return false;
   if (is_stopping(process, signal)) {

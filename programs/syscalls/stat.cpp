@@ -41,7 +41,7 @@ struct stat to_stat(const struct statx& from) {
 std::optional<Reply> inspect(Kernel& kernel, Thread& thread, const FileName& name,
                              int result = -1) {
   const Location file = locate(kernel, thread, name);
-  if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (kernel.must_wait_to_read(thread, file)) return std::nullopt;
   if (file.storage == Storage::proc && is_hidden_process(kernel, file.path)) return failed(ENOENT);
   std::optional<struct statx> status = kernel.files().simulated_status(file);
   if (kernel.is_container() && file.exists() && file.storage != Storage::other) {
@@ -143,7 +143,7 @@ std::optional<Reply> readlinkat(Kernel& kernel, Thread& thread) {
 std::optional<Reply> getdents64(Kernel& kernel, Thread& thread) {
   const FileName name = named_by_descriptor(thread);
   const Location directory = locate(kernel, thread, name);
-  if (kernel.must_wait_for(thread, directory)) return std::nullopt;
+  if (kernel.must_wait_to_read(thread, directory)) return std::nullopt;
   const bool is_proc =
       directory.storage == Storage::proc && absolute_path(kernel, thread, name) == "/proc";
   return is_proc ? list_proc(kernel, thread, directory.base) : by_kernel;

@@ -85,6 +85,7 @@ struct Syscall {
   X(setgid)                             \
   X(setregid)                           \
   X(setresgid)                          \
+  X(chroot)                             \
   X(setgroups)                          \
   X(rt_sigprocmask)                     \
   X(set_tid_address)

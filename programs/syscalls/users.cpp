@@ -5,6 +5,7 @@
 #include <cerrno>
 
 #include "programs/kernel/kernel.hpp"
+#include "programs/syscalls/paths.hpp"
 
 namespace lockstep::programs::calls {
 namespace {
@@ -80,6 +81,16 @@ Reply get_three_ids(const Thread& thread, const SimulatedIds& ids) {
 LOCKSTEP_DEFINE_IDS(uid, user)
 LOCKSTEP_DEFINE_IDS(gid, group)
 #undef LOCKSTEP_DEFINE_IDS
+
+/// Entry scripts switch users with `chroot --userspec=NAME /`. Any other root is refused, because
+/// Lockstep checks each path from the container's root.
+Reply chroot(Kernel& kernel, Thread& thread) {
+  const Location root = locate(kernel, thread, named_by(thread, 0, true));
+  if (!root.is(S_IFDIR)) return failed(root.exists() ? ENOTDIR : ENOENT);
+  if (thread.process->user.effective != 0) return failed(EPERM);
+  const bool is_same = root.id() == kernel.files().paths().locate("/", true).id();
+  return is_same ? Reply() : kernel.refuse(thread, EPERM);
+}
 
 /// Groups decide nothing, because every process owns every file.
 Reply setgroups(Kernel&, Thread&) {

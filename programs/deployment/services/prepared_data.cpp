@@ -54,7 +54,7 @@ void fold_program(Digest& digest, const programs::Program& program) {
     digest.fold(fmt::format("{} {}", program.container->root, program.container->user));
     for (const programs::Mount& mount : program.container->mounts) {
       digest.fold(mount.source + ":" + mount.target);
-      if (mount.kind == programs::Mount::Kind::bind) fold_content(digest, mount.source);
+      if (mount.has_host_files()) fold_content(digest, mount.source);
     }
     return;
   }
