@@ -282,6 +282,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
 Guests::Problems DeploymentCluster::problems() const {
   Problems problems = WorkerCluster::problems();
   if (!parts_) return problems;
+  std::ranges::copy(parts_->deployment.warnings, std::back_inserter(problems.warnings));
   const std::vector<LoadRequest>& requests = parts_->load.requests();
   const bool none_succeeded =
       !requests.empty() && (!parts_->conductor || host().record.faults.empty()) &&

@@ -75,6 +75,9 @@ struct GroupImage {
   std::string build_context{};
   programs::Image loaded{};
   programs::ImageUser account{};
+  std::vector<programs::Mount> mounts_of_replicas{};  // if --clients asks for several
+  bool has_init = false;
+  bool awaits_own_health_check = false;  // the one in the image
 };
 
 struct StubRoute {
@@ -195,6 +198,7 @@ struct Deployment {
   Variables client_files{};       // what clusters give to the programs: each name with its text
   Variables client_environment{};
   Variables secrets{};  // the values that no report may contain
+  Words warnings{};     // about differences from Docker that can change a result
 
   /// Null if there is no such service or program.
   const NodeGroup* find(std::string_view name) const;

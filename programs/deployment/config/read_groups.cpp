@@ -88,6 +88,7 @@ void read_common(const Fields& fields, const std::string& directory, NodeGroup& 
     group.directory = existing_path(fields, "directory", fields.text("directory"), directory);
   }
   if (const toml::node* ready = fields.find("ready")) {
+    if (group.image) group.image->awaits_own_health_check = false;
     const Fields signs(*ready, "ready", {"port", "says", "matches", "command"});
     group.ready = {signs.port("port"), signs.text("says"), {}, signs.text("command")};
     for (const std::string& pattern : signs.texts("matches")) {

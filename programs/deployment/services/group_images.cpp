@@ -7,7 +7,9 @@
 
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/config/compose/compose_merge.hpp"
+#include "programs/deployment/config/compose/compose_service.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
+#include "programs/deployment/services/volume_plan.hpp"
 #include "programs/deployment/text.hpp"
 #include "programs/workers/command.hpp"
 
@@ -80,90 +82,18 @@ void complete_from_image(NodeGroup& group, const programs::Image& image, bool is
     group.ready.port = image.ports.front();
     if (is_service && group.kind == nullptr && !group.cluster) group.access.port = group.ready.port;
   }
+  if (group.kind == nullptr && group.image && group.image->awaits_own_health_check) {
+    group.ready.command = health_command(image.health_check);
+    if (group.ready.command.empty())
+      omissions.push_back(
+          fmt::format("{} is awaited as healthy, but it has no health check.", group.name));
+  }
   if (!group.ready.command.empty() && image.find("/bin/sh").empty()) {
     omissions.push_back(fmt::format(
         "The health check of {} is ignored, because its image has no /bin/sh.", group.name));
     group.ready.command.clear();
   }
 }
-
-class VolumePlanner {
- public:
-  explicit VolumePlanner(Deployment& deployment) : omissions_(deployment.omissions) {
-    for (const auto* groups : {&deployment.services, &deployment.programs}) {
-      for (const NodeGroup& group : *groups) {
-        if (!group.image) continue;
-        for (const Mount& mount : group.image->mounts) users_[mount.source] += group.replicas;
-      }
-    }
-  }
-
-  void plan(const NodeGroup& group, GroupImage& image, bool is_service) {
-    std::vector<Mount> wanted = std::exchange(image.mounts, {});
-    for (const std::string& volume : image.loaded.volumes) {
-      const std::string target = volume_in_long_syntax(volume, "/").at("target");
-      if (std::ranges::count(wanted, target, &Mount::target) == 0)
-        wanted.push_back({Mount::Kind::volume, "", target});
-    }
-    std::ranges::stable_sort(wanted, {}, &Mount::target);
-    for (Mount mount : wanted) {
-      if (mount.kind == Mount::Kind::bind && add_bind(group, image, mount, is_service)) continue;
-      const std::string content = image.loaded.find(mount.target);
-      std::error_code absent;
-      const bool has_content = fs::is_directory(content, absent) && !fs::is_empty(content, absent);
-      const bool is_shared = mount.kind == Mount::Kind::volume && !mount.source.empty() &&
-                             users_[mount.source] > 1 && group.kind == nullptr;
-      if (is_shared && !has_content) {
-        image.mounts.push_back(
-            {Mount::Kind::shared, fs::path(mount.source).filename(), mount.target});
-      } else if (is_service) {
-        image.mounts.push_back(
-            {Mount::Kind::volume, fmt::format("volume-{}", image.mounts.size()), mount.target});
-      } else if (has_content) {
-        image.mounts.push_back(
-            {Mount::Kind::bind, content, mount.target});  // A bind mount may cover it.
-      }
-      if (is_shared && has_content)
-        omissions_.push_back(
-            fmt::format("The volume {} is not shared by {}, because its image has files there.",
-                        mount.source, group.name));
-    }
-    const bool keeps_data = std::ranges::count(image.mounts, Mount::Kind::volume, &Mount::kind) > 0;
-    if (group.kind != nullptr && !group.kind->init.empty() && !keeps_data) {
-      refuse(group.place, fmt::format("the image of {} does not say where its data is", group.name),
-             R"(name that directory, such as volumes = ["/var/lib/data"])");
-    }
-  }
-
- private:
-  /// Returns false if a volume takes its place.
-  bool add_bind(const NodeGroup& group, GroupImage& image, const Mount& mount, bool is_service) {
-    std::error_code absent;
-    const fs::path source = fs::canonical(mount.source, absent);
-    const auto overlaps = [&](const std::string& volume) {
-      return (volume + "/").starts_with(mount.target + "/") ||
-             mount.target.starts_with(volume + "/");
-    };
-    const bool is_directory = fs::is_directory(source, absent);
-    if (is_service && group.kind != nullptr && is_directory &&
-        std::ranges::any_of(image.loaded.volumes, overlaps)) {
-      omissions_.push_back(fmt::format("{} starts with new data, and not with that in {}.",
-                                       group.name, fs::path(mount.source).filename().string()));
-      return false;
-    }
-    if (source.empty()) return false;  // Docker creates an empty directory.
-    if (is_directory || fs::is_regular_file(source, absent)) {
-      image.mounts.push_back({Mount::Kind::bind, source, mount.target});
-    } else {
-      omissions_.push_back(fmt::format("{} does not get {}, which is no file or directory.",
-                                       group.name, mount.source));
-    }
-    return true;
-  }
-
-  Words& omissions_;
-  std::map<std::string, std::int64_t> users_;  // the number of nodes that use each volume
-};
 
 }  // namespace
 
@@ -184,9 +114,7 @@ void read_image_keys(const Fields& fields, NodeGroup& group) {
   if (fields.has("entrypoint"))
     group.image->entrypoint = workers::split_command(fields.text("entrypoint"));
   for (const std::string& text : fields.texts("volumes")) {
-    const nlohmann::json volume = volume_in_long_syntax(text, group.directory);
-    const Mount mount{volume["type"] == "bind" ? Mount::Kind::bind : Mount::Kind::volume,
-                      volume["source"], volume["target"]};
+    const Mount mount = mount_of_volume(volume_in_long_syntax(text, group.directory));
     std::erase_if(group.image->mounts,
                   [&](const Mount& old) { return old.target == mount.target; });
     group.image->mounts.push_back(mount);
@@ -195,7 +123,6 @@ void read_image_keys(const Fields& fields, NodeGroup& group) {
 
 void load_images(Deployment& deployment) {
   std::map<std::string, programs::Image> loaded;
-  VolumePlanner volumes(deployment);
   for (auto* groups : {&deployment.programs, &deployment.jobs, &deployment.services}) {
     for (NodeGroup& group : *groups) {
       if (!group.image) continue;
@@ -203,9 +130,9 @@ void load_images(Deployment& deployment) {
       GroupImage& image = *group.image;
       load_group_image(group, image, deployment.directory, loaded);
       complete_from_image(group, image.loaded, is_service, deployment.omissions);
-      volumes.plan(group, image, is_service);
     }
   }
+  plan_volumes(deployment);
 }
 
 std::string image_digests_of(const Deployment& deployment) {

@@ -82,8 +82,8 @@ programs::Program image_program(const GroupImage& image, Words argv,
       .argv = std::move(argv),
       .environment = workers::deterministic_variables(),
       .working_directory = image.working_directory,
-      .container =
-          programs::Container{image.loaded.root, mounts, image.account.user, image.account.group}};
+      .container = programs::Container{image.loaded.root, mounts, image.account.user,
+                                       image.account.group, image.has_init}};
   Variables variables{{"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
                       {"HOME", image.account.home}};
   for (const std::string& variable : image.loaded.environment)
@@ -117,7 +117,7 @@ bool move_into_image(programs::Program& client, const NodeGroup& service) {
   return false;
 }
 
-/// The check runs beside the program, as an orphan, so that the program never sees it end.
+/// The check runs beside the program, as an orphan, so that only an init process sees it end.
 void add_health_check(programs::Program& program, const std::string& command) {
   const std::string script = fmt::format(
       R"(( (until sh -c "$0" >/dev/null 2>&1; do sleep 1; done; echo '{}') & ); exec "$@")",

@@ -86,7 +86,13 @@ Task<bool> Launcher::play(Env& client, std::int64_t process) {
 programs::Program Launcher::program_for(const Env& client) const {
   const NodeGroup& group = deployment().group_of(client.name());
   const bool needs_empty_data = group.cluster && group.client_data.empty();
-  return main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data);
+  programs::Program program =
+      main_program(group, client.name(), needs_empty_data ? program_data_ : group.client_data);
+  const bool has_more_replicas =
+      &group == deployment().clients() && host().scenario.clients > group.replicas;
+  if (has_more_replicas && group.image && program.container)
+    program.container->mounts = group.image->mounts_of_replicas;
+  return program;
 }
 
 void Launcher::handle_line(const programs::Line& line) {

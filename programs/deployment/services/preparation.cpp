@@ -8,11 +8,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <sys/statvfs.h>
 #include "programs/deployment/load/http_stub.hpp"
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/database_setup.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/services/tool_runner.hpp"
+#include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -59,6 +61,18 @@ std::vector<PreparationStep> steps_of_node(const NodeGroup& service, const std::
   return steps;
 }
 
+bool is_nearly_full(const std::string& path) {
+  struct statvfs disk{};
+  return ::statvfs(path.c_str(), &disk) == 0 && disk.f_bavail < disk.f_blocks / 100;
+}
+
+bool has_any_file(const std::string& directory) {
+  std::error_code absent;
+  return std::ranges::any_of(
+      fs::recursive_directory_iterator(directory, absent),
+      [&](const fs::directory_entry& entry) { return entry.is_regular_file(absent); });
+}
+
 class Preparation {
  public:
   Preparation(const Deployment& deployment, std::string from)
@@ -67,6 +81,9 @@ class Preparation {
     run_.host_files().keeps_opened = true;
     run_.on_line = [this](const programs::Line& line) {
       tools_.on_line(line);
+      // A server may free some space before its client fails.
+      if (full_node_.empty() && has_part(line.text, "No space left on device"))
+        full_node_ = line.env.name();
       if (serving_.contains(line.env.id())) nodes_.on_line(line);
     };
   }
@@ -81,6 +98,7 @@ class Preparation {
     world_.run_until(WorldTime{} + longest_preparation);
     if (!is_done_ && error_.empty()) error_ = "it did not end within 30 simulated minutes";
     if (error_.empty()) stop_servers();
+    if (error_.empty()) check_volumes();
     if (!run_.undecided().empty()) error_ = run_.undecided();
     if (!error_.empty()) return fail(ErrorCode::invalid, "the preparation failed: " + error_);
     for (const auto& [id, member] : nodes_.all()) {
@@ -91,6 +109,13 @@ class Preparation {
 
  private:
   void give_up(std::string why) {
+    for (const auto& [id, member] : nodes_.all()) {
+      if (is_nearly_full(run_.data_of(id))) full_node_ = member.name;
+    }
+    if (!full_node_.empty()) {
+      why = fmt::format("the {} GiB disk of {} is full, so prepare less data. {}",
+                        run_.limits.disk >> 30, full_node_, why);
+    }
     if (error_.empty()) error_ = std::move(why);
     world_.stop();
   }
@@ -161,6 +186,19 @@ class Preparation {
     }
   }
 
+  /// Only the volumes of an image are kept, and a SQL database always has files.
+  void check_volumes() {
+    for (const auto& [id, member] : nodes_.all()) {
+      const NodeGroup& service = *member.group;
+      const bool is_database =
+          service.image && service.kind != nullptr && !service.kind->init.empty();
+      if (!is_database || has_any_file(run_.data_of(id))) continue;
+      error_ =
+          service.name +
+          R"( keeps its data outside its volumes. Name that directory, such as volumes = ["/data"])";
+    }
+  }
+
   const Deployment& deployment_;
   std::string from_;
   programs::Run run_;
@@ -169,6 +207,7 @@ class Preparation {
   HttpStubs stubs_;
   std::set<NodeId> serving_;
   std::string error_;
+  std::string full_node_;
   bool is_done_ = false;
   sim::World world_;  // last, because its nodes use the other members
 };

@@ -183,20 +183,22 @@ void expect_same_service(const ComposeService& own, nlohmann::json theirs) {
   for (const nlohmann::json& volume : theirs["volumes"]) {
     std::string source = volume.value("source", "");
     if (source.size() > 1 && source.ends_with('/')) source.pop_back();
-    const auto kind =
-        volume.at("type") == "bind" ? programs::Mount::Kind::bind : programs::Mount::Kind::volume;
-    EXPECT_THAT(own.mounts, Contains(programs::Mount{kind, source, volume.at("target")})) << volume;
+    using Kind = programs::Mount::Kind;
+    const Kind other = volume.at("type") == "tmpfs" ? Kind::memory : Kind::volume;
+    const programs::Mount mount{volume.at("type") == "bind" ? Kind::bind : other, source,
+                                volume.at("target"), volume.value("read_only", false)};
+    EXPECT_THAT(own.mounts, Contains(mount)) << volume;
   }
   const Words check =
       words(theirs.value("/healthcheck/test"_json_pointer, nlohmann::json::array()));
   if (check.size() == 2 && check[0] == "CMD-SHELL") {
     EXPECT_EQ(own.health_check, check[1]);
   }
-  const Words read{"build",      "command",    "configs",     "container_name", "depends_on",
-                   "deploy",     "entrypoint", "environment", "expose",         "healthcheck",
-                   "hostname",   "image",      "links",       "networks",       "ports",
-                   "profiles",   "scale",      "secrets",     "user",           "volumes",
-                   "working_dir"};
+  const Words read{"build",       "command",    "configs",     "container_name", "depends_on",
+                   "deploy",      "entrypoint", "environment", "expose",         "healthcheck",
+                   "hostname",    "image",      "links",       "networks",       "ports",
+                   "profiles",    "scale",      "secrets",     "user",           "volumes",
+                   "working_dir", "init",       "tmpfs"};
   for (const auto& key : theirs.items()) {
     if (std::ranges::count(read, key.key()) > 0 || key.key().starts_with("x-")) continue;
     EXPECT_THAT(own.ignored_keys, Contains(key.key()));

@@ -66,6 +66,7 @@ class GroupMaker {
     if (is_service && group.kind == nullptr) group.access.port = group.ready.port;
     if (group.kind == nullptr && is_awaited(service, "service_healthy")) {
       group.ready.command = service.health_check;
+      if (group.image) group.image->awaits_own_health_check = service.inherits_health_check;
     } else if (!service.health_check.empty()) {
       ignored.emplace_back("healthcheck.test");
     }
@@ -120,21 +121,22 @@ class GroupMaker {
     GroupImage& image =
         group.image.emplace(GroupImage{service.image, "", service.entrypoint, service.user,
                                        service.working_directory, service.mounts});
+    image.has_init = service.has_init;
     // Another service may build the image that this one names.
     for (const ComposeService& builder : project_.services) {
       if (builder.image != service.image || builder.build_context.empty()) continue;
-      image.build_command =
-          fmt::format("docker compose -f {} build {}",
-                      shell_path(fs::path(main_file()).lexically_proximate(deployment_.directory)),
-                      shell_word(builder.name));
+      image.build_command = compose_command() + " build " + shell_word(builder.name);
       image.build_context = builder.build_context;
     }
     return group;
   }
 
-  const std::string& main_file() const {
-    return *std::ranges::find_if(project_.files,
-                                 [](const std::string& file) { return !file.ends_with("/.env"); });
+  /// With -f, Compose does not look for the override file itself.
+  std::string compose_command() const {
+    std::string command = "docker compose";
+    for (const std::string& file : project_.main_files)
+      command += " -f " + shell_path(fs::path(file).lexically_proximate(deployment_.directory));
+    return command;
   }
 
   const ComposeProject& project_;

@@ -101,6 +101,7 @@ Json volume_in_long_syntax(const Json& volume, const Directory& directory) {
     if (parts.size() == 1) parts.insert(parts.begin(), "");
     const bool is_path = parts[0].find_first_of("./~") == 0;
     result = {{"type", is_path ? "bind" : "volume"}, {"source", parts[0]}, {"target", parts[1]}};
+    if (parts.size() > 2 && has_part("," + parts[2] + ",", ",ro,")) result["read_only"] = "true";
   }
   if (result.value("type", "") == "bind")
     result["source"] = absolute_in(directory, result.at("source"));
@@ -118,6 +119,7 @@ void normalize_service(Json& service, const Directory& directory) {
     normalize(key, as_map, directory);
   for (const char* key : {"command", "entrypoint"}) normalize(key, as_words, directory);
   for (const char* key : {"ports", "expose"}) normalize(key, target_ports, directory);
+  normalize("tmpfs", [](const Json& value, const Directory&) { return as_list(value); }, directory);
   normalize("build", long_build, directory);
   normalize("env_file", long_env_files, directory);
   normalize("volumes", volumes_by_target, directory);

@@ -29,6 +29,8 @@ struct ComposeService {
   std::int64_t replicas = 1;
   Words aliases{};
   Words ignored_keys{};
+  bool inherits_health_check = false;  // from its image
+  bool has_init = false;
 };
 
 struct ComposeProject {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "formats/text/shell_word.hpp"
+#include "programs/deployment/config/compose/compose_merge.hpp"
 #include "programs/deployment/config/toml_fields.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -91,21 +92,23 @@ void read_compose_variables(ComposeKeys& keys, const ComposeContext& context,
   });
 }
 
-std::string health_command(ComposeKeys& keys) {
+void read_compose_health(ComposeKeys& keys, ComposeService& service) {
   const Json test = keys.take("/healthcheck/test");
-  if (keys.take_text("/healthcheck/disable") == "true" || test.empty()) return "";
-  if (test.is_string()) return test;
-  Words words = test.get<Words>();
-  if (words.front() == "CMD") std::ranges::transform(words, words.begin(), shell_word);
-  return fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
+  if (is_compose_true(keys.take_text("/healthcheck/disable"))) return;
+  service.inherits_health_check = test.empty();
+  if (test.empty()) return;
+  service.health_check =
+      test.is_string() ? test.get<std::string>() : health_command(test.get<Words>());
 }
 
 void read_compose_mounts(ComposeKeys& keys, const ComposeContext& context,
                          ComposeService& service) {
   using Kind = programs::Mount::Kind;
-  for (const Json& volume : keys.take("/volumes")) {
-    const Kind kind = volume.value("type", "") == "bind" ? Kind::bind : Kind::volume;
-    service.mounts.push_back({kind, volume.value("source", ""), volume.at("target")});
+  for (const Json& volume : keys.take("/volumes"))
+    service.mounts.push_back(mount_of_volume(volume));
+  for (const std::string place : keys.take("/tmpfs")) {
+    const Json volume = volume_in_long_syntax(split_once(place, ':').first, "/");
+    service.mounts.push_back({Kind::memory, "", volume.at("target")});
   }
   for (const std::string section : {"secrets", "configs"}) {
     const Json files = keys.take("/" + section);
@@ -113,7 +116,7 @@ void read_compose_mounts(ComposeKeys& keys, const ComposeContext& context,
       const std::string name = entry.value();
       const Json& source = context.whole.at(section).at(name);
       if (source.contains("file"))
-        service.mounts.push_back({Kind::bind, source["file"], entry.key()});
+        service.mounts.push_back({Kind::bind, source["file"], entry.key(), true});
       if (!source.contains("file"))
         service.ignored_keys.push_back(fmt::format("{}.{}", section, name));
     }
@@ -152,15 +155,30 @@ void read_compose_names(ComposeKeys& keys, const ComposeContext& context, Compos
 
 }  // namespace
 
+std::string health_command(Words test) {
+  if (test.empty()) return "";
+  if (test.front() == "CMD") std::ranges::transform(test, test.begin(), shell_word);
+  return fmt::format("{}", fmt::join(test.begin() + 1, test.end(), " "));
+}
+
+programs::Mount mount_of_volume(const Json& volume) {
+  using Kind = programs::Mount::Kind;
+  const std::string type = volume.value("type", "");
+  const Kind other = type == "tmpfs" ? Kind::memory : Kind::volume;
+  return {type == "bind" ? Kind::bind : other, volume.value("source", ""), volume.at("target"),
+          is_compose_true(volume.value("read_only", ""))};
+}
+
 ComposeService read_compose_service(const std::string& name, const ComposeContext& context,
                                     const VariableScope& scope) {
   ComposeKeys keys(context.whole.at("services").at(name));
   ComposeService service{.name = name,
                          .image = keys.take_text("/image"),
-                         .health_check = health_command(keys),
                          .user = keys.take_text("/user"),
                          .working_directory = keys.take_text("/working_dir")};
   keys.take("/profiles");
+  service.has_init = is_compose_true(keys.take_text("/init"));
+  read_compose_health(keys, service);
   read_compose_build(keys, context, service);
   if (service.image.empty())
     refuse(whole_file, fmt::format("the Compose service {} has no image and no build", name));

@@ -17,6 +17,12 @@ struct ComposeContext {
   std::function<Variables(const std::string& file, const VariableScope& scope)> read_env_file;
 };
 
+/// The shell command of a test such as ["CMD", "curl", "localhost"]; empty for ["NONE"].
+std::string health_command(Words test);
+
+/// `volume` has the long syntax.
+programs::Mount mount_of_volume(const nlohmann::json& volume);
+
 /// Throws BadValue, or json::exception if a value has the wrong type.
 ComposeService read_compose_service(const std::string& name, const ComposeContext& context,
                                     const VariableScope& scope);
