@@ -41,6 +41,10 @@ struct AppDraft {
   std::string compose_file{};
   std::vector<std::string> left_out{};  // of its services
   bool has_sql = false;
+  bool uses_images = false;
+  std::vector<std::string> builds{};            // the commands that build those images
+  std::vector<std::string> unused_builds{};     // those of the images that the draft replaces
+  std::vector<std::string> host_directories{};  // of the Compose services without their images
 };
 
 /// Reads a Compose file, a Procfile, package.json and .env, as far as they exist.

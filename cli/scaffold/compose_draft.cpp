@@ -88,6 +88,24 @@ DraftProgram draft_program(const deployment::NodeGroup& group, const ComposeServ
   return program;
 }
 
+/// Notes what a CI job must build or install for the group, as the draft runs it.
+void note_needs(const deployment::NodeGroup& group, const std::string& directory, AppDraft& draft) {
+  if (!group.image) return;
+  const auto program = std::ranges::find(draft.programs, group.name, &DraftProgram::name);
+  const bool is_on_host = program != draft.programs.end() && !program->host_guess.empty();
+  const bool uses_image =
+      !is_on_host && std::ranges::count(draft.services, group.name, &DraftService::name) == 0;
+  draft.uses_images |= uses_image;
+  if (!group.image->build_command.empty())
+    deployment::add_once(uses_image ? draft.builds : draft.unused_builds,
+                         group.image->build_command);
+  if (is_on_host) {
+    deployment::add_once(
+        draft.host_directories,
+        std::filesystem::path(group.image->build_context).lexically_proximate(directory));
+  }
+}
+
 }  // namespace
 
 Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& draft) {
@@ -128,6 +146,9 @@ Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& dr
       if (!group.runs_once || !program.host_guess.empty())
         draft.programs.push_back(std::move(program));
     }
+  }
+  for (const auto* list : {&groups.services, &groups.programs, &groups.jobs}) {
+    for (const deployment::NodeGroup& group : *list) note_needs(group, groups.directory, draft);
   }
   return {};
 }

@@ -15,6 +15,7 @@
 #include "formats/text/shell_word.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
+#include "programs/deployment/text.hpp"
 #include "programs/images/host_tool.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -35,13 +36,18 @@ constexpr DependencyFile dependency_files[] = {
     {"package-lock.json", "npm", "npm ci"},
     {"Gemfile", "ruby-bundler", "sudo bundle install"},
     {"go.mod", "golang-go", "go build"},
-    {"CMakeLists.txt", "cmake g++-12", "CXX=g++-12 cmake -B build && cmake --build build"}};
+    {"CMakeLists.txt", "cmake g++-12", "CXX=g++-12 cmake -B build && cmake --build build"},
+    {"pyproject.toml", "python3-pip",
+     "sudo pip install --break-system-packages --ignore-installed ."},
+    {"package.json", "npm", "npm install"}};
 
 struct ProjectDraft {
   fs::path directory = ".";
   std::string text{};  // of lockstep.toml
   WorkflowDraft workflow{};
   bool is_application = false;
+  std::vector<std::string> host_directories{"."};  // whose programs run without an image
+  std::vector<std::string> unused_builds{};
 };
 
 bool is_present(const fs::path& path) {
@@ -58,16 +64,48 @@ void add_packages_of(const std::string& service, WorkflowDraft& workflow) {
   if (kind != nullptr) add_package(kind->packages, workflow);
 }
 
-/// A file that exists says more about the servers than a draft can.
-void add_packages_of_file(const fs::path& file, WorkflowDraft& workflow) {
+void add_image_needs(const std::vector<std::string>& builds, WorkflowDraft& workflow) {
+  add_package("skopeo umoci", workflow);
+  for (const std::string& build : builds) {
+    if (build.empty()) continue;
+    deployment::add_once(workflow.commands, build);
+    workflow.needs_docker = true;
+  }
+}
+
+void add_dependencies(const fs::path& top, const std::string& directory, WorkflowDraft& workflow) {
+  for (const DependencyFile& file : dependency_files) {
+    if (!is_present(top / directory / file.name)) continue;
+    add_package(file.packages, workflow);
+    workflow.commands.push_back(
+        directory == "." ? file.command
+                         : fmt::format("(cd {} && {})", shell_path(directory), file.command));
+    return;
+  }
+}
+
+/// A file that exists says more about the groups than a draft can.
+void add_needs_of_file(const fs::path& file, ProjectDraft& draft) {
   ScenarioRequest request;
   request.lock = file;
   const Checked<DrawOptions> options = drawing(request);
-  if (!options) return;
+  if (!options) {  // It may use images that are not built on this machine.
+    if (!draft.unused_builds.empty()) add_image_needs(draft.unused_builds, draft.workflow);
+    return;
+  }
   const auto loaded = deployment::deployment_of(options->base.lock_settings);
   if (!loaded) return;
-  for (const deployment::NodeGroup& service : (*loaded)->services) {
-    if (service.kind != nullptr && !service.image) add_package(service.kind->packages, workflow);
+  for (const auto* groups : {&(*loaded)->services, &(*loaded)->programs, &(*loaded)->jobs}) {
+    for (const deployment::NodeGroup& group : *groups) {
+      if (group.image) {
+        add_image_needs({group.image->build_command}, draft.workflow);
+      } else if (group.kind != nullptr) {
+        add_package(group.kind->packages, draft.workflow);
+      } else if (!group.stub) {
+        deployment::add_once(draft.host_directories,
+                             fs::proximate(group.directory, draft.directory));
+      }
+    }
   }
 }
 
@@ -76,10 +114,9 @@ Checked<ProjectDraft> draft_application(const fs::path& directory, const std::st
   if (!app) return complain(app.error());
   ProjectDraft draft{directory, text_of_draft(*app), {}, true};
   for (const DraftService& service : app->services) add_packages_of(service.kind, draft.workflow);
-  if (!app->compose_file.empty()) {
-    add_package("skopeo umoci", draft.workflow);
-    draft.workflow.commands.emplace_back("docker compose build");
-  }
+  if (!app->compose_file.empty()) draft.host_directories = app->host_directories;
+  if (app->uses_images) add_image_needs(app->builds, draft.workflow);
+  draft.unused_builds = app->unused_builds;
   return draft;
 }
 
@@ -115,11 +152,8 @@ fs::path repository_of(const fs::path& directory) {
 
 /// GitLab has one file for all jobs, so one that exists must include the new one.
 OutputFile workflow_file(const std::string& system, ProjectDraft draft) {
-  for (const DependencyFile& file : dependency_files) {
-    if (!is_present(draft.directory / file.name) || !draft.workflow.commands.empty()) continue;
-    add_package(file.packages, draft.workflow);
-    draft.workflow.commands.emplace_back(file.command);
-  }
+  for (const std::string& directory : draft.host_directories)
+    add_dependencies(draft.directory, directory, draft.workflow);
   const fs::path root = repository_of(draft.directory);
   draft.workflow.directory = fs::relative(draft.directory, root);
   const bool has_gitlab = is_present(root / ".gitlab-ci.yml");
@@ -157,7 +191,7 @@ Checked<ExitCode> init_project(const InitRequest& request, const VerbContext& co
   Checked<ProjectDraft> draft = draft_project(request, context);
   if (!draft) return complain(draft.error());
   const fs::path file = (draft->directory / deployment::default_deployment_file).lexically_normal();
-  if (is_present(file)) add_packages_of_file(file, draft->workflow);
+  if (is_present(file)) add_needs_of_file(file, *draft);
   std::vector<OutputFile> files{{file, draft->text}};
   if (request.ci != "none") files.push_back(workflow_file(request.ci, *draft));
   std::vector<std::string> written;

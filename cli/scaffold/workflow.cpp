@@ -13,6 +13,32 @@
 namespace lockstep {
 namespace {
 
+/// https://docs.gitlab.com/ci/docker/docker_in_docker/
+constexpr const char* gitlab_docker_service = R"(  # Building images needs a privileged runner.
+  services:
+    - docker:28-dind
+  variables:
+    DOCKER_HOST: tcp://docker:2376
+    DOCKER_TLS_CERTDIR: /certs
+    DOCKER_CERT_PATH: /certs/client
+    DOCKER_TLS_VERIFY: "1"
+)";
+
+/// Debian 12 has no `docker compose`. https://docs.docker.com/engine/install/debian/
+constexpr const char* docker_installation[] = {
+    "curl -fsSL https://download.docker.com/linux/debian/gpg -o /etc/apt/keyrings/docker.asc",
+    "echo 'deb [signed-by=/etc/apt/keyrings/docker.asc] https://download.docker.com/linux/debian "
+    "bookworm stable' | tee /etc/apt/sources.list.d/docker.list",
+    "apt-get update && apt-get install -y docker-ce-cli docker-buildx-plugin "
+    "docker-compose-plugin"};
+
+/// A path in a command may have characters that end a plain YAML scalar.
+std::string yaml_command(const std::string& command) {
+  const bool is_plain = command.find(": ") == std::string::npos &&
+                        command.find_first_of("#\n\t") == std::string::npos;
+  return is_plain ? command : json_quoted(command);
+}
+
 /// Returns false if the text does not have the placeholder.
 bool fill_placeholder(std::string& text, std::string_view placeholder, const std::string& value) {
   const std::size_t at = text.find(placeholder);
@@ -34,7 +60,7 @@ std::string fill_workflow(std::string_view workflow, const WorkflowDraft& draft,
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with("SETUP")) {
       line.erase(line.rfind(' ') + 1);
-      for (const std::string& step : steps) text += line + step + "\n";
+      for (const std::string& step : steps) text += line + yaml_command(step) + "\n";
       continue;
     }
     if (!fill_placeholder(line, "DIRECTORY", directory)) fill_placeholder(line, "PREFIX", prefix);
@@ -62,7 +88,14 @@ std::string github_workflow(const WorkflowDraft& draft) {
 }
 
 std::string gitlab_workflow(const WorkflowDraft& draft) {
-  return fill_workflow(templates::test_on_gitlab_yml, draft, shell_path(draft.directory));
+  WorkflowDraft job = draft;
+  std::string workflow(templates::test_on_gitlab_yml);
+  if (draft.needs_docker) {  // GitHub's runners have it.
+    workflow.insert(workflow.find("  before_script:"), gitlab_docker_service);
+    job.commands.insert(job.commands.begin(), std::begin(docker_installation),
+                        std::end(docker_installation));
+  }
+  return fill_workflow(workflow, job, shell_path(draft.directory));
 }
 
 }  // namespace lockstep

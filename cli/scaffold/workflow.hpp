@@ -12,6 +12,7 @@ struct WorkflowDraft {
   std::string directory = ".";          // of lockstep.toml, from the root of the repository
   std::vector<std::string> packages{};  // Debian's
   std::vector<std::string> commands{};  // that install or build the programs
+  bool needs_docker = false;
 };
 
 std::string github_workflow(const WorkflowDraft& draft);
