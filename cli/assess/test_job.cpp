@@ -15,6 +15,7 @@
 #include "cli/input/scenario_source.hpp"
 #include "cli/input/unknown_name.hpp"
 #include "core/fault_table.hpp"
+#include "core/program_settings.hpp"
 #include "harness/catalog/defects.hpp"
 #include "harness/run.hpp"
 #include "harness/search/default_faults.hpp"
@@ -127,6 +128,12 @@ void add_known_scenarios(TestJob& job) {
   }
 }
 
+void add_deployment_warnings(TestJob& job) {
+  if (!runs_deployment(job.options.base)) return;
+  const auto loaded = deployment::deployment_of(job.options.base.lock_settings);
+  if (loaded) std::ranges::copy((*loaded)->warnings, std::back_inserter(job.warnings));
+}
+
 Checked<void> add_saved_runs(TestJob& job, bool is_scenario) {
   if (is_finding(job.target)) return add_saved_finding(job, job.target);
   if (is_scenario && (job.selection.is_all || job.has_only_saved_runs)) {
@@ -186,6 +193,7 @@ Checked<TestJob> test_job_of(const TestRequest& typed) {
   job.command = test_command(for_command, job.budget.value_or(usual_model_budget));
   const Checked<bool> is_scenario = prepare_target(job, *project);
   if (!is_scenario) return complain(is_scenario.error());
+  add_deployment_warnings(job);
   choose_findings_directory(job, *project, *is_scenario);
   if (ok = add_saved_runs(job, *is_scenario); !ok) return complain(ok.error());
   return job;

@@ -195,7 +195,7 @@ class Preparation {
       if (!is_database || has_any_file(run_.data_of(id))) continue;
       error_ =
           service.name +
-          R"( keeps its data outside its volumes. Name that directory, such as volumes = ["/data"])";
+          R"( keeps its data outside its volumes. Add the directory, as in volumes = ["/data"])";
     }
   }
 
