@@ -90,6 +90,16 @@ lockstep_script_test(Container.TheSeccompProfileIsSufficientAndMinimal programs 
   programs/container_profile_test.py $<TARGET_FILE:lockstep>)
 lockstep_script_test(Images.RunAsNodes programs 600 programs/images/images_test.py
   $<TARGET_FILE:lockstep>)
+lockstep_script_test(Images.HaveTheProcessesAndMountsOfContainers programs 600
+  programs/images/containers_test.py $<TARGET_FILE:lockstep>)
+lockstep_script_test(Compose.GivesTheExpectedValues programs 600
+  programs/images/compose_values_test.py $<TARGET_FILE:lockstep>)
+lockstep_script_test(Compose.TheExpectedValuesAreThoseOfDockerCompose real 600
+  programs/images/compose_values_test.py $<TARGET_FILE:lockstep> InCompose)
+lockstep_script_test(InitCommand.WritesAJobThatRunsItsOwnDraft programs 600
+  cli/scaffold/workflow_test.py $<TARGET_FILE:lockstep>)
+lockstep_script_test(Applications.GetValidHttpAndLeaveOneFindingWithoutSecrets deployment 600
+  programs/deployment/application_test.py $<TARGET_FILE:lockstep>)
 lockstep_script_test(Images.TheShopRunsFromAComposeFileAndARegistry programs 900
   programs/images/shop_test.py $<TARGET_FILE:lockstep>)
 lockstep_test(events IN programs/events DEPENDS lockstep::events lockstep::locks lockstep::reports)

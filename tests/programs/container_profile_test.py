@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 """container_profile_test.py LOCKSTEP: tests tools/container/seccomp.json as a real filter."""
 
 import copy
@@ -11,6 +11,8 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+
+from images.image_builder import busybox, save_image
 
 SOURCE = Path(__file__).resolve().parents[2]
 PROFILE = json.loads((SOURCE / "tools/container/seccomp.json").read_text())
@@ -95,6 +97,15 @@ def facts_under(profile):
     return set(re.findall(r'fact:([^"]+)', history)), output
 
 
+def pid_in_image(profile):
+    with tempfile.TemporaryDirectory(dir="/tmp") as name:
+        os.chmod(name, 0o755)
+        save_image(f"{name}/a.tar", [busybox()], Cmd=["sh", "-c", 'echo {\\"holds\\":\\"p$$\\"}'])
+        Path(name, "lockstep.toml").write_text('app.image = "a.tar"')
+        output, history = run_under(profile, LOCKSTEP, "run", name, "-o", "out")
+    return (re.findall(r'"p(\d)"', history) or [output])[0]
+
+
 def is_addition(rule):
     return rule["comment"].startswith("Beyond Docker's default")
 
@@ -123,12 +134,15 @@ class Profile(unittest.TestCase):
     def test_each_addition_to_dockers_default_is_needed(self):
         additions = [(index, name) for index, rule in enumerate(PROFILE["syscalls"])
                      if is_addition(rule) for name in rule["names"]]
-        self.assertEqual(len(additions), 9)  # tools/packaging/README.md lists them.
+        self.assertEqual(len(additions), 10)  # tools/packaging/README.md lists them.
         for index, name in additions:
             smaller = copy.deepcopy(PROFILE)
             rule = smaller["syscalls"][index]
             rule["names"].remove(name)
             with self.subTest(name=name, rule=rule["comment"]):
+                if "PID 1" in rule["comment"]:
+                    self.assertEqual([pid_in_image(PROFILE), pid_in_image(smaller)], ["1", "2"])
+                    continue
                 facts, output = facts_under(smaller)
                 self.assertNotIn("container_exec.py", output)
                 self.assertNotIn(purpose_of(name, rule), facts)

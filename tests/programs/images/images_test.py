@@ -3,17 +3,14 @@
 
 import json
 import os
-import shutil
+import select
 import subprocess
-import sys
 import tarfile
-import tempfile
 import unittest
 from pathlib import Path
 
 from image_builder import Layer, busybox, save_image
-
-LOCKSTEP = os.path.abspath(sys.argv.pop(1))
+from project_case import ProjectCase
 
 # Threads race for a counter, so the output shows how they were scheduled.
 THREADS = """
@@ -37,27 +34,7 @@ int main(void) {
 """
 
 
-class Images(unittest.TestCase):
-    def setUp(self):
-        self.top = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/tmp")))
-        self.variables = {"PATH": f"{self.top}/bin:/usr/bin", "HOME": str(self.top)}
-
-    def lockstep(self, *arguments):
-        return subprocess.run([LOCKSTEP, *arguments], cwd=self.top, env=self.variables, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
-
-    def run_file(self, text):
-        (self.top / "lockstep.toml").write_text('duration = "3s"\nsettle = "0s"\n' + text)
-        shutil.rmtree(self.top / "out", ignore_errors=True)  # An old log would hide a failure.
-        return self.lockstep("run", ".", "-o", "out")
-
-    def output_of(self, text, node="app-1"):
-        """Runs the deployment, and returns what the node printed."""
-        printed = self.run_file(text)
-        log = self.top / f"out/node.{node}.log"
-        self.assertTrue(log.exists(), printed)
-        return [line.partition(" ")[2] for line in log.read_text().splitlines()]
-
+class Images(ProjectCase):
     def test_a_node_has_the_entry_point_variables_user_and_directory_of_its_image(self):
         script = '#!/bin/sh\necho "$@" $A $B $(id -un) $HOME $(pwd)\ntest -e /usr/bin/python3'
         save_image(self.top / "a.tar", [busybox().text("start", script + " || echo alone")],
@@ -68,7 +45,6 @@ class Images(unittest.TestCase):
         self.assertEqual(self.output_of('[app]\nimage = "a.tar"\ncommand = "two"')[0][:4], "two ")
 
     def test_a_node_gets_the_files_that_a_cluster_gives_to_its_clients(self):
-        (self.top / "bin").mkdir()
         serve = "echo all system priority classes are created; python3 -m http.server 6443"
         for name, text in (("etcd", "echo serving client traffic; sleep 99"),
                            ("kube-apiserver", serve)):
@@ -109,17 +85,31 @@ class Images(unittest.TestCase):
         self.assertEqual(len(list(self.top.glob(".cache/lockstep/images/*/root"))), 1)
         self.assertTrue((self.top / "odd: name.tgz").exists())
 
-    def test_an_image_comes_from_the_local_docker_store_and_is_copied_once(self):
-        save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "hello"])
-        (self.top / "bin").mkdir()
-        for tool, script in ("docker", "echo sha256:4711"), ("skopeo", f"""
-                echo "$@" >>{self.top}/calls
-                exec /usr/bin/skopeo "${{@/docker-daemon:sha256:4711/docker-archive:a.tar}}" """):
-            (self.top / "bin" / tool).write_text("#!/bin/bash\n" + script)
-            (self.top / "bin" / tool).chmod(0o755)
-        for _ in range(2):
-            self.assertEqual(self.output_of('[app]\nimage = "shop"'), ["hello"])
-        self.assertEqual(len((self.top / "calls").read_text().splitlines()), 1)
+    def test_a_local_image_is_saved_once_by_the_command_of_its_engine(self):
+        for engine, name in ("podman", "4711"), ("docker", "sha256:4712"):
+            save_image(self.top / "a.tar", [busybox()], Cmd=["echo", engine])
+            self.mock(engine, f"""[ $1 = image ] && exec echo {name}
+                                  echo "$@" >>{engine}.calls; cat a.tar""")
+            for _ in range(2):
+                self.assertEqual(self.output_of('[app]\nimage = "shop"'), [engine])
+            self.assertEqual((self.top / f"{engine}.calls").read_text(), f"save -- {name}\n")
+
+    def test_an_engine_that_fails_or_writes_too_much_is_reported(self):
+        self.variables["LOCKSTEP_MAX_IMAGE_MB"] = "1"
+        for script, reason in (("echo engine is busy >&2; exit 1", "engine is busy"),
+                               ("head -c 2M /dev/zero; exec sleep 9", "limit of 1 MiB")):
+            self.mock("docker", f"[ $1 = image ] && exec echo 4711\n{script}")
+            self.assertIn(reason, self.run_file('[app]\nimage = "shop"'))
+
+    def test_the_unpacking_ends_when_lockstep_is_killed(self):
+        save_image(self.top / "a.tar", [Layer()])
+        self.write("lockstep.toml", '[app]\nimage = "a.tar"')
+        os.mkfifo(self.top / "alive")
+        self.mock("umoci", "exec sleep 20 >alive")
+        process = self.start("run", ".")
+        with open(self.top / "alive") as alive:
+            process.kill()
+            self.assertEqual(select.select([alive], [], [], 10)[0], [alive])
 
     def test_a_saved_run_says_that_its_image_has_changed(self):
         save_image(self.top / "a.tar", [busybox()], Cmd=["echo", "old"])
@@ -166,7 +156,7 @@ class Images(unittest.TestCase):
 services:
   writer:
     image: ./a.tar
-    command: sh -c 'sleep 1; echo shared >/out/file; echo changed >/settings; sleep 100'
+    command: sh -c 'sleep 1; echo changed >>/settings; echo shared >/out/file; sleep 100'
     volumes: [files:/out, ./settings:/settings]
     healthcheck: {test: [CMD, test, -s, /out/file]}
   reader:
@@ -177,12 +167,11 @@ services:
 volumes: {files: null}
 """)
         self.assertEqual(self.output_of('compose = "compose.yaml"\n[nodes.reader]', "reader-1"),
-                         ["shared", "from the host"])
+                         ["shared", "from the host", "changed"])
         self.assertEqual((self.top / "settings").read_text(), "from the host\n")
 
     def test_an_image_that_is_not_built_is_never_pulled_and_its_command_is_printed(self):
         (self.top / "compose.yaml").write_text("services: {web: {build: .}}")
-        (self.top / "bin").mkdir()
         self.variables["PATH"] = str(self.top / "bin")
         self.assertIn("build it: docker compose -f compose.yaml build web",
                       self.run_file('compose = "compose.yaml"'))
