@@ -93,6 +93,8 @@ class EventRecorder::Link final : public protocols::EventSink {
   void spoil_reply(std::string& bytes) {
     if (!failure_) return;
     if (failure_ == CallFailure::http_error) {
+      // The call must take effect, so the client must still be asked for its body.
+      if (bytes == "HTTP/1.1 100 Continue\r\n\r\n") return;
       // The response closes the connection, so nothing of the server follows it.
       bytes = std::exchange(is_muted_, true) ? "" : protocols::gateway_timeout_response();
     } else if (protocols::replace_sql_error(observed_.protocol, *failure_, bytes)) {

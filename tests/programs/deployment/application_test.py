@@ -63,6 +63,14 @@ class Application(ProjectCase):
             idempotency_header = "Key"
             routes = [{ post = "/*", body = "{n}" }]"""), ["1", "2", "1"])
 
+    def test_a_call_that_waits_before_its_body_takes_effect_despite_an_http_error(self):
+        self.write("calls.sh", """for n in 1 2 3; do
+            curl -s --retry 1 -H 'Expect: 100-continue' -d $n http://pay/a; done; sleep 99""")
+        self.write("lockstep.toml", """app.command = "sh calls.sh"
+            services.pay = "http"
+            invariant = [{ calls = "POST /a", each = "at most once" }]""")
+        self.assertIn("occurs 2 times", self.lockstep("test", "--faults", "http-error", "--quick"))
+
     def test_no_report_has_a_secret_that_is_escaped_or_comes_from_the_shell(self):
         self.variables.update(HOOK_SECRET="HUSH-hook1", GITHUB_ACTIONS="true",
                               GITHUB_STEP_SUMMARY="summary.md")
