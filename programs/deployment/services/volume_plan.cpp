@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "core/sorting.hpp"
 #include "programs/deployment/config/toml_fields.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
@@ -80,7 +81,7 @@ class VolumePlanner {
       if (std::ranges::count(wanted, target, &Mount::target) == 0)
         wanted.push_back({Mount::Kind::volume, "", target});
     }
-    std::ranges::stable_sort(wanted, {}, &Mount::target);
+    sort_stably_by(wanted, [](const Mount& mount) { return mount.target; });
     std::vector<Mount> planned;
     for (const Mount& mount : wanted) {
       const bool is_shared = must_share(group, mount, replicas);
