@@ -61,6 +61,7 @@ find_package(pugixml REQUIRED)
 find_package(simdjson REQUIRED)
 find_library(UCHARDET_LIBRARY uchardet REQUIRED)
 find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+find_library(BSON_LIBRARY bson-1.0 REQUIRED)
 find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 find_library(NGHTTP2_LIBRARY nghttp2 REQUIRED)
 find_package(CLI11 REQUIRED)
@@ -78,7 +79,7 @@ target_link_libraries(lockstep_backends PRIVATE ${LUA_LIBRARIES})
 lockstep_library(formats DEPENDS lockstep::core lockstep::proto)
 target_link_libraries(lockstep_formats PRIVATE
   ZLIB::ZLIB pugixml::pugixml simdjson::simdjson ${UCHARDET_LIBRARY} ${UTF8PROC_LIBRARY}
-  ${PG_QUERY_LIBRARY} ${NGHTTP2_LIBRARY})
+  ${PG_QUERY_LIBRARY} ${NGHTTP2_LIBRARY} ${BSON_LIBRARY})
 lockstep_uses_headers(lockstep_formats Boost::headers nlohmann_json::nlohmann_json
   tomlplusplus::tomlplusplus)
 lockstep_embed(lockstep_formats formats_embedded lockstep::lesson_files data/lessons/*.toml)

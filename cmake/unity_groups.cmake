@@ -92,6 +92,8 @@ lockstep_unity_group(formats history/log logs/heuristics/name_boundaries
   time/month_names time/zone_names)
 lockstep_unity_group(formats protocols/coordination protocols/etcd protocols/etcd_keys
   protocols/grpc protocols/zookeeper protocols/zookeeper_calls)
+lockstep_unity_group(formats protocols/bson_tree protocols/mongodb protocols/mongodb_accesses
+  protocols/mongodb_commands protocols/postgres_dialect protocols/redis_key_specs)
 lockstep_unity_group(formats history/proto scenario/saved_scenario syntax/lenient_json
   time/timestamp)
 lockstep_unity_group(reports report diagnosis/assumption diagnosis/incident diagnosis/lease_left

@@ -17,8 +17,10 @@ struct KnownProtocol {
   std::unique_ptr<Decoder> (*make_decoder)(EventSink& sink);
 };
 
-// HTTP comes before Redis, because "GET / HTTP/1.1" is also an inline command.
+// HTTP comes before Redis, because "GET / HTTP/1.1" is also an inline command. MongoDB comes
+// first, because its first byte is part of a length, and can be any letter.
 constexpr KnownProtocol known_protocols[] = {
+    {Protocol::mongodb, false, is_mongodb_request, make_mongodb_decoder},
     {Protocol::etcd, false, is_http2_preface, make_etcd_decoder},
     {Protocol::http, false, is_http_request, make_http_decoder},
     {Protocol::redis, false, is_redis_request, make_redis_decoder},

@@ -2,6 +2,7 @@
 // What the decoder of one protocol implements. conversation.cpp chooses it by the first bytes.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,9 @@ struct ScriptCall {
   std::vector<std::string> words;
   Datum reply;
 };
+
+/// The events of each transaction that has an ID, in order.
+using Transactions = std::map<std::string, std::vector<Event*>>;
 
 /// Stores the events of one connection.
 class EventSink {
@@ -35,6 +39,11 @@ class EventSink {
   /// Called for each Redis command that the server has executed, before `complete`. For a script,
   /// it returns the commands that the script called, if they are known.
   virtual std::optional<std::vector<ScriptCall>> observe(const Event& /*command*/) { return {}; }
+  /// A transaction of MongoDB may use any connection, so the sinks of one client can share these.
+  virtual Transactions& transactions() { return transactions_; }
+
+ private:
+  Transactions transactions_;
 };
 
 /// Bytes may be split anywhere. A decoder takes whole messages from the front of the buffer, and
@@ -54,6 +63,7 @@ enum class Match : std::uint8_t { no, too_early, yes };
 Match is_redis_request(std::string_view bytes);
 Match is_postgres_startup(std::string_view bytes);
 Match is_mysql_greeting(std::string_view bytes);
+Match is_mongodb_request(std::string_view bytes);
 Match is_http_request(std::string_view bytes);
 Match is_zookeeper_connect(std::string_view bytes);
 Match is_http2_preface(std::string_view bytes);
@@ -62,6 +72,7 @@ Match is_http2_settings(std::string_view bytes);
 std::unique_ptr<Decoder> make_redis_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_postgres_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_mysql_decoder(EventSink& sink);
+std::unique_ptr<Decoder> make_mongodb_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_http_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_zookeeper_decoder(EventSink& sink);
 std::unique_ptr<Decoder> make_etcd_decoder(EventSink& sink);

@@ -377,9 +377,16 @@ void set_redis_reply(Event& command, const Datum& reply) {
                     .text = reply_text(reply),
                     .rows = {{reply}}};
   if (!command.script.empty()) return;
+  const auto entry = command_table().find(command.name);
   for (std::size_t i = 0; i < command.accesses.size(); ++i) {
-    const CommandGroup& group = *command_table().at(command.name).group;
-    command.accesses[i].has_effect = has_effect_on(command, group, i, reply);
+    DataAccess& access = command.accesses[i];
+    if (entry != command_table().end()) {
+      access.has_effect = has_effect_on(command, *entry->second.group, i, reply);
+    } else {
+      // The server has named the keys, but not what its reply means.
+      const bool may_have_written = access.writes() && access.kind != Effect::remove && !is_error;
+      access.has_effect = may_have_written || is_truthy(reply);
+    }
   }
 }
 

@@ -53,7 +53,10 @@ SqlStatement::SqlStatement(std::string source, Protocol dialect)
     : source_(std::move(source)),
       dialect_(dialect),
       tokens_(sql_tokens(source_, dialect)),
-      tree_(parse_postgres(dialect == Protocol::mysql ? mysql_as_postgres(tokens_) : source_)) {}
+      tree_(parse_postgres(dialect == Protocol::mysql ? mysql_as_postgres(tokens_) : source_)) {
+  if (!tree_ && dialect == Protocol::postgres && source_.size() <= longest_parsed_statement)
+    tree_ = parse_postgres(as_postgres_15(tokens_));
+}
 
 std::size_t SqlStatement::parameter_count() const {
   return tokens_.empty() ? 0 : std::ranges::max(tokens_, {}, &SqlToken::parameter).parameter;
@@ -85,7 +88,9 @@ void SqlStatement::interpret(Event& event) const {
     });
   } else {
     interpret_unparsed(event);
-    event.is_understood = event.accesses.empty() && event.name != "WITH";
+    const bool has_query = is_one_of(event.name, {"SELECT", "("}) &&
+                           std::ranges::count(tokens_, "FROM", &SqlToken::upper) > 0;
+    event.is_understood = event.accesses.empty() && event.name != "WITH" && !has_query;
   }
   event.action = action_of(tree_, event);
 }
@@ -114,7 +119,7 @@ void SqlStatement::interpret_unparsed(Event& event) const {
     if (close == tokens.size()) break;
     const SqlTokens call = tokens.subspan(i, close + 1 - i);
     const SqlNode tree = parse_postgres(
-        "SELECT " + (dialect_ == Protocol::mysql ? mysql_as_postgres(call) : sql_text(call)));
+        "SELECT " + (dialect_ == Protocol::mysql ? mysql_as_postgres(call) : as_postgres_15(call)));
     std::ranges::move(sql_locks(tree, event), std::back_inserter(event.locks));
     i = close;
   }

@@ -35,5 +35,7 @@ std::size_t find_outermost(SqlTokens tokens, std::string_view word_or_sign, std:
 /// Rewrites a statement of MySQL so that PostgreSQL's parser finds the same tables, columns and
 /// locks in it. The result is not meant to be executed.
 std::string mysql_as_postgres(SqlTokens tokens);
+/// The same for a statement of PostgreSQL 16 to 18.
+std::string as_postgres_15(SqlTokens tokens);
 
 }  // namespace lockstep::protocols

@@ -5,6 +5,7 @@
 #include "core/cancellation.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "core/without_ids.hpp"
 #include "harness/directed/data_comparison.hpp"
@@ -43,7 +44,7 @@ bool has_blocked_rival(const Outcome& outcome, const Order& order) {
   return !rival.unit.is_job() && rival.to > log.resumed &&
          std::ranges::none_of(rival.events, [&](std::size_t index) {
            const Event& event = outcome.record.events->events[index];
-           return is_sql(event.protocol) && event.action == Event::Action::write &&
+           return has_rows(event.protocol) && event.action == Event::Action::write &&
                   event.sent < log.resumed && event.replied > log.resumed;
          });
 }

@@ -141,6 +141,8 @@ class EventRecorder::Link final : public protocols::EventSink {
     note_origin();
     if (event.protocol == Protocol::redis) {
       event.text = cut(redis::as_typed(protocols::redis_words(event)), protocols::longest_text);
+      if (!event.is_understood && recorder_.describe_command && observed_.origin != Origin::server)
+        recorder_.describe_command(event, server_.id());
     }
     const bool is_reply = event.action == Event::Action::received;
     if (!is_reply) parts_.push_back(event.text);
@@ -175,6 +177,8 @@ class EventRecorder::Link final : public protocols::EventSink {
     }
     mark_replied(event);
   }
+
+  protocols::Transactions& transactions() override { return recorder_.transactions_[client_.id()]; }
 
   void mention(const std::string& text) override { mentioned_ = text; }
 

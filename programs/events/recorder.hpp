@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "core/events.hpp"
+#include "formats/protocols/decoder.hpp"
 #include "programs/events/lock_reader.hpp"
 #include "programs/program.hpp"
 
@@ -35,6 +36,8 @@ class EventRecorder {
   /// locks are those that the events so far reveal.
   std::function<void(const Event& event, Env& client)> on_request;
   std::function<void(const Event& event, Env& client)> on_answer;
+  /// May complete a Redis command that Lockstep's table lacks.
+  std::function<void(Event& command, NodeId server)> describe_command;
 
   /// This object must outlive the tap.
   std::unique_ptr<programs::Tap> tap(Env& env, const programs::ConnectionEnd& end);
@@ -63,6 +66,7 @@ class EventRecorder {
   LockReader locks_;
   std::map<LinkKey, std::shared_ptr<Link>> unaccepted_;
   std::map<std::string, std::unique_ptr<RedisCopy>> copies_;  // by store
+  std::map<NodeId, protocols::Transactions> transactions_;    // by client
   std::set<Speaker> serving_;
   /// By node and protocol, the connections with which it forwards requests.
   std::map<std::pair<std::string, Protocol>, std::vector<std::size_t>> forwarding_;

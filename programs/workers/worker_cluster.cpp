@@ -11,6 +11,7 @@
 #include "core/program_settings.hpp"
 #include "core/signal.hpp"
 #include "core/sorting.hpp"
+#include "core/unread_event.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/locks/lock_keys.hpp"
 #include "programs/workers/http_resource.hpp"
@@ -64,6 +65,16 @@ void claim_what_holds_declare(Record& record) {
   const bool is_uniform =
       std::ranges::count(record.beliefs, permits, &Belief::permits) == std::ssize(record.beliefs);
   claims.permits = is_uniform ? permits : 1;
+}
+
+void add_unread_requests(const EventLog& log, std::vector<std::string>& warnings) {
+  std::set<std::string> parts;
+  for (const Event& event : log.events) {
+    const std::string part = unread_part_of(event);
+    if (part.empty() || !is_data_store(event.protocol) || !log.is_from_application(event)) continue;
+    if (parts.size() < most_unread_parts && parts.insert(part).second)
+      warnings.push_back("Lockstep did not see " + part);
+  }
 }
 
 }  // namespace
@@ -376,6 +387,7 @@ Nondeterminism WorkerCluster::find_nondeterminism() const {
 }
 
 void WorkerCluster::collect_problems(const Record& record) {
+  add_unread_requests(events_.log(), problems_.warnings);
   for (const auto& [node, client] : clients_) {
     if (client.session && client.session->was_active()) {
       failures_.made_progress(client.seen.name, now());

@@ -50,6 +50,7 @@ TEST(Packages, DevInstallsTheseLibraries) {
   expected.insert(
       {"libkainjow-mustache-dev", "libpg-query-dev", "libuchardet-dev", "libutf8proc-dev"});
   expected.insert("libnghttp2-dev");
+  expected.insert("libbson-dev");
   for (const auto& [debian, cmake] : dependencies) expected.insert(debian);
   EXPECT_EQ(all_of(file("tools/scripts/needs.sh"), R"(\n(\S+) *\| program)"), expected);
 }

@@ -22,6 +22,7 @@ libyaml-cpp-dev      | program | reads Compose files for `lockstep new app`
 libuchardet-dev      | program | detects the encoding of logs
 libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test
+libbson-dev          | program | reads the documents of MongoDB's clients
 libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
 libsqlite3-dev       | program | campaign files
 libzydis-dev         | program | decodes the machine code of programs under test
@@ -78,6 +79,8 @@ default-jre-headless | real    | runs ZooKeeper
 pgbouncer            | real    | the real pooler that the simulated one is compared with
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
 golang-go            | tests   | builds the example worker in Go, and a program with a known bug
+python3-pymongo      | real    | the client of the service mongodb
+python3-pymysql      | real    | the driver of the application on MySQL
 python3-pytest       | real    | runs the manual's example for pytest
 golang-github-gomodule-redigo-dev | real | its Redis client
 default-jdk-headless | real    | compiles the example worker in Java

@@ -6,6 +6,7 @@
 
 #include "core/holders.hpp"
 #include "core/point.hpp"
+#include "core/row_stores.hpp"
 #include "harness/assess/plan/rivals.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/holder_conduct.hpp"
@@ -29,14 +30,14 @@ std::vector<bool> effects_of(const EventLog& log) {
   for (const Event& event : log.events) {
     const bool has_written = std::ranges::any_of(
         event.accesses, [](const DataAccess& one) { return one.writes() && one.has_effect; });
-    if (has_written && is_sql(event.protocol) && event.committed_by)
+    if (has_written && has_rows(event.protocol) && event.committed_by)
       effects[*event.committed_by] = true;
     const bool has_locked = std::ranges::any_of(event.locks, [](const LockOperation& lock) {
       return lock.succeeded && lock.scope != Scope::transaction && lock.scope != Scope::row &&
              lock.kind != LockOperation::Kind::check;
     });
     const bool is_opaque = event.protocol == Protocol::unknown || event.protocol == Protocol::http;
-    if ((has_written && !is_sql(event.protocol)) || has_locked ||
+    if ((has_written && !has_rows(event.protocol)) || has_locked ||
         (is_opaque && may_change(event)) || event.action == Event::Action::received) {
       effects[event.index] = true;
     }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/row_stores.hpp"
+#include "core/unread_event.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
@@ -30,17 +32,20 @@ bool changes_checked_data(const Event& event, const InvariantEvidence& checks) {
     return checks.reads_other_data || checks.objects.contains(without_ids(object));
   };
   if (event.protocol == Protocol::http) return is_checked(event.server);
-  if (is_sql(event.protocol) && !event.committed_by) return false;
+  if (has_rows(event.protocol) && !event.committed_by) return false;
   return std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
     return access.writes() && access.has_effect && is_checked(access.object);
   });
 }
 
 void note_unreadable(const Event& event, const Record& record, TestEvidence& evidence) {
-  if (event.is_understood || !event.result.is_ok()) return;
-  evidence.unreadable.insert(
-      is_sql(event.protocol) ? "locks in a statement that could not be parsed (" + event.name + ")"
-                             : "the effect of the unknown command " + event.name);
+  const std::string unread = unread_part_of(event);
+  // Of some commands, only the keys are known.
+  const bool has_unknown_effect =
+      !event.is_observed && event.script.empty() && event.result.is_ok();
+  if (unread.empty() && !has_unknown_effect) return;
+  if (!unread.empty() && evidence.unreadable.size() < most_unread_parts)
+    evidence.unreadable.insert(unread);
   const auto names_lock = [&](const ObservedGrant& grant) {
     return std::ranges::count(event.parameters, grant.key, &Datum::bytes) > 0;
   };
@@ -63,6 +68,8 @@ bool is_rejected_write(const Event& event) {
     return event.result.code == "BadVersion";
   // These are the violations of a constraint, and the failure to serialize.
   const std::string& code = event.result.code;
+  if (event.protocol == Protocol::mongodb && event.result.is_error())
+    return code == "11000" || code == "112";
   if (event.result.is_error()) return code.starts_with("23") || code == "40001" || code == "1062";
   return event.result.status != EventResult::Status::pending &&
          std::ranges::any_of(event.accesses, [](const DataAccess& access) {

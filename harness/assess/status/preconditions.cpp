@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/holders.hpp"
+#include "core/row_stores.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 
@@ -81,7 +82,7 @@ class PreconditionCheck {
     return std::ranges::any_of(requests_, [&](const Event* event) {
       const WorldTime end = finished_at(*event, log_);
       if (event->client == client || event->sent > to || end < from) return false;
-      const bool is_blocked = end >= to && is_sql(event->protocol) && may_change(*event);
+      const bool is_blocked = end >= to && has_rows(event->protocol) && may_change(*event);
       return is_blocked || uses_any_of(*event, had_time ? written_ : rivalry.data);
     });
   }

@@ -87,6 +87,7 @@ enum class Stores : std::uint8_t {
   sql_row,  // one SQL database, and a row that the read found
   sql,      // one SQL database
   redis,    // one Redis database
+  mongodb,
   http,
   queue,             // the job was removed from a queue
   sql_then_message,  // a commit, and a message to another store

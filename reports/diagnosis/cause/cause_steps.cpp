@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/experiment.hpp"
+#include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 #include "reports/wording/plain.hpp"
@@ -199,7 +200,7 @@ StoryStep step_of(const Event& event, const std::string& lane, const Outcome& ou
     detail.holder = is_lock(release) && release->kind == LockOperation::Kind::remove ? "*" : lane;
     detail.acquires = is_lock(acquire) && !is_lock(release);
   }
-  const bool is_data = detail.lock.empty() || (is_sql(event.protocol) && acquire != nullptr);
+  const bool is_data = detail.lock.empty() || (has_rows(event.protocol) && acquire != nullptr);
   if (is_data && !event.accesses.empty() && (acquire == nullptr || acquire->succeeded)) {
     const DataAccess& access = event.accesses.front();
     detail.object = access.object;

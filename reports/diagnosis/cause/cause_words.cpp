@@ -205,6 +205,18 @@ const std::vector<FixRow>& fix_rows() {
        "Read the row of {object} with SELECT ... FOR UPDATE, in the same transaction as the write.",
        Mechanism::no_lock},
       {{interrupted_job}, {Stores::redis}, "Send these writes in one MULTI or one Lua script."},
+      {{lost_update},
+       {Stores::mongodb},
+       "Change the document of {object} with an operator such as $inc. Or put the value that was "
+       "read into the update's filter, and retry if nothing matches.",
+       Mechanism::no_lock},
+      {{interrupted_job},
+       {Stores::mongodb},
+       "Make all writes of this request or job in one transaction, which needs a replica set."},
+      {{repeated_side_effect},
+       {Stores::mongodb},
+       "Store the job's ID with the {effect}, and let its filter or a unique index reject an ID "
+       "that is already there."},
       {{read_skew}, {Stores::message_then_sql}, "Write to {target} only after the commit."},
       {{read_skew},
        {Stores::sql},

@@ -5,6 +5,7 @@
 
 #include <ranges>
 #include "core/program_settings.hpp"
+#include "core/row_stores.hpp"
 #include "core/unit_log.hpp"
 #include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
@@ -64,7 +65,7 @@ std::string general_fix(const Investigation& run, const Cause& cause, const Unit
       last = statement_name(commit, run.log());
   }
   const bool is_in_transaction =
-      is_sql(first.protocol) && first.transaction && first.committed_by != first.index;
+      has_rows(first.protocol) && first.transaction && first.committed_by != first.index;
   return fmt::format(
       "Hold one lock, which all replicas share, from before {}the {} until after the {}. The other "
       "requests or jobs in the evidence must hold it too.",

@@ -5,6 +5,7 @@
 #include <boost/graph/breadth_first_search.hpp>
 #include <span>
 
+#include "core/row_stores.hpp"
 #include "formats/protocols/values.hpp"
 
 namespace lockstep::reports {
@@ -44,7 +45,7 @@ bool excludes(const DataAccess& one, const DataAccess& other) {
 /// Whether they certainly concern the same key or row.
 bool share_row(const Touch& one, const Touch& other) {
   if (!may_meet(one, other)) return false;
-  if (!is_sql(one.event->protocol)) return true;
+  if (!has_rows(one.event->protocol)) return true;
   const DataAccess& first = *one.access;
   const DataAccess& second = *other.access;
   if (first.kind == TouchKind::create || second.kind == TouchKind::create) return false;
@@ -64,7 +65,7 @@ bool found_nothing(const Touch& read) {
 bool overwrites(const Touch& write, const Touch& earlier) {
   const std::vector<Field>& values = write.access->values;
   return write.access->kind == TouchKind::overwrite &&
-         (!is_sql(write.event->protocol) || std::ranges::any_of(values, [&](const Field& field) {
+         (!has_rows(write.event->protocol) || std::ranges::any_of(values, [&](const Field& field) {
            return !field.is_relative && !field.time &&
                   has_field(earlier.access->values, field, false);
          }));
@@ -72,7 +73,7 @@ bool overwrites(const Touch& write, const Touch& earlier) {
 
 /// Whether a column that the write sets is in the result, perhaps with its table as a prefix.
 bool returns_written_column(const Touch& read, const Touch& write) {
-  return !is_sql(read.event->protocol) ||
+  return !has_rows(read.event->protocol) ||
          std::ranges::any_of(write.access->values, [&](const Field& field) {
            return std::ranges::any_of(read.event->result.columns, [&](const std::string& column) {
              return protocols::to_lower(column).ends_with(protocols::to_lower(field.name));
@@ -84,7 +85,7 @@ bool loses_write(const Dependency& out, const Dependency& back) {
   const Touch& write = *back.later;
   const bool erases = write.access->kind == TouchKind::remove &&
                       out.later->access->kind != TouchKind::remove &&
-                      !is_sql(write.event->protocol);
+                      !has_rows(write.event->protocol);
   return out.later == back.earlier && share_row(*out.later, write) &&
          returns_written_column(*out.earlier, *out.later) &&
          (erases || overwrites(write, *out.later));
@@ -92,7 +93,7 @@ bool loses_write(const Dependency& out, const Dependency& back) {
 
 bool fills_cache(const Dependency& out, const Dependency& back) {
   const TouchKind kind = back.later->access->kind;
-  return is_sql(out.earlier->event->protocol) && back.later->event->protocol == Protocol::redis &&
+  return has_rows(out.earlier->event->protocol) && back.later->event->protocol == Protocol::redis &&
          (kind == TouchKind::overwrite || kind == TouchKind::create);
 }
 
@@ -135,7 +136,7 @@ constexpr CycleName cycle_names[] = {
 bool depends(const Touch& earlier, const Touch& later, EdgeKind kind) {
   if (!may_meet(earlier, later)) return false;
   const auto only_inserts = [](const Touch& one) {
-    return one.access->kind == TouchKind::create && is_sql(one.event->protocol);
+    return one.access->kind == TouchKind::create && has_rows(one.event->protocol);
   };
   if (kind == EdgeKind::write_write && only_inserts(later)) return false;
   if (kind == EdgeKind::read_write && earlier.access->kind == TouchKind::take) return false;
@@ -147,6 +148,7 @@ bool depends(const Touch& earlier, const Touch& later, EdgeKind kind) {
 Stores stores_of(const Conflict& conflict) {
   const Touch& read = *conflict.out.earlier;
   const Touch& last = *conflict.back.later;
+  if (read.event->protocol == Protocol::mongodb && read.store == last.store) return Stores::mongodb;
   if (!is_sql(read.event->protocol))
     return read.event->protocol == Protocol::redis && read.store == last.store ? Stores::redis
                                                                                : Stores::other;
@@ -168,7 +170,7 @@ bool may_meet(const Touch& one, const Touch& other) {
   if (one.object() != other.object() || one.store != other.store) return false;
   const DataAccess& first = *one.access;
   const DataAccess& second = *other.access;
-  if (is_sql(one.event->protocol)) return !excludes(first, second) && !excludes(second, first);
+  if (has_rows(one.event->protocol)) return !excludes(first, second) && !excludes(second, first);
   // The fields of a Redis hash.
   return first.where.empty() || second.where.empty() ||
          std::ranges::any_of(first.where, [&](const Field& field) {

@@ -4,6 +4,7 @@
 
 #include "core/order.hpp"
 #include "core/point.hpp"
+#include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
@@ -45,13 +46,20 @@ bool accumulates(const Touch& effect) {
   const DataAccess::Kind kind = effect.access->kind;
   if (effect.event->protocol == Protocol::http) return effect.event->name == "POST";
   if (kind == DataAccess::Kind::adjust) return true;
-  return kind == DataAccess::Kind::create && is_sql(effect.event->protocol);
+  return kind == DataAccess::Kind::create && has_rows(effect.event->protocol);
 }
 
 /// A status of 400 to 499 is an answer, and not a failure.
 bool has_failed(const Event* event) {
   const bool is_refusal = event->protocol == Protocol::http && event->result.code.starts_with('4');
   return event->answered == never || (event->result.is_error() && !is_refusal);
+}
+
+Stores store_of(const Touch& effect, Stores otherwise) {
+  const Protocol protocol = effect.event->protocol;
+  if (protocol == Protocol::mongodb) return Stores::mongodb;
+  if (protocol == Protocol::redis) return Stores::redis;
+  return is_sql(protocol) ? Stores::sql : otherwise;
 }
 
 Stores stores_of(const Effects& done, const Effects& omitted) {
@@ -68,11 +76,7 @@ Stores stores_of(const Effects& done, const Effects& omitted) {
     return keeps_copy ? Stores::other : Stores::queue;
   }
   if (!std::ranges::all_of(done, is_local)) return Stores::other;
-  if (std::ranges::all_of(omitted, is_local)) {
-    return is_in_sql(&first)                          ? Stores::sql
-           : first.event->protocol == Protocol::redis ? Stores::redis
-                                                      : Stores::other;
-  }
+  if (std::ranges::all_of(omitted, is_local)) return store_of(first, Stores::other);
   if (is_in_sql(&first) && std::ranges::all_of(omitted, is_message))
     return Stores::sql_then_message;
   const bool is_marker = done.size() == 1 && kind == DataAccess::Kind::create && !is_in_sql(&first);
@@ -173,9 +177,7 @@ class InterruptionAnalysis {
       cause_.mechanism = has_failed(effect->event) ? Mechanism::failed_call
                          : omitted_.empty()        ? Mechanism::none
                                                    : Mechanism::unrecorded;
-      cause_.stores = is_call                           ? Stores::http
-                      : is_sql(effect->event->protocol) ? Stores::sql
-                                                        : Stores::redis;
+      cause_.stores = is_call ? Stores::http : store_of(*effect, Stores::redis);
       // The work was repeated because it was incomplete, so skipping it would not help.
       if (cause_.mechanism == Mechanism::none && !is_call &&
           std::ranges::any_of(unit_.events,

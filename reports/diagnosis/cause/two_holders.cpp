@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/holders.hpp"
+#include "core/row_stores.hpp"
 #include "reports/diagnosis/cause/dependencies.hpp"
 #include "reports/diagnosis/cause/lock_gap.hpp"
 
@@ -52,9 +53,9 @@ bool explain_race_for_lock(const Investigation& run, const Incident& incident, C
     const bool is_on_lock = std::max(conflict.back.later->at, conflict.out.later->at) <= end &&
                             is_lock_traffic(*conflict.out.earlier->event) &&
                             conflict.out.earlier->event->action != Event::Action::lock;
-    const bool is_blind =
-        conflict.anomaly == Anomaly::lost_update || (conflict.anomaly == Anomaly::double_insert &&
-                                                     is_sql(conflict.back.later->event->protocol));
+    const bool is_blind = conflict.anomaly == Anomaly::lost_update ||
+                          (conflict.anomaly == Anomaly::double_insert &&
+                           has_rows(conflict.back.later->event->protocol));
     // A script acts on what it has read at once, so its read is no check before a later write.
     if (!conflict.out.earlier->event->script.empty()) continue;
     const bool a_is_first = conflict.out.from == cause.units[0];
@@ -105,10 +106,11 @@ bool explain_foreign_write(const Investigation& run, const Belief& hold, WorldTi
       for (const Touch& write : unit.writes) {
         const bool removes = write.access->kind == DataAccess::Kind::remove;
         const bool replaces = !opens && write.access->kind == DataAccess::Kind::overwrite &&
-                              write.access->where.empty() && !is_sql(write.event->protocol);
+                              write.access->where.empty() && !has_rows(write.event->protocol);
         if (unit.node == holder.node || write.object() != object || (!removes && !replaces))
           continue;
-        if (write.at < time_of(*own) || write.at > until || is_sql(write.event->protocol)) continue;
+        if (write.at < time_of(*own) || write.at > until || has_rows(write.event->protocol))
+          continue;
         if (!opens && may_have_ended(run, *own, object, write.at)) continue;
         const bool is_file_lock = opens && own->locks.empty();
         cause.mechanism = is_file_lock ? Mechanism::file_deleted

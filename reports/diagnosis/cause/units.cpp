@@ -7,6 +7,7 @@
 
 #include <utility>
 #include "core/experiment.hpp"
+#include "core/row_stores.hpp"
 #include "core/sorting.hpp"
 #include "core/unit_log.hpp"
 #include "core/without_ids.hpp"
@@ -273,7 +274,7 @@ class UnitBuilder {
 /// REPEATABLE READ, which is MySQL's default, reads what was committed at the first read of the
 /// transaction. A statement that also writes has read before it waited for its commit.
 WorldTime snapshot_of(const Event& read, const Unit& unit) {
-  if (!is_sql(read.protocol)) return read.replied;
+  if (!has_rows(read.protocol)) return read.replied;
   if (read.action == Event::Action::write) return read.sent;
   const bool is_mysql = read.protocol == Protocol::mysql;
   const bool repeats = read.isolation >= Isolation::repeatable_read ||
@@ -296,7 +297,7 @@ void add_touches(Unit& unit, const Event& event, const EventLog& log,
   const bool was_served = event.read != never && !event.result.code.starts_with('4');
   for (const DataAccess& access : event.accesses) {
     Touch touch{&event, &access, store, time_of(event),
-                is_lease_row || (!is_sql(event.protocol) && lock_keys.contains(access.object))};
+                is_lease_row || (!has_rows(event.protocol) && lock_keys.contains(access.object))};
     const bool is_committed = event.committed_by || event.protocol == Protocol::file;
     const bool has_answer = event.result.is_ok() || event.protocol == Protocol::file;
     if (has_answer &&

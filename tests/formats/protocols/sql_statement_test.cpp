@@ -34,6 +34,13 @@ TEST(SqlMeaning, ALockFunctionIsFoundInAStatementThatWasCutShort) {
   EXPECT_EQ(lock_in("SELECT pg_advisory_lock(7), (SELECT"), "advisory lock 7");
 }
 
+TEST(SqlMeaning, ALockIsFoundInTheSyntaxOfPostgres16) {
+  EXPECT_EQ(lock_in("SELECT pg_advisory_lock(0xCAFE)"), "advisory lock 51966");
+  EXPECT_EQ(lock_in("SELECT id FROM t WHERE id = 1_000 FOR UPDATE"), "t WHERE id = 1000");
+  EXPECT_TRUE(meaning_of("SELECT * FROM (SELECT a FROM t WHERE a IS JSON)").is_understood);
+  EXPECT_FALSE(meaning_of("SELECT JSON_ARRAY(SELECT id FROM t FOR UPDATE)").is_understood);
+}
+
 TEST(SqlMeaning, ALockOnAColumnIsNotIdentifiedWithoutItsRows) {
   EXPECT_FALSE(meaning_of("SELECT pg_try_advisory_lock(id) FROM jobs").locks.at(0).is_identified);
 }

@@ -1,0 +1,14 @@
+#pragma once
+// What SQL databases and MongoDB have in common. A collection counts as a table, and a document as
+// a row.
+
+#include "core/events.hpp"
+
+namespace lockstep {
+
+/// Whether an access names a table and selects rows in it, and a write counts only once committed.
+constexpr bool has_rows(Protocol protocol) {
+  return is_sql(protocol) || protocol == Protocol::mongodb;
+}
+
+}  // namespace lockstep
