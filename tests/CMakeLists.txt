@@ -120,6 +120,14 @@ foreach(runner pytest jest go)
 endforeach()
 lockstep_script_test(Deployments.NamedServicesStartAndReplay real 600
   programs/deployment/services.sh $<TARGET_FILE:lockstep>)
+foreach(server Redis Postgres)
+  lockstep_script_test(Services.StartAndAreUnderstood/${server} cli 600
+    programs/deployment/servers_test.py $<TARGET_FILE:lockstep> ${server})
+endforeach()
+foreach(server Mariadb Mongodb Mysql Postgres18 Redis8)
+  lockstep_script_test(Services.StartAndAreUnderstood/${server} real 900
+    programs/deployment/servers_test.py $<TARGET_FILE:lockstep> ${server})
+endforeach()
 foreach(service etcd zookeeper postgres mariadb)
   lockstep_script_test(Deployments.AWorkerReachesItsNamedService/${service} real 600
     programs/deployment/worker_service.sh $<TARGET_FILE:lockstep> ${service})

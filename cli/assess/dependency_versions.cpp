@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -11,8 +10,8 @@
 #include "cli/build.hpp"
 #include "cli/output/file.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
-#include "programs/images/host_tool.hpp"
 #include "programs/workers/command.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 
@@ -22,18 +21,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t checksum_digits = 8;
-
-/// The servers whose protocols Lockstep reads all have --version.
-std::string server_version(const std::string& program) {
-  constexpr std::uint64_t most_output = 4096;
-  std::istringstream words(
-      programs::run_host_tool({program, "--version"}, most_output).value_or(""));
-  for (std::string word; words >> word;) {
-    if (word.starts_with("v=")) word.erase(0, 2);
-    if (!word.empty() && std::isdigit(static_cast<unsigned char>(word.front())) != 0) return word;
-  }
-  return "unknown";
-}
 
 fs::path find_in_path(const std::string& name, const std::string& directory) {
   if (name.find('/') != std::string::npos) return fs::path(directory) / name;
@@ -92,7 +79,7 @@ Versions dependency_versions(const Scenario& scenario) {
         if (group.kind->protocol.empty()) {
           add_executable(program, versions);
         } else {
-          versions[name] = server_version(program);
+          versions[name] = deployment::server_version(program);
         }
       }
     }

@@ -19,6 +19,7 @@
 #include "harness/isolation/divergence.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/services/server_version.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/text/answer.hpp"
 #include "reports/wording/plain.hpp"
@@ -79,6 +80,16 @@ TextLines node_lines(const Outcome& outcome, const EventLog& log) {
           facts.empty() ? "no output and no traffic" : fmt::format("{}", fmt::join(facts, ", "))));
     }
   }
+  return lines;
+}
+
+TextLines server_lines(const Scenario& scenario) {
+  TextLines lines;
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  if (!loaded) return lines;
+  for (const deployment::NodeGroup& service : (*loaded)->services)
+    lines.push_back(deployment::describe_server(service));
+  std::erase(lines, "");
   return lines;
 }
 
@@ -256,6 +267,7 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
   const EventLog& log = outcome.record.events ? *outcome.record.events : none;
   const ApplicationLog& application = outcome.record.application;
   std::vector<DrySection> sections{
+      {"servers", "Servers", server_lines(outcome.scenario)},
       {"nodes", "Nodes", node_lines(outcome, log)},
       {"errors", "Errors", error_lines(outcome, log)},
       {"load", "Load", load_lines(application, log)},
@@ -289,7 +301,8 @@ Checked<ExitCode> dry_run(const TestJob& job, const VerbContext& context) {
     context.terminal.out << json.end().text() << "\n";
   } else {
     std::erase_if(sections, [](const DrySection& one) {
-      return one.lines.empty() && (one.key == "warnings" || one.key == "not_used");
+      return one.lines.empty() &&
+             (one.key == "servers" || one.key == "warnings" || one.key == "not_used");
     });
     const char* const label = violation != nullptr ? "FAIL" : problem.empty() ? "READY" : "UNKNOWN";
     context.terminal.out << fmt::format("{}  {}\n", label, reports::printable(summary));

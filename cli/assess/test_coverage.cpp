@@ -10,6 +10,8 @@
 #include "core/point.hpp"
 #include "harness/run.hpp"
 #include "programs/deployment/config/secrets.hpp"
+#include "programs/deployment/deployment_lock.hpp"
+#include "programs/deployment/services/service_kinds.hpp"
 #include "reports/diagnosis/requested_lease.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -122,6 +124,16 @@ std::vector<std::string> unplanned_faults(const assess::Findings& findings) {
   return names;
 }
 
+void add_replaced_servers(const Scenario& scenario, std::vector<std::string>& missed) {
+  const auto loaded = deployment::deployment_of(scenario.lock_settings);
+  if (!loaded) return;
+  for (const deployment::NodeGroup& service : (*loaded)->services) {
+    if (service.stands_in_for.empty()) continue;
+    missed.push_back(fmt::format("{} itself ({} stands in for it)", service.stands_in_for,
+                                 service.kind->names.front()));
+  }
+}
+
 std::vector<std::string> not_tested(const assess::Plan& plan, const assess::Findings& findings,
                                     const TestJob& job, std::vector<std::string> missed) {
   if (job.has_only_saved_runs) return {"anything but the saved run"};
@@ -136,6 +148,7 @@ std::vector<std::string> not_tested(const assess::Plan& plan, const assess::Find
         });
   }
   std::ranges::copy(findings.evidence.unreadable, std::back_inserter(missed));
+  if (plan.type().is_program) add_replaced_servers(job.options.base, missed);
   if (!omissions_of(job.options.base).empty())
     missed.emplace_back("what --dry-run lists as not used");
   if (job.request.runs == 1 && !plan.type().is_program)

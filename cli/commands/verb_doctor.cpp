@@ -83,11 +83,13 @@ Capability container_images() {
 }
 
 Capability named_service(const deployment::ServiceKind& kind) {
+  const std::string install = deployment::install_command(kind);
+  if (&deployment::installed_kind(kind) != &kind)
+    return {"service " + kind.names.front(), false, kind.stand_in + " stands in: " + install};
   const std::string missing = deployment::missing_program(kind);
   return {"service " + kind.names.front(), missing.empty(),
-          missing.empty()
-              ? deployment::find_service_program(kind, kind.programs.front())
-              : fmt::format("{} is missing: apt-get install {}", missing, kind.packages)};
+          missing.empty() ? deployment::find_service_program(kind, kind.programs.front())
+                          : fmt::format("{} is missing: {}", missing, install)};
 }
 
 std::string seccomp_profile() {

@@ -99,7 +99,7 @@ void add_services_in(const Variables& variables, AppDraft& draft) {
     if (settings.kind == nullptr) continue;
     const std::string& kind = settings.kind->names.front();
     if (std::ranges::count(draft.services, kind, &DraftService::kind) > 0) continue;
-    draft.has_sql = draft.has_sql || !settings.kind->init.empty();
+    draft.has_sql = draft.has_sql || !settings.kind->create_database.empty();
     draft.services.push_back({kind, kind, settings.variable + " points to such a server"});
   }
 }
@@ -107,7 +107,7 @@ void add_services_in(const Variables& variables, AppDraft& draft) {
 void guess_schema(const fs::path& directory, AppDraft& draft) {
   for (DraftService& service : draft.services) {
     const deployment::ServiceKind* const kind = deployment::find_service_kind(service.kind);
-    if (kind == nullptr || kind->init.empty()) continue;
+    if (kind == nullptr || kind->create_database.empty()) continue;
     for (const char* file : {"schema.sql", "db/schema.sql", "db/structure.sql", "init.sql"}) {
       if (service.init.empty() && !text_of_file(directory / file).empty()) service.init = file;
     }

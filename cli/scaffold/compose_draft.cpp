@@ -129,7 +129,7 @@ Checked<void> draft_from_compose(const std::filesystem::path& file, AppDraft& dr
   for (const deployment::NodeGroup& service : groups.services) {
     if (service.kind == nullptr || !service.image) continue;
     draft.has_sql = draft.has_sql || !service.kind->init.empty();
-    if (!deployment::missing_program(*service.kind).empty()) continue;
+    if (!deployment::missing_program(deployment::installed_kind(*service.kind)).empty()) continue;
     draft.services.push_back(
         {service.name, service.kind->names.front(),
          fmt::format("the installed server stands in for {}. Remove this line to run that image",

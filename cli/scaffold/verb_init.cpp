@@ -61,7 +61,10 @@ void add_package(const std::string& package, WorkflowDraft& workflow) {
 
 void add_packages_of(const std::string& service, WorkflowDraft& workflow) {
   const auto* const kind = deployment::find_service_kind(service.substr(0, service.find(':')));
-  if (kind != nullptr) add_package(kind->packages, workflow);
+  if (kind == nullptr) return;
+  // Debian has no MySQL and no Valkey.
+  if (kind->packages.empty()) return add_packages_of(kind->stand_in, workflow);
+  add_package(kind->packages, workflow);
 }
 
 void add_image_needs(const std::vector<std::string>& builds, WorkflowDraft& workflow) {
@@ -100,7 +103,7 @@ void add_needs_of_file(const fs::path& file, ProjectDraft& draft) {
       if (group.image) {
         add_image_needs({group.image->build_command}, draft.workflow);
       } else if (group.kind != nullptr) {
-        add_package(group.kind->packages, draft.workflow);
+        add_packages_of(group.kind->names.front(), draft.workflow);
       } else if (!group.stub) {
         deployment::add_once(draft.host_directories,
                              fs::proximate(group.directory, draft.directory));

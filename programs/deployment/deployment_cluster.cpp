@@ -280,7 +280,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
 }
 
 Guests::Problems DeploymentCluster::problems() const {
-  Problems problems = WorkerCluster::problems();
+  Problems problems = Launcher::problems();
   if (!parts_) return problems;
   std::ranges::copy(parts_->deployment.warnings, std::back_inserter(problems.warnings));
   const std::vector<LoadRequest>& requests = parts_->load.requests();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -23,6 +24,7 @@ void Nodes::add(const std::string& name, NodeId id, programs::Run& run,
   const NodeGroup& group = deployment_.group_of(name);
   const bool is_service =
       std::ranges::count(deployment_.services, group.name, &NodeGroup::name) > 0;
+  run_ = &run;
   members_[id] = {name, &group, is_service};
   if (is_service) run.add_host({name, id, codec});
   if (name != group.node_name(1)) return;
@@ -63,6 +65,7 @@ std::string Nodes::missing_sign(sim::Node& node) const {
   const Member& member = members_.at(node.id());
   const Readiness& ready = member.group->ready;
   if (!node.listens_on(ready.port)) return "listen on TCP port " + std::to_string(ready.port);
+  if (member.is_asked && !member.has_said_ready) return "answer a query";
   if (!ready.says.empty() && !member.has_said_ready) return "print \"" + ready.says + '"';
   if (!ready.command.empty() && !member.is_healthy) return "pass its health check";
   for (std::size_t i = 0; i < ready.matches.size(); ++i) {
@@ -75,7 +78,37 @@ std::string Nodes::missing_sign(sim::Node& node) const {
 bool Nodes::has_started(sim::Node& node) {
   Member& member = members_.at(node.id());
   member.was_ready = member.was_ready || missing_sign(node).empty();
+  if (!member.was_ready) ask_if_silent(node, member);
   return member.was_ready;
+}
+
+/// The log line costs nothing, but a question needs a client in every run.
+void Nodes::ask_if_silent(sim::Node& node, Member& member) {
+  constexpr Duration longest_silence = 200ms;
+  const NodeGroup& group = *member.group;
+  if (member.is_asked || group.kind == nullptr || group.kind->ping.empty() ||
+      group.ready.says != group.kind->ready || !node.listens_on(group.ready.port))
+    return;
+  sim::World& world = node.world();
+  member.listens_since = std::min(member.listens_since, world.now());
+  if (world.now() - member.listens_since < longest_silence) return;
+  member.is_asked = true;
+  world.call_at(world.now(), [this, &node] {
+    node.world().add("ping-" + node.name(),
+                     [this, id = node.id()](Env& env) { return ask_until_ready(env, id); });
+  });
+}
+
+Task<void> Nodes::ask_until_ready(Env& env, NodeId server) {
+  Member& member = members_.at(server);
+  const programs::Program client =
+      client_program(*member.group, member.name, member.group->kind->ping, Variables());
+  for (Duration wait = 100ms; !member.has_said_ready; wait += wait / 2) {
+    const Result<programs::ExitStatus> ended = co_await programs::run_program(env, *run_, client);
+    if (!ended) co_return;
+    member.has_said_ready |= ended->status == 0 && ended->signal == 0;
+    co_await env.sleep_for(wait);
+  }
 }
 
 bool Nodes::may_start(sim::Node& node) {

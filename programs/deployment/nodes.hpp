@@ -39,6 +39,8 @@ class Nodes {
     bool was_ready = false;           // at any time
     std::set<std::size_t> matched{};  // indices into Readiness::matches
     bool is_healthy = false;
+    WorldTime listens_since = never;
+    bool is_asked = false;
   };
 
   explicit Nodes(const Deployment& deployment) : deployment_(deployment) {}
@@ -53,7 +55,7 @@ class Nodes {
   const std::map<NodeId, Member>& all() const { return members_; }
 
   void on_line(const programs::Line& line);
-  /// Whether the node has been ready at some time.
+  /// Whether the node has been ready at some time. This asks a server whose log does not say so.
   bool has_started(sim::Node& node);
   /// What the node has not done yet to be ready: "listen on TCP port 80". Empty if nothing.
   std::string missing_sign(sim::Node& node) const;
@@ -61,6 +63,10 @@ class Nodes {
   bool may_start(sim::Node& node);
 
  private:
+  void ask_if_silent(sim::Node& node, Member& member);
+  Task<void> ask_until_ready(Env& env, NodeId server);
+
+  programs::Run* run_ = nullptr;
   const Deployment& deployment_;
   std::map<NodeId, Member> members_;
 };

@@ -88,7 +88,7 @@ std::optional<ConnectionSettings> parse_url(std::string_view text) {
   const bool is_socket =
       scheme == "unix" || scheme.ends_with("+socket") || scheme.ends_with("+unix");
   ConnectionSettings url{.kind = kind_in_word(scheme.substr(0, scheme.find_first_of("+2"))),
-                         .needs_tls = scheme == "rediss"};
+                         .needs_tls = is_any_of(scheme, {"rediss", "valkeys"})};
   if (url.kind == nullptr && !is_socket) return std::nullopt;
   text.remove_prefix(separator + 3);
   const auto [address, query] = split_once(text.substr(0, text.find_first_of(" '\"")), '?');
@@ -101,6 +101,7 @@ std::optional<ConnectionSettings> parse_url(std::string_view text) {
   if (!is_socket) url.access.database = percent_decoded(database);
   for (const std::string& parameter : split_at(query, '&')) {
     const auto [key, value] = split_once(parameter, '=');
+    if (in_upper_case(key) == "REPLICASET") url.replica_set = percent_decoded(value);
     if (key != "name") set_field(url, key, percent_decoded(value));
   }
   return url;

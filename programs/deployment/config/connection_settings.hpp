@@ -16,6 +16,7 @@ struct ConnectionSettings {
   bool is_about_database = false;  // Its variables say so, without naming a product.
   bool is_main = false;            // They have a conventional name, such as DATABASE_URL.
   std::string variable{};          // one of them
+  std::string replica_set{};       // of MongoDB
 };
 
 /// Reads a URL such as "jdbc:postgresql://db/shop?user=ann", keywords such as "host=db

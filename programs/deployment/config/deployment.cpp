@@ -25,18 +25,26 @@
 namespace lockstep::deployment {
 namespace {
 
-const Words probe_keys{"sql", "redis", "command", "calls", "item", "service"};
+const Words probe_keys{"sql", "redis", "mongodb", "command", "calls", "item", "service"};
+
+/// The key of an invariant that the service answers; empty if there is none.
+std::string probe_key_of(const NodeGroup& service) {
+  if (service.stub) return "calls";
+  if (service.kind == nullptr || service.kind->query.empty()) return {};
+  return is_any_of(service.kind->protocol, {"postgres", "mysql"}) ? "sql" : service.kind->protocol;
+}
 
 Probe read_probe(const Fields& fields, const Deployment& deployment) {
-  const std::string key = fields.one_of({"sql", "redis", "command", "calls"});
+  const std::string key = fields.one_of({"sql", "redis", "mongodb", "command", "calls"});
   Probe probe{Probe::Kind::command, fields.text(key), fields.text("service")};
   if (stripped(probe.text).empty()) refuse(fields.place(key), key + " is empty");
   if (fields.has("item") && key != "calls")
     refuse(fields.place("item"), "item applies only to calls");
   if (key == "command") return probe;
-  probe.kind = key == "sql"     ? Probe::Kind::sql
-               : key == "redis" ? Probe::Kind::redis
-                                : Probe::Kind::calls;
+  probe.kind = key == "sql"       ? Probe::Kind::sql
+               : key == "redis"   ? Probe::Kind::redis
+               : key == "mongodb" ? Probe::Kind::mongodb
+                                  : Probe::Kind::calls;
   if (fields.has("item")) probe.item = read_selector(fields.text("item"), fields.place("item"));
   const auto [method, path] = split_once(probe.text, ' ');
   if (key == "calls" && (!path.starts_with('/') || method != in_upper_case(method)))
@@ -44,11 +52,7 @@ Probe read_probe(const Fields& fields, const Deployment& deployment) {
            R"(for example: "POST /charges/*")");
   std::vector<std::string> fitting;
   for (const NodeGroup& service : deployment.services) {
-    const bool takes_queries = service.kind != nullptr && !service.kind->query.empty();
-    const bool fits =
-        key == "calls" ? service.stub.has_value()
-                       : takes_queries && (service.kind->protocol == "redis") == (key == "redis");
-    if (fits) fitting.push_back(service.name);
+    if (probe_key_of(service) == key) fitting.push_back(service.name);
   }
   if (fitting.empty() && key == "calls")
     refuse(fields.place(key), "no service records calls",
@@ -109,8 +113,8 @@ void read_each(const Fields& fields, const Deployment& deployment, Invariant& in
 
 Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
   const Fields fields(node, "[[invariant]]",
-                      {"name", "sql", "redis", "command", "calls", "item", "service", "equals",
-                       "at_least", "at_most", "each", "of", "every"});
+                      {"name", "sql", "redis", "mongodb", "command", "calls", "item", "service",
+                       "equals", "at_least", "at_most", "each", "of", "every"});
   Invariant invariant{.name = fields.text("name"), .probe = read_probe(fields, deployment)};
   if (invariant.name.empty()) invariant.name = invariant.probe.text;
   using Kind = Comparison::Kind;

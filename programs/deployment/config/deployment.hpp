@@ -61,7 +61,8 @@ struct Access {
   std::string key{};
   Words other_users{};  // that the application uses too
   Words other_databases{};
-  Words sockets{};  // the file names of unix sockets that lead to it
+  Words sockets{};              // the file names of unix sockets that lead to it
+  Variables other_passwords{};  // by user
 };
 
 /// How a group runs from a container image.
@@ -123,7 +124,8 @@ struct NodeGroup {
   Variables init_environment{};  // what the image of a database would give to its init scripts
   bool is_in_file = true;        // lockstep.toml has a table for it, and not only the Compose file
   bool runs_once = false;
-  std::string client_data{};  // a directory with the files that clusters give to a program
+  std::string client_data{};    // a directory with the files that clusters give to a program
+  std::string stands_in_for{};  // the kind that was asked for, if `kind` is another
 
   std::string node_name(std::int64_t number) const { return name + "-" + std::to_string(number); }
 };
@@ -155,7 +157,7 @@ struct Load {
 
 /// A way to get values: a query, a command, or a constant.
 struct Probe {
-  enum class Kind : std::uint8_t { constant, sql, redis, command, calls };
+  enum class Kind : std::uint8_t { constant, sql, redis, command, calls, mongodb };
   Kind kind = Kind::constant;
   std::string text{};
   std::string service{};

@@ -152,7 +152,8 @@ void read_known_service(const Fields& fields, const std::string& directory, Node
   const toml::node* const database = fields.find("database");
   Words aliases = service.access.aliases;
   std::ranges::move(fields.texts("hosts"), std::back_inserter(aliases));
-  service.access = {.port = fields.port("port"),
+  const bool has_only_ready_port = fields.has("ready") && !fields.has("port");
+  service.access = {.port = has_only_ready_port ? service.ready.port : fields.port("port"),
                     .user = fields.text("user"),
                     .password = fields.text("password"),
                     .database = database != nullptr ? scalar_text(*database).value_or("") : "",
@@ -162,7 +163,7 @@ void read_known_service(const Fields& fields, const std::string& directory, Node
     read_tls(*tls, service);
   }
   if (fields.has("init") && service.kind->init.empty()) {
-    refuse(fields.place("init"), "init applies only to SQL databases",
+    refuse(fields.place("init"), "init applies only to SQL databases and MongoDB",
            "use prepare in [app] to run a command");
   }
   for (const std::string& file : fields.texts("init")) {
@@ -186,14 +187,14 @@ void read_service(const std::string& name, const toml::node& node, Deployment& d
   } else if (kind != nullptr && (kind->is_string() || table != nullptr) &&
              !(table != nullptr && table->contains("command"))) {
     service.kind = kind_named(kind_name, place_in_file(*kind));
-    use_installed_server(service, *service.kind, deployment.omissions);
+    use_installed_server(service, installed_kind(*service.kind), deployment.omissions);
   }
   if (node.is_string()) return;
   const bool has_image = service.image || image != nullptr;
   if (table != nullptr && service.kind == nullptr && (table->contains("command") || has_image))
     return read_own_service(node, deployment.directory, service);
   Words keys{"kind", "command", "replicas", "init",     "args",  "env", "env_file",
-             "port", "user",    "password", "database", "hosts", "tls"};
+             "port", "user",    "password", "database", "hosts", "tls", "ready"};
   keys.insert(keys.end(), image_keys.begin(), image_keys.end());
   const Fields fields(node, "the service " + name, keys);
   if (service.kind == nullptr) fields.one_of({"kind", "command", "image"});

@@ -43,6 +43,7 @@ END $$)sql",
 
 std::string mysql_tables_query() {
   return R"sql(
+SET group_concat_max_len = 1048576;
 SELECT CONCAT('`', REPLACE(t.table_name, '`', '``'), '`'), QUOTE(t.table_name), t.auto_increment,
   GROUP_CONCAT(QUOTE(column_name), ', ',
     IF(data_type REGEXP 'blob|binary|bit|geom|point|polygon|linestring', 'HEX', ''),

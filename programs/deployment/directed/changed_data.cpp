@@ -5,6 +5,7 @@
 
 #include "core/point.hpp"
 #include "core/without_ids.hpp"
+#include "formats/syntax/json_writer.hpp"
 #include "programs/deployment/directed/change_queries.hpp"
 #include "programs/deployment/services/service_kinds.hpp"
 #include "programs/deployment/text.hpp"
@@ -46,6 +47,25 @@ void add_key_items(const Rows& rows, std::vector<DataItem>& items) {
     const bool is_name = !field.empty() && without_ids(field) == field;
     if (!is_name) add_data_field(item, "field", field);
     add_data_field(item, is_name ? field : "value", rows[i + 2].at(0).bytes);
+  }
+}
+
+/// A query for each collection that was written, with the columns of `changed_rows_query`.
+void add_collection_queries(const Deployment& deployment, const EventLog& log,
+                            std::vector<Probe>& probes) {
+  std::set<Words> seen;
+  for (const Event& event : log.events) {
+    if (event.protocol != Protocol::mongodb || !log.is_from_application(event)) continue;
+    const NodeGroup* const service = deployment.find(group_of_node(event.server));
+    if (service == nullptr || service->kind == nullptr) continue;
+    for (const DataAccess& access : event.accesses) {
+      if (!access.writes() || !seen.insert({service->name, event.database, access.object}).second)
+        continue;
+      const std::string query = fill_in(R"({"aggregate": {name}, "pipeline": [{"$replaceWith":
+          {"name": {"$literal": {name}}, "item": "$$ROOT", "n": 1}}]})",
+                                        {{"name", json_quoted(access.object)}});
+      probes.push_back({Probe::Kind::mongodb, query, service->name, event.database});
+    }
   }
 }
 
@@ -110,6 +130,7 @@ std::vector<Probe> ChangedData::queries_for_keys() const {
 Task<Result<std::vector<DataItem>>> ChangedData::read(Env& env) {
   std::vector<DataItem> items;
   std::vector<Probe> probes = queries_for_keys();
+  add_collection_queries(deployment_, log_, probes);
   for (Probe& probe : sql_databases()) {
     probe.text = changed_rows_query;
     // All databases of a MariaDB server share one table of changes.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "formats/protocols/redis_commands.hpp"
@@ -60,6 +61,29 @@ bool has_hidden_writes(const EventLog& log, const std::string& server) {
     return event.server == server && log.is_from_application(event) &&
            (!event.is_observed || !log.connections[event.connection.value_or(0)].is_readable);
   });
+}
+
+Datum datum_of_json(const nlohmann::json& value) {
+  if (value.is_null()) return {};
+  if (value.is_boolean()) return protocols::boolean_value(value.get<bool>());
+  if (value.is_number_float())
+    return protocols::number_value(fmt::format("{}", value.get<double>()));
+  if (value.is_number()) return protocols::number_value(value.dump());
+  return protocols::string_value(value.is_string() ? value.get<std::string>() : value.dump());
+}
+
+/// MongoDB's client joins the batches of a cursor, and prints each row as a JSON list.
+Result<Rows> printed_rows(const ToolResult& result) {
+  if (!result.succeeded()) return fail(ErrorCode::refused, "its query " + result.describe());
+  Rows rows;
+  for (const std::string& line : result.lines) {
+    const nlohmann::json values = nlohmann::json::parse(line, nullptr, false);
+    if (!values.is_array())
+      return fail(ErrorCode::refused, "its query returned a document that cannot be read");
+    Row& row = rows.emplace_back();
+    for (const nlohmann::json& value : values) row.push_back(datum_of_json(value));
+  }
+  return rows;
 }
 
 }  // namespace
@@ -170,6 +194,7 @@ Task<Result<Rows>> ProbeRunner::rows_of(Env& env, Probe probe, Variables counts)
   const std::size_t first = log_.events.size();
   const Result<ToolResult> result = co_await tools_.run(env, std::move(client));
   if (!result) co_return fail(result.error());
+  if (probe.kind == Probe::Kind::mongodb) co_return printed_rows(*result);
   for (std::size_t i = log_.events.size(); i-- > first;) {
     const Event& event = log_.events[i];
     const bool has_result = event.result.is_error() || !event.result.columns.empty() ||

@@ -20,6 +20,7 @@ struct DumpNames {
   Words owners;
   Words created_users;
   Words created_databases;
+  bool manages_accounts = false;
 };
 
 std::string first_bytes_of(const std::string& path) {
@@ -33,9 +34,13 @@ void add_names_in_line(std::string_view line, DumpNames& names) {
   constexpr std::size_t longest_statement = 2000;
   const std::string start = in_upper_case(line.substr(0, line.find(' ')));
   if (line.size() > longest_statement ||
-      !is_any_of(start, {"ALTER", "CREATE", "GRANT", "REVOKE", "SET"}))
+      !is_any_of(start, {"ALTER", "CREATE", "DROP", "FLUSH", "GRANT", "REVOKE", "SET"}))
     return;
   const std::string upper = in_upper_case(line);
+  names.manages_accounts |= is_any_of(start, {"GRANT", "REVOKE"});
+  for (const char* phrase : {"CREATE USER ", "REPLACE USER ", "ALTER USER ", "DROP USER ",
+                             "CREATE ROLE ", "SET PASSWORD ", "FLUSH PRIVILEGES"})
+    names.manages_accounts |= has_part(upper, phrase);
   const auto add_name_after = [&](std::string_view phrase, Words& list) {
     const std::size_t at = upper.rfind(phrase);
     if (at == std::string::npos) return;
@@ -87,6 +92,9 @@ programs::Program init_program(const NodeGroup& service, const std::string& node
     program = client_program(service, node, {}, {});
     program.argv.insert(program.argv.begin(),
                         {"/bin/sh", "-c", R"(gzip -t "$0" && gzip -dc "$0" | "$@")", file});
+  } else if (kind.init.front() == "<{file}") {
+    program = client_program(service, node, {}, {});
+    program.argv.insert(program.argv.begin(), {"/bin/sh", "-c", R"(exec "$@" <"$0")", file});
   } else if (!kind.restore.empty() && head.starts_with(kind.archive_magic)) {
     program = tool_program(service, node, kind.restore, {{"file", file}});
   }
@@ -94,16 +102,46 @@ programs::Program init_program(const NodeGroup& service, const std::string& node
   return program;
 }
 
+std::string mysql_literal(const std::string& value) {
+  std::string quoted = "'";
+  for (const char c : value) quoted.append(c == '\'' || c == '\\' ? 2 : 1, c);
+  return quoted + "'";
+}
+
+/// An init file may create 'ann'@'%' itself, or expect it as in the official images. The host '%.%'
+/// also matches every node, and collides with neither.
+void add_account_steps(const NodeGroup& service, const std::string& node, const DumpNames& names,
+                       std::vector<PreparationStep>& steps) {
+  const ServiceKind& kind = *service.kind;
+  if (kind.create_account.empty() || service.image) return;
+  if (!kind.enable_accounts.empty()) {
+    if (!names.manages_accounts) return;
+    steps.push_back({"enabling accounts", tool_program(service, node, kind.enable_accounts)});
+  }
+  Variables logins = service.access.other_passwords;
+  logins.emplace(logins.begin(), service.access.user, service.access.password);
+  for (const auto& login : logins) {
+    const bool is_in_dump = std::ranges::any_of(names.created_users, [&](const std::string& name) {
+      return stripped(split_once(name, '@').first, "`") == login.first;
+    });
+    const Variables values{
+        {"account", mysql_literal(login.first) + (is_in_dump ? "@'%.%'" : "@'%'")},
+        {"secret", mysql_literal(login.second)}};
+    steps.push_back({"creating the user " + login.first,
+                     tool_program(service, node, kind.create_account, values)});
+  }
+}
+
 }  // namespace
 
 std::vector<PreparationStep> database_steps(const NodeGroup& service, const std::string& node) {
   const ServiceKind& kind = *service.kind;
   std::vector<PreparationStep> steps;
-  if (kind.create_database.empty()) return steps;
+  if (kind.init.empty()) return steps;
   const auto create_database = [&](const std::string& name, bool may_fail) {
     NodeGroup other = service;
     other.access.database = name;
-    if (name == kind.database || service.image) return;
+    if (name == kind.database || service.image || kind.create_database.empty()) return;
     steps.push_back({"creating the database " + name,
                      tool_program(other, node, kind.create_database), may_fail});
   };
@@ -117,7 +155,10 @@ std::vector<PreparationStep> database_steps(const NodeGroup& service, const std:
   if (std::ranges::count(names.created_databases, service.access.database) > 0) {
     target.access.database = kind.database;  // The dump connects to its own database.
   }
+  add_account_steps(service, node, names, steps);
   create_database(target.access.database, false);
+  if (!kind.setup.empty() && !service.image)
+    steps.push_back({"setting up " + node, client_program(target, node, kind.setup, {})});
   std::ranges::for_each(names.owners, create_user);
   for (const std::string& file : service.init_files)
     steps.push_back({std::filesystem::path(file).filename(), init_program(target, node, file)});

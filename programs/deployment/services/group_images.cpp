@@ -74,8 +74,11 @@ void load_group_image(const NodeGroup& group, GroupImage& image, const std::stri
 void complete_from_image(NodeGroup& group, const programs::Image& image, bool is_service,
                          Words& omissions) {
   for (const ServiceKind& kind : service_kinds()) {
-    const bool is_that_server = !kind.query.empty() && image.ports == std::vector{kind.port};
-    if (is_service && is_that_server && group.kind == nullptr && !group.cluster) group.kind = &kind;
+    const bool is_that_server = !kind.images.empty() && image.ports == std::vector{kind.port};
+    if (is_service && is_that_server && group.kind == nullptr && !group.cluster) {
+      group.kind = &kind;
+      group.ready = {};
+    }
   }
   if (group.ready.port == 0 && image.ports.size() == 1 && group.command.empty() &&
       !group.runs_once) {

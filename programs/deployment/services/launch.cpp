@@ -202,6 +202,7 @@ programs::Program tool_program(const NodeGroup& service, const std::string& node
                                const Words& words, const Variables& values) {
   Variables all = access_values(service, node);
   all.insert(all.end(), values.begin(), values.end());
+  std::ranges::move(service_scripts(), std::back_inserter(all));
   // The caller's variables must not change how a server runs.
   programs::Program program{
       .argv = {},
@@ -283,7 +284,9 @@ programs::Program server_program(const NodeGroup& service, const std::string& no
   if (access.user != kind.user) append(words, kind.with_user);
   if (!access.certificate.empty()) append(words, kind.with_tls);
   append(words, service.arguments);
-  return service_program(service, node, words, data);
+  programs::Program program = service_program(service, node, words, data);
+  if (!service.ready.command.empty()) add_health_check(program, service.ready.command);
+  return program;
 }
 
 }  // namespace lockstep::deployment

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "formats/protocols/redis_key_specs.hpp"
 #include "programs/deployment/deployment_lock.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/services/prepared_data.hpp"
+#include "programs/deployment/services/server_commands.hpp"
 #include "programs/workers/simulated_redis.hpp"
 
 namespace lockstep::deployment {
@@ -43,6 +45,24 @@ void Launcher::introduce_services() {
     const bool is_simulated = deployment().group_of(place.name).is_simulated;
     nodes_->add(place.name, place.node, programs(), server_codec(is_simulated));
   }
+  recorder().describe_command = [this](Event& command, NodeId server) {
+    const Nodes::Member* const member = nodes_->find(server);
+    const ServiceKind* const kind = member != nullptr ? member->group->kind : nullptr;
+    if (kind == nullptr || kind->protocol != "redis") return;
+    protocols::apply_key_specs(commands_of_server(*member->group, data_ + "/" + member->name),
+                               command);
+  };
+}
+
+Guests::Problems Launcher::problems() const {
+  Problems problems = WorkerCluster::problems();
+  if (!is_loaded()) return problems;
+  for (const NodeGroup& service : deployment().services) {
+    if (service.stands_in_for.empty()) continue;
+    problems.warnings.push_back(service.kind->names.front() + " stands in for " +
+                                service.stands_in_for + ", whose server is not first in PATH");
+  }
+  return problems;
 }
 
 /// Only a server that Lockstep has set up has a known sign of readiness.

@@ -16,6 +16,7 @@ class Launcher : public workers::WorkerCluster {
   Task<void> serve(Env& server, std::size_t number) final;
   Task<bool> play(Env& client, std::int64_t process) override;
   void on_send(NodeId from, NodeId to) override;
+  Problems problems() const override;
   void freeze(Freeze& request) final;
 
  protected:

@@ -13,6 +13,7 @@
 #include "programs/deployment/nodes.hpp"
 #include "programs/deployment/services/database_setup.hpp"
 #include "programs/deployment/services/launch.hpp"
+#include "programs/deployment/services/server_version.hpp"
 #include "programs/deployment/services/tool_runner.hpp"
 #include "programs/deployment/text.hpp"
 
@@ -73,6 +74,18 @@ bool has_any_file(const std::string& directory) {
       [&](const fs::directory_entry& entry) { return entry.is_regular_file(absent); });
 }
 
+/// A dump or a migration may have been written for another product or version.
+std::string servers_of(const Deployment& deployment) {
+  Words servers;
+  for (const NodeGroup& service : deployment.services) {
+    if (service.kind != nullptr && !service.kind->init.empty() && !service.image)
+      servers.push_back(describe_server(service));
+  }
+  if (servers.empty()) return {};
+  return fmt::format(" ({}. To use another server, put it first in PATH)",
+                     fmt::join(servers, "; "));
+}
+
 class Preparation {
  public:
   Preparation(const Deployment& deployment, std::string from)
@@ -123,7 +136,8 @@ class Preparation {
   Task<bool> run_step(Env& env, PreparationStep step) {
     const Result<ToolResult> result = co_await tools_.run(env, std::move(step.program));
     const bool may_continue = result && (result->succeeded() || step.may_fail);
-    if (result && !may_continue) give_up(step.title + " " + result->describe());
+    if (result && !may_continue)
+      give_up(step.title + " " + result->describe() + servers_of(deployment_));
     co_return may_continue;
   }
 

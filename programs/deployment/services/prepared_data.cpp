@@ -92,6 +92,10 @@ std::string key_of(const Deployment& deployment, Duration start_date) {
     for (const Words& words : service.image ? std::vector<Words>() : service.kind->prepare) {
       fold_program(digest, service_program(service, service.name, words, ""));
     }
+    if (!service.kind->setup.empty() || !service.kind->create_account.empty()) {
+      fold_program(digest, client_program(service, service.name, service.kind->setup, {}));
+      for (const auto& login : service.access.other_passwords) digest.fold(login.second);
+    }
     for (const std::string& file : service.init_files) fold_content(digest, file);
     fold_content(digest, service.access.certificate);
     fold_content(digest, service.access.key);

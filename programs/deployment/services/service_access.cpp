@@ -36,8 +36,10 @@ bool is_called(const NodeGroup& group, const std::string& host) {
 NodeGroup* service_for(Deployment& deployment, const ConnectionSettings& settings) {
   const std::uint16_t port = settings.access.port;
   const auto has_kind = [&](const NodeGroup& service) {
-    if (settings.kind != nullptr) return service.kind == settings.kind;
-    return settings.is_about_database ? is_sql_kind(service.kind) : service.kind != nullptr;
+    if (service.kind == nullptr) return false;
+    if (settings.kind != nullptr) return are_compatible(*service.kind, *settings.kind);
+    return !settings.is_about_database || is_sql_kind(service.kind) ||
+           (service.kind->protocol == "mongodb" && is_called(service, settings.host));
   };
   for (NodeGroup& service : deployment.services) {
     if (is_called(service, settings.host)) return has_kind(service) ? &service : nullptr;
@@ -62,11 +64,21 @@ void apply_settings(NodeGroup& service, ConnectionSettings settings) {
                        service.name),
            R"(add tls = { cert = "cert.pem", key = "key.pem" } to the service)");
   }
-  if (!is_sql_kind(service.kind) && !number_in<int>(settings.access.database))
+  const auto names_set = [](const std::string& word) { return word.starts_with("--replSet"); };
+  if (!settings.replica_set.empty() && !service.image &&
+      std::ranges::none_of(service.arguments, names_set))
+    service.arguments.push_back("--replSet=" + settings.replica_set);
+  if (service.kind->init.empty() && !number_in<int>(settings.access.database))
     settings.access.database.clear();
-  fill_gaps(access, settings.access);
-  if (settings.access.user != access.user && !settings.access.user.empty())
+  Access given = settings.access;
+  if (!access.user.empty() && !given.user.empty() && given.user != access.user &&
+      !service.kind->create_account.empty())
+    given.password.clear();  // It belongs to another account.
+  fill_gaps(access, given);
+  if (settings.access.user != access.user && !settings.access.user.empty()) {
     add_once(access.other_users, settings.access.user);
+    access.other_passwords.emplace_back(settings.access.user, settings.access.password);
+  }
   if (settings.access.database != access.database && !settings.access.database.empty())
     add_once(access.other_databases, settings.access.database);
   for (const std::string& socket : settings.access.sockets) add_once(access.sockets, socket);
@@ -80,9 +92,13 @@ Access own_access_of(const NodeGroup& service) {
   Variables variables = service.environment;
   variables.insert(variables.end(), service.init_environment.begin(),
                    service.init_environment.end());
+  Words prefixes = service.kind->names;
+  for (const ServiceKind& other : service_kinds()) {
+    if (are_compatible(*service.kind, other)) add_once(prefixes, other.names.front());
+  }
   const auto value_of = [&](const Words& suffixes) {
     for (const std::string& suffix : suffixes) {
-      for (const std::string& prefix : service.kind->names) {
+      for (const std::string& prefix : prefixes) {
         const std::string name = in_upper_case(prefix) + suffix;
         if (const std::string* value = value_in(variables, name)) return *value;
         const std::string* const file = value_in(variables, name + "_FILE");
@@ -94,9 +110,9 @@ Access own_access_of(const NodeGroup& service) {
     return std::string();
   };
   Access access{.port = number_in<std::uint16_t>(value_of({"_PORT"})).value_or(0),
-                .user = value_of({"_USER"}),
-                .password = value_of({"_PASSWORD", "_ROOT_PASSWORD"}),
-                .database = value_of({"_DB", "_DATABASE"})};
+                .user = value_of({"_USER", "_INITDB_ROOT_USERNAME"}),
+                .password = value_of({"_PASSWORD", "_ROOT_PASSWORD", "_INITDB_ROOT_PASSWORD"}),
+                .database = value_of({"_DB", "_DATABASE", "_INITDB_DATABASE"})};
   Words words = service.arguments;
   // A Compose file may start the server through a shell.
   for (const std::string& word : service.words)
@@ -125,7 +141,15 @@ void apply_defaults(NodeGroup& service) {
                 [](const std::string& name) { return has_part(name, "`"); });
   for (const std::string& socket : kind.sockets)
     add_once(access.sockets, fill_in(socket, {{"port", std::to_string(access.port)}}));
-  service.ready = {access.port, kind.ready};
+  Readiness& ready = service.ready;
+  ready.port = access.port;
+  if (ready.says.empty() && ready.matches.empty() && ready.command.empty()) ready.says = kind.ready;
+}
+
+void choose_installed_kind(NodeGroup& service) {
+  const ServiceKind& installed = installed_kind(*service.kind);
+  if (&installed != service.kind) service.stands_in_for = service.kind->names.front();
+  service.kind = &installed;
 }
 
 std::vector<ConnectionSettings> connections_of(const Deployment& deployment) {
@@ -147,6 +171,7 @@ std::vector<ConnectionSettings> connections_of(const Deployment& deployment) {
 
 void complete_access(Deployment& deployment) {
   for (NodeGroup& service : deployment.services) {
+    if (service.kind != nullptr && !service.image) choose_installed_kind(service);
     service.names_database = !service.access.database.empty();
     if (service.kind == nullptr || !service.image) continue;
     // An image has only the user that its own variables create.

@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
-#include <sstream>
 
 #include "programs/deployment/config/toml_fields.hpp"
 #include "programs/deployment/text.hpp"
@@ -16,38 +15,47 @@
 namespace lockstep::deployment {
 namespace {
 
+Words service_file_keys() {
+  return {"names",
+          "cluster",
+          "library",
+          "packages",
+          "conda_packages",
+          "stand_in",
+          "enable_accounts",
+          "create_account",
+          "ping",
+          "setup",
+          "programs",
+          "directories",
+          "protocol",
+          "port",
+          "user",
+          "database",
+          "prepare",
+          "command",
+          "with_password",
+          "with_user",
+          "with_tls",
+          "ready",
+          "linux_aio",
+          "create_database",
+          "client",
+          "client_with_password",
+          "client_with_tls",
+          "query",
+          "init",
+          "create_user",
+          "restore",
+          "archive_magic",
+          "client_variables",
+          "sockets",
+          "images",
+          "image_clients"};
+}
+
 ServiceKind parse_service_kind(const toml::table& table) {
-  const Fields fields(table, "a service file",
-                      {"names",
-                       "cluster",
-                       "library",
-                       "packages",
-                       "programs",
-                       "directories",
-                       "protocol",
-                       "port",
-                       "user",
-                       "database",
-                       "prepare",
-                       "command",
-                       "with_password",
-                       "with_user",
-                       "with_tls",
-                       "ready",
-                       "linux_aio",
-                       "create_database",
-                       "client",
-                       "client_with_password",
-                       "client_with_tls",
-                       "query",
-                       "init",
-                       "create_user",
-                       "restore",
-                       "archive_magic",
-                       "client_variables",
-                       "sockets",
-                       "images",
-                       "image_clients"});
+  const Fields fields(table, "a service file", service_file_keys());
   std::vector<Words> prepare;
   for (const toml::node* command : fields.tables("prepare")) {
     Words& words = prepare.emplace_back();
@@ -55,8 +63,10 @@ ServiceKind parse_service_kind(const toml::table& table) {
   }
   return {.names = fields.texts("names"),
           .packages = fields.text("packages"),
+          .conda_packages = fields.text("conda_packages"),
           .programs = fields.texts("programs"),
           .directories = fields.texts("directories"),
+          .stand_in = fields.text("stand_in"),
           .protocol = fields.text("protocol"),
           .port = fields.port("port"),
           .user = fields.text("user"),
@@ -68,10 +78,14 @@ ServiceKind parse_service_kind(const toml::table& table) {
           .with_tls = fields.texts("with_tls"),
           .ready = fields.text("ready"),
           .linux_aio = fields.flag("linux_aio", true),
+          .enable_accounts = fields.texts("enable_accounts"),
+          .create_account = fields.texts("create_account"),
           .create_database = fields.texts("create_database"),
           .client = fields.texts("client"),
           .client_with_password = fields.texts("client_with_password"),
           .client_with_tls = fields.texts("client_with_tls"),
+          .ping = fields.texts("ping"),
+          .setup = fields.texts("setup"),
           .query = fields.texts("query"),
           .init = fields.texts("init"),
           .create_user = fields.texts("create_user"),
@@ -149,6 +163,25 @@ std::string last_match(const std::string& pattern) {
   return last;
 }
 
+std::string first_in_path(const std::string& program) {
+  const char* const search_path = std::getenv("PATH");
+  for (const std::string& directory :
+       split_at(std::string(search_path != nullptr ? search_path : "") + ":/usr/bin", ':')) {
+    std::string path = std::filesystem::path(directory) / program;
+    if (directory.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
+  }
+  return {};
+}
+
+std::string program_beside(const std::filesystem::path& server, const std::string& program) {
+  std::error_code absent;
+  for (const auto& file : {server, std::filesystem::canonical(server, absent)}) {
+    std::string path = file.parent_path() / program;
+    if (!file.empty() && ::access(path.c_str(), X_OK) == 0) return path;
+  }
+  return {};
+}
+
 }  // namespace
 
 const std::vector<ClusterKind>& cluster_kinds() {
@@ -160,11 +193,17 @@ const ClusterKind* find_cluster_kind(std::string_view name) {
   return found == cluster_kinds().end() ? nullptr : &*found;
 }
 
-std::string cluster_text(const ClusterKind& kind, const std::string& main) {
-  Variables values{{"main", main}};
+Variables service_scripts() {
+  Variables values;
   for (const auto& file : service_files::files) {
     if (file.name.ends_with(".py")) values.emplace_back(file.name, file.text);
   }
+  return values;
+}
+
+std::string cluster_text(const ClusterKind& kind, const std::string& main) {
+  Variables values = service_scripts();
+  values.emplace_back("main", main);
   return fill_in(kind.text, values);
 }
 
@@ -191,25 +230,57 @@ const ServiceKind* kind_of_image(std::string_view reference) {
   for (const ServiceKind& kind : service_kinds()) {
     const bool is_named =
         std::ranges::count(kind.names, name) + std::ranges::count(kind.images, name) > 0;
-    if (is_named && !kind.query.empty()) return &kind;
+    if (is_named && !kind.images.empty()) return &kind;
   }
   return nullptr;
 }
 
 std::string find_service_program(const ServiceKind& kind, const std::string& program) {
   if (program.starts_with('/')) return ::access(program.c_str(), R_OK) == 0 ? program : "";
-  for (const std::string& directory : kind.directories) {
-    std::string path = last_match(std::filesystem::path(directory) / program);
+  if (!kind.programs.empty() && program != kind.programs.front()) {
+    std::string path = program_beside(find_service_program(kind, kind.programs.front()), program);
     if (!path.empty()) return path;
   }
-  const char* const search_path = std::getenv("PATH");
-  std::istringstream directories(std::string(search_path != nullptr ? search_path : "") +
-                                 ":/usr/bin");
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    std::string path = std::filesystem::path(directory) / program;
-    if (directory.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
+  std::string first = first_in_path(program);
+  for (const std::string& directory : kind.directories) {
+    std::string path = last_match(std::filesystem::path(directory) / program);
+    // A digest depends on the path, so one file has one path, whichever link PATH finds.
+    std::error_code absent;
+    if (!path.empty() && (first.empty() || std::filesystem::equivalent(first, path, absent)))
+      return path;
   }
-  return {};
+  return first;
+}
+
+bool are_compatible(const ServiceKind& one, const ServiceKind& other) {
+  return &one == &other || (!one.protocol.empty() && one.protocol == other.protocol);
+}
+
+const ServiceKind& product_behind(const ServiceKind& kind) {
+  const std::filesystem::path server = find_service_program(kind, kind.programs.front());
+  for (const ServiceKind& other : service_kinds()) {
+    std::error_code absent;
+    if (&other != &kind && are_compatible(kind, other) &&
+        std::filesystem::is_symlink(server, absent) &&
+        std::filesystem::canonical(server, absent).filename() == other.programs.front())
+      return other;
+  }
+  return kind;
+}
+
+const ServiceKind& installed_kind(const ServiceKind& kind) {
+  const ServiceKind* const other = find_service_kind(kind.stand_in);
+  if (other == nullptr) return kind;
+  const bool is_absent = find_service_program(kind, kind.programs.front()).empty();
+  return (is_absent ? missing_program(*other).empty() : &product_behind(kind) == other) ? *other
+                                                                                        : kind;
+}
+
+std::string install_command(const ServiceKind& kind) {
+  std::string command = kind.packages.empty() ? "" : "apt-get install " + kind.packages;
+  if (kind.conda_packages.empty()) return command;
+  if (!command.empty()) command += " && ";
+  return command + "micromamba install -c conda-forge " + kind.conda_packages;
 }
 
 bool is_installed(const std::string& program) {

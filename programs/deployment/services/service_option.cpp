@@ -97,9 +97,9 @@ const ServiceKind* kind_named(const std::string& name, const Place& place) {
     refuse(place, fmt::format("unknown kind of service \"{}\"", name),
            suggest(name, known) + " (any other server needs a command)");
   }
-  if (const std::string missing = missing_program(*kind); !missing.empty()) {
+  if (const std::string missing = missing_program(installed_kind(*kind)); !missing.empty()) {
     refuse(place, fmt::format("the service {} needs {}, which is not installed", name, missing),
-           "install it: apt-get install " + kind->packages);
+           "install it: " + install_command(*kind));
   }
   return kind;
 }

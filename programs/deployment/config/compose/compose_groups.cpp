@@ -213,6 +213,10 @@ void use_installed_server(NodeGroup& service, const ServiceKind& kind, Words& om
   omissions.push_back(fmt::format("The installed {} stands in for the image {}.",
                                   kind.names.front(), service.image->reference));
   if (!kind.init.empty()) service.init_files = init_files_in(service.image->mounts);
+  if (kind.protocol == "mongodb") {
+    service.init_files.clear();  // They need the image's shell.
+    omissions.push_back("The init scripts of " + service.name + " do not run, so use `init`.");
+  }
   Words arguments = std::exchange(service.words, {});
   if (!arguments.empty() && !arguments.front().starts_with('-')) arguments.erase(arguments.begin());
   const bool has_only_options =
