@@ -211,6 +211,8 @@ programs::Program tool_program(const NodeGroup& service, const std::string& node
   for (const std::string& word : words) {
     if (word == "{words}") {
       append(program.argv, workers::split_command(fill_in("{query}", values)));
+    } else if (word == "{server}") {
+      program.argv.push_back(find_service_program(*service.kind, service.kind->programs.front()));
     } else {
       program.argv.push_back(fill_in(word, all));
     }

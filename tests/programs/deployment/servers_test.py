@@ -181,7 +181,10 @@ class Mongodb(Case):
             + invariant("mongodb", '{"count": "t", "query": {"n": 2}}', 1)
             + invariant("mongodb", '{"aggregate": "t", "pipeline": '
                         '[{"$group": {"_id": null, "n": {"$sum": "$n"}}}]}', 2)
-            + '[[invariant]]\nmongodb = \'{"find": "t"}\'\neach = "at most once"\n', "5s",
+            + """[[invariant]]
+                mongodb = '{"find": "t", "projection": {"_id": 1}}'
+                each = "exactly once"
+                of.mongodb = '{"distinct": "t", "key": "_id"}'""", "3s",
             seed_json=json.dumps({"insert": "t", "documents": [{"_id": i, "n": 0}
                                                                for i in range(150)]}),
             app_py="""
@@ -194,9 +197,10 @@ with client.start_session() as session:
         db.t.update_one({"_id": 1}, {"$inc": {"n": 1}}, session=session)
         time.sleep(0.01)
         end()
-    for attempt in 1, 2:
-        db.command("update", "t", updates=[{"q": {"_id": 1}, "u": {"$inc": {"n": 1}}}],
-                   txnNumber=bson.Int64(9), session=session)
+unpooled = client.start_session()
+for attempt in 1, 2:
+    db.command("update", "t", updates=[{"q": {"_id": 1}, "u": {"$inc": {"n": 1}}}],
+               txnNumber=bson.Int64(9), session=unpooled)
 with contextlib.suppress(pymongo.errors.BulkWriteError):
     db.u.insert_many([{"_id": 1}, {"_id": 1}, {"_id": 2}])
 db.u.update_one({"_id": 1}, {"$setOnInsert": {"n": 1}}, upsert=True)
@@ -215,8 +219,8 @@ db.locks.find_one_and_update({"_id": "job", "until": {"$lte": now}},
         self.assertIsNone(events[2]["committed_by"])
         self.assertEqual(events[6]["code"], "11000")
         self.assertEqual(events[-1]["locks"][0]["lease_ns"], 5e9)
-        results = self.outcome["application"]["invariants"]
-        self.assertEqual([one["values"] for one in results], ["1", "2", "0 occurs 149 times"])
+        verdict, = (one for one in self.outcome["verdicts"] if one["property"] == "invariants")
+        self.assertEqual(verdict["status"], "holds", verdict)
 
 
 if __name__ == "__main__":
