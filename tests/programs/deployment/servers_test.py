@@ -82,7 +82,8 @@ class Postgres(Case):
     def test_the_first_in_path_runs_although_it_logs_to_a_file(self):
         real = max(Path("/usr/lib/postgresql").glob("*/bin/postgres"))
         self.project('{ kind = "postgres", args = ["-c", "logging_collector=on"] }',
-                     f"{real.parent}/psql -h db -U postgres -c 'DELETE FROM pg_seclabel'",
+                     f"{real.parent}/psql -h db -U postgres -c 'CREATE TABLE t (n int)' "
+                     "-c 'INSERT INTO t VALUES (1)'",
                      invariant("sql", "SHOW cluster_name", '"first"'),
                      postgres=f'#!/bin/sh\nexec {real} "$@" -c cluster_name=first\n')
         (self.directory / "postgres").chmod(0o755)
