@@ -30,6 +30,10 @@ enum class MysqlCommand : std::uint8_t {
 };
 
 constexpr std::uint64_t continued_packet = 0xffffff;
+/// An SSLRequest is the beginning of a login. The whole login follows inside TLS.
+constexpr std::size_t ssl_request_size = 32;
+/// The header of a TLS record that nobody has decrypted reads as a greater length.
+constexpr std::uint64_t longest_login = 0xffff;
 /// MariaDB's ID for the statement that was prepared last, whose reply may not have come yet.
 constexpr std::uint64_t last_prepared = 0xffffffff;
 constexpr std::string_view deadlock_error = "1213";
@@ -70,6 +74,7 @@ class MysqlDecoder final : public Decoder {
     while (buffer.size() >= 4) {
       const std::uint64_t length = ByteReader(buffer).little_endian(3);
       if (length == continued_packet) return false;
+      if (phase_ == Phase::login && length > longest_login) return false;
       if (buffer.size() - 4 < length) break;
       if (!(this->*read)(buffer[3] == 0, buffer.substr(4, length))) return false;
       buffer.remove_prefix(length + 4);
@@ -104,7 +109,7 @@ class MysqlDecoder final : public Decoder {
 
   bool read_request(bool is_first_packet, std::string_view packet) {
     ByteReader reader(packet);
-    if (phase_ == Phase::login) return read_login(reader);
+    if (phase_ == Phase::login) return packet.size() == ssl_request_size || read_login(reader);
     if (!is_first_packet) return true;
     Awaited awaited{static_cast<MysqlCommand>(reader.little_endian(1))};
     switch (awaited.command) {

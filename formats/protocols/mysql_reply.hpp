@@ -18,7 +18,7 @@ struct MysqlCapabilities {
   bool is_mysql() const { return has(0); }
   bool counts_matched_rows() const { return has(1); }
   bool connects_with_database() const { return has(3); }
-  bool is_opaque() const { return has(5) || has(11) || has(26); }  // zlib, TLS or zstd
+  bool is_opaque() const { return has(5) || has(26); }  // zlib or zstd
   bool omits_eof() const { return has(24); }
   bool has_query_attributes() const { return has(27); }
   bool reports_progress() const { return has(32); }

@@ -16,6 +16,7 @@ namespace {
 constexpr std::uint64_t cancel_request = 80877102;
 constexpr std::uint64_t ssl_request = 80877103;
 constexpr std::uint64_t gss_request = 80877104;
+constexpr std::uint64_t longest_startup = 10'004;  // MAX_STARTUP_PACKET_LENGTH, and the length
 
 using Numbers = std::vector<std::uint64_t>;
 
@@ -56,6 +57,7 @@ class PostgresDecoder final : public Decoder {
     while (!has_started_) {
       ByteReader reader(buffer);
       const std::uint64_t length = reader.big_endian(4);
+      if (length > longest_startup) return false;  // It is a TLS record that nobody has decrypted.
       if (buffer.size() < std::max<std::uint64_t>(length, 8)) return true;
       if (length < 8) return false;
       read_startup(ByteReader(reader.take(length - 4)));
@@ -66,7 +68,7 @@ class PostgresDecoder final : public Decoder {
 
   bool read_replies(std::string_view& buffer) override {
     if (std::exchange(asked_for_encryption_, false)) {
-      if (!buffer.starts_with('N')) return false;
+      if (!buffer.starts_with('N') && !buffer.starts_with('S')) return false;
       buffer.remove_prefix(1);
     }
     return read_messages(buffer, &PostgresDecoder::read_reply);

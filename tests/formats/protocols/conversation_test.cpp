@@ -205,8 +205,7 @@ TEST_F(Conversations, AnUnknownOrEncryptedProtocolStillGivesEvents) {
   conversation.from_server("S");
   conversation.from_client("\x16\3\1hello 17");
   EXPECT_FALSE(conversation.is_readable());
-  EXPECT_EQ(at(0).action, Event::Action::received);
-  EXPECT_EQ(std::tie(at(1).action, at(1).shape), std::tuple(Event::Action::sent, "up to 16 bytes"));
+  EXPECT_EQ(std::tie(at(0).action, at(0).shape), std::tuple(Event::Action::sent, "up to 16 bytes"));
 }
 
 }  // namespace
