@@ -142,6 +142,7 @@ lockstep_unity_group(programs sandbox/overlay_mounts sandbox/seccomp_filter snap
   syscalls/directories syscalls/futex syscalls/interfaces syscalls/locks syscalls/machine
   syscalls/open syscalls/paths syscalls/poll syscalls/processes syscalls/read syscalls/signals
   syscalls/sockets syscalls/stat syscalls/sync syscalls/timers syscalls/unix_sockets syscalls/write)
+lockstep_unity_group(programs net/tls_end net/tls_library)
 lockstep_unity_group(programs kernel/hardware_emulation kernel/spin_loop sandbox/supervisor
   sandbox/traced_thread syscalls/table)
 lockstep_unity_group(programs/deployment config/compose/compose_groups config/compose/compose_merge

@@ -106,6 +106,11 @@ std::string Run::data_of(NodeId node) const {
   return fmt::format("/proc/{}/root{}", machine->supervisor->pid(), data_dir);
 }
 
+PathResolver* Run::files_of(NodeId node) const {
+  const Machine* const machine = machines_ ? machines_->find(node) : nullptr;
+  return machine && machine->files ? &machine->files->paths() : nullptr;
+}
+
 Task<Result<ExitStatus>> run_program(Env& env, Run& run, Program program) {
   const Task<void> marking = mark_disk(env);
   if (env.disk().size(disk_marker) == 0) {

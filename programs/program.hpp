@@ -99,6 +99,7 @@ struct ConnectionEnd {
   NodeId peer{};
   Ports ports{};  // as the client sees them
   bool is_server = false;
+  bool is_unix = false;  // a unix socket within one node, which has no ports
 };
 
 /// Connections to this port of localhost reach `node`, unless a local program listens on it.
@@ -142,6 +143,7 @@ struct Activity {
 };
 
 class Machines;
+class PathResolver;
 
 /// Whether a program may be forked from a process that an earlier run has started. That is faster,
 /// but it hides whatever differs between two starts.
@@ -171,6 +173,11 @@ class Run {
   bool may_dump_threads = false;  // once, when the stack of a JVM is read
   /// Called before a sync of a node's own file. The program then yields.
   std::function<void(Env& env)> before_sync;
+  /// Called for each step of a SQLite transaction (core/sqlite_event.hpp).
+  std::function<void(Env& env, Event step)> on_sqlite_call;
+  /// Called before such a step. If it returns a function, the thread yields, and then waits while
+  /// that function returns true.
+  std::function<std::function<bool()>(Env& env, const Event& step)> before_sqlite_call;
   /// Called when a fault makes a write or a sync fail.
   std::function<void()> on_disk_error = [] {};
   /// Whether the node's threads may now be stalled after a read (kernel/scheduler.hpp).
@@ -191,6 +198,10 @@ class Run {
   /// Called when a program connects, and when a connection to a program arrives. It may return
   /// null.
   std::function<std::unique_ptr<Tap>(Env& env, const ConnectionEnd& end)> tap;
+  /// Whether a unix socket within a node gets taps, by its first bytes.
+  std::function<bool(const Env& env, std::string_view bytes, bool is_from_server)> is_local_store;
+  /// A server's private key in PEM format, with which taps see through TLS. Empty if it is unknown.
+  std::function<std::string(NodeId server)> tls_key_of;
   std::vector<Forward> forwards;
   /// Connections from these nodes also reach a program that listens only on localhost, as those of
   /// a reverse proxy on its machine do.
@@ -216,6 +227,8 @@ class Run {
 
   /// A path under which Lockstep can read the node's `data_dir`; empty if it has no private disk.
   std::string data_of(NodeId node) const;
+  /// The files as the node sees them; null if no program has run on it. Do not keep the pointer.
+  PathResolver* files_of(NodeId node) const;
 
   /// The node's processes and files, without its name.
   FrozenNode state_of(NodeId node) const;

@@ -11,6 +11,7 @@
 #include "cli/output/explained_run.hpp"
 #include "core/events.hpp"
 #include "core/program_settings.hpp"
+#include "core/sqlite_event.hpp"
 #include "core/violation.hpp"
 #include "formats/syntax/json_writer.hpp"
 #include "harness/assess/experiments/director.hpp"
@@ -130,6 +131,7 @@ bool changes_schema(const Event& event) {
 TextLines request_lines(const EventLog& log, bool of_application) {
   LineCounter requests;
   for (const Event& event : log.events) {
+    if (of_application && is_sqlite(event)) requests.add(event.shape);
     const bool is_http = event.protocol == Protocol::http;
     if (!event.connection || log.is_from_application(event) != of_application ||
         (!of_application && !is_http))

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "core/checked_objects.hpp"
+#include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
 #include "formats/protocols/output_line.hpp"
 #include "programs/deployment/inferred_holds.hpp"
@@ -27,12 +29,25 @@ constexpr int failures_of_a_broken_start = 2;
 bool changed_checked_data(const EventLog& log, WorldTime since) {
   const std::set<std::string> objects = checked_objects(log);
   return std::ranges::any_of(log.events, [&](const Event& event) {
-    if (event.sent < since || !event.connection || !log.is_from_application(event)) return false;
+    if (event.sent < since || !log.is_from_application(event)) return false;
+    if (!event.connection) return is_sqlite(event) && event.action == Event::Action::write;
     return event.protocol == Protocol::unknown ||
            std::ranges::any_of(event.accesses, [&](const DataAccess& access) {
              return access.writes() && (objects.empty() || objects.contains(access.object));
            });
   });
+}
+
+/// A cluster is checked by its log and by its clients' reports, whatever its protocol is.
+std::set<std::string> unreadable_services_in(const EventLog& log, const Deployment& deployment) {
+  std::set<std::string> names;
+  for (const ObservedConnection& one : log.connections) {
+    if (one.is_readable || one.origin != ObservedConnection::Origin::application) continue;
+    const auto service =
+        std::ranges::find(deployment.services, group_of_node(one.server), &NodeGroup::name);
+    if (service != deployment.services.end() && !service->cluster) names.insert(service->name);
+  }
+  return names;
 }
 
 }  // namespace
@@ -254,6 +269,7 @@ void DeploymentCluster::complete_record(Record& record, EventLog& event_log) {
         "If that is a login page, log in with the load's `setup`",
         page);
   }
+  unreadable_services_ = unreadable_services_in(event_log, parts_->deployment);
   const bool has_reported_holds = !record.beliefs.empty();
   const bool tracks = has_reported_holds || parts_->deployment.infers_holds;
   locks::InferredLocks inferred;
@@ -306,6 +322,12 @@ Guests::Problems DeploymentCluster::problems() const {
     const auto [group, digest] = split_once(line, '=');
     problems.warnings.push_back(
         fmt::format("{} runs another image than in the saved run, which had {}", group, digest));
+  }
+  for (const std::string& service : unreadable_services_) {
+    problems.warnings.push_back(fmt::format(
+        "Lockstep cannot read a connection to {}, so it sees no statements or locks there. It is "
+        "encrypted, compressed or in an unknown protocol (see docs/events.md)",
+        service));
   }
   if (parts_->conductor) parts_->conductor->add_problems(problems);
   if (!useless_redirect_.empty()) problems.distrust = useless_redirect_;

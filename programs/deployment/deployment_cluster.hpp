@@ -102,6 +102,7 @@ class DeploymentCluster final : public Launcher {
   bool is_cluster_ready_ = false;
   bool uses_datagrams_ = false;
   std::string grant_warning_;
+  std::set<std::string> unreadable_services_;
   std::string useless_redirect_;
 };
 

@@ -82,6 +82,7 @@ Scenario scenario_of(const DeploymentSource& source, const std::string& name) {
   scenario.lock_settings.put("directory", source.directory);
   scenario.lock_settings.put("services", source.services);
   scenario.lock_settings.put("command", source.command);
+  scenario.lock_settings.put("read_tls", true);
   return scenario;
 }
 
@@ -93,6 +94,7 @@ Scenario scenario_of(const Deployment& deployment, const DeploymentSource& sourc
   scenario.duration = deployment.duration.value_or(default_duration);
   scenario.lock_settings.put("start_date", start_date_of(deployment));
   scenario.lock_settings.put("images", image_digests_of(deployment));
+  scenario.lock_settings.put("read_tls", deployment.reads_tls);
   return scenario;
 }
 
@@ -115,6 +117,8 @@ void add_deployment_lock() {
        {"services", std::string(), "the values of --service, one per line"},
        {"env", std::string(), "variables that override those of the file: 'A=1 B=2'"},
        {"images", std::string(), "the digest that the image of each group had, one per line"},
+       // A saved run without this setting left TLS encrypted, and must keep its digest.
+       {"read_tls", false, "read the TLS connections to services whose key is known"},
        {traffic_setting, std::string(traffic::plain),
         "how the load is sent: plain, steady, bursts, ending, rounds or serial"},
        {ensure_rivals_setting, false,

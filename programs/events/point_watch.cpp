@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "core/cut.hpp"
@@ -97,12 +98,17 @@ class PointWatch::PointTap final : public programs::Tap {
 
   void received(std::string_view bytes) override {
     has_request_ = true;
+    has_unread_bytes_ |= !bytes.empty();
     if (server_.empty()) watch_.syncs_[client_.id()] = 0;
     if (!server_.empty() && conversation_.is_readable()) conversation_.from_server(bytes);
     tap_->received(bytes);
   }
 
-  void read_by(const ThreadId& thread) override { tap_->read_by(thread); }
+  void read_by(const ThreadId& thread) override {
+    tap_->read_by(thread);
+    if (server_.empty() && std::exchange(has_unread_bytes_, false))
+      watch_.on_request_read(client_, thread);
+  }
 
  private:
   PointWatch& watch_;
@@ -114,6 +120,7 @@ class PointWatch::PointTap final : public programs::Tap {
   const Event* previous_ = nullptr;
   std::optional<std::size_t> visit_;
   bool has_request_ = false;
+  bool has_unread_bytes_ = false;
 };
 
 std::unique_ptr<programs::Tap> PointWatch::watch_requests(Env& client, std::string server,
@@ -128,8 +135,10 @@ std::unique_ptr<programs::Tap> PointWatch::watch_answers(Env& client,
 
 void PointWatch::before_file_call(Env& client, const Event& call) {
   const std::string& previous = last_file_calls_[client.id()];
+  const std::string name = "calls " + short_shape(call) + previous;
+  if (is_part_of_sqlite(call) && !is_awaited(name)) return;  // A saved run may still name it.
   visit(client,
-        {.point = "calls " + short_shape(call) + previous,
+        {.point = name,
          .kind = PointVisit::Kind::file_call,
          .is_first_on_connection = previous.empty()},
         call.shape);
@@ -137,6 +146,47 @@ void PointWatch::before_file_call(Env& client, const Event& call) {
 
 void PointWatch::after_file_call(const Env& client, const Event& call) {
   last_file_calls_[client.id()] = after(call);
+}
+
+void PointWatch::on_request_read(const Env& client, const ThreadId& thread) {
+  for (const Event& event :
+       log_.events | std::views::reverse | std::views::take(most_events_between)) {
+    if (event.reader != thread || event.server != client.name()) continue;
+    work_[{client.id(), thread}] = {event.index};
+    return;
+  }
+}
+
+std::function<bool()> PointWatch::before_sqlite_call(Env& client, const Event& step) {
+  // The count starts again, because a loop would otherwise have new points without end.
+  constexpr int most_commits_of_request = 8;
+  constexpr int most_commits_of_loop = 4;
+  const ThreadWork& work = work_[{client.id(), step.sender}];
+  const int commits =
+      work.commits % (work.request ? most_commits_of_request : most_commits_of_loop);
+  std::string name = fmt::format("calls {}{}{} commit{}", short_shape(step), before_history,
+                                 commits, commits == 1 ? "" : "s");
+  if (work.request) {
+    const std::string shape = short_shape(log_.events[*work.request]);
+    if (sqlite_requests_.size() < most_undecoded_shapes) sqlite_requests_.insert(shape);
+    name += " for " + (sqlite_requests_.contains(shape) ? shape : "another request");
+  }
+  const std::size_t number = visits_.size();
+  if (!visit(client, {name, PointVisit::Kind::file_call}, step.shape)) return {};
+  return [this, number] { return is_delayed && is_delayed(number); };
+}
+
+void PointWatch::after_sqlite_call(const Env& client, const Event& step) {
+  if (step.action == Event::Action::write) ++work_[{client.id(), step.sender}].commits;
+  const std::string file = step.statement.substr(step.statement.rfind('/') + 1);
+  if (sqlite_files_.insert(file).second)
+    sqlite_files_.insert({file + "-wal", file + "-shm", file + "-journal"});
+}
+
+bool PointWatch::is_part_of_sqlite(const Event& call) const {
+  return std::ranges::any_of(call.accesses, [this](const DataAccess& access) {
+    return sqlite_files_.contains(access.object.substr(access.object.rfind('/') + 1));
+  });
 }
 
 void PointWatch::before_sync(Env& client) {

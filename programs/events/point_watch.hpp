@@ -27,6 +27,9 @@ class PointWatch {
   /// Whether the request of this visit must wait in its socket, while its program runs on.
   std::function<bool(std::size_t visit)> is_delayed;
 
+  /// Whether a fault of the scenario waits for a point whose name ends with this text.
+  std::function<bool(const std::string& ending)> is_awaited;
+
   /// Watches the requests on a client's connection, and passes everything on to `tap`. `server` is
   /// the peer's name in points.
   std::unique_ptr<programs::Tap> watch_requests(Env& client, std::string server,
@@ -36,6 +39,11 @@ class PointWatch {
 
   void before_file_call(Env& client, const Event& call);
   void after_file_call(const Env& client, const Event& call);
+  /// See programs::Run::before_sqlite_call.
+  std::function<bool()> before_sqlite_call(Env& client, const Event& step);
+  void after_sqlite_call(const Env& client, const Event& step);
+  /// Whether a call on the shared directory is only a part of such a step.
+  bool is_part_of_sqlite(const Event& call) const;
   /// An embedded database sends no requests, but it syncs at each commit.
   void before_sync(Env& client);
   /// The client has reported that it holds a lock.
@@ -46,7 +54,13 @@ class PointWatch {
 
  private:
   class PointTap;
+  /// All SQLite transactions look alike, so their request and their position tell them apart.
+  struct ThreadWork {
+    std::optional<std::size_t> request{};  // the HTTP request that the thread has read last
+    int commits = 0;
+  };
 
+  void on_request_read(const Env& client, const ThreadId& thread);
   bool visit(Env& client, PointVisit visit, const std::string& shape = {});
   std::string short_shape(const Event& event) const;
   std::string after(const Event& previous) const;
@@ -59,6 +73,9 @@ class PointWatch {
   std::map<NodeId, std::string> last_file_calls_;           // with their results
   std::map<NodeId, int> syncs_;                             // since the node last got a request
   std::map<std::string, std::set<std::string>> undecoded_;  // the shapes, by server
+  std::map<std::pair<NodeId, ThreadId>, ThreadWork> work_;
+  std::set<std::string> sqlite_requests_;  // their shapes
+  std::set<std::string> sqlite_files_;     // without their directories
 };
 
 }  // namespace lockstep::events

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/sorting.hpp"
+#include "core/sqlite_event.hpp"
 
 namespace lockstep::events {
 namespace {
@@ -58,7 +59,7 @@ class ServedRequests {
 };
 
 bool has_sender(const Event& event) {
-  return event.connection && event.sender.process != 0;
+  return (event.connection || is_sqlite(event)) && event.sender.process != 0;
 }
 
 void attribute_to_requests(EventLog& log) {

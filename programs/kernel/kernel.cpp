@@ -294,6 +294,14 @@ Task<bool> Kernel::wait_until(Thread& thread, Deadline deadline) {
   co_return false;
 }
 
+Task<void> Kernel::yield_at_point(Thread& thread) {
+  const Duration dump = run_.before_request ? std::exchange(thread.stall, 0s) : 0s;
+  co_await env_.sleep_for(1us + dump);
+  CallProgress& progress = thread.progress;
+  while (progress.is_held_back && progress.is_held_back()) co_await env_.sleep_for(1ms);
+  progress.must_yield = false;
+}
+
 Deadline Kernel::socket_deadline(Thread& thread, const Descriptor& file, int option) {
   timeval of_unix_socket{};
   socklen_t size = sizeof of_unix_socket;

@@ -20,6 +20,7 @@
 #include "programs/kernel/output.hpp"
 #include "programs/kernel/refusal_log.hpp"
 #include "programs/kernel/shared_file_calls.hpp"
+#include "programs/kernel/sqlite_calls.hpp"
 #include "programs/kernel/stall_detector.hpp"
 #include "programs/kernel/thread.hpp"
 #include "programs/kernel/timers.hpp"
@@ -63,6 +64,7 @@ class Kernel final : private sim::KernelHooks {
   const std::string& why_no_disk() const { return supervisor_.why_no_disk(); }
   Timers& timers() { return timers_; }
   AsyncIo& async_io() { return async_io_; }
+  SqliteCalls& sqlite_calls() { return sqlite_calls_; }
   std::vector<std::unique_ptr<Thread>>& threads() { return threads_; }
   std::vector<std::unique_ptr<Process>>& processes() { return processes_; }
   /// The process with that PID in the node, if it runs or is a zombie; else null.
@@ -107,6 +109,8 @@ class Kernel final : private sim::KernelHooks {
                            std::optional<int> number = std::nullopt) const;
   /// Tells Run::before_request that the thread is about to send something.
   void announce_request(Thread& thread);
+  /// Lets a fault or a rival come before the call of a thread that has CallProgress::must_yield.
+  Task<void> yield_at_point(Thread& thread);
   /// The descriptor from which the syscalls of the node's threads are received.
   int listener() const { return supervisor_.listener(); }
   /// The reply to a call that Linux could execute, but Lockstep does not.
@@ -185,6 +189,7 @@ class Kernel final : private sim::KernelHooks {
   Timers timers_;
   AsyncIo async_io_{*this};
   SharedFileCalls shared_file_calls_{*this};
+  SqliteCalls sqlite_calls_{*this};
   Task<void> sigterm_{nullptr};
   std::vector<Task<void>> continuations_;
 };

@@ -85,6 +85,8 @@ struct CallProgress {
   bool must_wait = false;
   bool was_previewed = false;  // by Tap::before_send
   bool must_yield = false;
+  std::function<bool()> is_held_back;  // After it has yielded, it waits while this is true.
+  bool was_reported = false;           // to Run::on_sqlite_call
   bool has_socket_timeout = false;  // Such a call is never restarted after a signal (signal(7)).
   std::optional<Reply> reply;       // held back while the process is stopped
 };

@@ -17,6 +17,7 @@
 #include "programs/net/resolver.hpp"
 #include "programs/net/socket_tables.hpp"
 #include "sim/channel.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::programs {
 namespace {
@@ -281,6 +282,10 @@ Task<void> Network::dial(Socket& socket, NodeId to) {
     co_return;
   }
   socket.connection = std::move(*made);
+  if (const auto& key_of = kernel_.shared_run().tls_key_of) {
+    std::string key = key_of(to);
+    if (!key.empty()) socket.tls = std::make_unique<TlsEnd>(std::move(key));
+  }
   socket.apply_options();
   settle(socket, 0);
   co_await pump(socket);
@@ -320,19 +325,22 @@ Task<void> Network::pump(Socket& socket) {
     const auto frame = co_await socket.connection->receive();
     if (!frame) break;
     const Bytes* const plain = content_of<Bytes>(*frame);
-    if (!plain && !socket.codec) continue;  // not for a real program
-    const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
-    if (socket.tap && (plain || !bytes.empty())) socket.tap->received(bytes);
-    if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
-    for (std::size_t sent = 0; sent < bytes.size();) {
-      const ssize_t some = ::send(wire, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
-      if (some < 0 && errno != EAGAIN) break;
-      if (some < 0) {
-        co_await kernel_.env().sleep_for(1ms);  // the program doesn't read
+    if (const TlsSignal* const signal = content_of<TlsSignal>(*frame)) {
+      if (!socket.tls) socket.tls = std::make_unique<TlsEnd>(*signal);
+      socket.tls->from_peer(*signal);
+      check_tls(socket);
+    } else {
+      if (!plain && !socket.codec) continue;  // not for a real program
+      const std::string bytes = plain ? plain->bytes : socket.codec->bytes_of(*frame);
+      if (socket.tap && (plain || !bytes.empty())) socket.tap->received(bytes);
+      if (plain && bytes.empty()) ::shutdown(wire, SHUT_WR);
+      if (socket.tls) {
+        socket.tls->from_peer(bytes);
       } else {
-        sent += static_cast<std::size_t>(some);
+        socket.arrived += bytes;
       }
     }
+    while (!socket.deliver()) co_await kernel_.env().sleep_for(1ms);  // the program doesn't read
     if (socket.codec && socket.codec->is_over()) ::shutdown(wire, SHUT_WR);
     kernel_.wake_ready_threads();
   }
@@ -419,6 +427,10 @@ void Network::send_written(Socket& socket, bool ended) {
     report_message(socket.connection->peer());
   }
   socket.tapped = socket.written.size();
+  if (socket.tls) {
+    for (TlsSignal& signal : socket.tls->take_signals_for_peer())
+      (void)socket.connection->send(make_frame(std::move(signal)));
+  }
   if (ended && !socket.codec) (void)socket.connection->send(make_frame(Bytes{}));
   // A peer that has closed its socket answers data with a reset, and later writes fail with EPIPE.
   // While the pump still has data to deliver, it reports the end of the connection itself.
@@ -451,15 +463,35 @@ void Network::flush() {
     }
   }
   if (std::exchange(has_finished_sockets_, false)) remove_finished_sockets();
+  local_.remove_closed();
+}
+
+void Network::check_tls(const Socket& socket) const {
+  if (socket.tls->problem().empty()) return;
+  sim::World& world = kernel_.node().world();
+  kernel_.shared_run().give_up("Lockstep cannot read TLS between " + kernel_.env().name() +
+                               " and " + world.node(socket.connection->peer()).name() +
+                               ", because " + socket.tls->problem() +
+                               ". To leave it encrypted, put read_tls = false in lockstep.toml");
+  world.stop();
 }
 
 void Network::carry_stream(Socket& socket) {
   char bytes[65536];
   ssize_t got = 0;
   while ((got = ::read(socket.wire.number(), bytes, sizeof bytes)) > 0) {
-    if (socket.settled) socket.written.append(bytes, static_cast<std::size_t>(got));
+    const std::string_view part(bytes, static_cast<std::size_t>(got));
+    if (socket.tls) {
+      socket.written += socket.tls->from_program(part);
+    } else if (socket.settled) {
+      socket.written += part;
+    }
   }
   const bool has_unread_data = got < 0 && errno == ECONNRESET;
+  if (socket.tls) {
+    socket.deliver();  // the next part of the handshake
+    check_tls(socket);
+  }
   if (socket.is_closed && socket.connection &&
       (has_unread_data || socket.options.resets_on_close())) {
     socket.connection->close_by_reset();

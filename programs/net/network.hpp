@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/env.hpp"
+#include "programs/net/local_connections.hpp"
 #include "programs/net/socket.hpp"
 #include "sim/node.hpp"
 
@@ -40,6 +41,7 @@ class Network {
 
   /// The abstract names of unix sockets that programs of this node have bound.
   std::set<std::string>& abstract_names() { return abstract_names_; }
+  LocalConnections& local() { return local_; }
 
   /// Makes carry() also collect the node's output from this pipe.
   void watch_output(int pipe);
@@ -72,6 +74,7 @@ class Network {
   void settle(Socket& socket, int error);
   void break_connection(Socket& socket, int error);
   void carry_stream(Socket& socket);
+  void check_tls(const Socket& socket) const;
   void send_written(Socket& socket, bool ended);
   void send_datagrams(Socket& socket);
   void remove_finished_sockets();
@@ -80,6 +83,7 @@ class Network {
   Descriptor wires_;  // an epoll instance that watches all wires
   std::uint16_t next_port_;
   std::set<std::string> abstract_names_;
+  LocalConnections local_{kernel_};
   std::vector<std::unique_ptr<Socket>> sockets_;  // in the order of their creation
   /// Without a wire there is no event when the program closes a socket, so these stay.
   std::vector<std::unique_ptr<Socket>> broken_;

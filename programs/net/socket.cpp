@@ -1,6 +1,7 @@
 #include "programs/net/socket.hpp"
 
 #include <netinet/in.h>
+#include <sys/ioctl.h>
 
 #include <algorithm>
 
@@ -38,6 +39,23 @@ int Socket::take_error(const Descriptor& file) {
   socklen_t size = sizeof of_socketpair;
   if (!wire) ::getsockopt(file.number(), SOL_SOCKET, SO_ERROR, &of_socketpair, &size);
   return std::exchange(error, 0);
+}
+
+bool Socket::deliver() {
+  if (tls) arrived += tls->take_bytes_for_program();
+  while (!arrived.empty()) {
+    const ssize_t sent = ::send(wire.number(), arrived.data(), arrived.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno == EAGAIN) return false;
+    arrived.erase(0, sent < 0 ? arrived.size() : static_cast<std::size_t>(sent));
+  }
+  return true;
+}
+
+std::string Socket::preview(std::string bytes) const {
+  if (!tls) return bytes;
+  int unread = 0;
+  ::ioctl(wire.number(), FIONREAD, &unread);
+  return tls->preview(static_cast<std::size_t>(unread), bytes);
 }
 
 }  // namespace lockstep::programs

@@ -12,6 +12,7 @@
 #include "programs/descriptor.hpp"
 #include "programs/net/address.hpp"
 #include "programs/net/socket_options.hpp"
+#include "programs/net/tls_end.hpp"
 #include "programs/program.hpp"
 
 namespace lockstep::programs {
@@ -31,6 +32,10 @@ struct Socket {
   void apply_options() const;
   /// Returns the pending error and clears it, as SO_ERROR does. `file` is the program's end.
   int take_error(const Descriptor& file);
+  /// Moves `arrived` into the program's buffer. Returns false if some of it has to wait for room.
+  bool deliver();
+  /// What the tap will see when the program has written these bytes.
+  std::string preview(std::string bytes) const;
 
   std::uint64_t inode = 0;
   Descriptor wire;         // closed once the connection has failed, so that polls see POLLHUP
@@ -50,10 +55,12 @@ struct Socket {
   std::deque<Socket*> backlog;  // The listener's end has one byte to read for each.
   std::deque<Address> senders;  // one for each datagram in the program's buffer
   std::string written;          // an incomplete message for the codec
+  std::string arrived;          // for which the program's buffer has no room yet
   std::size_t tapped = 0;       // how much of it the tap has seen
   ThreadId writer;              // of the last bytes
   std::unique_ptr<Codec> codec;
   std::unique_ptr<Tap> tap;
+  std::unique_ptr<TlsEnd> tls;  // null unless Lockstep has the server's key
   ConnectionPtr connection;
   Task<void> task{nullptr};     // reads `connection`, so it must be destroyed first
   Task<void> delayed{nullptr};  // sends `written` when the tap allows it

@@ -41,6 +41,8 @@ template <bool IsFlock>
 std::optional<Reply> lock_now(Kernel& kernel, Thread& thread) {
   const Location file = locked_file(kernel, thread);
   if (kernel.must_wait_for(thread, file)) return std::nullopt;
+  if (!IsFlock) kernel.sqlite_calls().before_fcntl(thread, file);
+  if (thread.progress.must_yield) return std::nullopt;
   kernel.may_wake_others();
   if (!file.base || !can_wait(thread, IsFlock)) return by_kernel;
   return try_lock(thread, file, IsFlock);
@@ -48,6 +50,11 @@ std::optional<Reply> lock_now(Kernel& kernel, Thread& thread) {
 
 template <bool IsFlock>
 Task<Reply> await_lock(Kernel& kernel, Thread& thread) {
+  while (thread.progress.must_yield) {
+    co_await kernel.yield_at_point(thread);
+    const std::optional<Reply> at_once = lock_now<IsFlock>(kernel, thread);
+    if (at_once) co_return *at_once;
+  }
   const Location file = locked_file(kernel, thread);
   std::optional<RecordLockWaits::Wait> registered;
   if (!IsFlock && thread.integer(1) == F_SETLKW) {

@@ -50,7 +50,11 @@ std::optional<Reply> try_read_from(Kernel& kernel, Thread& thread, const Locatio
   if (socket && !socket->datagrams && socket->peer.port == 0) return failed(ENOTCONN);
   const int number = file.base.number();
   if (!is_readable(number) && !never_blocks(thread, number)) return std::nullopt;
-  if (socket && socket->tap) socket->tap->read_by({thread.process->node_pid, thread.serial});
+  if (file.is(S_IFSOCK)) {
+    Tap* const tap =
+        socket ? socket->tap.get() : kernel.network().local().tap_of(file.status.stx_ino);
+    if (tap) tap->read_by({thread.process->node_pid, thread.serial});
+  }
   if (!socket) kernel.may_wake_others();  // A writer may be waiting for room.
   return socket && socket->datagrams ? take_datagram(thread, *socket, file.base) : by_kernel;
 }

@@ -26,22 +26,23 @@ Socket* socket_of(Kernel& kernel, const Thread& thread) {
 }
 
 /// Of a socket between the processes of one node: the kernel has it, and answers once it is ready.
-Task<Reply> accept_local(Kernel& kernel, Thread& thread) {
+Task<Reply> accept_local(Kernel& kernel, Thread& thread, int flags) {
   const Descriptor file = thread.borrow(thread.integer(0));
-  if (!file || !blocks(file)) co_return by_kernel;
+  if (!file || !blocks(file)) co_return accept_unix_socket(kernel, thread, file, flags);
   thread.ready = [&file] {
     pollfd one{file.number(), POLLIN, 0};
     return ::poll(&one, 1, 0) > 0;
   };
   const Deadline deadline = kernel.socket_deadline(thread, file, SO_RCVTIMEO);
   const bool is_ready = co_await kernel.wait_until(thread, deadline);
-  co_return is_ready ? by_kernel : failed(EAGAIN);
+  if (!is_ready || thread.interrupted) co_return failed(EAGAIN);
+  co_return accept_unix_socket(kernel, thread, file, flags);
 }
 
 Task<Reply> take_client(Kernel& kernel, Thread& thread, int flags) {
   Socket* const listener = socket_of(kernel, thread);
   if (!listener) {
-    const Reply reply = co_await accept_local(kernel, thread);
+    const Reply reply = co_await accept_local(kernel, thread, flags);
     co_return reply;
   }
   if (!listener->listens) co_return failed(EINVAL);
@@ -199,7 +200,10 @@ Task<Reply> connect(Kernel& kernel, Thread& thread) {
       co_return reply;
     }
     kernel.may_wake_others();
-    co_return error == 0 ? by_kernel : failed(error);
+    if (error != 0) co_return failed(error);
+    const auto client = std::make_shared<Descriptor>(std::move(own));
+    kernel.after_call([&kernel, client] { kernel.network().local().on_connect(*client); });
+    co_return by_kernel;
   }
   if (socket->datagrams && thread.peek<sa_family_t>(thread.argument(1)) == AF_UNSPEC) {
     socket->peer = socket->own = {};  // getaddrinfo does this between the addresses that it sorts.

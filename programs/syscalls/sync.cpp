@@ -34,8 +34,14 @@ namespace {
 Task<Reply> sync_file(Kernel& kernel, Thread& thread) {
   const Location file = kernel.files().paths().locate(thread.borrow(thread.integer(0)));
   if (!file.is(S_IFREG) && !file.is(S_IFDIR)) co_return by_kernel;  // which reports the error
+  const bool is_of_sqlite = kernel.sqlite_calls().before_sync(thread, file);
+  while (thread.progress.must_yield) {
+    co_await kernel.yield_at_point(thread);
+    kernel.sqlite_calls().before_sync(thread, file);
+  }
   const auto& listener = kernel.shared_run().before_sync;
-  if (listener && file.is(S_IFREG) && file.storage != Storage::shared) listener(kernel.env());
+  if (listener && !is_of_sqlite && file.is(S_IFREG) && file.storage != Storage::shared)
+    listener(kernel.env());
   co_await await_disk(kernel);
   if (sync_fails(kernel, file)) co_return failed(EIO);
   kernel.files().sync(file, kernel.now().steady);

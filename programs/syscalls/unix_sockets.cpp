@@ -51,6 +51,22 @@ Reply bind_unix_socket(Kernel& kernel, const Thread& thread) {
   return {};
 }
 
+Reply accept_unix_socket(Kernel& kernel, const Thread& thread, const Descriptor& listener,
+                         int flags) {
+  sockaddr_storage peer{};
+  socklen_t size = sizeof peer;
+  const Descriptor server(::accept4(listener.number(), reinterpret_cast<sockaddr*>(&peer), &size,
+                                    flags | SOCK_CLOEXEC));
+  if (!server) return failed(errno);
+  if (thread.argument(1) != 0) {
+    thread.write(thread.argument(1), &peer,
+                 std::min(size, thread.peek<socklen_t>(thread.argument(2))));
+    thread.poke(thread.argument(2), size);
+  }
+  kernel.network().local().on_accept(listener, server);
+  return kernel.install_descriptor(thread, server, (flags & SOCK_CLOEXEC) != 0);
+}
+
 std::optional<Address> service_behind_unix_socket(Kernel& kernel, const Thread& thread) {
   const std::string path = read_unix_name(thread, thread.argument(1), thread.argument(2));
   for (const Forward& forward : kernel.shared_run().forwards) {

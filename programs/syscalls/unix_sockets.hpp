@@ -14,6 +14,10 @@ Reply bind_unix_socket(Kernel& kernel, const Thread& thread);
 int check_unix_address(Kernel& kernel, const Thread& thread, std::uint64_t address,
                        std::uint64_t size);
 
+/// Accepts for the program, so that Lockstep knows both ends. The call must not have to wait.
+Reply accept_unix_socket(Kernel& kernel, const Thread& thread, const Descriptor& listener,
+                         int flags);
+
 /// The service that takes the place of the unix socket in a connect call, if there is one.
 std::optional<Address> service_behind_unix_socket(Kernel& kernel, const Thread& thread);
 

@@ -140,7 +140,12 @@ bool takes_parts(const Location& file) {
 }
 
 /// No program runs meanwhile, so none can see that the pipe is non-blocking for a moment.
-ssize_t write_without_blocking(const Location& file, const std::string& bytes) {
+ssize_t write_without_blocking(Kernel& kernel, const Thread& thread, const Location& file,
+                               const std::string& bytes) {
+  LocalConnections& local = kernel.network().local();
+  const std::uint64_t inode = file.status.stx_ino;
+  if (file.is(S_IFSOCK) && local.tap_of(inode))
+    return local.send(inode, file.base, bytes, {thread.process->node_pid, thread.serial});
   const int number = file.base.number();
   if (file.is(S_IFSOCK))
     return ::send(number, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -161,7 +166,8 @@ Task<Reply> write_stream(Kernel& kernel, Thread& thread, WriteRequest request, L
   while (done < request.size() && !has_no_reader(file.base)) {
     if (copies) {
       const std::string bytes = read_chunk(thread, request, done);
-      const ssize_t written = bytes.empty() ? 0 : write_without_blocking(file, bytes);
+      const ssize_t written =
+          bytes.empty() ? 0 : write_without_blocking(kernel, thread, file, bytes);
       if (written == 0 || (written < 0 && errno != EAGAIN)) break;
       if (written > 0) {
         done += static_cast<std::size_t>(written);
@@ -206,21 +212,49 @@ bool must_yield_before(Kernel& kernel, Thread& thread, const WriteRequest& reque
   CallProgress& progress = thread.progress;
   if (kernel.shared_run().previews_calls && socket.tap && socket.connection &&
       !std::exchange(progress.was_previewed, true)) {
-    progress.must_yield = socket.tap->before_send(read_chunk(thread, request, 0));
+    progress.must_yield = socket.tap->before_send(socket.preview(read_chunk(thread, request, 0)));
   }
   return progress.must_yield;
+}
+
+/// Lockstep makes the write itself, because the tap must know how much of it the socket takes.
+std::optional<Reply> write_to_local_store(Kernel& kernel, Thread& thread,
+                                          const WriteRequest& request, const Location& file) {
+  const LocalConnections& local = kernel.network().local();
+  const std::uint64_t inode = file.status.stx_ino;
+  const std::string bytes = read_chunk(thread, request, 0);
+  CallProgress& progress = thread.progress;
+  if (kernel.shared_run().previews_calls && !std::exchange(progress.was_previewed, true)) {
+    progress.must_yield = local.tap_of(inode)->before_send(bytes);
+    progress.is_held_back = [&local, inode] {
+      return local.tap_of(inode) != nullptr && local.tap_of(inode)->delays_bytes();
+    };
+  }
+  if (!progress.must_yield) kernel.announce_request(thread);
+  if (progress.must_yield || may_block(request, file)) return std::nullopt;
+  kernel.may_wake_others();
+  const ssize_t written = write_without_blocking(kernel, thread, file, bytes);
+  return written > 0 ? report_written(thread, static_cast<std::size_t>(written)) : by_kernel;
 }
 
 std::optional<Reply> try_write_to(Kernel& kernel, Thread& thread, const WriteRequest& request,
                                   const Location& file) {
   if (file.is(S_IFREG)) {
-    if (kernel.must_wait_for(thread, file) || is_synchronous(request, file)) return std::nullopt;
+    if (kernel.must_wait_for(thread, file)) return std::nullopt;
+    if (request.parts.size() == 1)
+      kernel.sqlite_calls().before_write(thread, file, request.parts[0]);
+    if (thread.progress.must_yield || is_synchronous(request, file)) return std::nullopt;
     return write_file(kernel, request, file);
   }
   if (file.is(S_IFIFO) && kernel.output().stream_of(file) != Output::none) return std::nullopt;
   if (file.is(S_IFSOCK)) {
     Socket* const socket = kernel.network().find(file.status.stx_ino);
     if (const std::optional<Reply> sent = send_to_address(kernel, thread, socket)) return sent;
+    LocalConnections& local = kernel.network().local();
+    const std::uint64_t inode = file.status.stx_ino;
+    if (local.is_new(inode)) local.recognize(inode, read_chunk(thread, request, 0));
+    if (local.tap_of(inode) && request.is_copyable)
+      return write_to_local_store(kernel, thread, request, file);
     if (socket && socket->error != 0) return failed(socket->take_error(file.base));
     if (socket && must_yield_before(kernel, thread, request, *socket)) return std::nullopt;
     if (socket && socket->tap) kernel.announce_request(thread);
@@ -247,10 +281,7 @@ Task<Reply> answer_with(Reply reply) {
 Task<Reply> await_write(Kernel& kernel, Thread& thread);
 
 Task<Reply> yield_and_write(Kernel& kernel, Thread& thread) {
-  const bool is_inspected = static_cast<bool>(kernel.shared_run().before_request);
-  const Duration dump = is_inspected ? std::exchange(thread.stall, 0s) : 0s;
-  co_await kernel.env().sleep_for(1us + dump);
-  thread.progress.must_yield = false;
+  co_await kernel.yield_at_point(thread);
   const Reply reply = co_await await_write(kernel, thread);
   co_return reply;
 }

@@ -8,12 +8,27 @@
 #include "core/cut.hpp"
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "formats/protocols/conversation.hpp"
 #include "formats/protocols/values.hpp"
 #include "programs/locks/grants.hpp"
 #include "programs/workers/masked_outcome.hpp"
 #include "programs/workers/worker_cluster.hpp"
 
 namespace lockstep::workers {
+namespace {
+
+/// Other unix sockets connect the parts of one program. Their messages may begin with a word such
+/// as GET, so Redis's inline commands do not count.
+bool begins_store_protocol(std::string_view bytes, bool is_from_server) {
+  protocols::EventList events;
+  protocols::Conversation conversation(events);
+  is_from_server ? conversation.from_server(bytes) : conversation.from_client(bytes);
+  const Protocol protocol = conversation.protocol();
+  return is_data_store(protocol) && conversation.is_readable() &&
+         (protocol != Protocol::redis || bytes.starts_with('*'));
+}
+
+}  // namespace
 
 void WorkerCluster::record_events() {
   events_.role_of = [this](NodeId node) { return role_of(node); };
@@ -25,22 +40,42 @@ void WorkerCluster::record_events() {
     events_.fail_next_call(env.id(), failure, done);
   };
   programs_.on_disk_error = [this] { failed_disk_calls_.insert(now()); };
+  programs_.is_local_store = [this](const Env& env, std::string_view bytes, bool is_from_server) {
+    return is_plain_client(env) && begins_store_protocol(bytes, is_from_server);
+  };
+  programs_.on_sqlite_call = [this](Env& env, Event step) {
+    if (!is_plain_client(env)) return;
+    if (points_) points_->after_sqlite_call(env, step);
+    events_.add(env, std::move(step));
+  };
   if (!host_->reached_point) return;
   points_ = std::make_unique<events::PointWatch>(
       [this](Env& client, const std::string& point) { return on_point(client, point); },
       events_.log());
   points_->is_delayed = [this](std::size_t visit) { return is_delayed(visit); };
+  points_->is_awaited = [this](const std::string& ending) {
+    return std::ranges::any_of(host_->scenario.faults, [&](const Fault& fault) {
+      return fault.when.step.ends_with(ending);
+    });
+  };
   programs_.previews_calls = true;
   points_->public_shape = [this](const Event& event) {
     mask_.reveal_names_in(event);
     return mask_.in_text(event.shape);
   };
   programs_.before_sync = [this](Env& env) {
-    if (clients_.contains(env.id()) && role_of(env.id()).cluster.empty()) points_->before_sync(env);
+    if (is_plain_client(env)) points_->before_sync(env);
+  };
+  programs_.before_sqlite_call = [this](Env& env, const Event& step) {
+    return is_plain_client(env) ? points_->before_sqlite_call(env, step) : nullptr;
   };
   programs_.before_shared_file_call = [this](Env& env, const Event& call) {
     if (clients_.contains(env.id())) points_->before_file_call(env, call);
   };
+}
+
+bool WorkerCluster::is_plain_client(const Env& env) const {
+  return clients_.contains(env.id()) && role_of(env.id()).cluster.empty();
 }
 
 /// A request becomes an event only when its thread yields, at the same simulated instant. So the
@@ -84,6 +119,8 @@ std::unique_ptr<programs::Tap> WorkerCluster::watch_points(Env& env,
                                                            const programs::ConnectionEnd& end,
                                                            std::unique_ptr<programs::Tap> tap) {
   if (!points_ || !tap || !clients_.contains(env.id())) return tap;
+  if (end.is_unix && !end.is_server)
+    return points_->watch_requests(env, "a unix socket", std::move(tap));
   const std::string& peer = world_->node(end.peer).name();
   if (group_of_node(peer) == group_of_node(env.name())) return tap;
   if (end.is_server) return points_->watch_answers(env, std::move(tap));
@@ -112,7 +149,7 @@ void WorkerCluster::watch_shared_files() {
     }
     if (!clients_.contains(env.id())) return;
     if (points_) points_->after_file_call(env, call);
-    events_.add(env, std::move(call));
+    if (!points_ || !points_->is_part_of_sqlite(call)) events_.add(env, std::move(call));
     if (counts) host_->reached(env, command_step);
   };
 }

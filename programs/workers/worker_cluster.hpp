@@ -114,6 +114,8 @@ class WorkerCluster : public Guests {
   Client* reporter_of(const programs::Line& line, const protocols::OutputLine& output);
   bool was_refused(const Client& client) const;
   void record_events();
+  /// Whether the node runs the application, and is no member of a cluster.
+  bool is_plain_client(const Env& env) const;
   void read_stacks(Inspection& inspection);
   void add_to_log(const programs::Line& line);
   std::unique_ptr<programs::Tap> watch_points(Env& env, const programs::ConnectionEnd& end,

@@ -12,19 +12,13 @@ using Names = std::set<std::string>;
 
 /// The libraries that the program uses: Debian's package, and the name in find_package.
 const std::map<std::string, std::string> dependencies = {
-    {"libboost-dev", "Boost"},
-    {"libcereal-dev", "cereal"},
-    {"libcli11-dev", "CLI11"},
-    {"libexpected-dev", "tl-expected"},
-    {"libfmt-dev", "fmt"},
-    {"liblua5.1-0-dev", "Lua51"},
-    {"libprotobuf-dev", "Protobuf"},
-    {"libpugixml-dev", "pugixml"},
-    {"libsimdjson-dev", "simdjson"},
-    {"libsqlite3-dev", "SQLite3"},
-    {"libtomlplusplus-dev", "tomlplusplus"},
-    {"libyaml-cpp-dev", "yaml-cpp"},
-    {"nlohmann-json3-dev", "nlohmann_json"},
+    {"libboost-dev", "Boost"},       {"libcereal-dev", "cereal"},
+    {"libcli11-dev", "CLI11"},       {"libexpected-dev", "tl-expected"},
+    {"libfmt-dev", "fmt"},           {"liblua5.1-0-dev", "Lua51"},
+    {"libprotobuf-dev", "Protobuf"}, {"libpugixml-dev", "pugixml"},
+    {"libsimdjson-dev", "simdjson"}, {"libsqlite3-dev", "SQLite3"},
+    {"libssl-dev", "OpenSSL"},       {"libtomlplusplus-dev", "tomlplusplus"},
+    {"libyaml-cpp-dev", "yaml-cpp"}, {"nlohmann-json3-dev", "nlohmann_json"},
     {"zlib1g-dev", "ZLIB"},
 };
 

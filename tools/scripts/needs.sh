@@ -24,7 +24,8 @@ libutf8proc-dev      | program | Unicode normalization
 libpg-query-dev      | program | parses the SQL statements of programs under test
 libbson-dev          | program | reads the documents of MongoDB's clients
 libnghttp2-dev       | program | decodes the HTTP/2 headers of etcd clients
-libsqlite3-dev       | program | campaign files
+libsqlite3-dev       | program | campaign files, and invariants on SQLite files
+libssl-dev           | program | reads the TLS connections of real programs
 libzydis-dev         | program | decodes the machine code of programs under test
 libexpected-dev      | program | Result<T>
 libcereal-dev        | program | serializes replicated logs and messages between processes
@@ -78,6 +79,7 @@ zookeeper            | real    | the real ZooKeeper that the simulated one is co
 default-jre-headless | real    | runs ZooKeeper
 pgbouncer            | real    | the real pooler that the simulated one is compared with
 mariadb-server       | real    | the real MariaDB that the simulated GET_LOCK is compared with
+python3-pymysql      | real    | connects to it with TLS
 golang-go            | tests   | builds the example worker in Go, and a program with a known bug
 python3-pymongo      | real    | the client of the service mongodb
 python3-pymysql      | real    | the driver of the application on MySQL

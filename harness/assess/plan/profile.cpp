@@ -91,7 +91,8 @@ std::vector<Hold> holds_of(const Record& record) {
 void describe_request(Point& point, const Event& event) {
   using Access = DataAccess::Kind;
   point.protocol = event.protocol;
-  point.server = event.server;
+  // No fault of the network reaches a store on the client's own node.
+  point.server = event.server == event.client ? "" : event.server;
   point.changes |= may_change(event);
   point.renews |= point.is_in_hold && std::ranges::count(event.locks, LockOperation::Kind::renew,
                                                          &LockOperation::kind) > 0;

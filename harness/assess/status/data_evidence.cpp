@@ -7,6 +7,8 @@
 
 #include "core/row_stores.hpp"
 #include "core/unread_event.hpp"
+#include "core/point.hpp"
+#include "core/sqlite_event.hpp"
 #include "core/without_ids.hpp"
 #include "harness/assess/status/grant_evidence.hpp"
 #include "harness/assess/status/preconditions.hpp"
@@ -39,6 +41,15 @@ bool changes_checked_data(const Event& event, const InvariantEvidence& checks) {
 }
 
 void note_unreadable(const Event& event, const Record& record, TestEvidence& evidence) {
+  if (is_sqlite(event) && event.action == Event::Action::write) {
+    evidence.unreadable.insert(record.events->invariants.empty()
+                                   ? "the data in SQLite, which only an invariant checks"
+                                   : "failures of single SQLite statements");
+  }
+  const std::string server = group_of_node(event.server);
+  if (event.protocol == Protocol::unknown && record.application.is_deployment &&
+      server != group_of_node(event.client) && record.cluster.group_of(event.server) == nullptr)
+    evidence.unreadable.insert("requests to " + server + " that Lockstep cannot read");
   const std::string unread = unread_part_of(event);
   // Of some commands, only the keys are known.
   const bool has_unknown_effect =

@@ -25,7 +25,7 @@
 namespace lockstep::deployment {
 namespace {
 
-const Words probe_keys{"sql", "redis", "mongodb", "command", "calls", "item", "service"};
+const Words probe_keys{"sql", "redis", "mongodb", "command", "calls", "item", "service", "sqlite"};
 
 /// The key of an invariant that the service answers; empty if there is none.
 std::string probe_key_of(const NodeGroup& service) {
@@ -34,12 +34,30 @@ std::string probe_key_of(const NodeGroup& service) {
   return is_any_of(service.kind->protocol, {"postgres", "mysql"}) ? "sql" : service.kind->protocol;
 }
 
+Probe read_sqlite_probe(const Fields& fields, const Deployment& deployment) {
+  if (!fields.has("sql")) refuse(fields.place("sqlite"), "sqlite applies only to sql");
+  if (fields.text("sqlite").empty()) refuse(fields.place("sqlite"), "sqlite is empty");
+  const std::string owner = fields.text("service", deployment.programs.front().name);
+  Words known = node_names_of(deployment.programs);
+  for (const NodeGroup& program : deployment.programs) known.push_back(program.name);
+  if (std::ranges::count(known, owner) == 0) {
+    refuse(fields.place("service"),
+           "\"service\" must name the program or the node that has this file",
+           suggest(owner, known));
+  }
+  return {.kind = Probe::Kind::sqlite,
+          .text = fields.text("sql"),
+          .service = owner,
+          .file = fields.text("sqlite")};
+}
+
 Probe read_probe(const Fields& fields, const Deployment& deployment) {
   const std::string key = fields.one_of({"sql", "redis", "mongodb", "command", "calls"});
   Probe probe{Probe::Kind::command, fields.text(key), fields.text("service")};
   if (stripped(probe.text).empty()) refuse(fields.place(key), key + " is empty");
   if (fields.has("item") && key != "calls")
     refuse(fields.place("item"), "item applies only to calls");
+  if (fields.has("sqlite")) return read_sqlite_probe(fields, deployment);
   if (key == "command") return probe;
   probe.kind = key == "sql"       ? Probe::Kind::sql
                : key == "redis"   ? Probe::Kind::redis
@@ -59,7 +77,8 @@ Probe read_probe(const Fields& fields, const Deployment& deployment) {
            R"(add a stub to [services], such as payments = "http")");
   if (fitting.empty()) {
     refuse(fields.place(key), fmt::format("no service accepts {} queries", key),
-           "add one to [services]");
+           key == "sql" ? R"(add one to [services], or name a file with sqlite = "app.db")"
+                        : "add one to [services]");
   }
   if (probe.service.empty() && fitting.size() == 1) probe.service = fitting.front();
   if (std::ranges::count(fitting, probe.service) == 0) {
@@ -114,7 +133,7 @@ void read_each(const Fields& fields, const Deployment& deployment, Invariant& in
 Invariant read_invariant(const toml::node& node, const Deployment& deployment) {
   const Fields fields(node, "[[invariant]]",
                       {"name", "sql", "redis", "mongodb", "command", "calls", "item", "service",
-                       "equals", "at_least", "at_most", "each", "of", "every"});
+                       "equals", "at_least", "at_most", "each", "of", "every", "sqlite"});
   Invariant invariant{.name = fields.text("name"), .probe = read_probe(fields, deployment)};
   if (invariant.name.empty()) invariant.name = invariant.probe.text;
   using Kind = Comparison::Kind;
@@ -165,7 +184,7 @@ void read_holds(const toml::node& node, Deployment& deployment) {
 Deployment read_deployment(const toml::table& table, const DeploymentSource& source) {
   const Fields file(table, "the file",
                     {"schema_version", "compose", "services", "app", "nodes", "load", "invariant",
-                     "holds", "duration", "settle", "start_date", "test", "accept"});
+                     "holds", "duration", "settle", "start_date", "test", "accept", "read_tls"});
   file.number("schema_version", 1, 1, 1);
   Deployment deployment{.directory = source.directory};
   read_groups(file, source, deployment);
@@ -179,6 +198,7 @@ Deployment read_deployment(const toml::table& table, const DeploymentSource& sou
   if (const toml::node* holds = file.find("holds")) read_holds(*holds, deployment);
   deployment.duration = file.duration("duration");
   deployment.settle = file.duration("settle", 0s).value_or(deployment.settle);
+  deployment.reads_tls = file.flag("read_tls", true);
   deployment.start_date = file.text("start_date");
   if (!deployment.start_date.empty() && deployment.start_date != "now") {
     const Result<Duration> date = workers::parse_start_date(deployment.start_date);

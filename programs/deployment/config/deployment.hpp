@@ -58,7 +58,7 @@ struct Access {
   std::string database{};
   std::vector<std::string> aliases{};  // further host names
   std::string certificate{};           // the path of a PEM file; empty without TLS
-  std::string key{};
+  std::string key{};                   // without a certificate if the server sets up TLS itself
   Words other_users{};  // that the application uses too
   Words other_databases{};
   Words sockets{};              // the file names of unix sockets that lead to it
@@ -157,12 +157,13 @@ struct Load {
 
 /// A way to get values: a query, a command, or a constant.
 struct Probe {
-  enum class Kind : std::uint8_t { constant, sql, redis, command, calls, mongodb };
+  enum class Kind : std::uint8_t { constant, sql, redis, command, calls, mongodb, sqlite };
   Kind kind = Kind::constant;
   std::string text{};
   std::string service{};
   std::string database{};  // of Redis; if empty, the one in which the application uses the key
   std::optional<HttpSelector> item{};  // of each call; without it, the target and the body
+  std::string file{};                  // of SQLite; `service` is then a program or one of its nodes
 };
 
 struct Comparison {
@@ -191,6 +192,7 @@ struct Deployment {
   std::vector<LinePattern> shared_hold_patterns{};
   std::map<std::string, std::int64_t> permits{};  // by a lock's name, which may have wildcards
   bool infers_holds = true;
+  bool reads_tls = true;
   std::optional<Duration> duration{};
   Duration settle = 15s;
   std::string start_date{};

@@ -124,6 +124,12 @@ void move_jobs(Deployment& deployment) {
 }
 
 void read_tls(const toml::node& node, NodeGroup& service) {
+  if (service.image || service.kind == nullptr) {
+    const Fields own(node, "tls, for a server that has its own TLS settings,", {"key"});
+    service.access.key =
+        existing_path(own, "key", own.text(own.one_of({"key"})), service.directory);
+    return;
+  }
   const Fields tls(node, "tls", {"cert", "key"});
   if (service.kind->with_tls.empty()) {
     refuse(tls.place(), fmt::format("Lockstep cannot start {} with TLS", service.kind->names[0]),
@@ -136,12 +142,13 @@ void read_tls(const toml::node& node, NodeGroup& service) {
 
 void read_own_service(const toml::node& node, const std::string& directory, NodeGroup& service) {
   std::vector<std::string> keys{"command",    "replicas",  "env",     "env_file", "ready",
-                                "depends_on", "directory", "restart", "prepare"};
+                                "depends_on", "directory", "restart", "prepare",  "tls"};
   keys.insert(keys.end(), cluster_keys.begin(), cluster_keys.end());
   keys.insert(keys.end(), image_keys.begin(), image_keys.end());
   const Fields fields(node, "the service " + service.name + ", which has no kind,", keys);
   read_common(fields, directory, service);
   read_service_cluster(fields, service);
+  if (const toml::node* tls = fields.find("tls")) read_tls(*tls, service);
   // A node of a cluster must never reach another node through its own localhost.
   service.access.port = service.cluster ? 0 : service.ready.port;
 }
@@ -158,10 +165,7 @@ void read_known_service(const Fields& fields, const std::string& directory, Node
                     .password = fields.text("password"),
                     .database = database != nullptr ? scalar_text(*database).value_or("") : "",
                     .aliases = std::move(aliases)};
-  if (const toml::node* tls = fields.find("tls")) {
-    if (service.image) refuse(fields.place("tls"), "a server in an image has its own TLS settings");
-    read_tls(*tls, service);
-  }
+  if (const toml::node* tls = fields.find("tls")) read_tls(*tls, service);
   if (fields.has("init") && service.kind->init.empty()) {
     refuse(fields.place("init"), "init applies only to SQL databases and MongoDB",
            "use prepare in [app] to run a command");

@@ -8,6 +8,7 @@
 #include <utility>
 #include "core/point.hpp"
 #include "core/program_settings.hpp"
+#include "core/sqlite_event.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -274,8 +275,10 @@ void Conductor::stop_at(sim::Node& client, const std::string& statement) {
   // A control run without rivals must stop in the same way.
   const std::size_t rivals =
       std::max<std::size_t>(order_.rivals, order_.stopped + 1 < order_.units.size() ? 1 : 0);
+  const bool can_wait_alone =
+      has_part(statement, " sends ") || has_part(statement, sqlite_shape_prefix);
   for (const OrderedUnit& rival : std::span(order_.units).subspan(order_.stopped + 1, rivals)) {
-    if (rival.is_job() || !has_part(statement, " sends ")) continue;
+    if (rival.is_job() || !can_wait_alone) continue;
     const Load& load = deployment_.loads[rival.load - 1];
     const bool goes_where_ordered = load.group == group_of_node(client.name()) &&
                                     (load.command.empty() || has_part(load.command, "{host}"));
@@ -291,6 +294,8 @@ bool Conductor::is_of_rival(const Event& event, bool is_on_its_connection) const
   const UnitRun& stopped = log_.units[order_.stopped];
   const UnitRun& rival = log_.units[order_.stopped + 1];
   if (rival.unit.is_job() || rival.to < event.sent) return false;
+  if (is_sqlite(event) && !rival.events.empty())
+    return events_.events[rival.events.back()].sender == event.sender;
   if (rival.unit.load != stopped.unit.load ||
       (event.transaction && event.transaction != event.index && is_sql(event.protocol)))
     return is_on_its_connection;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "core/sqlite_event.hpp"
 #include "programs/deployment/text.hpp"
 
 namespace lockstep::deployment {
@@ -28,6 +29,13 @@ void InvariantSchedule::note_reads(const Env& env, std::size_t first_event, Stat
   const Probe& probe = state.invariant.probe;
   if (probe.kind == Probe::Kind::calls)
     evidence.objects.insert(deployment_.find(probe.service)->node_name(1));
+  const auto note_file = [&](const Probe& one) {
+    if (one.kind == Probe::Kind::sqlite)
+      evidence.objects.insert(checker_.probes().sqlite_object_of(one));
+  };
+  note_file(probe);
+  note_file(state.invariant.expected.value_or(Probe()));
+  for (const Comparison& comparison : state.invariant.comparisons) note_file(comparison.other);
   for (const Event& event : log_.events | std::views::drop(first_event)) {
     if (event.client != env.name()) continue;
     state.has_sent_request = true;
@@ -127,7 +135,8 @@ Task<bool> InvariantSchedule::update_results(Env& env, Filter is_due) {
 
 bool InvariantSchedule::may_be_outdated(const State& state) const {
   const auto is_work = [this](const Event& event) {
-    return event.connection && log_.is_from_application(event) && !is_preamble(event);
+    return (event.connection || is_sqlite(event)) && log_.is_from_application(event) &&
+           !is_preamble(event);
   };
   return state.evidence.reads_other_data || state.evidence.objects.empty() ||
          std::ranges::any_of(log_.events | std::views::drop(state.checked_at), is_work);

@@ -4,13 +4,18 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <filesystem>
 #include <set>
 
+#include "core/sqlite_event.hpp"
 #include "formats/protocols/redis_commands.hpp"
 #include "formats/protocols/values.hpp"
+#include "programs/deployment/invariants/sqlite_query.hpp"
 #include "programs/deployment/services/launch.hpp"
 #include "programs/deployment/text.hpp"
+#include "programs/kernel/sqlite_calls.hpp"
 #include "programs/workers/command.hpp"
+#include "sim/world.hpp"
 
 namespace lockstep::deployment {
 namespace {
@@ -90,6 +95,7 @@ Result<Rows> printed_rows(const ToolResult& result) {
 
 Protocol ProbeRunner::protocol_of(const Probe& probe) const {
   if (probe.kind == Probe::Kind::redis) return Protocol::redis;
+  if (probe.kind == Probe::Kind::sqlite) return Protocol::postgres;  // which quotes alike
   if (probe.kind != Probe::Kind::sql) return Protocol::unknown;
   return deployment_.find(probe.service)->kind->protocol == "mysql" ? Protocol::mysql
                                                                     : Protocol::postgres;
@@ -160,6 +166,58 @@ Result<Rows> ProbeRunner::calls_in(const Probe& probe) const {
   return rows;
 }
 
+std::string ProbeRunner::sqlite_object_of(const Probe& probe) const {
+  const auto path = sqlite_paths_.find(probe.file);
+  if (path == sqlite_paths_.end()) return probe.file;
+  // The application may use another file with the same name, so the whole path must match.
+  const bool is_used = std::ranges::any_of(log_.events, [&](const Event& event) {
+    return is_sqlite(event) && event.statement == path->second;
+  });
+  return is_used ? path->second.substr(path->second.rfind('/') + 1) : path->second;
+}
+
+std::string ProbeRunner::missing_sqlite_file(const Probe& probe,
+                                             const std::string& directory) const {
+  std::set<std::string> used;
+  for (const Event& event : log_.events) {
+    if (!is_sqlite(event)) continue;
+    used.insert(event.statement.substr(
+        event.statement.starts_with(directory + "/") ? directory.size() + 1 : 0));
+  }
+  return fmt::format("{} has no file {}{}{}", probe.service, probe.file,
+                     used.empty() ? "" : ". The application uses ", fmt::join(used, " and "));
+}
+
+Task<Result<Rows>> ProbeRunner::query_sqlite(Env& env, Probe probe) {
+  const NodeGroup* const named = deployment_.find(probe.service);
+  const NodeGroup& group = named != nullptr ? *named : deployment_.group_of(probe.service);
+  sim::World& world = static_cast<sim::Node&>(env).world();
+  const sim::Node* const node = world.find(named != nullptr ? group.node_name(1) : probe.service);
+  const std::string directory = group.image ? group.image->working_directory : group.directory;
+  const std::string path = std::filesystem::path("/") / directory / probe.file;
+  // Without a journal on disk, a copy from the middle of a commit could not be repaired.
+  for (const SteadyTime limit = env.steady_now() + 5s; env.steady_now() < limit;) {
+    co_await env.sleep_for(1ms);
+    programs::PathResolver* const files = node == nullptr ? nullptr : tools_.files_of(node->id());
+    if (files == nullptr || !files->locate(path, true).is(S_IFREG))
+      co_return fail(ErrorCode::refused, missing_sqlite_file(probe, directory));
+    const programs::Location file = files->locate(files->open(path, O_RDONLY));
+    if (named != nullptr && file.is_private() && world.find(group.node_name(2)) != nullptr) {
+      co_return fail(ErrorCode::invalid,
+                     fmt::format("each replica has its own {}. Share it in {}, or choose one with "
+                                 "service = \"{}\"",
+                                 probe.file, programs::shared_dir, node->name()));
+    }
+    const std::string real =
+        files->read_proc_link(fmt::format("/proc/self/fd/{}", file.base.number()));
+    sqlite_paths_[probe.file] = real;
+    if (!programs::has_sqlite_writer(file) || files->locate(real + "-wal", true).exists() ||
+        files->locate(real + "-journal", true).exists())
+      co_return query_sqlite_copy(*files, real, probe.text, env.wall_now());
+  }
+  co_return fail(ErrorCode::refused, "its SQLite file stayed locked");
+}
+
 Task<Result<Rows>> ProbeRunner::value_of(Env& env, Probe probe, Variables counts) {
   Result<Rows> rows = co_await rows_of(env, probe, std::move(counts));
   if (!rows || probe.kind != Probe::Kind::calls) co_return rows;
@@ -170,6 +228,11 @@ Task<Result<Rows>> ProbeRunner::rows_of(Env& env, Probe probe, Variables counts)
   const std::string text = fill_in(probe.text, counts);
   if (probe.kind == Probe::Kind::constant) co_return Rows(1, Row(1, constant_value(text)));
   if (probe.kind == Probe::Kind::calls) co_return calls_in(probe);
+  if (probe.kind == Probe::Kind::sqlite) {
+    probe.text = text;
+    Result<Rows> rows = co_await query_sqlite(env, probe);
+    co_return rows;
+  }
   if (probe.kind == Probe::Kind::command) {
     const Result<ToolResult> result = co_await run_command(env, probe, counts);
     if (!result) co_return fail(result.error());

@@ -2,6 +2,7 @@
 // Gets the values of an invariant's probe. A query is sent by the service's real client, and its
 // result is taken from the event log, where it has its types.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -37,7 +38,12 @@ class ProbeRunner {
   /// Why a probe with several databases cannot be checked.
   std::string ask_for_database(const Probe& probe) const;
 
+  /// What events call the file of a SQLite probe that has run.
+  std::string sqlite_object_of(const Probe& probe) const;
+
  private:
+  Task<Result<Rows>> query_sqlite(Env& env, Probe probe);
+  std::string missing_sqlite_file(const Probe& probe, const std::string& directory) const;
   Result<Rows> rows_in(const Event& query) const;
   Result<Rows> calls_in(const Probe& probe) const;
 
@@ -46,6 +52,7 @@ class ProbeRunner {
   const EventLog& log_;
   const HttpStubs& stubs_;
   bool needs_keys_ = true;
+  std::map<std::string, std::string> sqlite_paths_;  // without symbolic links, by Probe::file
 };
 
 }  // namespace lockstep::deployment

@@ -9,6 +9,8 @@
 #include "programs/deployment/services/preparation.hpp"
 #include "programs/deployment/services/prepared_data.hpp"
 #include "programs/deployment/services/server_commands.hpp"
+#include "programs/deployment/text.hpp"
+#include "programs/files/location.hpp"
 #include "programs/workers/simulated_redis.hpp"
 
 namespace lockstep::deployment {
@@ -21,6 +23,25 @@ Result<std::string> empty_data_directory() {
   Result<std::string> data = prepared_data(nothing, 0s);
   if (!data) return data;
   return *data + "/" + nothing.services.front().node_name(1);
+}
+
+std::string tls_key_of(const NodeGroup& service, const programs::PathResolver* files) {
+  const auto content_of_key = [](const programs::Descriptor& file) {
+    constexpr std::size_t longest_key_file = 64 << 10;
+    std::string pem(longest_key_file, '\0');
+    const ssize_t size = ::read(file.number(), pem.data(), pem.size());
+    return pem.substr(0, static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
+  };
+  constexpr int flags = O_RDONLY | O_NONBLOCK | O_CLOEXEC;
+  if (!service.access.key.empty())
+    return content_of_key(programs::Descriptor(::open(service.access.key.c_str(), flags)));
+  if (service.kind == nullptr || files == nullptr) return {};
+  for (const std::string& path : service.kind->tls_keys) {
+    const programs::Descriptor file =
+        files->open(fill_in(path, {{"data", programs::data_dir}}), flags);
+    if (file) return content_of_key(file);
+  }
+  return {};
 }
 
 }  // namespace
@@ -51,6 +72,12 @@ void Launcher::introduce_services() {
     if (kind == nullptr || kind->protocol != "redis") return;
     protocols::apply_key_specs(commands_of_server(*member->group, data_ + "/" + member->name),
                                command);
+  };
+  const Settings& settings = host().scenario.lock_settings;
+  if (settings.contains("read_tls") && !settings.flag("read_tls")) return;
+  programs().tls_key_of = [this](NodeId server) {
+    const Nodes::Member* const member = nodes_->find(server);
+    return member == nullptr ? "" : tls_key_of(*member->group, programs().files_of(server));
   };
 }
 

@@ -30,6 +30,7 @@ struct ServiceKind {
   Words with_password;  // These three are appended to `command` if they apply.
   Words with_user;
   Words with_tls;
+  Words tls_keys;         // where a server that makes its own TLS key may keep it, in its node
   std::string ready;      // what the server prints when it is ready; if empty, its port decides
   bool linux_aio = true;  // If false, io_setup fails, also in an image.
 

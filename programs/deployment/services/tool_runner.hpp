@@ -32,6 +32,7 @@ class ToolRunner {
   std::string last_error_of(NodeId node) const;
   /// Must be called for each line of the run.
   void on_line(const programs::Line& line);
+  programs::PathResolver* files_of(NodeId node) const { return run_.files_of(node); }
 
  private:
   struct Output {

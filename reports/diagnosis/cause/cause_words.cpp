@@ -204,6 +204,10 @@ const std::vector<FixRow>& fix_rows() {
        {Stores::sql_row},
        "Read the row of {object} with SELECT ... FOR UPDATE, in the same transaction as the write.",
        Mechanism::no_lock},
+      {{check_then_act},
+       {Stores::sqlite},
+       "Begin the transaction with BEGIN IMMEDIATE before the read, and commit it after the write. "
+       "SQLite has no SELECT ... FOR UPDATE."},
       {{interrupted_job}, {Stores::redis}, "Send these writes in one MULTI or one Lua script."},
       {{lost_update},
        {Stores::mongodb},

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "core/row_stores.hpp"
+#include "core/sqlite_event.hpp"
 #include "formats/protocols/values.hpp"
 
 namespace lockstep::reports {
@@ -63,6 +64,7 @@ bool found_nothing(const Touch& read) {
 }
 
 bool overwrites(const Touch& write, const Touch& earlier) {
+  if (is_sqlite(*write.event)) return false;  // The two commits may have changed different rows.
   const std::vector<Field>& values = write.access->values;
   return write.access->kind == TouchKind::overwrite &&
          (!has_rows(write.event->protocol) || std::ranges::any_of(values, [&](const Field& field) {
@@ -149,6 +151,7 @@ Stores stores_of(const Conflict& conflict) {
   const Touch& read = *conflict.out.earlier;
   const Touch& last = *conflict.back.later;
   if (read.event->protocol == Protocol::mongodb && read.store == last.store) return Stores::mongodb;
+  if (is_sqlite(*read.event) && read.store == last.store) return Stores::sqlite;
   if (!is_sql(read.event->protocol))
     return read.event->protocol == Protocol::redis && read.store == last.store ? Stores::redis
                                                                                : Stores::other;

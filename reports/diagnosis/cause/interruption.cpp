@@ -6,6 +6,7 @@
 #include "core/point.hpp"
 #include "core/row_stores.hpp"
 #include "core/sorting.hpp"
+#include "core/sqlite_event.hpp"
 #include "reports/diagnosis/cause/window.hpp"
 #include "reports/wording/plain.hpp"
 
@@ -65,7 +66,9 @@ Stores store_of(const Touch& effect, Stores otherwise) {
 Stores stores_of(const Effects& done, const Effects& omitted) {
   const Touch& first = *done.front();
   const auto is_local = [&](const Touch* effect) { return effect->store == first.store; };
-  const auto is_in_sql = [](const Touch* effect) { return is_sql(effect->event->protocol); };
+  const auto is_in_sql = [](const Touch* effect) {
+    return is_sql(effect->event->protocol) || is_sqlite(*effect->event);
+  };
   const auto is_message = [&](const Touch* effect) {
     return !is_local(effect) && !is_in_sql(effect) && accumulates(*effect);
   };
@@ -241,6 +244,8 @@ class InterruptionAnalysis {
     for (const Touch* effect : done_) cause_.marks[effect->event];
     if (omitted_.empty() || was_made_up) return;
     cause_.facts["done"] = effect_names(done_);
+    if (is_sqlite(*omitted_.front()->event) && effect_names(done_) == effect_names(omitted_))
+      cause_.facts["done"].insert(0, "earlier ");
     if (const Event* const lost = lost_transaction_of(unit_, done_)) {
       const WorldTime closed = run_.log().connections[lost->connection.value_or(0)].closed;
       const bool has_reconnected =

@@ -103,7 +103,8 @@ Cause cause_with_lock_gap(const Investigation& run, const Conflict& race) {
   const bool reads_again = std::ranges::any_of(race.out.from->reads, [&](const Touch& read) {
     return read.at > write.at && read.event->index < last.event->index && may_meet(read, write);
   });
-  cause.has_specific_fix = !reads_again;
+  // In SQLite, each write begins with a read of the file.
+  cause.has_specific_fix = !reads_again || cause.stores == Stores::sqlite;
   return cause;
 }
 

@@ -289,8 +289,9 @@ WorldTime snapshot_of(const Event& read, const Unit& unit) {
 
 void add_touches(Unit& unit, const Event& event, const EventLog& log,
                  const std::set<std::string>& lock_keys) {
-  const std::string store =
-      event.connection ? log.connections[*event.connection].store + "/" + event.database : "";
+  const std::string store = event.connection
+                                ? log.connections[*event.connection].store + "/" + event.database
+                                : event.database;
   const bool is_lease_row =
       std::ranges::count(event.locks, LockOperation::Scope::row, &LockOperation::scope) > 0;
   // An HTTP call may have taken effect although its reply was lost, or is a gateway's error.
