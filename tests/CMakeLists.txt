@@ -152,6 +152,12 @@ lockstep_script_test(Kubernetes.AnElectionGivesOneDigestInTenProcesses real 900
   programs/deployment/kubernetes.sh $<TARGET_FILE:lockstep> digest)
 lockstep_script_test(Kubernetes.APausedLeaderIsFoundWithNoHints real 1800
   programs/deployment/kubernetes.sh $<TARGET_FILE:lockstep> test)
+foreach(kind Tls UnixSockets Sqlite)
+  lockstep_script_test(Stores.AreObserved/${kind} cli 600 programs/stores/stores_test.py
+    $<TARGET_FILE:lockstep> ${kind})
+endforeach()
+lockstep_script_test(Stores.HaveTheSameDigestsAndCauses real 1800 programs/stores/stores_test.py
+  $<TARGET_FILE:lockstep> Thorough)
 lockstep_script_test(Clusters.DqliteKeepsAWriteThroughAPowerLoss real 300
   programs/deployment/dqlite.sh $<TARGET_FILE:lockstep>)
 lockstep_script_test(Clusters.ACampaignMergesAndItsFailureReplays real 900
