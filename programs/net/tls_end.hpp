@@ -1,6 +1,6 @@
 #pragma once
 // Ends TLS at a program's socket, so that the network, its taps and its faults see plaintext.
-// docs/decisions/0034-end-tls-at-both-programs.md gives the reasons.
+// docs/decisions/0035-end-tls-at-both-programs.md gives the reasons.
 
 #include <openssl/types.h>
 
