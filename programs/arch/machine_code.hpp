@@ -14,6 +14,7 @@ namespace lockstep::programs::arch {
 struct MemoryAccess {
   std::uint64_t address = 0;
   std::size_t size = 0;
+  bool is_atomic = false;  // It reads and writes at once, as taking a mutex does.
 };
 
 /// The memory that the first instruction of `code` will use. There is no result if that is unknown,

@@ -3,8 +3,10 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
+#include "core/random.hpp"
 #include "programs/arch/machine_code.hpp"
 #include "programs/kernel/clocks.hpp"
 #include "programs/kernel/signals.hpp"
@@ -31,32 +33,52 @@ int byte_at(const std::string& bytes, std::size_t at) {
   return at < bytes.size() ? static_cast<unsigned char>(bytes[at]) : -1;
 }
 
-bool step_and_sample(const Thread& thread, TracedThread& traced, MemorySample& used) {
-  constexpr std::size_t longest_code = 16;
-  const auto accesses =
-      arch::accesses_of(read_bytes(thread, traced.registers().instruction_pointer(), longest_code),
-                        traced.registers());
-  if (!accesses) return false;
-  for (const arch::MemoryAccess& access : *accesses) used.add(thread, access.address, access.size);
-  return traced.step();
-}
+/// The instructions that a thread has executed in single steps.
+struct LoopTrace {
+  std::vector<arch::Registers> states;  // before each of them
+  std::set<std::uint64_t> atomics;      // their addresses
+  MemorySample memory;
 
-/// The registers at each instruction of one period of the loop; empty if the state does not repeat.
-std::vector<arch::Registers> trace_period(const Thread& thread, TracedThread& traced,
-                                          std::int64_t steps, MemorySample& used) {
+  bool step(const Thread& thread, TracedThread& traced) {
+    constexpr std::size_t longest_code = 16;
+    const std::uint64_t at = states.emplace_back(traced.registers()).instruction_pointer();
+    const auto accesses = arch::accesses_of(read_bytes(thread, at, longest_code), states.back());
+    if (!accesses) return false;
+    for (const arch::MemoryAccess& access : *accesses) {
+      memory.add(thread, access.address, access.size);
+      if (access.is_atomic) atomics.insert(at);
+    }
+    return traced.step();
+  }
+};
+
+/// One period of the loop; empty if the state does not repeat.
+LoopTrace trace_period(const Thread& thread, TracedThread& traced, std::int64_t steps) {
   // A single step leaves other values in Linux's own fields of the registers than a stop does.
-  if (MemorySample unused; !step_and_sample(thread, traced, unused)) return {};
+  if (!LoopTrace().step(thread, traced)) return {};
   const std::string vectors = arch::vector_registers(thread.tid);
-  std::vector<arch::Registers> period;
-  while (steps-- > 0) {
-    period.push_back(traced.registers());
-    if (!step_and_sample(thread, traced, used)) break;
-    if (traced.registers() == period.front() && !used.has_changed(thread) &&
+  for (LoopTrace trace; steps-- > 0 && trace.step(thread, traced);) {
+    if (traced.registers() == trace.states.front() && !trace.memory.has_changed(thread) &&
         arch::vector_registers(thread.tid) == vectors) {
-      return period;
+      return trace;
     }
   }
   return {};
+}
+
+/// Registers that occur only once name the same instant wherever the tracing began. A loop that
+/// takes locks holds none before one of its atomic instructions, so those are the places to try.
+std::vector<arch::Registers> exits_of(const LoopTrace& period) {
+  std::map<arch::Registers, int> counts;
+  for (const arch::Registers& state : period.states) ++counts[state];
+  std::vector<arch::Registers> all;
+  std::vector<arch::Registers> atomic;
+  for (const auto& [state, count] : counts) {
+    if (count > 1) continue;
+    all.push_back(state);
+    if (period.atomics.contains(state.instruction_pointer())) atomic.push_back(state);
+  }
+  return atomic.empty() ? all : atomic;
 }
 
 std::shared_ptr<SpinLoop> leave_loop(const Thread& thread, std::int64_t steps) {
@@ -64,20 +86,18 @@ std::shared_ptr<SpinLoop> leave_loop(const Thread& thread, std::int64_t steps) {
   if (syscall == std::string_view::npos) return nullptr;
   const std::unique_ptr<TracedThread> traced = TracedThread::stop(thread.tid);
   if (!traced || traced->registers().is_in_syscall()) return nullptr;
-  MemorySample used;
-  const std::vector<arch::Registers> period = trace_period(thread, *traced, steps, used);
-  // The lowest registers that occur only once name the same instant wherever the tracing began.
-  std::map<arch::Registers, int> counts;
-  for (const arch::Registers& registers : period) ++counts[registers];
-  const auto exit = std::ranges::find_if(counts, [](const auto& one) { return one.second == 1; });
-  if (exit == counts.end()) return nullptr;
-  for (auto each = period.begin(); *each != exit->first; ++each) {
+  LoopTrace period = trace_period(thread, *traced, steps);
+  const std::vector<arch::Registers> exits = exits_of(period);
+  if (exits.empty()) return nullptr;
+  const arch::Registers& exit = exits[mix64(thread.process->spin_instructions) % exits.size()];
+  for (auto each = period.states.begin(); *each != exit; ++each) {
     if (!traced->step()) return nullptr;
   }
-  used.refresh(thread);
+  thread.process->spin_instructions += period.states.size();
+  period.memory.refresh(thread);
   const arch::Registers registers = traced->registers();
   traced->set_registers(registers.with_syscall(SYS_sched_yield, {}).at(vdso_address + syscall));
-  return std::make_shared<SpinLoop>(registers, std::move(used));
+  return std::make_shared<SpinLoop>(registers, std::move(period.memory), !period.atomics.empty());
 }
 
 }  // namespace
@@ -120,10 +140,8 @@ void SpinWatch::check() {
   if (used <= next_search_ || thread_.spin_loop) return;
   next_search_ = used * 3 / 2;
   if (would_take_signal(thread_.tid)) return;
-  Process& process = *thread_.process;
-  thread_.spin_loop =
-      leave_loop(thread_, (fewest_steps + used / time_per_step) * (process.has_spun ? 4 : 1));
-  if (thread_.spin_loop) process.has_spun = true;
+  const int effort = thread_.process->spin_instructions > 0 ? 4 : 1;
+  thread_.spin_loop = leave_loop(thread_, effort * (fewest_steps + used / time_per_step));
 }
 
 }  // namespace lockstep::programs

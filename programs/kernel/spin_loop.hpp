@@ -3,7 +3,7 @@
 //
 // Real time only decides when Lockstep looks at a thread. It then executes single instructions
 // until all registers and all written memory repeat. That proves that the number of iterations has
-// no effect. The thread leaves the loop at a fixed instruction, so the run is the same every time.
+// no effect. The thread leaves the loop at a repeatable instant, so the run is the same every time.
 
 #include <map>
 #include <string>
@@ -29,9 +29,11 @@ class MemorySample {
 /// The loop that a thread was taken out of. It waits in sched_yield instead.
 class SpinLoop {
  public:
-  SpinLoop(const arch::Registers& registers, MemorySample memory)
-      : registers_(registers), memory_(std::move(memory)) {}
+  SpinLoop(const arch::Registers& registers, MemorySample memory, bool may_hold_lock)
+      : registers_(registers), memory_(std::move(memory)), may_hold_lock_(may_hold_lock) {}
 
+  /// Such a thread must also run again if nothing changes, because others may wait for it.
+  bool may_hold_lock() const { return may_hold_lock_; }
   bool may_end(const Thread& thread) const { return memory_.has_changed(thread); }
   /// Replies to that syscall, and puts the thread back into its loop.
   void resume(const Thread& thread, int listener) const;
@@ -39,6 +41,7 @@ class SpinLoop {
  private:
   arch::Registers registers_;
   MemorySample memory_;
+  bool may_hold_lock_;
 };
 
 /// Watches a thread while Lockstep waits for its next syscall.
@@ -47,7 +50,7 @@ class SpinWatch {
   explicit SpinWatch(Thread& thread) : thread_(thread) {}
 
   /// The real time between two calls of `check`.
-  int interval_ms() const { return thread_.process->has_spun ? 1 : 10; }
+  int interval_ms() const { return thread_.process->spin_instructions > 0 ? 1 : 10; }
   /// If the thread spins, this sets Thread::spin_loop and makes it call sched_yield.
   void check();
 

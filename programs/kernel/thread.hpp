@@ -49,9 +49,9 @@ struct Process {
   Descriptor pidfd;
   Process* parent = nullptr;
   bool exited = false;
-  bool reaped = false;         // Its parent has waited for it.
-  bool reads_signals = false;  // It has a signalfd, whose readiness only it can observe.
-  bool has_spun = false;
+  bool reaped = false;                // Its parent has waited for it.
+  bool reads_signals = false;         // It has a signalfd, whose readiness only it can observe.
+  std::size_t spin_instructions = 0;  // the sum of the periods of the loops that its threads left
   SteadyTime started{};
   SimulatedIds user{};
   SimulatedIds group{};
@@ -87,8 +87,8 @@ struct CallProgress {
   bool must_yield = false;
   std::function<bool()> is_held_back;  // After it has yielded, it waits while this is true.
   bool was_reported = false;           // to Run::on_sqlite_call
-  bool has_socket_timeout = false;  // Such a call is never restarted after a signal (signal(7)).
-  std::optional<Reply> reply;       // held back while the process is stopped
+  bool has_socket_timeout = false;     // Such a call is never restarted after a signal (signal(7)).
+  std::optional<Reply> reply;          // held back while the process is stopped
 };
 
 class SpinLoop;
@@ -109,6 +109,7 @@ struct Thread {
   FutexWait futex;
   std::shared_ptr<SpinLoop> spin_loop;  // set while its call stands in for that loop
   ReadingStreak streak{};
+  Duration spin_wait{};          // the last one, if no other thread ended it
   std::function<bool()> ready;   // the condition that it waits for, if any
   bool interrupted = false;      // by a signal
   bool may_have_signal = false;  // A signal was sent in the node since the thread last ran.

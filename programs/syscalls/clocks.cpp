@@ -25,6 +25,20 @@ Task<Reply> sleep_until(Kernel& kernel, Thread& thread, Deadline deadline, std::
   co_return Reply();
 }
 
+Task<Reply> wait_outside_loop(Kernel& kernel, Thread& thread) {
+  constexpr std::size_t most_instructions = 500'000;  // Each one costs several calls of ptrace.
+  if (thread.process->spin_instructions > most_instructions) {
+    kernel.give_up(thread, "spins too often. Make its loops call sched_yield or sleep");
+  }
+  thread.ready = [&thread] { return thread.spin_loop->may_end(thread); };
+  thread.spin_wait = thread.spin_wait * 3 / 2 + 100us;
+  const Deadline deadline =
+      thread.spin_loop->may_hold_lock() ? kernel.clocks().deadline_after(thread.spin_wait) : never;
+  const bool was_woken = co_await kernel.wait_until(thread, deadline);
+  if (was_woken) thread.spin_wait = {};
+  co_return Reply();
+}
+
 }  // namespace
 
 Reply clock_gettime(Kernel& kernel, Thread& thread) {
@@ -60,11 +74,7 @@ Reply times(Kernel& kernel, Thread& thread) {
 }
 
 Task<Reply> sched_yield(Kernel& kernel, Thread& thread) {
-  if (thread.spin_loop) {
-    thread.ready = [&thread] { return thread.spin_loop->may_end(thread); };
-    (void)co_await kernel.wait_until(thread, never);
-    co_return Reply();
-  }
+  if (thread.spin_loop) co_return co_await wait_outside_loop(kernel, thread);
   co_await kernel.env().sleep_for(1us);  // Let other threads run.
   co_return Reply();
 }

@@ -66,10 +66,12 @@ std::optional<std::vector<MemoryAccess>> accesses_of(std::string_view code,
     const auto& memory = operand.mem;
     const bool has_short_address = one->address_width != 64 && memory.base != ZYDIS_REGISTER_RSP;
     if (memory.type != ZYDIS_MEMOP_TYPE_MEM || has_short_address) return std::nullopt;
-    MemoryAccess access{value_of(memory.segment, values) + value_of(memory.base, values) +
-                            value_of(memory.index, values) * memory.scale +
-                            static_cast<std::uint64_t>(memory.disp.value),
-                        operand.size / 8u};
+    MemoryAccess access{
+        value_of(memory.segment, values) + value_of(memory.base, values) +
+            value_of(memory.index, values) * memory.scale +
+            static_cast<std::uint64_t>(memory.disp.value),
+        operand.size / 8u,
+        (one->attributes & ZYDIS_ATTRIB_HAS_LOCK) != 0 || one->mnemonic == ZYDIS_MNEMONIC_XCHG};
     const bool pushes = (operand.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) != 0 &&
                         memory.base == ZYDIS_REGISTER_RSP &&
                         operand.visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN;

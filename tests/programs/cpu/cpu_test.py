@@ -34,6 +34,9 @@ class Cpu(unittest.TestCase):
     def test_threads_that_spin_take_turns(self):
         self.assertEqual(self.results("spin"), (9, 9))
 
+    def test_a_loop_that_polls_under_a_lock_lets_others_take_it(self):
+        self.assertEqual(self.results("mutex") + self.results("spinlock"), (3, 3, 3, 3))
+
     def test_a_signal_reaches_a_thread_that_spins(self):
         self.assertEqual(self.results("signal"), (1, 1))
 

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <mutex>
 
 #include <atomic>
 #include <chrono>
@@ -42,6 +43,31 @@ Number spin_in_turns() {
   const std::jthread other(play, 1);
   play(0);
   return turn;
+}
+
+struct SpinLock {
+  std::atomic<bool> is_taken = false;
+  void lock() {
+    while (is_taken.exchange(true)) _mm_pause();
+  }
+  void unlock() { is_taken = false; }
+};
+
+template <class Lock>
+Number poll_under_lock() {
+  Lock lock;
+  Number done = 0;
+  const std::jthread other([&] {
+    for (int i = 0; i < 3; ++i) {
+      std::this_thread::sleep_for(100us);
+      const std::lock_guard guard(lock);
+      ++done;
+    }
+  });
+  for (;;) {
+    const std::lock_guard guard(lock);
+    if (done == 3) return done;
+  }
 }
 
 /// The registers of this loop repeat, but its memory does not.
@@ -122,12 +148,17 @@ Number signals_right_after_kill() {
 }  // namespace
 
 int main(int, char** arguments) {
-  const std::map<std::string, Number (*)()> uses{
-      {"spin", spin_in_turns},           {"count", count_in_memory},
-      {"signal", spin_until_signal},     {"calibrate", calibrate},
-      {"cycles", cycles_of_a_second},    {"random", hardware_random},
-      {"lookalikes", lookalikes},        {"generated", generated_code},
-      {"kill", signals_right_after_kill}};
+  const std::map<std::string, Number (*)()> uses{{"spin", spin_in_turns},
+                                                 {"mutex", poll_under_lock<std::mutex>},
+                                                 {"spinlock", poll_under_lock<SpinLock>},
+                                                 {"count", count_in_memory},
+                                                 {"signal", spin_until_signal},
+                                                 {"calibrate", calibrate},
+                                                 {"cycles", cycles_of_a_second},
+                                                 {"random", hardware_random},
+                                                 {"lookalikes", lookalikes},
+                                                 {"generated", generated_code},
+                                                 {"kill", signals_right_after_kill}};
   const Number result = uses.at(arguments[1])();
   std::printf("{\"holds\": \"%llu\"}\n{\"releases\": \"%llu\"}\nresult=%llu\n", result, result,
               result);
