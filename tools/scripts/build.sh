@@ -124,7 +124,10 @@ do_test() {
   local preset=quick sets=(program tests) left_out=() choice=() label
   while [[ $# -gt 0 ]]; do
     case $1 in
-      --real) sets+=(real) && export LOCKSTEP_REAL_TESTS=1 ;;
+      --real)
+        sets+=(real)
+        export LOCKSTEP_REAL_TESTS=1 LOCKSTEP_STACKS=${LOCKSTEP_STACKS:-$root/build/stacks}
+        ;;
       --browser) sets+=(browser) ;;
       --long) export LOCKSTEP_LONG_TESTS=1 ;;
       --update-golden) export LOCKSTEP_UPDATE=1 ;;

@@ -5,11 +5,11 @@
 release_parts() {
   cat <<'END'
 long        ./dev libraries && ./dev test --preset release --long
+stacks      ./dev stacks --check
 real        ./dev libraries && ./dev test --preset release --real -- -L 'real|docs|workers'
 playground  ./dev playground && ./dev test --preset release -- -L playground
 browser     ./dev playground && ./dev test --preset release --browser -- -L browser
 accuracy    ./dev accuracy
-stacks      ./dev stacks --check
 clang       ./dev test --preset clang
 asan        ./dev test --preset clang-asan
 tsan        ./dev test --preset clang-tsan
