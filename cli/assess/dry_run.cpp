@@ -75,10 +75,10 @@ TextLines node_lines(const Outcome& outcome, const EventLog& log) {
       if (request != log.events.end())
         facts.push_back(fmt::format("first sent a request at {} s", to_text(request->sent)));
       if (reply != log.events.end())
-        facts.push_back(fmt::format("first answered one at {} s", to_text(reply->replied)));
-      lines.push_back(fmt::format(
-          "{}: {}", node,
-          facts.empty() ? "no output and no traffic" : fmt::format("{}", fmt::join(facts, ", "))));
+        facts.push_back(fmt::format("first answered a request at {} s", to_text(reply->replied)));
+      lines.push_back(fmt::format("{}: {}", node,
+                                  facts.empty() ? "no output and no readable traffic"
+                                                : fmt::format("{}", fmt::join(facts, ", "))));
     }
   }
   return lines;

@@ -59,7 +59,7 @@ struct Access {
   std::vector<std::string> aliases{};  // further host names
   std::string certificate{};           // the path of a PEM file; empty without TLS
   std::string key{};                   // without a certificate if the server sets up TLS itself
-  Words other_users{};  // that the application uses too
+  Words other_users{};                 // that the application uses too
   Words other_databases{};
   Words sockets{};              // the file names of unix sockets that lead to it
   Variables other_passwords{};  // by user

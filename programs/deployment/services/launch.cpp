@@ -273,6 +273,11 @@ programs::Program cluster_program(const NodeGroup& service, const std::string& n
 
 programs::Program server_program(const NodeGroup& service, const std::string& node,
                                  const std::string& data) {
+  if (service.kind == nullptr && !service.cluster && names_data_directory(service)) {
+    programs::Program program = cluster_program(service, node, service.command, data);
+    if (!service.ready.command.empty()) add_health_check(program, service.ready.command);
+    return program;
+  }
   if (service.kind == nullptr || service.image) {
     programs::Program program = main_program(service, node, has_data(service) ? data : "");
     if (!service.is_verbatim && !service.cluster)

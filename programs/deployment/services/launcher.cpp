@@ -84,6 +84,7 @@ void Launcher::introduce_services() {
 Guests::Problems Launcher::problems() const {
   Problems problems = WorkerCluster::problems();
   if (!is_loaded()) return problems;
+  std::ranges::move(warnings_of_preparation(deployment()), std::back_inserter(problems.warnings));
   for (const NodeGroup& service : deployment().services) {
     if (service.stands_in_for.empty()) continue;
     problems.warnings.push_back(service.kind->names.front() + " stands in for " +

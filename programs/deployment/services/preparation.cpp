@@ -236,11 +236,31 @@ void hand_to_server(const fs::path& path) {
 
 }  // namespace
 
+bool names_data_directory(const NodeGroup& group) {
+  const auto names_it = [](const std::string& text) { return has_part(text, "{data}"); };
+  return !group.image && !group.is_verbatim &&
+         (names_it(group.command) ||
+          std::ranges::any_of(group.environment, names_it, &Variables::value_type::second));
+}
+
+Words warnings_of_preparation(const Deployment& deployment) {
+  const auto prepares = [](const NodeGroup& group) { return !group.prepare.empty(); };
+  if (deployment.jobs.empty() && std::ranges::none_of(deployment.programs, prepares)) return {};
+  Words warnings;
+  for (const NodeGroup& service : deployment.services) {
+    if (has_data(service) || service.stub || service.is_simulated || service.image) continue;
+    warnings.push_back(
+        service.name +
+        " keeps nothing that `prepare` stores in it. If it should, make {data} its data directory");
+  }
+  return warnings;
+}
+
 bool has_data(const NodeGroup& group) {
   const bool has_volume =
       group.image && std::ranges::count(group.image->mounts, programs::Mount::Kind::volume,
                                         &programs::Mount::kind) > 0;
-  return group.kind != nullptr || group.cluster || has_volume;
+  return group.kind != nullptr || group.cluster || has_volume || names_data_directory(group);
 }
 
 bool needs_preparation(const Deployment& deployment) {

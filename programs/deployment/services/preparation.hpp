@@ -15,6 +15,10 @@ namespace lockstep::deployment {
 Result<std::set<std::string>> prepare_services(const Deployment& deployment, Duration start_date,
                                                const std::string& from, const std::string& to);
 
+/// Whether its command or a variable has the placeholder {data}.
+bool names_data_directory(const NodeGroup& group);
+/// Names the services whose prepared data would be lost.
+Words warnings_of_preparation(const Deployment& deployment);
 /// Whether the group's nodes have a data directory.
 bool has_data(const NodeGroup& group);
 /// False if the services can start from empty directories.

@@ -88,7 +88,7 @@ enum class Stores : std::uint8_t {
   sql,      // one SQL database
   redis,    // one Redis database
   mongodb,
-  sqlite,   // one SQLite file, whose tables and rows are unknown
+  sqlite,  // one SQLite file, whose tables and rows are unknown
   http,
   queue,             // the job was removed from a queue
   sql_then_message,  // a commit, and a message to another store

@@ -42,6 +42,16 @@ class Application(ProjectCase):
                      "<id>a &#60;b</id>", "form=a%20%3Cb", "text a <b"):
             self.assertIn(line, lines)
 
+    def test_any_server_keeps_what_was_prepared_in_its_data_directory(self):
+        project = """[services.store]
+            command = "redis-server --protected-mode no --dir {data}"
+            ready.port = 6379
+            [app]
+            prepare = ["redis-cli -h store SET seed kept"]
+            command = "redis-cli -h store GET seed; sleep 9"\n"""
+        self.assertIn("kept", self.output_of(project))
+        self.assertIn("store keeps nothing", self.run_file(project.replace("{data}", ".")))
+
     def test_one_header_has_the_cookies_that_were_not_deleted(self):
         self.write("cookies", """a=1
             a=deleted; Expires=Thu, 01 Jan 1970 00:00:01 GMT
