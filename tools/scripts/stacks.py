@@ -74,7 +74,7 @@ def measure(stack: Stack, directory: str, options: argparse.Namespace) -> tuple[
         runs = list(pool.map(lambda _: lockstep("run", "right"), range(options.processes)))
     has_runs = all(run["exit"] == 0 for run in runs)
     digests = len({run.get("digest") for run in runs})
-    cells = [stack.title, (re.findall(r"\d+\.\d+\.\d+", version) or re.findall(r"\d+", version))[0],
+    cells = [stack.title, (re.findall(r"\d+\.[.\d]+", version) or re.findall(r"\d+", version))[0],
              wrong.upper(), right.upper(), options.faults or "all",
              f"{digests} in {len(runs)} processes" if has_runs else "a run failed"]
     is_right = right == "pass" or (right == "risk" and stack.has_lease)

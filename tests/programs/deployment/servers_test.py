@@ -230,4 +230,6 @@ if __name__ == "__main__":
         print("skipped: needs user namespaces")
         sys.exit(77)
     result = unittest.main(exit=False, verbosity=2).result
+    for _, reason in result.skipped:
+        print("skipped:", reason)
     sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
