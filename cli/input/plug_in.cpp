@@ -10,6 +10,7 @@
 #include "formats/history/detect.hpp"
 #include "include/lockstep/plugin.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep {
 namespace {
@@ -96,6 +97,10 @@ Checked<void> load_plug_ins(const std::vector<std::string>& files) {
 
 void suggest_plug_ins(const std::vector<std::string>& files) {
   suggested_plug_ins() = files;
+  std::vector<std::string> absolute = files;
+  std::error_code ignored;
+  for (std::string& file : absolute) file = std::filesystem::absolute(file, ignored);
+  reports::plugin_flags() = plug_in_flags(absolute);
 }
 
 std::string with_plug_ins(std::string command) {

@@ -8,6 +8,7 @@
 #include "reports/html/evidence_diagram.hpp"
 #include "reports/html/template.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/plugin_flags.hpp"
 #include "reports_embedded.hpp"
 
 namespace lockstep::reports {
@@ -33,6 +34,7 @@ TemplateData finding_section(const TestFinding& finding, bool is_first) {
           {"acceptance", accept_option(finding)},
           {"cause", printable(diagnosis.cause)},
           {"fix", printable(fix_of(finding))},
+          {"plugins", plugin_flags()},
           {"fix_command", diagnosis.fix.command},
           {"diagram_html", is_first ? evidence_diagram(diagnosis) : ""},
           // A single run cannot show that it matches no serial order.

@@ -9,6 +9,7 @@
 #include "reports/diagnosis/warnings.hpp"
 #include "reports/report.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -111,7 +112,7 @@ CheckCase case_of(const Verdict& verdict, const std::string& open) {
   one.file = "scenario.toml";
   if (verdict.status == Status::violated) {
     (verdict.claimed ? one.failure : one.remark) = verdict.explanation;
-    one.detail = "lockstep run scenario.toml";
+    one.detail = "lockstep run scenario.toml" + reports::plugin_flags();
     one.otherwise = CheckResult::fail;
   } else if (!open.empty() && verdict.tested) {
     one.undecided = true;

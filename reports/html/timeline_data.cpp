@@ -16,6 +16,7 @@
 #include "reports/diagnosis/traced.hpp"
 #include "reports/text/text.hpp"
 #include "reports/wording/plain.hpp"
+#include "reports/wording/plugin_flags.hpp"
 
 namespace lockstep::reports {
 namespace {
@@ -94,7 +95,7 @@ class Page {
                                  scenario.seed, to_text(WorldTime(outcome_.stats.simulated)),
                                  counted(outcome_.stats.events, "event"),
                                  counted(outcome_.stats.messages, "message"), outcome_.digest)};
-    heading.command = "lockstep run scenario.toml";
+    heading.command = "lockstep run scenario.toml" + reports::plugin_flags();
     return heading;
   }
 

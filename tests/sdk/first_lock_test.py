@@ -44,6 +44,9 @@ class FirstLock(unittest.TestCase):
         self.assertNotIn("EXPECT_LOCK_VIOLATION", (self.folder / "mine_test.cpp").read_text())
         self.build()
         self.assertRegex(self.paste(step + " --quick", 1), "^BUG")
+        self.paste("lockstep test --plugin build/libmine.so mine --quick -o report", 1)
+        self.assertIn(f".toml --plugin {self.folder.resolve()}/build/libmine.so<",
+                      (self.folder / "report/index.html").read_text())
 
         self.apply_the_guides_fix()
         self.build()
