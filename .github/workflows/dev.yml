@@ -36,6 +36,10 @@ jobs:
             ~/.cache/lockstep-lint
           key: ${{ inputs.name }}:${{ github.sha }}
           restore-keys: "${{ inputs.name }}:"
+      - if: inputs.name == 'stacks'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: bash -e -c "$COMMAND"
         env:
           COMMAND: ${{ inputs.command }}

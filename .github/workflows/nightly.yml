@@ -13,8 +13,8 @@ jobs:
       fail-fast: false
       matrix:
         # release.yml builds and tests the packages.
-        part: [long, real, playground, browser, accuracy, clang, asan, tsan, digests, arm64, fuzz,
-          docs, workflows]
+        part: [long, stacks, real, playground, browser, accuracy, clang, asan, tsan, digests,
+          arm64, fuzz, docs, workflows]
     uses: ./.github/workflows/dev.yml
     with:
       name: ${{ matrix.part }}
