@@ -60,7 +60,7 @@ Stores store_of(const Touch& effect, Stores otherwise) {
   const Protocol protocol = effect.event->protocol;
   if (protocol == Protocol::mongodb) return Stores::mongodb;
   if (protocol == Protocol::redis) return Stores::redis;
-  return is_sql(protocol) ? Stores::sql : otherwise;
+  return is_sql(protocol) || is_sqlite(*effect.event) ? Stores::sql : otherwise;
 }
 
 Stores stores_of(const Effects& done, const Effects& omitted) {
