@@ -47,7 +47,7 @@ Variables placeholders_of(const NodeGroup& service, const std::string& node) {
   Words arguments;
   for (const std::string& word : service.arguments) arguments.push_back(shell_word(word));
   return {{"name", node},
-          {"number", node.substr(service.name.size() + 1)},
+          {"number", node == service.name ? "1" : node.substr(service.name.size() + 1)},
           {"group", service.name},
           {"replicas", std::to_string(service.replicas)},
           {"data", programs::data_dir},
