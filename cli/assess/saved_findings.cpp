@@ -97,7 +97,7 @@ fs::path save_finding(const TestJob& job, FindingNotes notes, const Scenario& sc
   fs::create_directories(job.findings_directory);
   const Descriptor lock(::open(job.findings_directory.c_str(), O_RDONLY | O_CLOEXEC));
   ::flock(lock.number(), LOCK_EX);
-  if (const std::string other = saved_meanwhile(job, notes); !other.empty()) return other;
+  if (fs::path other = saved_meanwhile(job, notes); !other.empty()) return other;
   fs::path directory = fs::path(job.findings_directory) / notes.id;
   for (int number = 2; fs::exists(fs::symlink_status(directory)); ++number)
     directory.replace_filename(fmt::format("{}-{}", notes.id, number));

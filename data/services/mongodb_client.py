@@ -6,6 +6,7 @@ its standard input.
 import json
 import sys
 import time
+from typing import Any
 
 try:
     import pymongo
@@ -17,12 +18,12 @@ HOST, PORT, DATABASE, USER, PASSWORD, *ACTION = sys.argv[1:]
 UNAUTHORIZED = 13
 
 
-def connect(**login):
+def connect(**login: Any) -> Any:
     return pymongo.MongoClient(HOST, int(PORT), directConnection=True,
                                serverSelectionTimeoutMS=5000, **login)
 
 
-def documents_of(command, client):
+def documents_of(command: object, client: Any) -> list[Any]:
     """Runs a command, and returns all that it finds."""
     if not isinstance(command, dict) or not command:
         raise ValueError('a command is a document, such as {"count": "orders"}')
@@ -37,7 +38,7 @@ def documents_of(command, client):
         if "cursor" not in reply:
             return [{"value": value} for value in reply.get("values", [reply.get("n", reply)])]
         cursor = reply["cursor"]
-        documents = cursor["firstBatch"]
+        documents = list(cursor["firstBatch"])
         while cursor["id"]:
             more = {"getMore": cursor["id"], "collection": cursor["ns"].split(".", 1)[1]}
             cursor = database.command(more, session=session)["cursor"]
@@ -45,7 +46,7 @@ def documents_of(command, client):
         return documents
 
 
-def run(command):
+def run(command: object) -> list[Any]:
     """A login takes much CPU time, and only a server with --auth needs one."""
     try:
         return documents_of(command, CLIENT)
@@ -55,11 +56,11 @@ def run(command):
         return documents_of(command, connect(username=USER, password=PASSWORD))
 
 
-def ping():
+def ping() -> Any:
     return CLIENT.admin.command("isMaster")
 
 
-def setup():
+def setup() -> None:
     if ping().get("isreplicaset"):
         options = CLIENT.admin.command("getCmdLineOpts")["parsed"]["replication"]
         CLIENT.admin.command("replSetInitiate", {
@@ -73,11 +74,11 @@ def setup():
                                     roles=[{"role": "root", "db": "admin"}])
 
 
-def plain(value):
+def plain(value: object) -> Any:
     return str(value) if isinstance(value, (ObjectId, Decimal128)) else json_util.default(value)
 
 
-def query(text):
+def query(text: str) -> None:
     """Prints a JSON list for each document. With its _id, no row could equal another."""
     documents = run(json_util.loads(text))
     columns = list(dict.fromkeys(key for one in documents for key in one if key != "_id"))
@@ -85,7 +86,7 @@ def query(text):
         print(json.dumps([document.get(key) for key in columns or ["_id"]], default=plain))
 
 
-def load(file=0):
+def load(file: "str | int" = 0) -> None:
     with open(file, encoding="utf-8") as text:
         commands = json_util.loads(text.read())
     for command in commands if isinstance(commands, list) else [commands]:
@@ -95,7 +96,8 @@ def load(file=0):
 CLIENT = connect()
 try:
     name, *arguments = ACTION or ["load"]
-    {"ping": ping, "setup": setup, "query": query, "load": load}[name](*arguments)
+    actions: dict[str, Any] = {"ping": ping, "setup": setup, "query": query, "load": load}
+    actions[name](*arguments)
 except json.JSONDecodeError as error:
     sys.exit('error: write commands in JSON, such as {"count": "orders"}: %s' % error)
 except (ValueError, pymongo.errors.PyMongoError) as error:

@@ -70,14 +70,14 @@ class DocumentAccesses {
   }
 
   void add_stages(const BsonNode& node) {
-    const auto named = [](const BsonNode& target) -> const BsonNode& {
-      return target.is_nested() ? target["coll"] : target;
+    const auto named = [](const BsonNode& target) {
+      return target.is_nested() ? &target["coll"] : &target;
     };
     if (is_one_of(node.key, {"$lookup", "$graphLookup"}) && node["from"])
-      add(Kind::read, named(node["from"]));
-    if (node.key == "$unionWith" && named(node)) add(Kind::read, named(node));
+      add(Kind::read, *named(node["from"]));
+    if (node.key == "$unionWith" && *named(node)) add(Kind::read, *named(node));
     if (is_one_of(node.key, {"$out", "$merge"}))
-      add(Kind::overwrite, named(node["into"] ? node["into"] : node)).server_picks_rows = true;
+      add(Kind::overwrite, *named(node["into"] ? node["into"] : node)).server_picks_rows = true;
     for (const BsonNode& child : node.children) add_stages(child);
   }
 

@@ -51,11 +51,11 @@ def measure(stack: Stack, directory: str, options: argparse.Namespace) -> tuple[
     """Returns the cells of the stack's row, and whether they are as expected."""
     env = install(stack)
 
-    def lockstep(verb: str, variant: str, *arguments: str) -> Any:
+    def lockstep(verb: str, variant: str, *arguments: str) -> dict[str, Any]:
         command = [options.lockstep.resolve(), verb, ".", "--json", "-q", *arguments,
                    "--set", f"env=VARIANT={variant}"]
         done = subprocess.run(command, cwd=directory, env=env, stdout=subprocess.PIPE)
-        result = json.loads(done.stdout)
+        result: dict[str, Any] = json.loads(done.stdout)
         if done.returncode > 1:
             print(result.get("gave_up") or result.get("diverged") or result, file=sys.stderr)
         return result | {"exit": done.returncode}

@@ -267,6 +267,7 @@ const ServiceKind& product_behind(const ServiceKind& kind) {
         std::filesystem::canonical(server, absent).filename() == other.programs.front())
       return other;
   }
+  // NOLINTBEGIN(bugprone-return-const-ref-from-parameter): all kinds are in a static table
   return kind;
 }
 
@@ -277,6 +278,7 @@ const ServiceKind& installed_kind(const ServiceKind& kind) {
   return (is_absent ? missing_program(*other).empty() : &product_behind(kind) == other) ? *other
                                                                                         : kind;
 }
+// NOLINTEND(bugprone-return-const-ref-from-parameter)
 
 std::string install_command(const ServiceKind& kind) {
   std::string command = kind.packages.empty() ? "" : "apt-get install " + kind.packages;

@@ -233,13 +233,11 @@ const std::vector<FixRow>& fix_rows() {
       {{interrupted_job},
        {Stores::queue},
        "Move the job to a processing list with BLMOVE, and remove it after the work. Requeue what "
-       "a "
-       "dead worker has left there, and make the work idempotent."},
+       "a dead worker has left there, and make the work idempotent."},
       {{interrupted_job},
        {Stores::sql_then_message},
        "Use a transactional outbox: store the message in the same transaction, and let a relay "
-       "send "
-       "it and then mark it as sent."},
+       "send it and then mark it as sent."},
       {{interrupted_job},
        {Stores::marker_then_sql},
        "Keep the marker in the SQL database, under a unique key, and insert it in the same "

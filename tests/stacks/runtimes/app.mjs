@@ -3,12 +3,13 @@ import http from "node:http";
 import net from "node:net";
 import process from "node:process";
 
+/** @param {string} command */
 function call(command) {
   return new Promise((resolve, reject) => {
     const link = net.connect(6379, "cache", () => link.write(`${command}\r\n`));
     link.on("error", reject).on("close", reject).on("data", (data) => {
       link.end();
-      (/^[:+]/.test(data) ? resolve : reject)(Number(String(data).slice(1)));
+      (/^[:+]/.test(String(data)) ? resolve : reject)(Number(String(data).slice(1)));
     });
   });
 }

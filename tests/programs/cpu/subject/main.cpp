@@ -1,9 +1,9 @@
 // A worker that uses the CPU in the way that its argument names, and prints what it saw.
-#include <immintrin.h>
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <x86intrin.h>
 #include <mutex>
 
 #include <atomic>
@@ -73,7 +73,7 @@ Number poll_under_lock() {
 /// The registers of this loop repeat, but its memory does not.
 Number count_in_memory() {
   const std::jthread other([] { std::this_thread::sleep_for(1s); });
-  static Number left = 100'000'000;
+  static Number left = 100'000'000;  // NOLINT(misc-const-correctness): the assembly changes it
   const auto begin = Clock::now();
   asm volatile("1: decq %0; jnz 1b" : "+m"(left));
   return left + static_cast<Number>((Clock::now() - begin) / 1us);
