@@ -15,6 +15,8 @@
 
 namespace lockstep {
 
+struct RunAttempt;
+
 /// The real programs of one run. This object outlives the run's nodes.
 class Guests {
  public:
@@ -44,6 +46,7 @@ class Guests {
     Inspection* inspection = nullptr;
     /// Sets Belief::permits of the newest hold.
     std::function<void(std::int64_t permits)> declare_permits{};
+    RunAttempt* attempt = nullptr;
   };
 
   /// What went wrong with the programs themselves.

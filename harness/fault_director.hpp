@@ -26,6 +26,8 @@ class FaultDirector {
   virtual bool ends_at_grant() const = 0;
   /// Whether the faults should end. This replaces Scenario::duration.
   virtual bool is_done(const Record& record, WorldTime now) = 0;
+  /// The run begins again (core/run_attempt.hpp), so the director must forget what it has seen.
+  virtual void start_over() = 0;
 };
 
 }  // namespace lockstep

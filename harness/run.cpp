@@ -12,6 +12,7 @@
 #include "core/error_wording.hpp"
 #include "core/guests.hpp"
 #include "core/point.hpp"
+#include "core/run_attempt.hpp"
 #include "harness/contention.hpp"
 #include "harness/directed_faults.hpp"
 #include "harness/distrust.hpp"
@@ -32,8 +33,9 @@ constexpr Duration never_ends = Duration::max();
 /// One run, from the making of its world to the judging of its record.
 class Run {
  public:
-  Run(const Scenario& scenario, const RunOptions& options)
+  Run(const Scenario& scenario, const RunOptions& options, RunAttempt& attempt)
       : options_(options),
+        attempt_(attempt),
         backend_(*find_backend(scenario.lock)),
         workload_(*find_workload(scenario.workload)),
         world_({scenario.seed, scenario.network, scenario.step_max, options.trace,
@@ -60,6 +62,10 @@ class Run {
       outcome_.failure = bug.what();
     } catch (...) {
       outcome_.failure = "the code threw an exception that is not a std::exception";
+    }
+    if (attempt_.must_start_over) {
+      world_.set_observer(nullptr);
+      return {};
     }
     if (guests_ && freeze() != nullptr) guests_->freeze(*freeze());
     close();
@@ -192,6 +198,7 @@ class Run {
       outcome_.record.beliefs.back().permits = permits;
     };
     host.inspection = options_.inspection;
+    host.attempt = &attempt_;
     guests_->arrive(std::move(host));
     wall_start_ = guests_->start_date().value_or(wall_start_);
   }
@@ -457,6 +464,7 @@ class Run {
   }
 
   const RunOptions& options_;
+  RunAttempt& attempt_;
   const Backend& backend_;
   const Workload& workload_;
   Outcome outcome_;
@@ -481,10 +489,13 @@ class Run {
 Outcome run(const Scenario& scenario, const RunOptions& options) {
   std::vector<Fault> pauses;
   Outcome outcome = [&] {
-    Run one(scenario, options);
-    Outcome finished = one.finish();
-    if (options.check_cpu_time) pauses = one.cpu_time_as_pauses();
-    return finished;
+    for (RunAttempt attempt;; attempt.must_start_over = false) {
+      Run one(scenario, options, attempt);
+      Outcome finished = one.finish();
+      if (options.check_cpu_time) pauses = one.cpu_time_as_pauses();
+      if (!attempt.must_start_over) return finished;
+      if (options.director != nullptr) options.director->start_over();
+    }
   }();
   if (!pauses.empty()) check_dependence_on_cpu_time(outcome, pauses, options);
   return outcome;

@@ -25,6 +25,7 @@
 #include "core/env.hpp"
 #include "core/events.hpp"
 #include "core/inspection.hpp"
+#include "core/run_attempt.hpp"
 #include "programs/container.hpp"
 #include "programs/files/host_files.hpp"
 
@@ -158,6 +159,7 @@ class Run {
   Run& operator=(const Run&) = delete;
 
   Limits limits;
+  RunAttempt* attempt = nullptr;  // Without it, the run cannot start over.
   StartMode start_mode = StartMode::may_copy;  // Set it before the first program starts.
   /// Called for each line before its writer continues, so a fault that is scheduled for the current
   /// time occurs at exactly that point. It must not be changed once the World runs.

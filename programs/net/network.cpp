@@ -467,12 +467,21 @@ void Network::flush() {
 }
 
 void Network::check_tls(const Socket& socket) const {
-  if (socket.tls->problem().empty()) return;
+  const TlsEnd::Problem problem = socket.tls->problem();
+  if (problem == TlsEnd::Problem::none) return;
   sim::World& world = kernel_.node().world();
-  kernel_.shared_run().give_up("Lockstep cannot read TLS between " + kernel_.env().name() +
-                               " and " + world.node(socket.connection->peer()).name() +
-                               ", because " + socket.tls->problem() +
-                               ". To leave it encrypted, put read_tls = false in lockstep.toml");
+  Run& run = kernel_.shared_run();
+  const std::string& own = kernel_.env().name();
+  const std::string& peer = world.node(socket.connection->peer()).name();
+  const bool has_wrong_key = problem == TlsEnd::Problem::wrong_key;
+  if (!has_wrong_key && run.attempt != nullptr) {
+    run.attempt->must_start_over |=
+        run.attempt->encrypted_servers.insert(socket.tls->is_at_client() ? peer : own).second;
+  }
+  run.give_up("Lockstep cannot read TLS between " + own + " and " + peer + ", because " +
+              (has_wrong_key ? "the key does not belong to the server's certificate"
+                             : "it uses a client certificate") +
+              ". To leave it encrypted, put read_tls = false in lockstep.toml");
   world.stop();
 }
 

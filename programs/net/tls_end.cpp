@@ -167,12 +167,12 @@ bool TlsEnd::shake_hands() {
   SSL* const session = session_.get();
   const int result = SSL_do_handshake(session);
   if (SSL_is_server(session) == 1) {
-    if (SSL_get0_peer_certificate(session) != nullptr) problem_ = "the client sends a certificate";
+    if (SSL_get0_peer_certificate(session) != nullptr) problem_ = Problem::client_certificate;
     return result == 1;
   }
   if (result != 1) {
     if (server_.asks_for_certificate && SSL_get_error(session, result) == SSL_ERROR_SSL)
-      problem_ = "the server requires a client certificate";
+      problem_ = Problem::client_certificate;
     return false;
   }
   const STACK_OF(X509)* const chain = SSL_get_peer_cert_chain(session);
@@ -185,6 +185,10 @@ bool TlsEnd::shake_hands() {
   server_.version = SSL_version(session);
   signals_.push_back(server_);
   return true;
+}
+
+bool TlsEnd::is_at_client() const {
+  return SSL_is_server(session_.get()) == 1;
 }
 
 void TlsEnd::advance() {
@@ -211,7 +215,7 @@ void TlsEnd::imitate(const TlsSignal& server) {
   server_ = server;
   if (server.chain.empty() ||
       SSL_use_cert_and_key(session, server.chain.front().get(), key_.get(), nullptr, 1) != 1) {
-    problem_ = "the key does not belong to the server's certificate";
+    problem_ = Problem::wrong_key;
     return;
   }
   for (const std::shared_ptr<X509>& issuer : std::span(server.chain).subspan(1))

@@ -51,8 +51,11 @@ class TlsEnd {
   std::string take_bytes_for_program();
   /// They must be sent after all plaintext so far.
   std::vector<TlsSignal> take_signals_for_peer();
-  /// Why the programs would not behave as they do without Lockstep; usually empty.
-  const std::string& problem() const { return problem_; }
+  /// Why the programs would not behave as they do without Lockstep.
+  enum class Problem : std::uint8_t { none, client_certificate, wrong_key };
+  Problem problem() const { return problem_; }
+  /// Call it only after a handshake has begun.
+  bool is_at_client() const;
 
  private:
   /// The plaintext of a record, and the position in the program's stream at which that ends.
@@ -92,7 +95,7 @@ class TlsEnd {
   bool is_established_ = false;
   bool has_program_closed_ = false;
   bool must_close_ = false;
-  std::string problem_;
+  Problem problem_ = Problem::none;
 };
 
 }  // namespace lockstep::programs

@@ -82,6 +82,7 @@ void add_unread_requests(const EventLog& log, std::vector<std::string>& warnings
 void WorkerCluster::arrive(Host host) {
   host_ = std::make_unique<Host>(std::move(host));
   for (const Place& place : host_->clients) clients_[place.node].seen = {place.name, place.node};
+  programs_.attempt = host_->attempt;
   if (host_->fresh_start) programs_.start_mode = programs::StartMode::fresh;
   const Result<Duration> date = parse_start_date(host_->scenario.lock_settings.text("start_date"));
   if (!date) return programs_.give_up(date.error().text);

@@ -51,7 +51,23 @@ bool has_overtaken_holder(const Record& record, WorldTime since) {
   return false;
 }
 
-class Director final : public FaultDirector {
+/// What a director has seen and done in one attempt at a run.
+struct DirectorState {
+ protected:
+  std::optional<std::size_t> awaited_;  // the attempt whose setup was injected
+  const PointFault* newest_ = nullptr;
+  const Fault* second_ = nullptr;  // of `newest_`, until it is injected
+  std::string target_;
+  WorldTime idle_until_{};
+  WorldTime first_visit_ = never;
+  WorldTime injected_at_{};
+  WorldTime delivered_at_{};
+  WorldTime latest_end_{};
+  WorldTime gave_up_at_{};
+  bool has_made_last_ = false;
+};
+
+class Director final : public FaultDirector, private DirectorState {
  public:
   Director(const Trial& trial, TrialRun& run)
       : trial_(trial), run_(run), is_open_(trial.attempts.size(), true) {}
@@ -79,6 +95,13 @@ class Director final : public FaultDirector {
       if (is_due) return inject(i, attempt.setup.has_value(), client, now);
     }
     return {};
+  }
+
+  void start_over() override {
+    DirectorState::operator=({});
+    is_open_.assign(is_open_.size(), true);
+    run_.was_made.assign(is_open_.size(), false);
+    run_.attempts_of_faults.clear();
   }
 
   WorldTime idle_until() const override { return idle_until_; }
@@ -183,17 +206,6 @@ class Director final : public FaultDirector {
   const Trial& trial_;
   TrialRun& run_;
   std::vector<bool> is_open_;
-  std::optional<std::size_t> awaited_;  // the attempt whose setup was injected
-  const PointFault* newest_ = nullptr;
-  const Fault* second_ = nullptr;  // of `newest_`, until it is injected
-  std::string target_;
-  WorldTime idle_until_{};
-  WorldTime first_visit_ = never;
-  WorldTime injected_at_{};
-  WorldTime delivered_at_{};
-  WorldTime latest_end_{};
-  WorldTime gave_up_at_{};
-  bool has_made_last_ = false;
 };
 
 /// A plugin runs in a child process, which returns no record. Only a failure needs one.

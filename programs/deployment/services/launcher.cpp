@@ -77,7 +77,10 @@ void Launcher::introduce_services() {
   if (settings.contains("read_tls") && !settings.flag("read_tls")) return;
   programs().tls_key_of = [this](NodeId server) {
     const Nodes::Member* const member = nodes_->find(server);
-    return member == nullptr ? "" : tls_key_of(*member->group, programs().files_of(server));
+    const RunAttempt* const attempt = host().attempt;
+    if (member == nullptr || (attempt && attempt->encrypted_servers.contains(member->name)))
+      return std::string();
+    return tls_key_of(*member->group, programs().files_of(server));
   };
 }
 

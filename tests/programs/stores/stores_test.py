@@ -118,13 +118,13 @@ class Tls(Case):
         service = 'kind = "redis", tls = { cert = "other-cert.pem", key = "other-key.pem" }'
         self.assertIn("CERTIFICATE_VERIFY_FAILED", self.said(counter("rediss://db", service)))
 
-    def test_client_certificates_need_the_connection_to_stay_encrypted(self):
+    def test_a_connection_with_a_client_certificate_stays_encrypted(self):
         service = (f'kind = "redis", {TLS}, '
                    'args = ["--tls-auth-clients", "yes", "--tls-ca-cert-file", "cert.pem"]')
         for version in "1.2", "":
             project = counter(f"'rediss://db?ssl_certfile=cert.pem&ssl_keyfile=key.pem' {version}",
                               service) + '\ninvariant = [{ redis = "GET count", equals = 6 }]'
-            self.assertRegex(self.said(project), "^UNKNOWN.*certificate.*read_tls = false")
+            self.assertRegex(self.said(project), "^PASS.*cannot read")
         self.assertRegex(self.said("read_tls = false\n" + project), "^PASS.*cannot read")
 
     def test_postgres_accepts_scram_with_channel_binding(self):
