@@ -47,6 +47,7 @@ bool read_order_line(OrderLine& line, Order& order) {
   if (line.take("jobs begin where ")) return line.read(order.loops.emplace_back(), "\r");
   if (line.take("a stop lasts at most ")) return line.read(order.longest_stop);
   if (line.take("each unit waits ")) return line.read(order.gap);
+  if (line.take("rivals arrive in the fault's last ")) return line.read(order.rival_lead);
   if (line.take("sequences skip ")) return line.read(order.skipped_ids);
   if (line.take("stops before ")) {
     if (order.units.empty() || order.has_stop()) return false;
@@ -80,6 +81,8 @@ std::string statement_at(std::string_view point) {
 std::string order_text(const Order& order) {
   std::string text = fmt::format("a stop lasts at most {}ms\n", order.longest_stop / 1ms);
   if (order.gap > 0s) text += fmt::format("each unit waits {}ms\n", order.gap / 1ms);
+  if (order.rival_lead > 0s)
+    text += fmt::format("rivals arrive in the fault's last {}ms\n", order.rival_lead / 1ms);
   if (order.skipped_ids > 0) text += fmt::format("sequences skip {}\n", order.skipped_ids);
   for (const std::string& loop : order.loops) text += fmt::format("jobs begin where {}\n", loop);
   for (std::size_t i = 0; i < order.units.size(); ++i) {
@@ -123,6 +126,15 @@ Order order_in(const Scenario& scenario) {
 Scenario with_order(Scenario scenario, const Order& order) {
   scenario.lock_settings.put(order_setting, order_text(order));
   return scenario;
+}
+
+Duration length_of_faults_at_stop(const Scenario& scenario) {
+  Duration length{};
+  for (const Fault& fault : scenario.faults) {
+    if (fault.when.step != stop_step) continue;
+    length = std::max(length, fault.kind == "delay" ? Duration(fault.amount) : fault.lasts);
+  }
+  return length;
 }
 
 }  // namespace lockstep

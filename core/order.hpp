@@ -47,6 +47,8 @@ struct Order {
   Duration longest_stop = 2s;
   Duration gap{};               // before each unit that is no rival
   std::size_t skipped_ids = 0;  // by which every sequence of a database advances first
+  /// If it is positive, the rivals arrive only this long before the faults at the stop end.
+  Duration rival_lead{};
 
   bool has_stop() const { return !stop.name.empty(); }
   bool operator==(const Order&) const = default;
@@ -62,5 +64,7 @@ bool is_directed(const Scenario& scenario);
 /// It has no units unless the scenario has a valid order.
 Order order_in(const Scenario& scenario);
 Scenario with_order(Scenario scenario, const Order& order);
+/// For how long the faults at the stop can hold up the stopped unit.
+Duration length_of_faults_at_stop(const Scenario& scenario);
 
 }  // namespace lockstep

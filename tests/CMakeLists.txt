@@ -108,7 +108,7 @@ lockstep_test(workers IN programs/workers DEPENDS lockstep::deployment lockstep:
 lockstep_test(deployment IN programs/deployment DEPENDS lockstep::cli RUNS lockstep)
 lockstep_script_test(SavedFindings.FailInAnotherCheckoutUntilItIsFixed deployment 600
   programs/deployment/committed_finding.sh $<TARGET_FILE:lockstep>)
-foreach(kind Semaphores ReadWriteLocks Leases)
+foreach(kind Semaphores ReadWriteLocks Leases LateRivals)
   lockstep_script_test(LockKinds.GetTheirStatusCauseAndMargin/${kind} cli 600
     cli/assess/lock_kinds_test.py $<TARGET_FILE:lockstep> ${kind})
 endforeach()

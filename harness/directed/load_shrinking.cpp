@@ -16,6 +16,7 @@ constexpr std::size_t most_tried_interleavings = 24;
 constexpr std::size_t most_interleavings_with_fault = 3;
 constexpr int most_removals = 6;
 constexpr std::size_t requests_of_short_load = 8;
+constexpr Duration time_for_rival = 1s;
 
 class LoadShrinker {
  public:
@@ -44,10 +45,12 @@ class LoadShrinker {
     }
     const bool ends_unit = are_at_points && faults_.back().targets.front() == "self" &&
                            (faults_.back().kind == "crash" || faults_.back().kind == "sigterm");
-    if (!found && are_at_points && !is_short_pause && !ends_unit) found = race(true);
+    const bool may_lose_lock = are_at_points && !is_short_pause && !ends_unit;
+    if (!found && may_lose_lock) found = race(true);
     if (!found && !options_.needs_faults) found = serial_failure();
     if (!found && !options_.needs_faults) found = race(false);
     if (!found && is_pause && !unit_log_of(busy_).requests.empty()) found = interruption();
+    if (!found && may_lose_lock) found = race_with_late_rivals();
     return found;
   }
 
@@ -150,7 +153,7 @@ class LoadShrinker {
       fault.when = {.step = std::string(stop_step)};
       // The busy run's rival was already waiting, and its grant may have ended the pause.
       if (options_.needs_faults && fault.lasts > options_.longest_stop)
-        fault.lasts = std::chrono::ceil<std::chrono::seconds>(fault.lasts) + 1s;
+        fault.lasts = std::chrono::ceil<std::chrono::seconds>(fault.lasts) + time_for_rival;
       scenario.faults.push_back(std::move(fault));
     }
     return scenario;
@@ -166,10 +169,18 @@ class LoadShrinker {
     return order;
   }
 
-  std::optional<Scenario> race(bool has_faults) const {
+  /// A rival that tries the lock only once gets it only if it arrives after the lease has expired.
+  std::optional<Scenario> race_with_late_rivals() const {
+    const Duration length = length_of_faults_at_stop(setup_with_faults_at_stop());
+    if (length <= options_.longest_stop) return std::nullopt;
+    return race(true, std::min(time_for_rival, length / 3));
+  }
+
+  std::optional<Scenario> race(bool has_faults, Duration rival_lead = {}) const {
     const Scenario setup = has_faults ? setup_with_faults_at_stop() : setup_;
     std::vector<Interleaving> all =
         interleavings_of(run_(with_order(setup_, serial_)), reports::damaged_objects(busy_));
+    for (Interleaving& one : all) one.order.rival_lead = rival_lead;
     const auto is_elsewhere = [&](const Interleaving& one) {
       return faults_.empty() || !is_point(faults_.back().when.step) ||
              (!has_faults && faults_.back().kind != "gc-pause") ||

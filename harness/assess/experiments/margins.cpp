@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/cancellation.hpp"
+#include "core/order.hpp"
 #include "core/program_settings.hpp"
 #include "harness/analysis/thresholds.hpp"
 #include "harness/assess/status/exposure.hpp"
@@ -115,6 +116,11 @@ class MarginSearch {
     if (!is_conclusive()) return true;
     const Outcome outcome = run_(resized(scenario, size));
     if (is_exposed(outcome) || overrun_of(outcome, size) > 0s) return true;
+    // A lease that no request shows may have expired after the late rivals were refused.
+    if (Order order = order_in(scenario); order.rival_lead > 0s) {
+      order.rival_lead = 10ms;
+      if (is_exposed(run_(with_order(resized(scenario, size), order)))) return true;
+    }
     is_conclusive_ = outcome.failure.empty() && outcome.gave_up.empty();
     holds_[size] = longest_hold_in(outcome.record);
     return false;

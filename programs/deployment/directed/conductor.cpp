@@ -115,6 +115,10 @@ Task<void> Conductor::follow_order(Env& env) {
 }
 
 Task<std::size_t> Conductor::run_rivals(Env& env) {
+  if (order_.rival_lead > 0s) {
+    const WorldTime arrival = now() + length_of_faults_at_stop(host_.scenario) - order_.rival_lead;
+    while (now() < arrival && is_open(order_.stopped) && !is_finishing_) co_await tick(env);
+  }
   const WorldTime limit = now() + order_.longest_stop;
   const auto is_down = [this](const auto& one) {
     const std::uint16_t port = one.second.group->access.port;

@@ -105,6 +105,30 @@ class Leases(Case):
         self.assertAlmostEqual(finding["margin"]["safe"], 3e9, delta=3e8)
 
 
+class LateRivals(Case):
+    def finding(self, arguments):
+        project = f"""duration = "2s"
+            settle = "0s"
+            services.redis = "redis"
+            load = [{{ post = "/tickets", interval = "300ms" }}]
+            invariant = [{{ redis = "LRANGE seats 0 -1", each = "at most once" }}]
+            [app]
+            command = "/usr/bin/python3 -S try_once.py {arguments}"
+            replicas = 2
+            ready.port = 8000"""
+        return self.expect(result_of("lockstep.toml", "pause", project=project), "risk", "pause")
+
+    def test_an_expired_lease_is_the_cause_although_no_rival_waits(self):
+        finding = self.finding("")
+        self.assertRegex(finding["cause"], "3 s lease on lock expired.*They fail if")
+        self.assertEqual(finding["margin"]["safe"], 2.9e9)
+
+    def test_their_time_of_arrival_does_not_widen_the_margin_of_a_hidden_lease(self):
+        finding = self.finding("hidden")
+        self.assertIn("They fail if", finding["cause"])
+        self.assertEqual(finding["margin"]["safe"], 2.9e9)
+
+
 if __name__ == "__main__":
     lacks_sandbox = subprocess.run(["unshare", "-Urmpf", "--mount-proc", "true"]).returncode != 0
     if lacks_sandbox and os.environ.get("LOCKSTEP_REQUIRE_PROGRAMS", "0") == "0":
