@@ -219,8 +219,9 @@ const std::vector<FixRow>& fix_rows() {
        "Make all writes of this request or job in one transaction, which needs a replica set."},
       {{repeated_side_effect},
        {Stores::mongodb},
-       "Store the job's ID with the {effect}, and let its filter or a unique index reject an ID "
-       "that is already there."},
+       "Store the job's ID in the same {effect}. In an update, $push it to an array, filter on "
+       "that array with $ne, and do not upsert. In an insert, give it a unique index, and treat a "
+       "duplicate key as success."},
       {{read_skew}, {Stores::message_then_sql}, "Write to {target} only after the commit."},
       {{read_skew},
        {Stores::sql},
