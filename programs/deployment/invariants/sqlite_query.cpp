@@ -30,6 +30,9 @@ const char* vfs_with_simulated_clock() {
       return SQLITE_OK;
     };
     sqlite3_vfs_register(&vfs, 0);
+    // The modifiers 'localtime' and 'utc' would use the host's time zone. Only this call can refuse
+    // them, and Lockstep's own queries have neither.
+    sqlite3_test_control(SQLITE_TESTCTRL_LOCALTIME_FAULT, 1);
     return vfs.zName;
   }();
   return name;

@@ -184,6 +184,7 @@ class Sqlite(Case):
                             ({"app": "replicas = 2"}, "each replica has its own"),
                             ({"query": "SELECT 1 FROM cart"}, "no such table"),
                             ({"query": "SELECT random() > 0"}, "not authorized"),
+                            ({"query": "SELECT date('now', 'localtime') > ''"}, "local time"),
                             ({"query": "VACUUM INTO 'copy.db'"}, "authoriz")):
             self.assertRegex(self.said(on_sqlite("right", **change)), "^UNKNOWN.*" + why)
 
