@@ -78,10 +78,21 @@ def plain(value: object) -> Any:
     return str(value) if isinstance(value, (ObjectId, Decimal128)) else json_util.default(value)
 
 
+def projected_fields(command: dict[str, Any]) -> list[str]:
+    """A field that no document has must be NULL, or the unique _id would take its place."""
+    projection = command.get("projection") or {}
+    for stage in command.get("pipeline", []):
+        if not stage.keys() & {"$match", "$sort", "$skip", "$limit"}:
+            projection = stage.get("$project", {})
+    return [path.split(".")[0] for path, is_wanted in projection.items() if is_wanted]
+
+
 def query(text: str) -> None:
     """Prints a JSON list for each document. With its _id, no row could equal another."""
-    documents = run(json_util.loads(text))
-    columns = list(dict.fromkeys(key for one in documents for key in one if key != "_id"))
+    command = json_util.loads(text)
+    documents = run(command)
+    keys = projected_fields(command) + [key for one in documents for key in one]
+    columns = list(dict.fromkeys(key for key in keys if key != "_id"))
     for document in documents:
         print(json.dumps([document.get(key) for key in columns or ["_id"]], default=plain))
 

@@ -175,6 +175,16 @@ class Mariadb(Mysql):
 class Mongodb(Case):
     stack = "mongo"
 
+    def test_the_id_does_not_stand_in_for_a_misspelled_field(self):
+        self.project('"mongodb"', "/usr/bin/python3 app.py", """[[invariant]]
+                mongodb = '{"find": "t", "projection": {"saet": 1}}'
+                each = "at most once"
+            """, app_py="""import pymongo
+pymongo.MongoClient("db").test.t.insert_many([{"seat": 1}, {"seat": 1}])""")
+        self.assertEqual(effects(self.events()[0]), ["create t"] * 2)
+        verdict, = (one for one in self.outcome["verdicts"] if one["property"] == "invariants")
+        self.assertEqual(verdict["status"], "unknown", verdict)
+
     def test_commands_have_their_effects_transactions_and_leases(self):
         self.project(
             '{ kind = "mongodb", init = "seed.json" }', "/usr/bin/python3 app.py",
