@@ -132,7 +132,8 @@ Duration length_of_faults_at_stop(const Scenario& scenario) {
   Duration length{};
   for (const Fault& fault : scenario.faults) {
     if (fault.when.step != stop_step) continue;
-    length = std::max(length, fault.kind == "delay" ? Duration(fault.amount) : fault.lasts);
+    // A message is delayed by at least half of the amount.
+    length = std::max(length, fault.kind == "delay" ? Duration(fault.amount) / 2 : fault.lasts);
   }
   return length;
 }

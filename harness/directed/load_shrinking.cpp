@@ -173,7 +173,8 @@ class LoadShrinker {
   std::optional<Scenario> race_with_late_rivals() const {
     const Duration length = length_of_faults_at_stop(setup_with_faults_at_stop());
     if (length <= options_.longest_stop) return std::nullopt;
-    return race(true, std::min(time_for_rival, length / 3));
+    // A slow reply may outlast the lease by only a sixth of its length.
+    return race(true, std::min(time_for_rival, length / 8));
   }
 
   std::optional<Scenario> race(bool has_faults, Duration rival_lead = {}) const {
