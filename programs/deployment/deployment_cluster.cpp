@@ -50,6 +50,16 @@ std::set<std::string> unreadable_services_in(const EventLog& log, const Deployme
   return names;
 }
 
+/// Whether the node's requests must now wait, because of a partition or of one slow reply.
+bool cuts_off(const FaultSpan& span, const Scenario& scenario, const std::string& node,
+              WorldTime now) {
+  if (span.kind == "partition") return span.to == never && span.targets.front() == node;
+  if (span.kind != "delay" || span.targets.size() != 2 || span.targets.back() != node) return false;
+  // A message is delayed by at least half of the amount.
+  return span.fault < scenario.faults.size() &&
+         now < span.from + Duration(scenario.faults[span.fault].amount) / 2;
+}
+
 }  // namespace
 
 DeploymentCluster::Parts::Parts(const Deployment& loaded, Nodes& members, programs::Run& run,
@@ -79,8 +89,7 @@ void DeploymentCluster::introduce_services() {
   if (has_flag(settings, ensure_rivals_setting) && host().record.cluster.groups.empty()) {
     parts_->load.is_cut_off = [this](const sim::Node& node) {
       return std::ranges::any_of(host().record.faults, [&](const FaultSpan& fault) {
-        return fault.to == never && fault.kind == "partition" &&
-               fault.targets.front() == node.name();
+        return cuts_off(fault, host().scenario, node.name(), now());
       });
     };
   }

@@ -152,7 +152,11 @@ PointFaults long_pauses(const Point& point, const Profile& profile, const Scenar
     pause.fault.lasts = profile.type.lease + rounded_up(profile.work + point.rivalry.period + 2s);
   }
   const PointFaults one{pause};
-  if (!profile.type.lease_is_known) return starts_a_phase(point, profile) ? one : PointFaults();
+  if (!profile.type.lease_is_known) {
+    // Under an unseen lock, even the first write may rely on a read.
+    const bool may_be_stale = !profile.has_holds && point.takes_effect;
+    return starts_a_phase(point, profile) || may_be_stale ? one : PointFaults();
+  }
   if (point.is_in_hold && (point.changes || point.kind == PointVisit::Kind::hold)) {
     return with_both_endings(pause, profile);
   }

@@ -106,7 +106,7 @@ class Leases(Case):
 
 
 class LateRivals(Case):
-    def finding(self, arguments):
+    def finding(self, arguments, fault="pause"):
         project = f"""duration = "2s"
             settle = "0s"
             services.redis = "redis"
@@ -116,7 +116,10 @@ class LateRivals(Case):
             command = "/usr/bin/python3 -S try_once.py {arguments}"
             replicas = 2
             ready.port = 8000"""
-        return self.expect(result_of("lockstep.toml", "pause", project=project), "risk", "pause")
+        return self.expect(result_of("lockstep.toml", fault, project=project), "risk", fault)
+
+    def test_rivals_do_not_queue_behind_a_replica_with_a_slow_reply(self):
+        self.assertIn("lease", self.finding("", "long-work")["cause"])
 
     def test_an_expired_lease_is_the_cause_although_no_rival_waits(self):
         finding = self.finding("")

@@ -39,7 +39,6 @@ def sell():
     if not acquire(until):
         return 409
     seat = call("LLEN", "seats")
-    call("INCR", "payments")
     time.sleep(0.05)
     call("RPUSH", "seats", seat)
     release(until)
