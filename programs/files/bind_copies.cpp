@@ -64,6 +64,9 @@ Result<void> BindCopies::add(const std::string& source, const std::string& share
   if (copied_.empty() && ::mkdir(top.c_str(), 0700) != 0)
     return fail_with_errno("cannot create " + top);
   try {
+    // A node may have put a symbolic link into the copy of an enclosing mount.
+    if (!fs::weakly_canonical(top + source).string().starts_with(fs::canonical(top).string() + "/"))
+      return fail(ErrorCode::unsupported, "a symbolic link leads out of the mount " + source);
     fs::create_directories(fs::path(top + source).parent_path());
     copy(source, top + source, now);
     if (!fs::exists(top + source)) fs::create_directory(top + source);  // Docker does that too.
